@@ -21,6 +21,8 @@ from quorate.pytest_plugin.options import ACCELERATIONS, VARIABLES, destination
 from quorate.pytest_plugin.workers import lab_of
 from quorate.target.inventory import load_inventory
 
+OLDER = "harness.pytest_plugin.plugin"
+"""The plugin of version 0.1.0, whose distribution has another name, so pip leaves it installed."""
 PLAN = pytest.StashKey[Plan]()
 
 
@@ -139,6 +141,9 @@ def check(config: pytest.Config) -> None:
     Raises:
         UsageError: names the file or the option.
     """
+    if config.pluginmanager.has_plugin(OLDER):
+        way_out = "`pip uninstall quorate`, then install quorate-ha again"
+        raise pytest.UsageError(f"Quorate 0.1.0 is installed, too: {way_out}")
     try:
         options, plan = settings(config), plan_of(config)
         check_objectives(options.objectives)

@@ -1,6 +1,7 @@
 """Quorate as `pip install .` leaves it: nothing is missing outside the checkout."""
 
 import os
+import shutil
 import subprocess
 import tomllib
 from pathlib import Path
@@ -140,3 +141,19 @@ def test_the_installed_command_keeps_labs_in_the_working_folder(python, tmp_path
 def test_pip_keeps_no_release_that_is_too_old():
     project = tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["project"]
     assert [one for one in project["dependencies"] if ">=" not in one] == ["libvirt-python"]
+
+
+def test_an_older_version_beside_it_is_named(python, tmp_path):
+    """Version 0.1.0 has another name, so pip does not replace it."""
+    older = packages(python) / "harness" / "pytest_plugin"
+    older.mkdir(parents=True)
+    for folder in (older, older.parent):
+        (folder / "__init__.py").touch()
+    (older / "plugin.py").touch()
+    (tmp_path / "test_own.py").write_text("def test_own():\n    pass\n")
+    options = ("-p", "harness.pytest_plugin.plugin", "--accel", "tcg")
+
+    refused = run(python, "-m", "pytest", *options, cwd=tmp_path)
+
+    shutil.rmtree(older.parent)
+    assert "Quorate 0.1.0 is installed, too: `pip uninstall quorate`" in refused.stderr
