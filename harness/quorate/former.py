@@ -1,37 +1,85 @@
-"""The former name of this package, `harness`, for programs that were written before 0.2.
+"""The names of version 0.1.0, for programs that were written for it.
 
-`quorate.pth`, which Python reads when it starts, asks `find` for each import of that name.
+It had the packages `harness`, `fixtures` and `suites`. `quorate.pth`, which Python reads when it
+starts, asks `find` for each import of these names.
 """
 
 import sys
+import tomllib
 import warnings
+from functools import cache, partial
 from importlib import import_module
 from importlib.abc import Loader
 from importlib.machinery import ModuleSpec, PathFinder
-from types import ModuleType
+from importlib.util import find_spec
+from pathlib import Path
+from types import CodeType, ModuleType
 
 from quorate.errors import OldName
+from quorate.paths import PACKAGE
 
 FORMER = "harness"
+RENAMED = {"HttpSample": "Read", "HttpHeld": "ReadHeld", "DrbdChange": "ReplicaChange"}
 
 
 def find(name: str) -> ModuleSpec | None:
-    """Return how to import `harness` or a module of it, or None if another project has it.
+    """Return how to import a module by its former name, or None if the name is not ours."""
+    if _is_ours(name) and (name in moved() or find_spec(_new(name))):
+        return ModuleSpec(name, FormerName())
+    return None
 
-    A folder of that name is not a package of another project: each checkout has one.
-    """
-    other = PathFinder.find_spec(FORMER)
-    if other is not None and other.origin is not None:
-        return None
-    return ModuleSpec(name, FormerName(), is_package=True)
+
+@cache
+def moved() -> dict[str, list[str]]:
+    """Return the modules that now have the names of a module that was merged or split."""
+    table = tomllib.loads((PACKAGE / "former.toml").read_text(encoding="utf-8"))
+    return {
+        f"{package}.{module}": [f"quorate.{home}" for home in homes.split()]
+        for package, modules in table.items()
+        for module, homes in modules.items()
+    }
+
+
+def _is_ours(name: str) -> bool:
+    """Return whether nobody else has the name, or asks whether another package has it."""
+    top = name.partition(".")[0]
+    other = PathFinder.find_spec(top)
+    if other is None:
+        return top == FORMER or sys.modules.get(FORMER) is sys.modules["quorate"]
+    folders = [Path(one).resolve() for one in other.submodule_search_locations or ()]
+    if top == FORMER:  # a checkout has such a folder, and an uninstalled 0.1.0 may leave one
+        return other.origin is None and not any(any(one.glob("*.py")) for one in folders)
+    return (PACKAGE / top).resolve() in folders and name in moved()
+
+
+def _new(name: str) -> str:
+    return f"quorate.{name}".replace(f".{FORMER}", "", 1)
 
 
 class FormerName(Loader):
     """Imports a module of this package under its former name."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Put the module with the new name in its place."""
+        """Put the module with the new name in its place, or let it look for the names it had."""
         name = module.__name__
-        sys.modules[name] = import_module("quorate" + name.removeprefix(FORMER))
-        if name == FORMER:
-            warnings.warn("the package `harness` is now `quorate`", OldName, stacklevel=2)
+        if name in moved():
+            vars(module)["__getattr__"] = partial(_look_up, name)
+            return
+        sys.modules[name] = import_module(_new(name))
+        if "." not in name:
+            warnings.warn(f"the package `{name}` is now `{_new(name)}`", OldName, stacklevel=2)
+
+    def get_code(self, name: str) -> CodeType:
+        """Return the program for `python -m`."""
+        program = f"import runpy; runpy.run_module({_new(name)!r}, run_name='__main__')"
+        return compile(program, name, "exec")
+
+
+def _look_up(module: str, name: str) -> object:
+    new = RENAMED.get(name, name)
+    for home in () if name == "__file__" else moved()[module]:
+        if new in (names := vars(import_module(home))):
+            if (home, new) != (_new(module), name):
+                warnings.warn(f"`{module}.{name}` is now `{home}.{new}`", OldName, stacklevel=2)
+            return names[new]
+    raise AttributeError(f"module {module!r} has no attribute {name!r}")

@@ -141,7 +141,7 @@ def check(config: pytest.Config) -> None:
     Raises:
         UsageError: names the file or the option.
     """
-    if config.pluginmanager.has_plugin(OLDER):
+    if hasattr(config.pluginmanager.get_plugin(OLDER), "__file__"):  # a former name has none
         way_out = "`pip uninstall quorate`, then install quorate-ha again"
         raise pytest.UsageError(f"Quorate 0.1.0 is installed, too: {way_out}")
     try:
