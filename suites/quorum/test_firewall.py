@@ -1,14 +1,15 @@
 """A data node does not hear the other nodes, but its clients reach it: it must lose no write."""
 
 import pytest
-from quorate import DroppedTraffic, fenced, runs_on
+from quorate import DroppedTraffic, PowerOff, every, fenced, runs_on, stopped_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.common, pytest.mark.network]
+pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
 COROSYNC = (5405, 5406)
 """UDP ports of the two rings: 5405 plus the number of the link (seen with ss)."""
 
 
+@pytest.mark.common
 def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -25,3 +26,22 @@ def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
     with inject(DroppedTraffic(host, ports=(*COROSYNC, *replication))):
         cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
         probe.wait_until_answered()
+
+
+@pytest.mark.minutes
+def test_guests_stop_when_a_firewall_takes_the_quorum(cluster, guest, clients, inject):
+    """Given two data nodes whose arbitrator has lost power,
+    when one drops the packets of both Corosync rings, and the replication works,
+    then neither has quorum, and each stops its guest in time. When they hear each other, all guests
+    serve again, and no acknowledged write is lost.
+    """
+    host = cluster.host_of(guest)
+    guests = cluster.target.plan.guests.values()
+    stopped = every("no guest runs", [stopped_on(one, cluster.host_of(one)) for one in guests])
+
+    with inject(PowerOff(cluster.arbitrator)):
+        cluster.wait_until(fenced(cluster.arbitrator))
+        with inject(DroppedTraffic(host, ports=COROSYNC)):
+            cluster.wait_until(stopped)
+        for client in clients.values():
+            client.wait_until_answered()
