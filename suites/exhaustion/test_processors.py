@@ -38,8 +38,8 @@ def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(
     """Given a guest on a data node,
     when a program with the highest real-time priority takes all processors there, so that Corosync
     gets none,
-    then the node is fenced, the other data node runs the guest in time, no write is lost, the other
-    guest is not disturbed, and the node rejoins.
+    then the node is fenced, the other data node runs the guest in time, no write is lost, and the
+    other guest is not disturbed.
     """
     victim = cluster.host_of(guest)
     probe.require(objectives.starved_node.hit)
@@ -56,8 +56,7 @@ def test_nothing_moves_when_a_real_time_program_takes_the_processors_of_the_arbi
     """Given a guest on each data node,
     when a program with the highest real-time priority takes all processors of the arbitrator, so
     that Corosync gets none,
-    then the data nodes stay quorate and fence it, no guest moves or is disturbed, and the
-    arbitrator rejoins.
+    then the data nodes stay quorate and fence it, and no guest moves or is disturbed.
     """
     for client in clients.values():
         client.require(objectives.unaffected)

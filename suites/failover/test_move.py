@@ -6,6 +6,7 @@ from quorate import Move, nobody_fenced_but, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.quick, pytest.mark.operations]
 
 
+@pytest.mark.returns
 def test_guest_is_moved_by_a_person(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest on a data node,
     when a person moves it to the other data node and then clears the constraint,

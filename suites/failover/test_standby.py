@@ -6,6 +6,7 @@ from quorate import Standby, nobody_fenced_but, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
 
 
+@pytest.mark.returns
 def test_guest_moves_when_its_node_is_put_into_standby(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -129,8 +129,8 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     )
     cluster.known_gap(
         "limit.writes",
-        "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, or the "
-        "peer is back",
+        "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, or "
+        "the peer is back",
         "a fence agent that confirms as soon as the power is off",
         subject=r"fence_retry\.bystander \S+",
         most=CONFIRMATION_S,

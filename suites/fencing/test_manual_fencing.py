@@ -11,8 +11,8 @@ def test_guest_moves_when_a_person_fences_its_node(
 ):
     """Given a guest on a data node,
     when a person has Pacemaker fence that node,
-    then the other data node runs the guest in time, no acknowledged write is lost, the other
-    guest is not disturbed, and the node returns by itself.
+    then the other data node runs the guest in time, no acknowledged write is lost, and the other
+    guest is not disturbed.
     """
     victim = cluster.host_of(guest)
     probe.require(objectives.power_cut.hit)

@@ -9,6 +9,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
 
 @pytest.mark.parametrize("ways", [2, 1], ids=["both ways", "one way"])
+@pytest.mark.returns
 def test_one_data_node_survives_when_they_do_not_hear_each_other(
     cluster, clients, inject, objectives, ways
 ):

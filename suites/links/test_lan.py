@@ -18,6 +18,7 @@ LOSSES: dict[str, Callable[[NodePlan], Fault]] = {
 
 
 @pytest.mark.parametrize("loss", LOSSES.values(), ids=LOSSES)
+@pytest.mark.returns
 def test_guest_moves_when_its_node_loses_the_lan(
     cluster, guest, probe, bystander, inject, objectives, loss
 ):
