@@ -4,16 +4,11 @@
 PYTHON ?= python3
 ARGS ?=
 BIN := .venv/bin
-NODE_MODULES := harness/quorate/report/node_modules
 # Python compiles a module at its first import, and keeps the result. Compiling all of them takes a
 # third of pip's time. Images of containers often forbid keeping it; each process would then compile
 # all that it imports, for 2 s.
 unexport PYTHONDONTWRITEBYTECODE
 PIP := $(BIN)/python -m pip install -qq --disable-pip-version-check --no-compile
-# The tools of Python and of Node.js are installed at the same time.
-ifeq ($(MAKELEVEL),0)
-MAKEFLAGS += --jobs=2
-endif
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
@@ -57,7 +52,7 @@ down: ready ## take the lab down
 
 clean: ## take the lab down; remove it, the reports and the installed tools
 	-@test ! -x $(BIN)/quorate || $(BIN)/quorate down
-	rm -rf .lab .venv $(NODE_MODULES)
+	rm -rf .lab .venv build mutants
 	find reports -mindepth 1 ! -name .gitkeep -delete
 
 # Only one call of make installs at a time; another one waits. It locks this file.
@@ -67,7 +62,7 @@ ready:
 ready-dev:
 	@flock --close Makefile $(MAKE) --no-print-directory .tools .venv/.dev
 
-.tools: host .venv/.installed $(NODE_MODULES)/.installed
+.tools: host .venv/.installed
 
 host:
 	@sh harness/quorate/host/install.sh
@@ -81,18 +76,13 @@ host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements.lock
 	@touch $@
 
-.venv/.installed: .venv/.locked pyproject.toml
+.venv/.installed: .venv/.locked pyproject.toml harness/quorate.pth
 	@$(PIP) --no-deps --no-build-isolation --editable .
 	@touch $@
 
 .venv/.dev: requirements-dev.lock .venv/.locked
 	@echo "quorate: installing the tools of development"
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
-	@touch $@
-
-$(NODE_MODULES)/.installed: harness/quorate/report/package.json harness/quorate/report/package-lock.json | host
-	@echo "quorate: installing the report tool"
-	@npm ci --prefix harness/quorate/report --no-audit --no-fund --loglevel=error >/dev/null
 	@touch $@
 
 .PHONY: help failover test lint prove night installed kvm-proof mutants bench up down clean ready ready-dev .tools host

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from quorate.paths import CHECKOUT
 
-LEFT_OUT = shutil.ignore_patterns("node_modules", "__pycache__", "selftest")
+LEFT_OUT = shutil.ignore_patterns("__pycache__", "selftest")
 
 
 def copy_checkout(names: Iterable[str], folder: Path) -> None:

@@ -43,7 +43,9 @@ def compare_runs(before: Before, after: After, page: Page = None, as_json: Json 
     if as_json:
         print_json(page_of.plain(found))
     else:
-        page_of.show(found, page)
+        page_of.show(found)
+    if page:
+        page_of.write(found, [(before, after)], page)
     _exit(found)
 
 
@@ -64,7 +66,8 @@ def gate(change: ChangeName, selection: Selection, repeat: Rounds = 3) -> None:
     if not found.outcomes:
         raise InputError("no test gave a verdict: all were skipped")
     folder = pairs[-1][1]
-    page_of.show(found, folder / f"{FILE}.html")
+    page_of.show(found)
+    page_of.write(found, pairs, folder / f"{FILE}.html")
     _store(found, folder / f"{FILE}.json")
     write(f"stored: {folder}/{FILE}.html and .json")
     _exit(found)

@@ -8,7 +8,8 @@ from quorate.cli.output import print_json, write
 from quorate.errors import Exit, InputError
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State, labs
-from quorate.report.joined import count, join_pages, join_tables
+from quorate.report.joined import count, join_tables
+from quorate.report.page import write_report
 from quorate.report.verdicts import describe, reasons
 from quorate.runs.junit import durations, summary
 from quorate.runs.results import by_name, results
@@ -58,8 +59,6 @@ def report(joined: Runs, page: Page = None) -> None:
     for name, run in by_run.items():
         if not any(result.run == name for result in found):
             raise InputError(f"{run}: no verdict in it; {advice(run)}")
-        if page and not (run / "allure").is_dir():
-            raise InputError(f"{run}: no Allure results in it; leave out --page")
     Console(width=WIDTH).print(join_tables(found))
     for result in found:
         if lines := list(reasons(result.judged)):
@@ -67,7 +66,7 @@ def report(joined: Runs, page: Page = None) -> None:
     times = [time for run in by_run.values() for time in durations(run)]
     write("", count(found), *summary(times))
     if page:
-        join_pages(by_run, page)
+        write_report(by_run, page)
         write(f"report: {page}")
 
 

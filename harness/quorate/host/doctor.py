@@ -25,7 +25,6 @@ from quorate.paths import PACKAGE
 from quorate.plan.load import load
 
 HOST_PACKAGES = PACKAGE / "host" / "packages.txt"
-REPORT_TOOL = PACKAGE / "report" / "node_modules" / ".bin" / "allure"
 MODULES = ("libvirt", "vagrant")
 """Python modules that only a machine with a lab needs."""
 TUN = Path("/dev/net/tun")
@@ -57,7 +56,6 @@ def examine(state: State, plan_file: Path) -> list[Finding]:
         checks.namespaces(),
         acceleration(state),
         speed(plan_file),
-        report_tool(REPORT_TOOL),
         lab(state),
     ]
 
@@ -134,17 +132,6 @@ def busy_processors() -> Iterator[None]:
         for process in busy:
             process.kill()
             process.wait()
-
-
-def report_tool(tool: Path) -> Finding:
-    """Check for Allure. Without it a run gives its verdicts, but no report page."""
-    if tool.exists():
-        return Finding("report tool", Verdict.OK, "Allure is there")
-    return Finding(
-        "report tool",
-        Verdict.NOTE,
-        f"missing, so no report page; run `npm ci` in {tool.parents[2]}",
-    )
 
 
 def lab(state: State) -> Finding:

@@ -23,9 +23,9 @@ from quorate.plan.strict_yaml import checked, content
 DEFAULT_PLAN = FIXTURES / "lab.yml"
 PROFILES = FIXTURES / "profiles"
 DEFAULT_RELEASE = "debian-13"
+"""The profile that is used if neither the plan nor an overlay sets the release."""
 MOST_MEMORY = 0.9
 """Largest share of this machine's memory for nodes."""
-"""The profile that is used if neither the plan nor an overlay sets the release."""
 RELEASES = {"bookworm": "debian-12", "trixie": DEFAULT_RELEASE}
 """The profile with the packages of each release."""
 Overlay = Mapping[str, Any]

@@ -16,15 +16,17 @@ from _pytest import junitxml
 from allure_pytest import plugin as allure_plugin
 from rich.console import Console
 
+from quorate.errors import InputError, LabError
+from quorate.files import write_text
 from quorate.paths import reports_of
 from quorate.progress import reporter
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about
-from quorate.report.allure import finish_run
-from quorate.report.verdicts import describe, spread
+from quorate.report.page import write_report
+from quorate.report.verdicts import describe, spread, table
 from quorate.runs.junit import correct, durations, summary
 from quorate.runs.repeats import repeated
-from quorate.runs.run_folder import LATEST, make_run, milestones, now, this_machine
+from quorate.runs.run_folder import FACTS, LATEST, PAGE, make_run, milestones, now, this_machine
 from quorate.runs.store import stored
 from quorate.runs.test_file import Selection, write_selection
 
@@ -135,7 +137,7 @@ def pytest_terminal_summary(
     if settings(config).repeat > 1:
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)
-            reporter.console.print(spread(repeats))
+            reporter.console.print(table(spread(repeats)))
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
@@ -146,10 +148,27 @@ def pytest_unconfigure(config: pytest.Config) -> None:
     if run is not None and BEGAN not in config.stash:
         shutil.rmtree(run, ignore_errors=True)  # no test began
     elif run is not None:
-        lines = [*summary(durations(run))]
-        for line in lines:
-            reporter.console.print(line, markup=False, soft_wrap=True)
-        finish_run(run, reporter, milestones.facts | {"durations": "; ".join(lines)})
-        milestones.reach("end")
-        milestones.facts |= {"ended": now(), **this_machine()}
-        milestones.write(run / "run.json")
+        try:
+            _finish(run, config.invocation_params.dir / config.option.xmlpath)
+        except (InputError, LabError, OSError) as error:
+            _say(f"no report: {error}")
+
+
+def _finish(run: Path, junit: Path) -> None:
+    """Store the facts of the run, and make its page. `--junitxml` may have named another file."""
+    if junit.is_file() and not (run / "junit.xml").exists():
+        shutil.copy(junit, run / "junit.xml")
+    _say(*summary(durations(run)))
+    milestones.reach("end")
+    milestones.facts |= {"ended": now(), **this_machine()}
+    milestones.write(run / FACTS)
+    if (run / "allure").is_dir():
+        lines = (f"{name}={value}\n" for name, value in milestones.facts.items())
+        write_text(run / "allure" / "environment.properties", "".join(lines))
+    write_report({run.name: run}, run / PAGE)
+    _say(f"report: {run / PAGE}")
+
+
+def _say(*lines: str) -> None:
+    for line in lines:
+        reporter.console.print(line, markup=False, soft_wrap=True)

@@ -1,7 +1,7 @@
 """The comparison of runs before and after a change, as one page."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
 from itertools import count
 from math import comb
@@ -9,32 +9,43 @@ from pathlib import Path
 from typing import Any
 
 from rich.console import Console
-from rich.markup import escape
-from rich.table import Table
 
-from quorate.files import write_text
 from quorate.judge.judgement import Verdict
 from quorate.report.drawing import draw_distributions
+from quorate.report.overview import Run
+from quorate.report.page import write_page
 from quorate.report.sentences import sentence
-from quorate.runs.comparison import Comparison, Outcome
+from quorate.report.verdicts import Rows, table
+from quorate.runs.comparison import Comparison, Pair
 from quorate.runs.effect import LEVEL, Measure
 
 WIDTH = 160
 
 
-def show(comparison: Comparison, page: Path | None = None) -> None:
-    """Print the comparison, and write the same as an HTML page, with a drawing of each measure.
+def show(comparison: Comparison) -> None:
+    """Print the comparison."""
+    console = Console(width=WIDTH)
+    console.print(*map(table, _tables(comparison).values()), sep="\n\n")
+    console.print("", *conclusions(comparison), sep="\n", markup=False)
+
+
+def write(comparison: Comparison, pairs: Sequence[Pair], page: Path) -> None:
+    """Write the comparison of these runs as a page, with a drawing of each measure.
 
     Raises:
+        InputError: a file of a run is damaged.
         LabError: the page cannot be written.
     """
-    console = Console(width=WIDTH, record=page is not None)
-    tables = _tests(comparison.outcomes), _measures(comparison.measures), _margins(comparison)
-    console.print(*tables, sep="\n\n")
-    console.print("", *conclusions(comparison), sep="\n", markup=False)
-    if page:
-        drawing = draw_distributions(comparison.measures) if comparison.measures else ""
-        write_text(page, console.export_html().replace("</body>", f"{drawing}\n</body>"))
+    sides = zip(("Before", "After"), zip(*pairs, strict=True), strict=True)
+    write_page(
+        "comparison",
+        page,
+        sides={side: [Run(run.resolve().name, run) for run in runs] for side, runs in sides},
+        outcomes=comparison.outcomes,
+        conclusions=conclusions(comparison),
+        tables=_tables(comparison),
+        svg=draw_distributions(comparison.measures) if comparison.measures else "",
+    )
 
 
 def plain(comparison: Comparison) -> dict[str, Any]:
@@ -66,33 +77,31 @@ def _hint(measures: Iterable[Measure]) -> str:
     return "" if max(pairs, default=0) >= needed else f"; that takes {needed} pairs: use --repeat"
 
 
-def _tests(outcomes: Iterable[Outcome]) -> Table:
-    table = Table("test", "before", "after", box=None, pad_edge=False)
-    for outcome in outcomes:
-        table.add_row(escape(outcome.test), _counts(outcome.before), _counts(outcome.after))
-    return table
+def _tables(comparison: Comparison) -> dict[str, Rows]:
+    tests = ((o.test, _counts(o.before), _counts(o.after)) for o in comparison.outcomes)
+    return {
+        "Verdicts": [("test", "before", "after"), *tests],
+        "Outages": [*_measures(comparison.measures)],
+        "Limits": [*_margins(comparison)],
+    }
 
 
 def _counts(verdicts: Iterable[Verdict]) -> str:
     return ", ".join(f"{count} {verdict}" for verdict, count in sorted(Counter(verdicts).items()))
 
 
-def _measures(measures: Iterable[Measure]) -> Table:
-    head = ("outage or phase (median)", "pairs", "before", "after", "typical difference", "")
-    table = Table(*head, box=None, pad_edge=False)
+def _measures(measures: Iterable[Measure]) -> Iterator[tuple[str, ...]]:
+    yield "outage or phase (median)", "pairs", "before", "after", "typical difference", "result"
     for one in measures:
         seconds = (f"{one.before_s:.1f} s", f"{one.after_s:.1f} s", _interval(one))
-        table.add_row(one.name, str(one.effect.pairs), *seconds, "differs" if one.real else "")
-    return table
+        yield one.name, str(one.effect.pairs), *seconds, "differs" if one.real else ""
 
 
-def _margins(comparison: Comparison) -> Table:
-    head = ("objective (worst value)", "limit", "before", "after", "left")
-    table = Table(*head, box=None, pad_edge=False)
+def _margins(comparison: Comparison) -> Iterator[tuple[str, ...]]:
+    yield "objective (worst value)", "limit", "before", "after", "left"
     for one in comparison.margins:
         seconds = (f"{one.limit_s:g} s", f"{one.before_s:.1f} s", f"{one.after_s:.1f} s")
-        table.add_row(one.objective, *seconds, f"{one.left:.0%}")
-    return table
+        yield one.objective, *seconds, f"{one.left:.0%}"
 
 
 def _interval(measure: Measure) -> str:

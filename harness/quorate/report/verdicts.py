@@ -4,6 +4,7 @@ import math
 from collections.abc import Iterable, Iterator, Sequence
 from statistics import median
 
+from rich.markup import escape
 from rich.table import Table
 
 from quorate.judge.judgement import Gap, Judgement, Outage, Service
@@ -12,6 +13,8 @@ from quorate.record.finding import Finding
 from quorate.report.sentences import limit, losses, sentence
 from quorate.runs.repeats import lengths
 
+Rows = list[tuple[str, ...]]
+"""A table for the terminal or a page. The first row is its head."""
 AT_ONCE_S = 0.05
 """An outage that begins within this time of the fault is shown as `at the fault`."""
 
@@ -81,18 +84,25 @@ def _losses(judged: Judgement, store: str) -> str:
     return found if isinstance(found, str) else losses(found.model_dump())
 
 
-def spread(repeats: Sequence[Judgement]) -> Table:
+def spread(repeats: Sequence[Judgement]) -> Rows:
     """Return a table of the outages and phases of a test's repeats. It never shows an average."""
-    head = ("", "times", "min", "median", "95 %", "max", "not over")
-    table = Table(*head, box=None, pad_edge=False)
+    rows: Rows = [("measure", "times", "min", "median", "95 %", "max", "not over")]
     for what, found in lengths(repeats).items():
         ordered = sorted(length.seconds for length in found)
         most = ordered[math.ceil(0.95 * len(ordered)) - 1]
         values = (ordered[0], median(ordered), most, ordered[-1])
         endless = sum(not length.over for length in found)
         shown = (f"{value:.1f} s" for value in values)
-        table.add_row(what, str(len(ordered)), *shown, str(endless or ""))
-    return table
+        rows.append((what, str(len(ordered)), *shown, str(endless or "")))
+    return rows
+
+
+def table(rows: Rows) -> Table:
+    """Return a table for the terminal."""
+    found = Table(*rows[0], box=None, pad_edge=False)
+    for row in rows[1:]:
+        found.add_row(*map(escape, row))
+    return found
 
 
 def _outages(service: Service) -> str:

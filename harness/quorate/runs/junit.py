@@ -35,6 +35,8 @@ class Case:
     """Pytest's result; None if it was skipped."""
     runs_again: bool = False
     """Whether it was invalid, and was to run again."""
+    skipped: str = ""
+    """Why it was skipped."""
 
     @property
     def harness_s(self) -> float:
@@ -116,6 +118,7 @@ def _read(file: Path, ids: Mapping[str, str]) -> Iterator[Case]:
             cluster_s=None if cluster_s is None else float(cluster_s),
             result=_result(case, invalid=INVALID in properties.items()),
             runs_again=INVALID in properties.items() and case.find("skipped") is not None,
+            skipped="".join(map(_first_line, case.iterfind("skipped"))),
         )
 
 

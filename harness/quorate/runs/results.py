@@ -20,6 +20,8 @@ class Result:
 
     run: str
     test: str
+    folder: Path
+    """Where its files are, if it has any."""
     judged: Judgement
     case: Case | None
     """None if pytest was killed before it wrote junit.xml."""
@@ -65,11 +67,11 @@ def _results(run: str, folder: Path) -> Iterator[Result]:
         attempts.setdefault(case.test, []).append(case)
     folders = judged_tests(folder)
     for test, judged in verdicts(folder).items():
-        tries = attempts.get(test, [])
+        tries, own = attempts.get(test, []), folders.get(test, folder / folder_name(test))
         for number, case in enumerate(tries[:-1], start=1):
-            before = _attempt(folders.get(test, folder) / f"invalid-{number}", case)
-            yield Result(run, test, before, case, ran_again=True)
-        yield Result(run, test, judged, tries[-1] if tries else None)
+            earlier = own / f"invalid-{number}"
+            yield Result(run, test, earlier, _attempt(earlier, case), case, ran_again=True)
+        yield Result(run, test, own, judged, tries[-1] if tries else None)
 
 
 def _attempt(folder: Path, case: Case) -> Judgement:

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 import psutil
 
@@ -18,6 +19,8 @@ from quorate.files import write_text
 from quorate.paths import CHECKOUT
 
 LATEST = "latest"
+FACTS, PLAN, PAGE = "run.json", "plan.json", "report.html"
+"""Files of a run."""
 
 
 def make_run(reports: Path) -> Path:
@@ -48,7 +51,7 @@ def point_latest(run: Path) -> None:
 
 def runs(reports: Path) -> Iterator[Path]:
     """Yield the folders of all runs that tested something, the oldest first."""
-    files = reports.glob("*/run.json")
+    files = reports.glob(f"*/{FACTS}")
     yield from sorted(file.parent for file in files if file.parent.name != LATEST)
 
 
@@ -72,6 +75,21 @@ def advice(run: Path) -> str:
     return f"name the folder of a run in reports/{newest}"
 
 
+def read_values(file: Path) -> dict[str, Any]:
+    """Read the facts or the plan of a run. They are empty if the run has no such file.
+
+    Raises:
+        InputError: it is damaged.
+    """
+    try:
+        found = json.loads(file.read_bytes()) if file.exists() else {}
+    except (OSError, ValueError, RecursionError):
+        found = None
+    if not isinstance(found, dict):
+        raise InputError(f"{file}: damaged; delete it to see the verdicts")
+    return found
+
+
 def now() -> str:
     """Return the time with the offset of its zone, as `2026-12-24T16:40:57+00:00`."""
     return datetime.now().astimezone().isoformat(timespec="seconds")
@@ -86,7 +104,8 @@ def this_machine() -> dict[str, str]:
         version += f", commit {commit}"
     memory_gib = psutil.virtual_memory().total / 2**30
     machine = f"{platform.node()}: {psutil.cpu_count()} processors, {memory_gib:.0f} GiB"
-    return {"quorate": version, "machine": f"{machine}, Linux {platform.release()}"}
+    user = os.environ.get("SUDO_USER") or psutil.Process().username()
+    return {"quorate": version, "user": user, "machine": f"{machine}, Linux {platform.release()}"}
 
 
 class Milestones:

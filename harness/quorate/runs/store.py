@@ -142,18 +142,19 @@ def differences(before: Judgement, now: Judgement) -> list[str]:
     """Return one line for each key that differs. A key in a mapping is `losses.web.redis`."""
     keys = None if before.format == now.format else {*FIGURES}
     old, new = (one.model_dump(mode="json", include=keys) for one in (before, now))
-    return list(_differences(old, new))
+    return [f"{key}: was {was}, is {value}" for key, was, value in differing(old, new)]
 
 
-def _differences(
+def differing(
     before: Mapping[str, Any], now: Mapping[str, Any], within: str = ""
-) -> Iterator[str]:
+) -> Iterator[tuple[str, str, str]]:
+    """Yield each key of nested mappings whose values differ, with both values as text."""
     for key in dict.fromkeys((*before, *now)):
         old, new = before.get(key), now.get(key)
         if isinstance(old, Mapping) and isinstance(new, Mapping):
-            yield from _differences(old, new, f"{within}{key}.")
+            yield from differing(old, new, f"{within}{key}.")
         elif old != new:
-            yield f"{within}{key}: was {_value(old)}, is {_value(new)}"
+            yield f"{within}{key}", _value(old), _value(new)
 
 
 def _value(value: object) -> str:

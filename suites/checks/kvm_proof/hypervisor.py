@@ -27,8 +27,6 @@ needs the same version."""
 CPUS, MEMORY_MIB, ROOT_MIB, WORK_MIB = 2, 8192, 8192, 20480
 """With one processor, the cluster did not settle within ten minutes."""
 OPTIONS = "panic=-1 kvm_amd.nested=1 systemd.hostname=hypervisor systemd.mask=libvirtd.service"
-NOT_NEEDED = {"nodejs", "npm"}
-"""Packages of the report tool. The hypervisor makes no report page."""
 LOCK = CHECKOUT / "requirements.lock"
 MARKER = re.compile(r" ; [^\\\n]*")
 """A condition on the Python release in the lock file. It is removed, because the two machines may
@@ -48,7 +46,7 @@ def build(state: State) -> Image:
             "no Debian release has this Python; make .venv anew with Python 3.11 or 3.13"
         )
     lines = [line.split() for line in HOST_PACKAGES.read_text().splitlines()]
-    packages = {words[1] for words in lines if len(words) == 2 and words[0] != "#"} - NOT_NEEDED
+    packages = {words[1] for words in lines if len(words) == 2 and words[0] != "#"}
 
     def assemble(work: Path) -> None:
         wheels, unconditional = work / "wheels", work / "requirements.lock"

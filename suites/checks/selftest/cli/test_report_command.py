@@ -1,12 +1,10 @@
 """Several runs become one table and one page."""
 
-import json
 import shutil
 
 import pytest
 from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge_file, unjudged
-from quorate.report import joined
 from quorate.runs.results import by_name
 from quorate.runs.store import write_verdict
 
@@ -25,11 +23,6 @@ def parts(tmp_path):
         folder = run / f"suites.one.py.test_{run.name}[web]"
         write_verdict(folder, judge_file(store_record(folder)))
         (run / "junit.xml").write_text(JUNIT.format(f"test_{run.name}[web]"))
-        (run / "allure").mkdir()
-        status = "passed" if run.name == "first" else "failed"
-        result = {"name": "test_it", "status": status, "start": 1}
-        (run / "allure" / f"{run.name}-result.json").write_text(json.dumps(result))
-        (run / "allure" / "environment.properties").write_text("profile=tcg\n")
     return runs
 
 
@@ -105,36 +98,6 @@ def test_an_observed_attempt_is_shown_with_its_own_verdict(quorate, tmp_path):
     assert "  doubt: as stored: invalid\n" in quorate("report", run).out
 
 
-def test_a_page_has_each_test_once_with_its_worst_result_and_all_others(
-    parts, tmp_path, monkeypatch
-):
-    (parts[0] / "allure" / "killed-result.json").write_text('{"name": "test_killed"}')
-    (parts[0] / "allure" / "a-attachment.txt").write_text("a story")
-    drawn: dict[str, str] = {}
-
-    def draw(results, page):
-        drawn.update((file.name, file.read_text()) for file in results.iterdir())
-        page.write_text("→", encoding="utf-8")
-
-    monkeypatch.setattr(joined, "write_html", draw)
-    for order in (parts, parts[::-1]):
-        joined.join_pages(by_name(order), tmp_path / "page.html")
-        found = [json.loads(text) for name, text in drawn.items() if name.endswith("-result.json")]
-        results = {result["name"]: result for result in found}
-        assert {name: one["status"] for name, one in results.items()} == {
-            "test_it": "failed",
-            "test_killed": "unknown",
-        }
-        steps = {step["name"]: step["status"] for step in results["test_it"]["steps"]}
-        assert steps == {"first: passed": "passed", "second: failed": "failed"}
-    assert sorted(drawn["environment.properties"].split()) == [
-        "first.profile=tcg",
-        "second.profile=tcg",
-    ]
-    assert drawn["a-attachment.txt"] == "a story"
-    assert (tmp_path / "page.html").read_text(encoding="utf-8") == "→"
-
-
 def test_runs_of_the_same_name_are_told_apart_and_one_run_counts_once(tmp_path):
     runs = [tmp_path / name for name in ("one/run", "two/run", "two/other")]
     for run in runs:
@@ -144,11 +107,11 @@ def test_runs_of_the_same_name_are_told_apart_and_one_run_counts_once(tmp_path):
     assert by_name([*runs, tmp_path / "latest"]) == dict(zip(names, runs, strict=True))
 
 
-def test_a_damaged_allure_result_is_named(quorate, parts):
+def test_a_damaged_file_of_a_run_is_named(quorate, parts):
     for damaged in ("{", "[]"):
-        (parts[0] / "allure" / "first-result.json").write_text(damaged)
+        (parts[0] / "run.json").write_text(damaged)
         done = quorate("report", *parts, "--page", parts[0] / "page.html")
-        done.refuses("first-result.json: damaged; delete it")
+        done.refuses("run.json: damaged; delete it")
 
 
 def test_a_folder_without_a_verdict_is_named(quorate, tmp_path):
@@ -161,10 +124,6 @@ def test_a_page_that_cannot_be_written_is_refused_before_the_table(quorate, part
     done = quorate("report", *parts, "--page", tmp_path)
     assert (done.code, done.out) == (2, "")
     assert f"--page {tmp_path}: is a folder; name a file" in done.err
-    shutil.rmtree(parts[0] / "allure")
-    done = quorate("report", *parts, "--page", tmp_path / "page.html")
-    assert (done.code, done.out) == (2, "")
-    assert f"{parts[0]}: no Allure results in it; leave out --page" in done.err
 
 
 def test_a_test_without_its_folder_is_judged_as_damaged(quorate, parts):

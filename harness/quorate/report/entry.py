@@ -1,0 +1,122 @@
+"""What the page says of one result: its promise, its worst outage, its losses, its evidence."""
+
+import hashlib
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.judge.judgement import Judgement
+from quorate.judge.measures.write_loss import Losses
+from quorate.record.events import Versions
+from quorate.record.timeline import Damaged, read
+from quorate.report.lanes import Lanes, lanes
+from quorate.report.sentences import losses
+from quorate.report.story import story
+from quorate.runs import test_file
+from quorate.runs.results import Result
+from quorate.runs.store import TIMELINE, other_version
+
+NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
+"""The id of a test, or the name of its folder."""
+
+
+class Longest(NamedTuple):
+    """The longest outage of a service. One that misses its limit sorts after all others."""
+
+    missed: bool
+    length_s: float
+    service: str
+    limit_s: float
+    """0 if the test states none."""
+    over: bool
+
+
+@dataclass(frozen=True)
+class Recorded:
+    """What the page needs of a record. Hundreds of whole records would not fit into memory."""
+
+    problem: str = ""
+    """Why the record cannot be read."""
+    digest: str = ""
+    acceleration: str = ""
+    lanes: Lanes | None = None
+    story: tuple[str, ...] = ()
+    versions: dict[str, dict[str, str]] = field(default_factory=dict)
+    """By node."""
+
+
+class Entry:
+    """One result of a test. `number` is its place on the page."""
+
+    def __init__(self, number: int, result: Result) -> None:
+        self.number = number
+        self.result = result
+        self.judged = result.judged
+        self.about = test_file.read(result.folder.parent if result.ran_again else result.folder)
+        self.function, self.variant = parts(result.test)
+        self.promise = promise_of(self.about.model_copy(update={"id": result.test}))
+        self.longest = max(_longest(result.judged), default=None)
+        self.recorded = _recorded(result.folder) if self.is_observed else Recorded()
+
+    @property
+    def is_observed(self) -> bool:
+        """Whether clients used the guests. A test of the installation has none."""
+        return bool(self.judged.reads)
+
+    @property
+    def damaged_stores(self) -> list[str]:
+        """The stores that did not keep the writes as they acknowledged them."""
+        whole = (Losses(), losses({}))  # an earlier release stored the sentence
+        return [store for store, found in self.judged.losses.items() if found not in whole]
+
+    @property
+    def unread_stores(self) -> list[str]:
+        """The stores of which nobody knows whether they kept their writes."""
+        return [store for store in self.judged.acknowledged if store not in self.judged.losses]
+
+    @property
+    def files(self) -> list[Path]:
+        """The record, the verdict and the evidence."""
+        return sorted(file for file in self.result.folder.glob("*") if file.is_file())
+
+
+def parts(test: str) -> tuple[str, str]:
+    """Return the function of a test, and its parameters."""
+    found = NAME.fullmatch(test)
+    assert found, "it matches any text"
+    return found["function"], found["variant"] or ""
+
+
+def promise_of(about: test_file.About) -> str:
+    """Return the first paragraph of a test's docstring, or else the words of its name."""
+    name = re.split(r"[.:]", parts(about.id)[0])[-1].removeprefix("test_").replace("_", " ")
+    first = re.split(r"\n\s*\n", about.promise.strip())[0]
+    return " ".join(first.split()) or name.capitalize()
+
+
+def _longest(judged: Judgement) -> Iterator[Longest]:
+    for access, services in (("reads", judged.reads), ("writes", judged.writes)):
+        for name, service in services.items():
+            own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]
+            limit_s = min((one.limit for one in own if one.limit), default=0.0)
+            for outage in service.outages:
+                missed = 0 < limit_s < outage.length_s
+                yield Longest(missed, outage.length_s, f"{name} {access}", limit_s, outage.over)
+
+
+def _recorded(folder: Path) -> Recorded:
+    digest = ""
+    with suppress(OSError):  # `read` names the problem
+        digest = hashlib.sha256((folder / TIMELINE).read_bytes()).hexdigest()
+    if other := other_version(folder):
+        return Recorded(other, digest)
+    try:
+        record = read(folder / TIMELINE)
+    except Damaged as damage:
+        return Recorded(str(damage), digest)
+    versions = {event.node: event.found for event in record.of(Versions)}
+    acceleration = record.opened.acceleration
+    return Recorded("", digest, acceleration, lanes(record), tuple(story(record)), versions)

@@ -1,0 +1,119 @@
+"""The timeline of a test as lanes on one clock: faults, nodes, guests and their clients."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from itertools import count
+from typing import NamedTuple
+
+from quorate.judge.measures.outage import Outage, reads, writes
+from quorate.judge.measures.phases import phases
+from quorate.judge.measures.spans import Span, primary, running
+from quorate.judge.measures.write_loss import stores_of
+from quorate.record.journal_lines import members_of, memberships, quorum_changes
+from quorate.record.power import off, suspended
+from quorate.record.timeline import Record
+
+MOST_TICKS = 5
+"""As many fit on a phone."""
+
+
+class Bar(NamedTuple):
+    """A period in a lane."""
+
+    from_s: float
+    until_s: float
+    text: str
+    kind: str
+    """Its class in the style sheet."""
+
+
+@dataclass(frozen=True)
+class Lanes:
+    """What happened in a test, in seconds since its first fault."""
+
+    from_s: float
+    until_s: float
+    bars: dict[str, list[Bar]]
+    """By the name of the lane."""
+
+    def percent(self, at_s: float) -> float:
+        """Return the place of a moment in the drawing."""
+        return round(100 * (at_s - self.from_s) / (self.until_s - self.from_s), 2)
+
+    @property
+    def ticks_s(self) -> range:
+        """Round moments for the axis."""
+        steps = (digit * 10**power for power in count() for digit in (1, 2, 5))
+        step = next(one for one in steps if one * MOST_TICKS >= self.until_s - self.from_s)
+        return range(0, int(self.until_s) + 1, step)
+
+
+def lanes(record: Record) -> Lanes | None:
+    """Return the lanes of the time that was observed; None if the test injected no fault in it."""
+    from_s, until_s = record.settled_s, record.observed_until_s
+    if not record.faults or until_s <= from_s:
+        return None
+    zero_s = record.faults[0].at_s
+
+    def observed(bars: Iterable[Bar]) -> Iterator[Bar]:
+        for bar in bars:
+            begin_s, end_s = max(bar.from_s, from_s), min(bar.until_s, until_s)
+            if begin_s < end_s:
+                yield bar._replace(from_s=begin_s - zero_s, until_s=end_s - zero_s)
+
+    found = {name: [*observed(bars)] for name, bars in _all(record)}
+    return Lanes(from_s - zero_s, until_s - zero_s, found)
+
+
+def _all(record: Record) -> Iterator[tuple[str, Iterable[Bar]]]:
+    for number, fault in enumerate(record.faults, start=1):
+        bar = Bar(fault.at_s, record.lifted_s(fault) or record.end_s, fault.fault, "fault")
+        yield f"fault {number}", [bar]
+    for node in record.opened.nodes:
+        yield from _of_node(record, node)
+    for guest in record.opened.guests:
+        yield from _of_guest(record, guest)
+
+
+def _of_node(record: Record, node: str) -> Iterator[tuple[str, Iterable[Bar]]]:
+    """Yield its power, and its membership and quorum if it lost them."""
+    frozen = [Bar(*period, "frozen", "away") for period in suspended(record, node)]
+    yield f"{node} power", [*(Bar(*period, "off", "away") for period in off(record, node)), *frozen]
+    reports = ((line.at_s, members_of(record, line)) for line in memberships(record))
+    half = len(record.opened.nodes) / 2
+    member = [(at_s, node in members) for at_s, members in reports if len(members) > half]
+    quorum = [(line.at_s, has) for line, has in quorum_changes(record) if line.node == node]
+    for name, changes in (("member", member), ("quorum", quorum)):
+        if bars := [*_without(changes, f"no {name}")]:
+            yield f"{node} {name}", bars
+
+
+def _without(changes: Iterable[tuple[float, bool]], text: str) -> Iterator[Bar]:
+    since_s = None
+    for at_s, has in (*changes, (float("inf"), True)):
+        if not has and since_s is None:
+            since_s = at_s
+        elif has and since_s is not None:
+            yield Bar(since_s, at_s, text, "away")
+            since_s = None
+
+
+def _of_guest(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]:
+    yield f"{guest} primary", _places(record, primary(record, guest))
+    yield f"{guest} runs", _places(record, running(record, guest))
+    if found := phases(record, guest, reads(record, guest)):
+        bars = [Bar(p.begin.seen_s, p.end.seen_s, f"until {p.end.what}", "phase") for p in found]
+        yield f"{guest} phases", bars
+    yield f"{guest} reads", _outages(reads(record, guest))
+    for store in stores_of(record, guest):
+        yield f"{store} writes", _outages(writes(record, store))
+
+
+def _places(record: Record, spans: Iterable[Span]) -> Iterator[Bar]:
+    for span in spans:
+        side = "upper" if span.node in record.opened.data_nodes[:1] else "lower"
+        yield Bar(span.first_s, span.last_s, span.node, side)
+
+
+def _outages(outages: Iterable[Outage]) -> list[Bar]:
+    return [Bar(o.began_s, o.ended_s, "out" if o.over else "still out", "out") for o in outages]

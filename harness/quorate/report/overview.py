@@ -1,0 +1,151 @@
+"""What the page says of all results together: the verdict, the cluster, and what was not tested."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from quorate.judge.invariants.catalogue import CATALOGUE
+from quorate.judge.judgement import Judgement, Verdict
+from quorate.plan.load import load
+from quorate.report.entry import Entry
+from quorate.runs.junit import cases
+from quorate.runs.repeats import REPEAT
+from quorate.runs.results import WORST, results, worst
+from quorate.runs.run_folder import FACTS, PLAN, read_values
+from quorate.runs.store import differing
+from quorate.runs.test_file import About, Selection, folder_name, read_selection
+
+FAMILIES = {
+    "power": "power and whole machines",
+    "network": "networks",
+    "storage": "disks",
+    "process": "daemons and guests",
+    "fencing": "fence devices",
+    "operations": "steps of an operator",
+    "exhaustion": "exhausted resources",
+    "capacity": "capacity",
+}
+"""The families of faults, by their marks."""
+
+
+class Run:
+    """The files of a run. One that was killed, or is of an earlier release, lacks some."""
+
+    def __init__(self, name: str, folder: Path) -> None:
+        self.name = name
+        self.folder = folder
+        self.facts = read_values(folder / FACTS)
+        self.plan = read_values(folder / PLAN)
+        self.selection = read_selection(folder)
+
+    @property
+    def settings(self) -> list[tuple[str, str, str]]:
+        """Each key of the plan that differs from the reference plan, its value there and here."""
+        return [*differing(load().model_dump(mode="json"), self.plan)] if self.plan else []
+
+
+class Overview:
+    """The results of one or more runs, the worst first.
+
+    Raises:
+        InputError: a file of a run is damaged.
+    """
+
+    def __init__(self, runs: Mapping[str, Path]) -> None:
+        found = results(runs)
+        ordered = sorted(found, key=lambda r: (r.ran_again, WORST.index(r.judged.verdict)))
+        self.runs = [Run(*run) for run in runs.items()]
+        self.entries = [Entry(*numbered) for numbered in enumerate(ordered, start=1)]
+        self.final = [entry for entry in self.entries if not entry.result.ran_again]
+        self.valid = [entry for entry in self.final if entry.judged.verdict is not Verdict.INVALID]
+        self.verdicts = worst(found)
+        self.counts = Counter(self.verdicts.values())
+        self.unfinished = self._without_result(selected=True)
+        self.left_out = self._without_result(selected=False)
+
+    @property
+    def verdict(self) -> Verdict:
+        """The worst verdict. Without a result of each selected test, it is no pass."""
+        whole = Verdict.PASS if self.verdicts and not self.unfinished else Verdict.INVALID
+        return min([whole, *self.verdicts.values()], key=WORST.index)
+
+    @property
+    def worst_outage(self) -> Entry | None:
+        """The valid result with the longest outage, of those that miss a limit if there are any."""
+        entries = {entry.longest: entry for entry in self.valid if entry.longest}
+        return entries[max(entries)] if entries else None
+
+    @property
+    def acknowledged(self) -> int:
+        """The number of acknowledged writes that were looked for in their stores."""
+        verdicts = (entry.judged for entry in self.valid)
+        return sum(one.acknowledged.get(store, 0) for one in verdicts for store in one.losses)
+
+    @property
+    def is_emulated(self) -> bool:
+        """Whether any test ran in emulation."""
+        recorded = (entry.recorded.acceleration for entry in self.entries)
+        return "tcg" in (*recorded, *(run.facts.get("profile") for run in self.runs))
+
+    @property
+    def promises(self) -> list[list[Entry]]:
+        """The results of each test function."""
+        groups: dict[str, list[Entry]] = {}
+        for entry in self.entries:
+            groups.setdefault(folder_name(entry.function), []).append(entry)
+        return [*groups.values()]
+
+    @property
+    def repeats(self) -> dict[str, list[Judgement]]:
+        """The valid verdicts of each test that a run repeated. Runs may differ in their cluster."""
+        groups: dict[str, list[Judgement]] = {}
+        for one in (entry.result for entry in self.valid):
+            groups.setdefault(f"{REPEAT.sub('', one.test)} in {one.run}", []).append(one.judged)
+        return {test: found for test, found in groups.items() if found[1:]}
+
+    def families(self, *, tested: bool) -> list[str]:
+        """Return the families of faults that have a valid result, or those without one.
+
+        Both are empty if the tests do not name their families.
+        """
+        marks = {mark for entry in self.valid for mark in entry.about.marks}
+        if any(e.is_observed and not FAMILIES.keys() & {*e.about.marks} for e in self.valid):
+            return []
+        return [words for mark, words in FAMILIES.items() if (mark in marks) is tested]
+
+    def invariants(self) -> Iterator[tuple[str, str, Counter[str]]]:
+        """Yield each invariant's number, its words, and in how many valid tests it was held."""
+        known = [entry.judged.invariants for entry in self.valid if entry.judged.invariants]
+        for number in dict.fromkeys(one.number for one in CATALOGUE) if known else ():
+            words = "; ".join(one.sentence for one in CATALOGUE if one.number == number)
+            yield number, words, Counter(states.get(number, "not tested") for states in known)
+
+    def versions(self, run: Run) -> dict[str, dict[str, str]]:
+        """Return the version of each program of the stack in a run, by node."""
+        own = (entry.recorded.versions for entry in self.entries if entry.result.run == run.name)
+        return max(own, key=len, default={})
+
+    def _without_result(self, *, selected: bool) -> dict[str, tuple[About, str]]:
+        """Return the tests that were selected, or left out, and have no result, and why."""
+        found = {}
+        for run in self.runs:
+            for test, why in _selected(run) if selected else _left_out(run):
+                if folder_name(test.id) not in self.verdicts:
+                    found[test.id] = test, why
+        return found
+
+
+def _selected(run: Run) -> Iterator[tuple[About, str]]:
+    """Yield each test that was to run, and why it may have no result."""
+    tests = {folder_name(test.id): test for test in (run.selection or Selection()).selected}
+    for case in cases(run.folder):
+        if case.skipped:
+            yield tests.pop(folder_name(case.test), About(id=case.test)), f"skipped: {case.skipped}"
+    yield from ((test, "the run ended before its result") for test in tests.values())
+
+
+def _left_out(run: Run) -> Iterator[tuple[About, str]]:
+    selection = run.selection or Selection()
+    options = {"-m": selection.mark, "-k": selection.keyword}
+    given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
+    return ((test, f"left out by {given or 'an option'}") for test in selection.left_out)
