@@ -23,22 +23,38 @@ def test_my_guest_survives_a_power_cut(cluster, guest, probe, inject, objectives
 """A user's test, without type annotations."""
 
 
-def install(folder: Path) -> Path:
-    """Build the wheel and install it into an environment in `folder`. Return its Python.
+def install(folder: Path, way: str = "sdist") -> Path:
+    """Install Quorate into an environment in `folder`, in one of the `WAYS`. Return its Python.
 
     The environment uses the libraries of this one, because a second copy would take a minute.
     """
-    source, environment = folder / "source", folder / "venv"
+    source, python = folder / "source", folder / "venv" / "bin" / "python"
     copy_checkout(SOURCES, source)
-    _python(sys.executable, "venv", "--without-pip", str(environment))
-    quiet = ("--quiet", "--no-deps", "--disable-pip-version-check")
-    dist = f"--wheel-dir={folder / 'dist'}"
-    _python(sys.executable, "pip", "wheel", *quiet, "--no-build-isolation", dist, str(source))
-    python = environment / "bin" / "python"
-    (wheel,) = (folder / "dist").glob("*.whl")
-    _python(sys.executable, "pip", "--python", str(python), "install", *quiet, str(wheel))
+    _run(sys.executable, "-m", "venv", "--without-pip", folder / "venv")
     (packages(python) / "libraries.pth").write_text(sysconfig.get_path("purelib") + "\n")
+    pip(python, "--no-deps", "--no-build-isolation", "--ignore-installed", WAYS[way](source))
     return python
+
+
+def pip(python: Path, *arguments: str) -> None:
+    """Install packages into an environment."""
+    _run(python, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", *arguments)
+
+
+def _sdist(source: Path) -> str:
+    _run(sys.executable, "-m", "hatchling", "build", "--target=sdist", cwd=source)
+    return str(next(source.glob("dist/*.tar.gz")))
+
+
+def _repository(source: Path) -> str:
+    git = ("git", "-c", "user.name=test", "-c", "user.email=test@example.net")
+    for words in (("init", "-q"), ("add", "."), ("commit", "-qm", "Test")):
+        _run(*git, *words, cwd=source)
+    return f"git+{source.as_uri()}"
+
+
+WAYS = {"folder": str, "sdist": _sdist, "git": _repository}
+"""Each returns what pip installs, for a copy of the checkout."""
 
 
 def packages(python: Path) -> Path:
@@ -58,5 +74,5 @@ def elsewhere() -> dict[str, str]:
     return {key: value for key, value in os.environ.items() if key != "PYTHONPATH"}
 
 
-def _python(python: str, module: str, *words: str) -> None:
-    subprocess.run([python, "-m", module, *words], check=True, env=elsewhere())
+def _run(*words: str | Path, cwd: Path | None = None) -> None:
+    subprocess.run(words, check=True, cwd=cwd, env=elsewhere())
