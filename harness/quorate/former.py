@@ -25,7 +25,7 @@ RENAMED = {"HttpSample": "Read", "HttpHeld": "ReadHeld", "DrbdChange": "ReplicaC
 def find(name: str) -> ModuleSpec | None:
     """Return how to import a module by its former name, or None if the name is not ours."""
     if _is_ours(name) and (name in moved() or find_spec(_new(name))):
-        return ModuleSpec(name, FormerName())
+        return ModuleSpec(name, FormerName(), is_package=name in moved())
     return None
 
 

@@ -3,6 +3,7 @@
 import os
 import shutil
 import subprocess
+import sys
 import tomllib
 from pathlib import Path
 
@@ -87,9 +88,53 @@ def test_a_suite_written_for_the_former_name_goes_on(python, tmp_path):
     suite = own_suite(tmp_path / "suite")
     test = suite / "test_own.py"
     test.write_text(test.read_text().replace("from quorate import", "from harness import"))
-    listed = run(python, "-m", "pytest", "-p", "no:cacheprovider", "--collect-only", cwd=suite)
+    (suite / "conftest.py").write_text('pytest_plugins = ["harness.pytest_plugin.plugin"]')
+    listed = run(python, "-m", "pytest", "--accel=tcg", "--collect-only", cwd=suite)
     assert "test_my_guest_survives_a_power_cut[web]" in listed.stdout, listed.stderr
     assert "OldName: the package `harness` is now `quorate`" in listed.stdout
+
+
+FORMER = """
+from importlib import import_module
+from importlib.util import find_spec
+
+assert find_spec("fixtures") is {checkout} None, "other programs ask whether PyPI's is there"
+
+from harness.faults.network import CarrierLoss
+from harness.lab.state import HOME, State
+from harness.record.events import HttpSample
+from harness.record.events.client import Read
+from fixtures.lab import verify
+from fixtures.stack.component import Component
+from suites.monitors import reacted
+from suites.refused_promotion import expect_refused_promotion
+
+import quorate.former
+
+assert (CarrierLoss, HttpSample) == (quorate.CarrierLoss, Read)
+assert find_spec("harness.nothing") is None
+for name in quorate.former.moved():
+    assert not hasattr(import_module(name), "nothing")  # imports each of its new modules
+"""
+
+
+@pytest.mark.parametrize("checkout", [False, True], ids=["installed", "checkout"])
+def test_modules_that_were_merged_keep_their_names(python, tmp_path, checkout):
+    python, folder = (sys.executable, CHECKOUT) if checkout else (python, tmp_path)
+    done = run(python, "-c", FORMER.format(checkout="not" * checkout), cwd=folder)
+    assert done.returncode == 0, done.stderr
+    assert "network.CarrierLoss` is now `quorate.faults.links.CarrierLoss`" in done.stderr
+
+
+def test_a_command_keeps_its_former_name(python, tmp_path):
+    done = run(python, "-m", "harness.cli", "--version", cwd=tmp_path)
+    assert "0.2.0" in done.stdout, done.stderr
+
+
+def test_a_folder_of_another_project_may_be_called_harness(python, tmp_path):
+    (tmp_path / "harness").mkdir()
+    (tmp_path / "harness" / "errors.py").write_text("print('theirs')")
+    assert run(python, "-c", "import harness.errors", cwd=tmp_path).stdout == "theirs\n"
 
 
 NEIGHBOUR = """
