@@ -95,14 +95,12 @@ def show_progress(config: pytest.Config) -> None:
     descriptor before, and lets pytest write to the copy as well, to keep the output in order.
     """
     output = config.pluginmanager.get_plugin("terminalreporter")
-    if output is None:  # a worker of pytest-xdist has no terminal, but that of the controller
-        given = vars(config)["workerinput"]
-        with suppress(OSError):  # it is a socket, for instance
-            file = Path(given["quorate_terminal"])
-            screen = file.open("a", buffering=1, errors="replace")
-            config.add_cleanup(screen.close)
-            reporter.console = Console(file=screen, highlight=False, force_terminal=False)
-            reporter.prefix = f"{given['workerid']}: "
+    if given := getattr(config, "workerinput", None):  # pytest-xdist passes on only its stderr
+        screen = os.fdopen(os.dup(2), "w", buffering=1, errors="replace")
+        config.add_cleanup(screen.close)
+        reporter.console = Console(file=screen, highlight=False, force_terminal=False)
+        reporter.prefix = f"{given['workerid']}: "
+    if given or output is None:
         return
     terminal = config.get_terminal_writer()
     original = terminal._file

@@ -9,7 +9,6 @@ Both import little before a test uses the cluster, as plugin.py does.
 from __future__ import annotations
 
 import json
-import os
 import time
 from itertools import count
 from pathlib import Path
@@ -22,8 +21,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-FOLDER, TERMINAL = "quorate_run", "quorate_terminal"
-"""The keys of `workerinput`."""
+FOLDER = "quorate_run"
+"""The key of `workerinput`."""
 REPORT = "quorate"
 """The key of `workeroutput`."""
 
@@ -37,9 +36,8 @@ class Controller:
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_configure_node(self, node: Any) -> None:
-        """Tell a worker the folder of the run, and where to show progress: its output is lost."""
+        """Tell a worker the folder of the run."""
         node.workerinput[FOLDER] = str(self._folder)
-        node.workerinput[TERMINAL] = f"/proc/{os.getpid()}/fd/1"
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_xdist_node_collection_finished(self, node: Any) -> None:

@@ -39,7 +39,7 @@ def test_workers_have_labs_of_their_own_and_one_run(pytester):
     result = run_beside(pytester, "assert number == 1")
     result.assert_outcomes(passed=1, failed=1)
     assert result.ret == Exit.FAILED
-    result.stdout.fnmatch_lines_random(["gw0: building: *", "gw1: building: *"])
+    result.stderr.fnmatch_lines_random(["gw0: building: *", "gw1: building: *"])
     assert {lab.name for lab in (pytester.path / "labs").iterdir()} >= {"default", "default-gw1"}
     (run,) = (one for one in (pytester.path / "reports").iterdir() if not one.is_symlink())
     assert {"junit.xml", "log.txt", "run.json"} <= {file.name for file in run.iterdir()}
