@@ -38,3 +38,5 @@ class Expected:
     """The fact of the stack behind the lines."""
     within: tuple[Period, ...] = ()
     """The periods in which the lines are expected; none for at any time."""
+    beside: str = ""
+    """If given, a line that the same node must log at about that time, as a regular expression."""

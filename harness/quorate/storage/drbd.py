@@ -172,6 +172,12 @@ EXPECTED = (
         (Period.IN_FAULT, Period.AT_BOOT),
     ),
     Expected(
+        rf"^kernel: {_DEVICE}: fence-peer helper broken, returned 1$",
+        "the handler exits with 1 if the replicas have connected again, and need no fencing",
+        _IN_FAULT,
+        beside=r"^crm-fence-peer\.sh: WARNING All peer disks are UpToDate",
+    ),
+    Expected(
         r"^kernel: WARNING: \S+ \d+ PID: \d+ at kernel/rcu/tree_plugin\.h:\d+ "
         r"rcu_note_context_switch\+.* drbd_uuid_new_current\+\S+ \[drbd\] +w_after_conn_state_ch\+",
         "once the peer is fenced, DRBD 8.4 in Linux 6.1 creates a new current UUID on the survivor "

@@ -1,6 +1,6 @@
 """The list of all invariants, I1 to I13. They must hold in every test, whatever it tests.
 
-This is the one source of their numbers and sentences. The table in README.md repeats them, and a
+This is the one source of their numbers and sentences. docs/verdicts.md repeats them, and a
 self-test keeps it in step.
 """
 
@@ -42,7 +42,7 @@ class Invariant:
     number: str
     """`I1` to `I13`. Several entries may share a number. Their rules begin with it."""
     sentence: str
-    """The property in words, as README.md lists it."""
+    """The property in words, as the manual lists it."""
     check: Callable[[Record], Iterator[Finding]]
     """Yields a finding for each breach."""
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.judge.invariants.error_lines import ErrorLine, error_lines
 from quorate.judge.invariants.periods import PERIODS
-from quorate.record.events import ExpectedError
+from quorate.record.events import ExpectedError, JournalLine
 from quorate.record.expected_lines import Expected, Period
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
@@ -14,6 +14,8 @@ from quorate.storage import storage
 MOST_SHOWN = 5
 LONGEST = 200
 """Longest text shown, in characters. libvirt quotes whole command lines."""
+BESIDE_S = 5.0
+"""Longest time between two lines about one event. A handler ended 0.3 s after its last line."""
 _EARLY = (
     "the controller of Pacemaker 2.1 publishes its feature set when it has joined, and does not "
     "wait for the attribute manager, which was 0.04 s late; pacemakerd reports one that crashes"
@@ -101,7 +103,15 @@ def _covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
     """Return whether the line matches, at a time when it is expected."""
     if re.search(expected.pattern, line.full_text) is None:
         return False
+    if expected.beside and not _logged_beside(record, line, expected.beside):
+        return False
     return not expected.within or any(PERIODS[one](record, line) for one in expected.within)
+
+
+def _logged_beside(record: Record, line: ErrorLine, pattern: str) -> bool:
+    own = (other for other in record.of(JournalLine) if other.node == line.machine)
+    near = (other for other in own if abs(other.at_s - line.at_s) <= BESIDE_S)
+    return any(re.search(pattern, f"{other.who}: {other.text}") for other in near)
 
 
 def _finding(same: Sequence[ErrorLine]) -> Finding:

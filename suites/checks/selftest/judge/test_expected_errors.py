@@ -239,3 +239,20 @@ def test_noise_may_come_after_its_moment_by_the_uncertainty_of_its_clock():
     )
     assert len(found(done, noise)) == 1
     assert found(done, noise, clock) == []
+
+
+@pytest.mark.parametrize(
+    ("at_s", "node", "disks", "expected"),
+    [
+        (15, "alpha", "All peer disks are UpToDate! Did not place the constraint.", True),
+        (25, "alpha", "All peer disks are UpToDate (again), trying to remove", True),
+        (14, "alpha", "All peer disks are UpToDate!", False),
+        (20, "bravo", "All peer disks are UpToDate!", False),
+        (20, "alpha", "My disk(s) are NOT all UpToDate", False),
+    ],
+)
+def test_a_handler_may_give_up_only_if_the_replicas_have_connected(at_s, node, disks, expected):
+    text = "drbd web: fence-peer helper broken, returned 1"
+    broken = line(20, "alpha", "kernel", text, priority=3)
+    reason = line(at_s, node, "crm-fence-peer.sh", f"WARNING {disks}")
+    assert (found(cut(10, "alpha"), reason, broken) == []) is expected
