@@ -11,11 +11,13 @@ from quorate.build.upgrade import upgrade, with_versions
 from quorate.changes.change import Change, check_keys
 from quorate.changes.derive import derive
 from quorate.errors import ClusterError, InputError, first_line
+from quorate.host.checks import Verdict
+from quorate.host.doctor import speed
 from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab import Lab
 from quorate.observe.agent_control import AgentControl, agent_digest
 from quorate.plan.load import Overlay, resolve
-from quorate.plan.plan import Plan
+from quorate.plan.plan import Acceleration, Plan
 from quorate.progress import log, reporter
 from quorate.runs.run_folder import milestones
 from quorate.waiting import wait_for
@@ -114,9 +116,18 @@ def _taken_over(lab: Lab, *, keep: bool) -> bool:
 
 
 def _build(lab: Lab, *, keep: bool) -> None:
+    _warn_if_slow(lab)
     lab.boot(keep=keep)
     build(lab, load_stack(lab.plan.stack))
     _settle(lab)
+
+
+def _warn_if_slow(lab: Lab) -> None:
+    """Say before minutes of building that tests may be invalid. Another rate needs a new build."""
+    if lab.accel is Acceleration.TCG:
+        found = speed(lab.plan.clock_rate)
+        if found.verdict is not Verdict.OK:
+            reporter.console.print(found.detail, markup=False, soft_wrap=True)
 
 
 def _settle(lab: Lab) -> None:

@@ -55,7 +55,7 @@ def examine(state: State, plan_file: Path) -> list[Finding]:
         checks.tun(TUN),
         checks.namespaces(),
         acceleration(state),
-        speed(plan_file),
+        speed(load(plan_file).clock_rate),
         lab(state),
     ]
 
@@ -85,21 +85,16 @@ def acceleration(state: State) -> Finding:
     return Finding("acceleration", Verdict.OK, detail)
 
 
-def speed(plan_file: Path) -> Finding:
-    """Compare this machine's speed with that of the one on which emulation's limits were measured.
-
-    Raises:
-        InputError: the plan cannot be used.
-    """
-    plan = load(plan_file)
+def speed(clock_rate: float) -> Finding:
+    """Compare this machine's speed with that of the one on which the limits were measured."""
     with busy_processors():
         stolen = psutil.cpu_times_percent(interval=BUSY_S).steal / 100
         measured_ns = median(step_ns() for _ in range(MEASURES))
-    factor = measured_ns * plan.clock_rate / REFERENCE_NS / (1 - min(0.9, stolen))
+    factor = measured_ns * clock_rate / REFERENCE_NS / (1 - min(0.9, stolen))
     detail = f"emulation takes {factor:.1f} times as long as its limits expect"
     if factor <= MOST_SLOWNESS:
         return Finding("speed", Verdict.OK, detail)
-    rate = max(0.1, round(plan.clock_rate / factor, 1))
+    rate = max(0.1, round(clock_rate / factor, 1))
     return Finding("speed", Verdict.NOTE, f"{detail}; for tests, add `--set clock_rate={rate}`")
 
 

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 import pytest
 from quorate.build import living as module
+from quorate.host.checks import Finding, Verdict
 from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab_host import LabHost
 from quorate.observe.agent_control import PORT
@@ -78,3 +79,15 @@ def test_a_cluster_with_unequal_copies_has_not_settled(making, monkeypatch, cloc
     with pytest.raises(Timeout, match="both copies of each disk are equal"):
         module._settle(making)
     assert clock.now_s - begin_s >= module.EQUAL.total_seconds()
+
+
+@pytest.mark.parametrize("verdict", [Verdict.OK, Verdict.NOTE])
+def test_a_slow_machine_is_named_before_the_build(lab, monkeypatch, terminal, verdict):
+    def boot(**_):
+        raise InterruptedError
+
+    monkeypatch.setattr(lab, "boot", boot)
+    monkeypatch.setattr(module, "speed", lambda _: Finding("speed", verdict, "a lower rate"))
+    with pytest.raises(InterruptedError):
+        module._build(lab, keep=False)
+    assert ("a lower rate" in terminal.getvalue()) is (verdict is Verdict.NOTE)
