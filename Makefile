@@ -27,7 +27,7 @@ lint: ready-dev ## style, types and the direction of imports
 
 prove: ready ## test the verdicts: break clusters and observers on the real lab
 	$(BIN)/pytest suites/checks/prove $(ARGS)
-	$(BIN)/python -m suites.checks.prove
+	$(BIN)/python -m suites.checks.prove $(ARGS)
 
 night: ready ## run all suites, and join their reports (hours); continues after an interrupt
 	$(BIN)/python -m suites.night $(ARGS)

@@ -7,6 +7,7 @@ the healthy cluster.
 
     python -m suites.checks.prove                 # all broken clusters
     python -m suites.checks.prove stickiness-0    # one of them
+    python -m suites.checks.prove --accel tcg     # options after the names are passed to pytest
 """
 
 import re
@@ -15,6 +16,7 @@ import sys
 import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from itertools import takewhile
 
 from quorate.changes.change import BROKEN, Change, load_change
 from quorate.errors import Exit, InputError
@@ -110,12 +112,12 @@ def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proo
     return proof
 
 
-def proofs(changes: Sequence[Change]) -> list[Proof]:
+def proofs(changes: Sequence[Change], options: Sequence[str]) -> list[Proof]:
     """Run the tests of all changes, at last on the healthy cluster. The lab stays up."""
     selections = dict.fromkeys(tuple(change.test) for change in changes)
     tests = dict.fromkeys(test for selection in selections for test in tests_of(selection))
-    broken = [prove(c.name, wanted_of(c), [*c.test, *_broken(c)]) for c in changes]
-    return [*broken, prove(HEALTHY, [], list(tests))]
+    broken = [prove(c.name, wanted_of(c), [*options, *c.test, *_broken(c)]) for c in changes]
+    return [*broken, prove(HEALTHY, [], [*options, *tests])]
 
 
 def tests_of(selection: Sequence[str]) -> list[str]:
@@ -150,13 +152,14 @@ def table(found: Iterable[Proof]) -> Table:
     return shown
 
 
-def main(names: Sequence[str]) -> int:
+def main(arguments: Sequence[str]) -> int:
     """Prove these broken clusters, or all. Return 1 unless all are caught and healthy is green."""
+    names = [*takewhile(lambda word: not word.startswith("-"), arguments)]
     known = sorted(file.stem for file in BROKEN.iterdir())
     try:
         if unknown := [name for name in names if name not in known]:
             raise InputError(f"no broken cluster {unknown[0]!r}; write one of {', '.join(known)}")
-        found = proofs([load_change(name) for name in names or known])
+        found = proofs([load_change(name) for name in names or known], arguments[len(names) :])
     except InputError as error:
         print(f"quorate: {error}", file=sys.stderr)
         return Exit.USAGE

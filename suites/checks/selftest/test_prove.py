@@ -116,3 +116,8 @@ def test_a_healthy_cluster_that_is_not_green_is_marked():
     console = Console(record=True, width=100)
     console.print(module.table([Proof("healthy", (), (LOST,), 1, 61.0)]))
     assert "NOT GREEN" in console.export_text()
+
+
+def test_options_reach_each_run(runs):
+    module.main(["cache-unsafe", "--set", "clock_rate=0.5"])
+    assert [run[1:3] for run in runs] == [("--set", "clock_rate=0.5")] * 2
