@@ -65,8 +65,8 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
 ):
     """Given a guest on one data node,
     when Pacemaker's attribute daemon is killed there,
-    then the guest should stay and not be disturbed (f4). It moves: Pacemaker 3.0 forgets the node's
-    transient attributes, and DRBD's promotion score is one of them.
+    then the guest should stay and not be disturbed (f4). It starts anew: Pacemaker 3.0 forgets the
+    node's transient attributes, and DRBD's promotion score is one of them.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.unaffected)
@@ -75,7 +75,7 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
     cluster.known_gap(
         "limit.reads limit.echoes limit.writes",
         "the other nodes delete all transient attributes of a node whose attribute daemon is gone "
-        "(pacemaker#3102), so DRBD's promotion score is lost and the other replica is promoted",
+        "(pacemaker#3102), so DRBD's promotion score is lost and the replica is demoted",
         "maintenance mode before an upgrade or restart of the daemons",
         subject=rf"unaffected {guest}(\..+)?",
     )

@@ -58,7 +58,8 @@ class Entry:
         self.about = test_file.read(result.folder.parent if result.ran_again else result.folder)
         self.function, self.variant = parts(result.test)
         self.promise = promise_of(self.about.model_copy(update={"id": result.test}))
-        self.longest = max(_longest(result.judged), default=None)
+        self.outages = [*_longest(result.judged)]
+        self.worst = max(self.outages, default=None)
         self.recorded = _recorded(result.folder) if self.is_observed else Recorded()
 
     @property
@@ -102,7 +103,7 @@ def _longest(judged: Judgement) -> Iterator[Longest]:
         for name, service in services.items():
             own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]
             limit_s = min((one.limit for one in own if one.limit), default=0.0)
-            for outage in service.outages:
+            if outage := max(service.outages, key=lambda one: one.length_s, default=None):
                 missed = 0 < limit_s < outage.length_s
                 yield Longest(missed, outage.length_s, f"{name} {access}", limit_s, outage.over)
 

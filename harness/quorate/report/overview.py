@@ -7,7 +7,7 @@ from pathlib import Path
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
-from quorate.report.entry import Entry
+from quorate.report.entry import Entry, Longest
 from quorate.runs.junit import cases
 from quorate.runs.repeats import REPEAT
 from quorate.runs.results import WORST, results, worst
@@ -70,10 +70,12 @@ class Overview:
         return min([whole, *self.verdicts.values()], key=WORST.index)
 
     @property
-    def worst_outage(self) -> Entry | None:
-        """The valid result with the longest outage, of those that miss a limit if there are any."""
-        entries = {entry.longest: entry for entry in self.valid if entry.longest}
-        return entries[max(entries)] if entries else None
+    def worst_outages(self) -> list[tuple[Entry, Longest]]:
+        """The longest outage that misses its limit, and the longest of all, in valid results."""
+        found = [(entry, outage) for entry in self.valid for outage in entry.outages]
+        found.sort(key=lambda one: one[1].length_s, reverse=True)
+        missed = [one for one in found if one[1].missed]
+        return [*dict.fromkeys(missed[:1] + found[:1])]
 
     @property
     def acknowledged(self) -> int:

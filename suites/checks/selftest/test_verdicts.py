@@ -134,7 +134,7 @@ def rows(repeats):
 def test_repeats_are_spread_out_and_never_averaged():
     figures = ["40", "1.0 s", "20.5 s", "38.0 s", "40.0 s"]
     assert rows([verdict_of_reads(float(length)) for length in range(40, 0, -1)]) == [
-        ["times", "min", "median", "95 %", "max", "not over"],
+        ["measure", "times", "min", "median", "95 %", "max", "not over"],
         ["web reads, longest", *figures],
         ["web reads, in all", *figures],
         ["web reads: fault → answer", *figures],

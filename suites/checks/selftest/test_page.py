@@ -1,0 +1,180 @@
+"""The page of a run says what was seen, and no more. Its records are those of a real power cut."""
+
+import hashlib
+import json
+import lzma
+import shutil
+from functools import cache
+from urllib.parse import unquote
+
+import pytest
+from lxml import html
+from quorate.judge.judgement import Gap, Verdict
+from quorate.judge.measures.write_loss import Losses
+from quorate.judge.verdict import judge
+from quorate.plan.load import load, resolve
+from quorate.pytest_plugin.options import MARKS
+from quorate.record.events import FaultInjecting
+from quorate.record.finding import Finding
+from quorate.report.lanes import lanes
+from quorate.report.overview import FAMILIES
+from quorate.report.page import write_report
+from quorate.runs import test_file as files
+from quorate.runs.results import by_name
+from quorate.runs.store import write_verdict
+
+from suites.checks.selftest.doctored import CAPTURED, honest, without
+from suites.checks.selftest.stored_runs import rounds
+
+CUT = files.About(id="a.py::test_cut[web]", promise="It\n  moves.\n\n a sketch", marks=("power",))
+OTHER = files.About(id="a.py::test_other_fault")
+MARKUP = '<script>alert("&")</script>'
+NOWHERE = Finding(rule="expected", facts={"reason": "web is nowhere"})
+
+
+@cache
+def passed():
+    return judge(honest())
+
+
+def store(run, about=CUT, **changed):
+    folder = run / files.folder_name(about.id)
+    folder.mkdir(parents=True)
+    files.write(folder, about)
+    write_verdict(folder, passed().model_copy(update=changed))
+    return folder
+
+
+def page_of(*runs):
+    write_report(by_name(runs), runs[0] / "report.html")
+    return html.parse(runs[0] / "report.html")
+
+
+def text(page, path="//header"):
+    return " ".join(" ".join(one.text_content() for one in page.xpath(path)).split())
+
+
+def test_a_passed_run_has_its_figures_its_timeline_and_its_digest(tmp_path):
+    record = lzma.decompress(CAPTURED.read_bytes())
+    (store(tmp_path) / "timeline.jsonl").write_bytes(record)
+    worst = max((o for o in passed().limits if o.rule == "limit.writes"), key=lambda o: o.value)
+
+    page = page_of(tmp_path)
+
+    assert text(page, "//h1") == "The cluster passed 1 of 1 test"
+    assert f"{worst.value:.1f} s of {worst.limit:g} s allowed ({worst.subject}" in text(page)
+    assert f"None of {sum(passed().acknowledged.values())} acknowledged writes" in text(page)
+    assert "TestedPower and whole machines. Not tested Networks; disks" in text(page)
+    assert "do not carry over to hardware" in text(page)
+    assert text(page, "//article/h3") == "Passed: It moves."
+    assert "until fenced" in text(page, "//figcaption")
+    assert hashlib.sha256(record).hexdigest() in text(page, "//article")
+
+
+def test_the_lanes_show_the_failover_in_its_order():
+    bars = lanes(honest()).bars
+    [off], [dropped] = bars["alpha power"], bars["alpha member"]
+    before, after = bars["web runs"]
+    assert (before.text, after.text) == ("alpha", "bravo")
+    assert 0 <= off.from_s < dropped.from_s < bars["web primary"][1].from_s < after.from_s
+    assert after.from_s < bars["web reads"][0].until_s < dropped.until_s
+    assert bars["bravo power"] == []
+    assert lanes(without(lambda event: isinstance(event, FaultInjecting))) is None
+
+
+@pytest.mark.parametrize("order", [("good", "bad"), ("bad", "good")])
+def test_a_failure_in_one_run_decides_and_its_reason_needs_no_click(tmp_path, order):
+    store(tmp_path / "good")
+    store(tmp_path / "bad", verdict=Verdict.FAIL, broken=(NOWHERE,))
+    page = page_of(*(tmp_path / name for name in order))
+    assert text(page, "//h1") == "The cluster failed 1 of 1 test"
+    assert text(page, "//td/a/b") == "Failed Passed"
+    assert text(page, "(//li[not(ancestor::details)])[1]") == "broken: web is nowhere"
+
+
+@pytest.mark.parametrize(
+    ("changed", "words"),
+    [
+        ({"verdict": Verdict.INVALID}, "no verdict on the cluster in 1 of 1"),
+        ({"verdict": Verdict.INVALID}, "Worst outage Not measured. Lost writes Not measured."),
+        ({"losses": {"web.file": Losses(lost=(3,))}}, "writes were lost or altered in 1 test"),
+        ({"losses": {"web.file": "lost 1 (3)"}}, "writes were lost or altered in 1 test"),
+        ({"losses": {}}, "Not measured. In 1 test, a store could not be checked"),
+        ({"limits": ()}, "no limit stated"),
+        ({"untested": (Finding(rule="untested.end"),)}, "The return to normal after 1 test"),
+        ({"gaps": (Gap(finding=NOWHERE, why="a", remedy="b"),)}, "1 of 1 test, with known gaps"),
+    ],
+)
+def test_the_first_screen_hides_nothing(tmp_path, changed, words):
+    store(tmp_path, **changed)
+    assert words in text(page_of(tmp_path))
+
+
+def test_an_outage_that_misses_its_limit_is_worse_than_a_longer_one(tmp_path):
+    own = (one for one in passed().limits if one.subject == "shop.file")
+    store(tmp_path, limits=tuple(one.model_copy(update={"limit": 1.0}) for one in own))
+    assert "of 1 s allowed (shop.file writes). The longest: " in text(page_of(tmp_path))
+
+
+def test_a_run_that_ended_early_is_incomplete_until_another_has_the_rest(tmp_path):
+    one, two = store(tmp_path / "one").parent, store(tmp_path / "two", OTHER).parent
+    files.write_selection(one, files.Selection(selected=(CUT, OTHER)))
+    assert text(page_of(one), "//h1") == "Incomplete: no verdict on the cluster in 1 of 2 tests"
+    assert text(page_of(one, two), "//h1") == "The cluster passed 2 of 2 tests"
+
+
+def test_what_was_left_out_or_skipped_has_its_reason(tmp_path):
+    store(tmp_path)
+    files.write_selection(tmp_path, files.Selection(mark="quick", left_out=(OTHER,)))
+    case = '<testcase classname="a" name="test_raid"><skipped message="one disk"/></testcase>'
+    (tmp_path / "junit.xml").write_text(f"<testsuites>{case}</testsuites>")
+    found = text(page_of(tmp_path), "//main/details")
+    assert found == '1 test: left out by -m "quick" Other fault 1 test: skipped: one disk Raid'
+
+
+def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
+    store(tmp_path)
+    resolve(load(settings=["corosync.token_ms=5000"]), tmp_path / "plan.json")
+    page = page_of(tmp_path)
+    assert "Nodes alpha, bravo, arbiter; guests web, shop" in text(page)
+    assert text(page, "//table[.//th='Setting']//td") == "corosync.token_ms 3000 5000"
+
+
+def test_repeats_are_shown_as_a_distribution(tmp_path):
+    for number in (1, 2):
+        store(tmp_path, files.About(id=f"a.py::test_cut[web-repeat{number}]"))
+    assert "web reads, longest 2 " in text(page_of(tmp_path), "//table[.//th='median']//td")
+
+
+def test_texts_stay_text_and_links_survive_a_move(tmp_path):
+    about = files.About(id=f"a.py::test_it[#?% {MARKUP}]", promise=MARKUP)
+    run = store(tmp_path / "run", about, broken=(Finding(rule="lab", facts={"reason": MARKUP}),))
+    (run.parent / "run.json").write_text(json.dumps({"changes": MARKUP, "user": MARKUP}))
+    page = page_of(run.parent)
+    moved = run.parent.rename(tmp_path / "moved")
+    assert not page.xpath("//script")
+    assert f"Changed: {MARKUP}" in text(page)
+    assert page.xpath("//a[.='verdict.json']")
+    for link in page.xpath("//a/@href"):
+        assert link[1:] in page.xpath("//@id") or (moved / unquote(link)).is_file()
+
+
+@pytest.mark.parametrize("number", [1, 3])
+def test_a_verdict_of_an_earlier_release_is_shown(tmp_path, number):
+    folder = tmp_path / "suites.a.py.test_guest_moves[web]"
+    folder.mkdir()
+    shutil.copy(CAPTURED.with_name(f"verdict-format-{number}.json"), folder / "verdict.json")
+    assert text(page_of(tmp_path), "//article/h3").endswith(": Guest moves")
+
+
+def test_each_family_is_a_mark():
+    assert FAMILIES.keys() <= {mark.partition(":")[0] for mark in MARKS}
+
+
+def test_a_comparison_begins_with_its_conclusion_and_names_the_change(quorate, tmp_path):
+    [(before, after)] = rounds(tmp_path, (20.0, 30.0), verdict="fail", broken=[MARKUP])
+    (after / "run.json").write_text('{"changes": "a shorter token"}')
+    quorate("compare", before, after, "--page", tmp_path / "page.html")
+    found = text(html.parse(tmp_path / "page.html"))
+    assert "The change breaks 1 of 1 test Before before0 After after0 (a shorter token)" in found
+    assert f"newly broken: {MARKUP}" in found
