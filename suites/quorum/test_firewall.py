@@ -1,5 +1,7 @@
 """A data node does not hear the other nodes, but its clients reach it: it must lose no write."""
 
+from datetime import timedelta
+
 import pytest
 from quorate import DroppedTraffic, PowerOff, every, fenced, runs_on, stopped_on
 
@@ -38,10 +40,11 @@ def test_guests_stop_when_a_firewall_takes_the_quorum(cluster, guest, clients, i
     host = cluster.host_of(guest)
     guests = cluster.target.plan.guests.values()
     stopped = every("no guest runs", [stopped_on(one, cluster.host_of(one)) for one in guests])
+    overdue = timedelta(seconds=2 * cluster.target.timings.quorum_stop_s)
 
     with inject(PowerOff(cluster.arbitrator)):
         cluster.wait_until(fenced(cluster.arbitrator))
         with inject(DroppedTraffic(host, ports=COROSYNC)):
-            cluster.wait_until(stopped)
+            cluster.wait_until(stopped, within=overdue)
         for client in clients.values():
             client.wait_until_answered()
