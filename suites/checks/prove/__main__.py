@@ -163,6 +163,9 @@ def main(arguments: Sequence[str]) -> int:
     except InputError as error:
         print(f"quorate: {error}", file=sys.stderr)
         return Exit.USAGE
+    except KeyboardInterrupt:
+        print("prove: interrupted; to go on, name the broken clusters that are left")
+        return Exit.INTERRUPTED
     Console(width=WIDTH).print(table(found))
     return int(not all(proof.holds for proof in found))
 
