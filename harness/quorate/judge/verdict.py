@@ -16,7 +16,7 @@ from quorate.judge.known_gaps import closed, gap_of
 from quorate.judge.measures import outage
 from quorate.judge.measures.performance import performance
 from quorate.judge.measures.phases import detections_s, phases
-from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses
+from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses, stores_read
 from quorate.record.events import Failure, Recovered, StoreRead, StoreUnread, Write
 from quorate.record.finding import Doubt, Finding
 from quorate.record.power import away
@@ -142,10 +142,10 @@ def _untested(record: Record) -> Iterator[Finding]:
 
 def _invariants(record: Record, found: Sequence[Finding]) -> dict[str, str]:
     """Return of each invariant whether it was held, broken or not tested."""
-    seen = {}
+    seen, unread = {}, {*record.opened.stores} - {*stores_read(record)}
     for number in (invariant.number for invariant in CATALOGUE):
         untested = number in AFTER_RETURN and not record.of(Recovered)
-        seen[number] = "not tested" if untested else "held"
+        seen[number] = "not tested" if untested or (number == "I5" and unread) else "held"
         if any(finding.is_of(number) for finding in found):
             seen[number] = "broken"
     return seen

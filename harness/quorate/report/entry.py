@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from quorate.judge.judgement import Judgement
-from quorate.judge.measures.write_loss import Losses
+from quorate.judge.measures.write_loss import Losses, guest_of
+from quorate.judge.results import Measured
 from quorate.record.events import Versions
 from quorate.record.timeline import Damaged, read
 from quorate.report.lanes import Lanes, lanes
@@ -24,7 +25,7 @@ NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
 
 
 class Longest(NamedTuple):
-    """The longest outage of a service. One that misses its limit sorts after all others."""
+    """The longest outage of a service. One that misses its limit or never ends sorts last."""
 
     missed: bool
     length_s: float
@@ -78,6 +79,14 @@ class Entry:
         """The stores of which nobody knows whether they kept their writes."""
         return [store for store in self.judged.acknowledged if store not in self.judged.losses]
 
+    def met(self, limit: Measured) -> bool | None:
+        """Return whether a limit was met; None if the test ended before that was known."""
+        if limit.is_of("limit.lost_writes"):
+            unknown = limit.subject in map(guest_of, self.unread_stores)
+        else:
+            unknown = _is_unended(self.judged, limit.subject, limit.rule.removeprefix("limit."))
+        return None if unknown and limit.met else limit.met
+
     @property
     def files(self) -> list[Path]:
         """The record, the verdict and the evidence."""
@@ -104,8 +113,12 @@ def _longest(judged: Judgement) -> Iterator[Longest]:
             own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]
             limit_s = min((one.limit for one in own if one.limit), default=0.0)
             if outage := max(service.outages, key=lambda one: one.length_s, default=None):
-                missed = 0 < limit_s < outage.length_s
+                missed = 0 < limit_s < outage.length_s or _is_unended(judged, name, access)
                 yield Longest(missed, outage.length_s, f"{name} {access}", limit_s, outage.over)
+
+
+def _is_unended(judged: Judgement, subject: str, access: str) -> bool:
+    return any((one.rule, one.subject) == (f"unended.{access}", subject) for one in judged.broken)
 
 
 def _recorded(folder: Path) -> Recorded:

@@ -14,7 +14,7 @@ from quorate.judge.measures.write_loss import Losses
 from quorate.judge.verdict import judge
 from quorate.plan.load import load, resolve
 from quorate.pytest_plugin.options import MARKS
-from quorate.record.events import FaultInjecting
+from quorate.record.events import FaultInjecting, StoreRead
 from quorate.record.finding import Finding
 from quorate.report.lanes import lanes
 from quorate.report.overview import FAMILIES
@@ -114,6 +114,17 @@ def test_an_outage_that_misses_its_limit_is_worse_than_a_longer_one(tmp_path):
     own = (one for one in passed().limits if one.subject == "shop.file")
     store(tmp_path, limits=tuple(one.model_copy(update={"limit": 1.0}) for one in own))
     assert "of 1 s allowed (shop.file writes). The longest: " in text(page_of(tmp_path))
+
+
+def test_no_limit_is_met_by_an_outage_without_an_end_or_a_store_that_was_not_read(tmp_path):
+    unread = judge(without(lambda e: isinstance(e, StoreRead) and e.store == "web.file"))
+    unended = Finding(rule="unended.reads", subject="web", facts={"resolution_s": 0.1})
+    store(tmp_path, broken=(unended,), losses=unread.losses, invariants=unread.invariants)
+    page = page_of(tmp_path)
+    unknown = [cell.partition(":")[0] for cell in page.xpath("//tr[.//b='not known']/td[1]/text()")]
+    assert unknown == ["power_cut.hit web reads", "power_cut.hit web lost writes"]
+    assert text(page, "//tr[starts-with(th, 'I5')]/td") == "0 0 1"
+    assert passed().invariants["I5"] == "held"
 
 
 def test_a_run_that_ended_early_is_incomplete_until_another_has_the_rest(tmp_path):
