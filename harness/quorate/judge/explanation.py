@@ -70,7 +70,8 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
         return not finding.is_of(*SURE) and _began_s(finding) >= _last_sign_s(record, doubt)
     if not doubt.is_of(*DISTURBANCES) or finding.is_of(*SURE):
         return False
-    return _meet(doubt, finding, AFTER_S) and finding.excess_s <= _length_s(doubt) + FAILOVER_S
+    failover_s = 0.0 if finding.is_of("I4.stayed") else FAILOVER_S  # none happens without quorum
+    return _meet(doubt, finding, AFTER_S) and finding.excess_s <= _length_s(doubt) + failover_s
 
 
 def _harmless(record: Record, outage: Outage, doubts: Sequence[Doubt]) -> bool:

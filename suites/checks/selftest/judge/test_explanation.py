@@ -110,3 +110,10 @@ def test_a_failure_of_the_lab_explains_what_began_after_its_last_sign_of_life(
     loads = [host_load(at_s) for at_s in (last_s - 1, last_s, 101)]
     failed = Doubt(rule="lab", from_s=100)
     assert explained(record(loads), finding, [failed]) is expected
+
+
+@pytest.mark.parametrize(("until_s", "excused"), [(139.0, True), (140.0, False)])
+def test_load_delays_the_stop_without_quorum_by_no_more_than_it_lasts(until_s, excused):
+    stayed = Finding(rule="I4.stayed", from_s=100.0, until_s=until_s, limit=30.0)
+    busy = Doubt(rule="load.strangers", from_s=120.0, until_s=129.0)
+    assert explained(record(), stayed, [busy]) is excused
