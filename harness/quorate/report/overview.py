@@ -1,7 +1,7 @@
 """What the page says of all results together: the verdict, the cluster, and what was not tested."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 from quorate.judge.invariants.catalogue import CATALOGUE
@@ -15,6 +15,8 @@ from quorate.runs.run_folder import FACTS, PLAN, read_values
 from quorate.runs.store import differing
 from quorate.runs.test_file import About, Selection, folder_name, read_selection
 
+Reasons = Iterator[tuple[About, str]]
+"""Tests, each with the reason why it may have no result."""
 FAMILIES = {
     "power": "power and whole machines",
     "network": "networks",
@@ -36,7 +38,8 @@ class Run:
         self.folder = folder
         self.facts = read_values(folder / FACTS)
         self.plan = read_values(folder / PLAN)
-        self.selection = read_selection(folder)
+        self.selection = read_selection(folder) or Selection()
+        self.skipped = {case.test: case.skipped for case in cases(folder) if case.skipped}
 
     @property
     def settings(self) -> list[tuple[str, str, str]]:
@@ -60,12 +63,12 @@ class Overview:
         self.valid = [entry for entry in self.final if entry.judged.verdict is not Verdict.INVALID]
         self.verdicts = worst(found)
         self.counts = Counter(self.verdicts.values())
-        self.unfinished = self._without_result(selected=True)
-        self.left_out = self._without_result(selected=False)
+        self.unfinished = self._without_result(_selected)
+        self.left_out = self._without_result(_left_out)
 
     @property
     def verdict(self) -> Verdict:
-        """The worst verdict. Without a result of each selected test, it is no pass."""
+        """The worst verdict. A run that ended before its last test is no pass."""
         whole = Verdict.PASS if self.verdicts and not self.unfinished else Verdict.INVALID
         return min([whole, *self.verdicts.values()], key=WORST.index)
 
@@ -127,27 +130,26 @@ class Overview:
         own = (entry.recorded.versions for entry in self.entries if entry.result.run == run.name)
         return max(own, key=len, default={})
 
-    def _without_result(self, *, selected: bool) -> dict[str, tuple[About, str]]:
-        """Return the tests that were selected, or left out, and have no result, and why."""
+    def _without_result(self, tests: Callable[[Run], Reasons]) -> dict[str, tuple[About, str]]:
+        """Return those of the tests that have a result in no run, by their ids."""
         found = {}
         for run in self.runs:
-            for test, why in _selected(run) if selected else _left_out(run):
+            for test, why in tests(run):
                 if folder_name(test.id) not in self.verdicts:
                     found[test.id] = test, why
         return found
 
 
-def _selected(run: Run) -> Iterator[tuple[About, str]]:
-    """Yield each test that was to run, and why it may have no result."""
-    tests = {folder_name(test.id): test for test in (run.selection or Selection()).selected}
-    for case in cases(run.folder):
-        if case.skipped:
-            yield tests.pop(folder_name(case.test), About(id=case.test)), f"skipped: {case.skipped}"
-    yield from ((test, "the run ended before its result") for test in tests.values())
+def _selected(run: Run) -> Reasons:
+    skipped = {*map(folder_name, run.skipped)}
+    tests = (test for test in run.selection.selected if folder_name(test.id) not in skipped)
+    return ((test, "the run ended before its result") for test in tests)
 
 
-def _left_out(run: Run) -> Iterator[tuple[About, str]]:
-    selection = run.selection or Selection()
-    options = {"-m": selection.mark, "-k": selection.keyword}
+def _left_out(run: Run) -> Reasons:
+    options = {"-m": run.selection.mark, "-k": run.selection.keyword}
     given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
-    return ((test, f"left out by {given or 'an option'}") for test in selection.left_out)
+    yield from ((test, f"left out by {given or 'an option'}") for test in run.selection.left_out)
+    known = {test.id: test for test in run.selection.selected}
+    for test, why in run.skipped.items():
+        yield known.get(test, About(id=test)), f"skipped: {why}"

@@ -136,10 +136,14 @@ def test_a_run_that_ended_early_is_incomplete_until_another_has_the_rest(tmp_pat
 
 def test_what_was_left_out_or_skipped_has_its_reason(tmp_path):
     store(tmp_path)
-    files.write_selection(tmp_path, files.Selection(mark="quick", left_out=(OTHER,)))
+    raid = (files.About(id="a.py::test_raid"),)
+    files.write_selection(tmp_path, files.Selection(mark="quick", selected=raid, left_out=(OTHER,)))
     case = '<testcase classname="a" name="test_raid"><skipped message="one disk"/></testcase>'
     (tmp_path / "junit.xml").write_text(f"<testsuites>{case}</testsuites>")
-    found = text(page_of(tmp_path), "//main/details")
+    page = page_of(tmp_path)
+    assert text(page, "//h1") == "The cluster passed 1 of 1 test"
+    assert "2 tests left out" in text(page)
+    found = text(page, "//main/details")
     assert found == '1 test: left out by -m "quick" Other fault 1 test: skipped: one disk Raid'
 
 
@@ -176,6 +180,10 @@ def test_a_verdict_of_an_earlier_release_is_shown(tmp_path, number):
     folder.mkdir()
     shutil.copy(CAPTURED.with_name(f"verdict-format-{number}.json"), folder / "verdict.json")
     assert text(page_of(tmp_path), "//article/h3").endswith(": Guest moves")
+
+
+def test_a_run_without_a_result_is_no_pass(tmp_path):
+    assert text(page_of(tmp_path), "//h1") == "Incomplete: no test has a result"
 
 
 def test_each_family_is_a_mark():
