@@ -80,7 +80,6 @@ class SshShell:
         self._connections: dict[str, Connection] = {}
         self._lock = threading.Lock()
         self._connecting: dict[str, threading.Lock] = {}
-        self._threads = ThreadPoolExecutor(max_workers=8, thread_name_prefix="shell")
 
     def run(
         self, node: NodePlan, command: str, *, deadline: timedelta = DEFAULT_DEADLINE
@@ -184,10 +183,13 @@ class SshShell:
     def each(self, nodes: Iterable[NodePlan], act: Callable[[NodePlan], T]) -> dict[str, T]:
         """Call `act` for several nodes in parallel, and return the results by node.
 
-        The first exception of any call is raised.
+        The first exception of any call is raised. The threads are new each time: a thread stays in
+        the network namespace in which it began, and a lab that is built anew has another one.
         """
-        chosen = list(nodes)
-        return dict(zip((n.name for n in chosen), self._threads.map(act, chosen), strict=True))
+        chosen, threads = list(nodes), ThreadPoolExecutor(thread_name_prefix="shell")
+        results = threads.map(act, chosen)
+        threads.shutdown(wait=False)  # an error or an interrupt waits for no other node
+        return dict(zip((node.name for node in chosen), results, strict=True))
 
     def forget(self, node: NodePlan) -> None:
         """Drop the connection, because the node was lost or restored."""

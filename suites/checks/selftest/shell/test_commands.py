@@ -1,5 +1,6 @@
 """Every command on a node ends before its deadline, and what it says is returned."""
 
+import threading
 from datetime import timedelta
 
 import pytest
@@ -88,3 +89,8 @@ def test_several_nodes_are_asked_side_by_side(shell):
 def test_the_first_error_of_several_nodes_is_raised(shell):
     with pytest.raises(ZeroDivisionError):
         shell.each([ALPHA, BRAVO], lambda _: 1 // 0)
+
+
+def test_no_thread_is_used_again_because_it_may_be_in_the_network_of_an_ended_lab(shell):
+    threads = [shell.each([ALPHA], lambda _: threading.current_thread())["alpha"] for _ in range(9)]
+    assert len({*threads}) == len(threads)
