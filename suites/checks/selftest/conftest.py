@@ -6,6 +6,7 @@ import io
 import pytest
 from quorate.build import living
 from quorate.cli import lab_commands, status_command
+from quorate.faults import inject
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.plan.load import load
@@ -18,7 +19,7 @@ from suites.checks.selftest.command_line import Command
 from suites.checks.selftest.fake_lab import FakeHypervisor, FakeLab
 from suites.checks.selftest.fakes import FakeClock, FakeShell, FakeTarget
 
-LOADED = (living, run, settings, Trial)
+LOADED = (inject, living, run, settings, Trial)
 """An inner run of pytest forgets the modules that it was the first to import. Another would then
 import them again, without what a test has replaced in them."""
 
