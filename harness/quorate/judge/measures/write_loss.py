@@ -7,7 +7,7 @@ duplicated by the store. A write that was not acknowledged may be in the store o
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
 from pydantic import BaseModel, ConfigDict
 
@@ -117,13 +117,28 @@ def _compared(run: str, store: str, sent: Sequence[Write], found: Sequence[str])
     acknowledged = [write for write in sent if write.acknowledged_s is not None]
     promised = {write.number for write in acknowledged}
     in_order = [number for number in numbers if number in promised]
+    before = _of_earlier_trials(run, store, acknowledged, found)
     return Losses(
         lost=tuple(write.number for write in acknowledged if not there[write.number]),
         duplicated=tuple(number for number, times in sorted(there.items()) if times > 1),
         reordered=tuple(later for earlier, later in pairwise(in_order) if later < earlier),
-        torn=tuple(t for t in found if t not in known and _number(run, store, t) is None),
-        stale=tuple(_stale(write for write in acknowledged if there[write.number])),
+        torn=tuple(t for t in found[before:] if t not in known and _number(run, store, t) is None),
+        stale=tuple(_stale((write for write in acknowledged if there[write.number]), before)),
     )
+
+
+def _of_earlier_trials(run: str, store: str, taken: Sequence[Write], found: Sequence[str]) -> int:
+    """Return how many whole entries the store had from other trials when this one began.
+
+    Without a checkpoint, a store keeps them. Some stores report their number with the first write.
+    """
+
+    def is_earlier(text: str) -> bool:
+        trial = text.partition(" ")[0]
+        return trial != run and _number(trial, store, text) is not None
+
+    most = taken[0].held - 1 if taken and taken[0].held else len(found)
+    return len([*takewhile(is_earlier, found[:most])])
 
 
 def _number(run: str, store: str, text: str) -> int | None:
@@ -133,12 +148,12 @@ def _number(run: str, store: str, text: str) -> int | None:
     return int(number) if genuine else None
 
 
-def _stale(preserved: Iterable[Write]) -> Iterator[int]:
+def _stale(preserved: Iterable[Write], before: int) -> Iterator[int]:
     """Yield writes acknowledged by a store that held fewer entries than it should.
 
     One writer sends the entries one after the other, so the store holds at least those before.
     """
-    for count, write in enumerate(preserved, start=1):
+    for count, write in enumerate(preserved, start=before + 1):
         if write.held is not None and write.held < count:
             yield write.number
 

@@ -218,3 +218,23 @@ def test_without_a_fault_writes_may_be_few_and_slow():
 )
 def test_a_store_serves_when_it_acknowledges_a_write(sent, after):
     assert acknowledged_after(record(sent), STORE, 10.0) is after
+
+
+EARLIER = entry("trial0", STORE, 1)
+
+
+@pytest.mark.parametrize(
+    ("held", "found", "expected"),
+    [
+        ((2, 3), [EARLIER, ONE, TWO], Losses()),
+        ((), [EARLIER], Losses()),
+        ((2, 3), [EARLIER, ONE], Losses(lost=(2,))),
+        ((2, 2), [EARLIER, ONE, TWO], Losses(stale=(2,))),
+        ((2, 3), [EARLIER[:-1], ONE, TWO], Losses(torn=(EARLIER[:-1],))),
+        ((1, 2), [EARLIER, ONE, TWO], Losses(torn=(EARLIER,))),
+        ((None, None), [EARLIER, ONE, TWO], Losses()),
+        ((2, 3), [ONE, EARLIER, TWO], Losses(torn=(EARLIER,))),
+    ],
+)
+def test_without_a_checkpoint_a_store_begins_with_entries_of_earlier_tests(held, found, expected):
+    assert lost_of([write(n, n, held=of) for n, of in enumerate(held, start=1)], found) == expected
