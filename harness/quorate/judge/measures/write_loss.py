@@ -49,7 +49,9 @@ def losses(record: Record, store: str) -> Losses:
     reads = [event for event in record.of(StoreRead) if event.store == store]
     if not reads:
         return Losses()
-    return _compared(record.opened.run, store, writes_to(record, store), reads[-1].found)
+    found = reads[-1].found
+    before = _of_earlier_trials(record, store, found)
+    return _compared(record.opened.run, store, writes_to(record, store), found, before)
 
 
 def stores_read(record: Record) -> list[str]:
@@ -110,14 +112,15 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
     ]
 
 
-def _compared(run: str, store: str, sent: Sequence[Write], found: Sequence[str]) -> Losses:
+def _compared(
+    run: str, store: str, sent: Sequence[Write], found: Sequence[str], before: int
+) -> Losses:
     known = {entry(run, store, write.number): write.number for write in sent}
     numbers = [known[text] for text in found if text in known]
     there = Counter(numbers)
     acknowledged = [write for write in sent if write.acknowledged_s is not None]
     promised = {write.number for write in acknowledged}
     in_order = [number for number in numbers if number in promised]
-    before = _of_earlier_trials(run, store, acknowledged, found)
     return Losses(
         lost=tuple(write.number for write in acknowledged if not there[write.number]),
         duplicated=tuple(number for number, times in sorted(there.items()) if times > 1),
@@ -127,18 +130,19 @@ def _compared(run: str, store: str, sent: Sequence[Write], found: Sequence[str])
     )
 
 
-def _of_earlier_trials(run: str, store: str, taken: Sequence[Write], found: Sequence[str]) -> int:
+def _of_earlier_trials(record: Record, store: str, found: Sequence[str]) -> int:
     """Return how many whole entries the store had from other trials when this one began.
 
-    Without a checkpoint, a store keeps them. Some stores report their number with the first write.
+    Without a checkpoint, a store keeps them. The record shows that, if a store reported more
+    entries than this trial had sent.
     """
 
     def is_earlier(text: str) -> bool:
         trial = text.partition(" ")[0]
-        return trial != run and _number(trial, store, text) is not None
+        return trial != record.opened.run and _number(trial, store, text) is not None
 
-    most = taken[0].held - 1 if taken and taken[0].held else len(found)
-    return len([*takewhile(is_earlier, found[:most])])
+    used = any((write.held or 0) > write.number for write in record.of(Write))
+    return len([*takewhile(is_earlier, found)]) if used else 0
 
 
 def _number(run: str, store: str, text: str) -> int | None:

@@ -227,12 +227,11 @@ EARLIER = entry("trial0", STORE, 1)
     ("held", "found", "expected"),
     [
         ((2, 3), [EARLIER, ONE, TWO], Losses()),
-        ((), [EARLIER], Losses()),
         ((2, 3), [EARLIER, ONE], Losses(lost=(2,))),
         ((2, 2), [EARLIER, ONE, TWO], Losses(stale=(2,))),
         ((2, 3), [EARLIER[:-1], ONE, TWO], Losses(torn=(EARLIER[:-1],))),
         ((1, 2), [EARLIER, ONE, TWO], Losses(torn=(EARLIER,))),
-        ((None, None), [EARLIER, ONE, TWO], Losses()),
+        ((None, None), [EARLIER, ONE, TWO], Losses(torn=(EARLIER,))),
         ((2, 3), [ONE, EARLIER, TWO], Losses(torn=(EARLIER,))),
     ],
 )
