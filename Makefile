@@ -29,8 +29,15 @@ prove: ready ## test the verdicts: break clusters and observers on the real lab
 	$(BIN)/pytest suites/checks/prove $(ARGS)
 	$(BIN)/python -m suites.checks.prove $(ARGS)
 
-night: ready ## run all suites, and join their reports (hours); continues after an interrupt
-	$(BIN)/python -m suites.night $(ARGS)
+night: ready ## run all suites (hours), and show what is new; continues after an interrupt
+	$(BIN)/quorate night --prove $(ARGS)
+
+kills: ready ## kill runs and labs at 40 random moments, and look for what is left (40 minutes)
+	$(BIN)/python -m suites.checks.kills $(ARGS)
+
+pages: ready ## open each kind of page in Chromium, which must be installed
+	@$(PIP) --no-build-isolation --editable '.[pages]'
+	$(BIN)/pytest suites/checks/pages -m slow $(ARGS)
 
 installed: ready ## install Quorate with pip, and run a suite outside this checkout
 	$(BIN)/pytest suites/checks/installed -m slow -s $(ARGS)
@@ -85,4 +92,4 @@ host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help failover test lint prove night installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help failover test lint prove night kills pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

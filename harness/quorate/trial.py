@@ -226,6 +226,7 @@ class Trial:
             token_s=target.plan.corosync.token_ms / 1000,
             quorum_stop_s=target.timings.quorum_stop_s,
             calculation_ms=target.timings.calculation_ms,
+            restored=target.baseline.restores,
         )
 
     def _unfit(self) -> list[str]:

@@ -49,8 +49,10 @@ class LabBaseline:
         """Use no checkpoint from now on, and build the cluster anew.
 
         Raises:
-            LabError: it cannot be built.
+            LabError: it cannot be built, or the lab was ended, which is no fault of its checkpoint.
         """
+        if self._lab.gone:
+            raise LabError(self._lab.gone)
         self.restores = False
         line = f"no checkpoint ({why}): {WITHOUT}; --no-checkpoint saves this attempt"
         reporter.console.print(line, markup=False, soft_wrap=True)

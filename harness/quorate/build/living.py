@@ -10,7 +10,7 @@ from quorate.build.settle import AGAIN, LAB_ERRORS, clean_history, verify, verif
 from quorate.build.upgrade import upgrade, with_versions
 from quorate.changes.change import Change, check_keys
 from quorate.changes.derive import derive
-from quorate.errors import ClusterError, InputError, first_line
+from quorate.errors import ClusterError, InputError, LabError, first_line
 from quorate.host.checks import Verdict
 from quorate.host.doctor import speed
 from quorate.lab.checkpoint import Unrestorable
@@ -102,6 +102,8 @@ def _resumed(lab: Lab, *, keep: bool) -> bool:
                 lab.resume(keep=keep)
             verify_serving(lab, lab.timings.restored_patience)
         except (*LAB_ERRORS, LookupError) as error:
+            if lab.gone:  # that is no fault of the checkpoint
+                raise LabError(f"the lab is down: {first_line(error)}") from None
             log.warning("the checkpoint cannot be restored, building anew: %s", error)
             return False
     return True

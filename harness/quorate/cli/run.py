@@ -11,13 +11,21 @@ from quorate.cli import (
     change_commands,
     fault_commands,
     lab_commands,
+    night_commands,
     run_commands,
     status_command,
 )
 from quorate.cli.options import app
 from quorate.errors import Exit, InputError, LabError, one_line
 
-COMMANDS = (change_commands, fault_commands, lab_commands, run_commands, status_command)
+COMMANDS = (
+    change_commands,
+    fault_commands,
+    lab_commands,
+    night_commands,
+    run_commands,
+    status_command,
+)
 """Each module adds its commands to `app` when it is imported."""
 
 

@@ -59,8 +59,10 @@ class Capsule:
 
     @property
     def running(self) -> bool:
-        """Whether the lab's process tree exists."""
-        return self.init is not None
+        """Whether the lab's process tree exists. A killed PID 1 loses its command line at once."""
+        with suppress(psutil.NoSuchProcess):
+            return (init := self.init) is not None and bool(init.cmdline())
+        return False
 
     @property
     def persistent(self) -> bool:

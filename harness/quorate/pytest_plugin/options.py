@@ -63,6 +63,13 @@ OPTIONS: dict[str, dict[str, str]] = {
         "help": "keep evidence of passed tests too: states, journals, consoles, scheduler inputs",
     },
     "repeat": {"metavar": "N", "help": "run each test that injects a fault N times"},
+    "shard": {"metavar": "1/4", "help": "run one of several parts of about equal length"},
+    "shard-by": {
+        "action": "append",
+        "metavar": "RUN",
+        "help": "cut the shards by the durations in a stored run, the same one for all shards; may "
+        "be repeated",
+    },
     "return": {
         "action": "store_true",
         "help": "let each test wait until the cluster is as before; by default, a test ends when "

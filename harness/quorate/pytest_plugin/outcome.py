@@ -23,6 +23,7 @@ from quorate.pytest_plugin.stash import (
     folder_of,
     is_invalid,
 )
+from quorate.report import allure as export
 from quorate.runs import test_file
 from quorate.runs.junit import CLUSTER_S, INVALID, PREFIX
 from quorate.runs.run_folder import milestones, point_latest
@@ -155,12 +156,20 @@ def pytest_runtest_makereport(
     invalid = call.excinfo is not None and call.excinfo.errisinstance(Invalid)
     if invalid:
         item.user_properties.append(INVALID)
+    if call.when == "setup" and RECORDED & {*getattr(item, "fixturenames", ())}:
+        _name_for_allure(item)
     report = yield
     if call.excinfo is not None:
         _blame(report, call.excinfo)
     if call.when == "call":
         milestones.reach("verdict")
     return report
+
+
+def _name_for_allure(item: pytest.Item) -> None:
+    """Give a test its promise as title, unless its author has given it another one."""
+    if not hasattr(getattr(item, "obj", None), "__allure_display_name__"):
+        allure.dynamic.title(export.title(about(item)))
 
 
 def _blame(report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException]) -> None:

@@ -17,11 +17,12 @@ from allure_pytest import plugin as allure_plugin
 from rich.console import Console
 
 from quorate.errors import InputError, LabError
-from quorate.files import write_text
 from quorate.paths import reports_of
 from quorate.progress import reporter
+from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about
+from quorate.report.allure import complete
 from quorate.report.page import write_report
 from quorate.report.verdicts import describe, spread, table
 from quorate.runs.junit import correct, durations, summary
@@ -70,6 +71,7 @@ def _selection(
     return Selection(
         keyword=config.option.keyword,
         mark=config.option.markexpr,
+        shard=config.getoption(destination("shard"), None) or "",
         selected=tuple(map(about, selected)),
         left_out=tuple(map(about, left_out)),
     )
@@ -147,12 +149,13 @@ def pytest_unconfigure(config: pytest.Config) -> None:
         shutil.rmtree(run, ignore_errors=True)  # no test began
     elif run is not None:
         try:
-            _finish(run, config.invocation_params.dir / config.option.xmlpath)
+            here, given = config.invocation_params.dir, config.option
+            _finish(run, here / given.xmlpath, here / given.allure_report_dir)
         except (InputError, LabError, OSError) as error:
             _say(f"no report: {error}")
 
 
-def _finish(run: Path, junit: Path) -> None:
+def _finish(run: Path, junit: Path, allure: Path) -> None:
     """Store the facts of the run, and make its page. `--junitxml` may have named another file."""
     if junit.is_file() and not (run / "junit.xml").exists():
         shutil.copy(junit, run / "junit.xml")
@@ -160,9 +163,8 @@ def _finish(run: Path, junit: Path) -> None:
     milestones.reach("end")
     milestones.facts |= {"ended": now(), **this_machine()}
     milestones.write(run / FACTS)
-    if (run / "allure").is_dir():
-        lines = (f"{name}={value}\n" for name, value in milestones.facts.items())
-        write_text(run / "allure" / "environment.properties", "".join(lines))
+    if allure.is_dir():
+        complete(allure, milestones.facts)
     write_report({run.name: run}, run / PAGE)
     _say(f"report: {run / PAGE}")
 

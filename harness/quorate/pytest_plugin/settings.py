@@ -18,6 +18,7 @@ from quorate.paths import HOME, given_path
 from quorate.plan.load import DEFAULT_PLAN, Overlay, load
 from quorate.plan.plan import Plan
 from quorate.pytest_plugin.options import ACCELERATIONS, VARIABLES, destination
+from quorate.pytest_plugin.shards import Shard
 from quorate.pytest_plugin.workers import lab_of
 from quorate.target.inventory import load_inventory
 
@@ -138,6 +139,8 @@ def changes_of(config: pytest.Config) -> tuple[list[Change], Plan]:
 def check(config: pytest.Config) -> None:
     """Check all options, and the files that are used only after minutes of building.
 
+    This also adds the plugin for `--shard`, which checks its options itself.
+
     Raises:
         UsageError: names the file or the option.
     """
@@ -148,6 +151,8 @@ def check(config: pytest.Config) -> None:
         options, plan = settings(config), plan_of(config)
         check_objectives(options.objectives)
         changes_of(config)
+        if _given(config, "shard") or _given(config, "shard-by"):
+            config.pluginmanager.register(Shard(config))
         if options.inventory is not None:
             load_inventory(options.inventory, plan)
             if options.changes:

@@ -8,12 +8,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.judge.judgement import Judgement
+from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
 from quorate.record.events import Versions
 from quorate.record.timeline import Damaged, read
 from quorate.report.lanes import Lanes, lanes
+from quorate.report.manual import Section, about_test
 from quorate.report.sentences import losses
 from quorate.report.story import story
 from quorate.runs import test_file
@@ -86,6 +87,11 @@ class Entry:
         else:
             unknown = _is_unended(self.judged, limit.subject, limit.rule.removeprefix("limit."))
         return None if unknown and limit.met else limit.met
+
+    @property
+    def manual(self) -> list[Section]:
+        """The manual's findings that may explain a failure."""
+        return about_test(self.result.test) if self.judged.verdict is Verdict.FAIL else []
 
     @property
     def files(self) -> list[Path]:

@@ -147,7 +147,11 @@ def _selected(run: Run) -> Reasons:
 
 
 def _left_out(run: Run) -> Reasons:
-    options = {"-m": run.selection.mark, "-k": run.selection.keyword}
+    options = {
+        "-m": run.selection.mark,
+        "-k": run.selection.keyword,
+        "--shard": run.selection.shard,
+    }
     given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
     yield from ((test, f"left out by {given or 'an option'}") for test in run.selection.left_out)
     known = {test.id: test for test in run.selection.selected}

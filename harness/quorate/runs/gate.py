@@ -1,14 +1,21 @@
 """Runs of pytest in processes of their own, and those of a change gate in turn."""
 
+import os
+import signal
 import subprocess
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
+
+import psutil
 
 from quorate.errors import Exit
 from quorate.runs.comparison import Pair
 
 PYTEST = (sys.executable, "-m", "pytest")
+CLEANING_S = 45
+"""An interrupted run has this long to take its lab down and write its page."""
 JUDGED = (Exit.OK, Exit.FAILED, Exit.INVALID)
 """Exit statuses of a run that has verdicts."""
 
@@ -54,9 +61,32 @@ def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:
     Raises:
         KeyboardInterrupt: the user interrupted it. Pytest has cleaned up before.
     """
-    with subprocess.Popen([*PYTEST, *arguments], cwd=cwd) as process:
+    return run_module("pytest", arguments, cwd=cwd)
+
+
+def run_module(
+    module: str, arguments: Sequence[str], *, cwd: Path | None = None, within_s: float | None = None
+) -> int:
+    """Run a module as `run_pytest` does. When its time is over, interrupt it as a terminal does."""
+    with subprocess.Popen([sys.executable, "-m", module, *arguments], cwd=cwd) as process:
         try:
-            return process.wait()
-        except KeyboardInterrupt:  # the terminal interrupts pytest as well
+            return process.wait(within_s)
+        except KeyboardInterrupt:  # the terminal interrupts it as well
             process.wait()
             raise
+        except subprocess.TimeoutExpired:
+            _signal(process.pid, signal.SIGINT)
+        try:
+            process.wait(CLEANING_S)
+        except subprocess.TimeoutExpired:
+            _signal(process.pid, signal.SIGKILL)
+    return Exit.OUT_OF_TIME
+
+
+def _signal(pid: int, number: signal.Signals) -> None:
+    """Signal a process and its descendants, but not a lab: that has a session of its own."""
+    first = psutil.Process(pid)
+    for process in (first, *first.children(recursive=True)):
+        with suppress(ProcessLookupError, psutil.NoSuchProcess):
+            if os.getsid(process.pid) == os.getsid(0):
+                process.send_signal(number)

@@ -58,6 +58,8 @@ class Selection(BaseModel):
     """The expression after `-k`."""
     mark: str = ""
     """The expression after `-m`."""
+    shard: str = ""
+    """As `1/4`."""
     selected: tuple[About, ...] = ()
     """A run that was interrupted, or out of time, has no result of some of them."""
     left_out: tuple[About, ...] = ()

@@ -105,7 +105,7 @@ def wanted_of(change: Change) -> tuple[Wanted, ...]:
 def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proof:
     """Run pytest, and return what its verdicts say about the cluster."""
     begin_s = time.monotonic()
-    status = run_pytest([*arguments, "--keep-lab"], cwd=HOME)
+    status = run_pytest(arguments, cwd=HOME)
     found = tuple(finding for verdict in stored(LATEST).values() for finding in verdict.broken)
     proof = Proof(name, tuple(wanted), found, status, time.monotonic() - begin_s)
     print(f"prove: {name}: {proof.result} in {proof.seconds:.0f} s: {proof.shown}", flush=True)
@@ -113,7 +113,7 @@ def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proo
 
 
 def proofs(changes: Sequence[Change], options: Sequence[str]) -> list[Proof]:
-    """Run the tests of all changes, at last on the healthy cluster. The lab stays up."""
+    """Run the tests of all changes, at last on the healthy cluster."""
     selections = dict.fromkeys(tuple(change.test) for change in changes)
     tests = dict.fromkeys(test for selection in selections for test in tests_of(selection))
     broken = [prove(c.name, wanted_of(c), [*options, *c.test, *_broken(c)]) for c in changes]

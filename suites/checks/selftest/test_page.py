@@ -197,3 +197,14 @@ def test_a_comparison_begins_with_its_conclusion_and_names_the_change(quorate, t
     found = text(html.parse(tmp_path / "page.html"))
     assert "The change breaks 1 of 1 test Before before0 After after0 (a shorter token)" in found
     assert f"newly broken: {MARKUP}" in found
+
+
+@pytest.mark.parametrize("folder", ["suites/failover", "failover"])
+def test_a_failure_leads_to_the_finding_of_the_manual(tmp_path, folder):
+    about = files.About(id=f"{folder}/test_maintenance.py::test_it")
+    store(tmp_path / "good", about)
+    store(tmp_path / "bad", about, verdict=Verdict.FAIL, broken=(NOWHERE,))
+    assert "From the manual" not in text(page_of(tmp_path / "good"), "//h2")
+    page = page_of(tmp_path / "bad")
+    [link] = page.xpath("//a[contains(., 'Pacemaker is stopped')]/@href")
+    assert "fence_peer_timeout_s" in text(page, f"//*[@id='{link[1:]}']")

@@ -133,8 +133,8 @@ def _compared(
 def _of_earlier_trials(record: Record, store: str, found: Sequence[str]) -> int:
     """Return how many whole entries the store had from other trials when this one began.
 
-    Without a checkpoint, a store keeps them. The record shows that, if a store reported more
-    entries than this trial had sent.
+    Without a checkpoint, a store keeps them. A record that does not state how its test began
+    shows that, if a store reported more entries than this trial had sent.
     """
 
     def is_earlier(text: str) -> bool:
@@ -142,7 +142,7 @@ def _of_earlier_trials(record: Record, store: str, found: Sequence[str]) -> int:
         return trial != record.opened.run and _number(trial, store, text) is not None
 
     used = any((write.held or 0) > write.number for write in record.of(Write))
-    return len([*takewhile(is_earlier, found)]) if used else 0
+    return len([*takewhile(is_earlier, found)]) if used or not record.opened.restored else 0
 
 
 def _number(run: str, store: str, text: str) -> int | None:

@@ -40,6 +40,8 @@ class Opened(Event):
     calculation_ms: float = Field(default=0.0, ge=0)
     """As in `NodeLoad`, on the machine on which the objectives were measured; 0 if a slower machine
     excuses nothing."""
+    restored: bool = True
+    """Whether the test began from a checkpoint. If not, the stores hold writes of earlier tests."""
 
     @property
     def data_nodes(self) -> tuple[str, ...]:

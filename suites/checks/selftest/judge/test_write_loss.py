@@ -13,10 +13,11 @@ from quorate.judge.measures.write_loss import (
 )
 from quorate.record.events import StoreRead, Write
 from quorate.record.events.client import entry
+from quorate.record.timeline import Record
 from quorate.report.sentences import losses as sentence_of
 
 from suites.checks.selftest.client_events import holding, sample, write
-from suites.checks.selftest.records import RUN, cut, record
+from suites.checks.selftest.records import RUN, cut, opened, record
 from suites.checks.selftest.sentences import sentences
 
 STORE = "web.redis"
@@ -237,3 +238,9 @@ EARLIER = entry("trial0", STORE, 1)
 )
 def test_without_a_checkpoint_a_store_begins_with_entries_of_earlier_tests(held, found, expected):
     assert lost_of([write(n, n, held=of) for n, of in enumerate(held, start=1)], found) == expected
+
+
+def test_a_record_that_states_it_needs_no_count_of_entries():
+    first = opened().model_copy(update={"restored": False})
+    read = StoreRead(at_s=20, store=STORE, found=(EARLIER, ONE))
+    assert losses(Record([first, write(1, 1), read]), STORE) == Losses()

@@ -1,0 +1,36 @@
+# As .gitlab-ci.yml of a checkout of Quorate, started by a schedule. The runner must be privileged.
+workflow:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+stages: [test, report]
+default:
+  image: debian:12
+  before_script:
+    - apt-get update && apt-get install --yes make git
+
+test:
+  stage: test
+  parallel: 4
+  timeout: 330m
+  cache:
+    # GitLab stores it anew after each job, and Quorate builds again what no longer fits its hash.
+    key:
+      files: [fixtures/lab.yml, harness/quorate/lab/Vagrantfile]
+    paths: [.lab]
+    when: always
+  script:
+    - examples/ci/shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+  artifacts:
+    when: always
+    paths: [results]
+    reports:
+      junit: results/shard-*/junit.xml
+
+report:
+  stage: report
+  when: always
+  script:
+    - make ready
+    - .venv/bin/quorate report results/shard-* --page results/report.html
+  artifacts:
+    paths: [results]

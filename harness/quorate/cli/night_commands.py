@@ -1,0 +1,172 @@
+"""The night: all suites without a person, and the run that it is compared with."""
+
+import fcntl
+import time
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from quorate.cli.options import Runs, app
+from quorate.cli.output import write
+from quorate.errors import Exit, InputError, LabError
+from quorate.files import write_text
+from quorate.judge.judgement import Verdict
+from quorate.paths import CHECKOUT, SUITES, reports_of
+from quorate.report.history import summary, write_history
+from quorate.report.page import write_report
+from quorate.runs import night as nights
+from quorate.runs.comparison import verdicts
+from quorate.runs.gate import run_module
+from quorate.runs.history import History
+from quorate.runs.results import by_name
+from quorate.runs.run_folder import PAGE, advice, check_run
+
+PLUGIN = ("-p", "quorate.pytest_plugin.night")
+LAST_TEST_S, ENDING_S = 600, 60
+"""Before the given time: no further test begins, and one that still runs is interrupted."""
+WEEK = timedelta(days=6, hours=12)
+NO_TESTS = 5
+"""Pytest's exit status."""
+REFUSED = (Exit.USAGE, 4)
+ORDINARY = (Exit.OK, Exit.FAILED, Exit.INVALID, NO_TESTS)
+"""Exit statuses of which the verdicts say everything."""
+PROBLEMS: dict[int, str] = {
+    Exit.FAILED: "not all broken clusters were caught, or the healthy one did not pass",
+    Exit.LAB: "the lab failed",
+    Exit.OUT_OF_TIME: "the time was over",
+}
+_TESTS = typer.Option(metavar="PATH", show_default="all suites", help="Tests; may be repeated.")
+_UNTIL = typer.Option(formats=["%H:%M"], metavar="HH:MM", help="End by this time of day.")
+_KEEP = typer.Option(min=1, metavar="NIGHTS", help="Remove older nights, but no accepted run.")
+_PROVE = typer.Option(help="Once a week, test the broken clusters too. Needs a checkout.")
+
+
+@app.command(context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
+def night(
+    context: typer.Context,
+    tests: Annotated[list[str] | None, _TESTS] = None,
+    until: Annotated[datetime | None, _UNTIL] = None,
+    keep: Annotated[int, _KEEP] = 30,
+    prove: Annotated[bool, _PROVE] = False,
+) -> None:
+    """Run all suites with --return, and show what is new since the accepted run.
+
+    Other options are passed to pytest. The same command continues after an interrupt. It writes
+    night.txt, night.html and history.html in reports/, and exits as pytest does.
+    """
+    reports, end_s = reports_of(Path.cwd()), until and next_time(until, datetime.now().astimezone())
+    if prove and reports != CHECKOUT / "reports":
+        raise InputError("--prove: works only in a checkout of Quorate; leave it out")
+    chosen = tests or [str(SUITES.resolve()), f"--ignore={SUITES.resolve() / 'checks'}"]
+    with _alone(reports):
+        tonight = nights.begin(reports, [*chosen, *context.args])
+        for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
+            (reports / name).unlink(missing_ok=True)
+        statuses = dict(_test(tonight.arguments, end_s))
+        if prove and not statuses and (status := _prove(reports, tonight, context.args, end_s)):
+            statuses["prove"] = status
+        nights.remove_old(reports, keep)
+        history = History(reports, tonight.began)
+        problems = [
+            f"{part}: {PROBLEMS.get(n, f'exit status {n}')}" for part, n in statuses.items()
+        ]
+        _report(reports, history, problems)
+        (reports / nights.NIGHT).unlink()
+    raise typer.Exit(_status(history, statuses.values()))
+
+
+@app.command()
+def accept(runs: Runs) -> None:
+    """Compare later nights with these runs, and never remove them."""
+    for run in runs:
+        check_run(run)
+        if not verdicts(run):
+            raise InputError(f"{run}: no verdict in it; {advice(run)}")
+    for run in runs:
+        nights.accept(run)
+        found = [judged.verdict for judged in verdicts(run).values()]
+        counts = ", ".join(f"{found.count(verdict)} {verdict}" for verdict in Verdict)
+        write(f"accepted: {run.resolve()} ({counts})")
+
+
+def next_time(of_day: datetime, now: datetime) -> float:
+    """Return when the local clock shows a time of day next, in seconds since the epoch."""
+    days = (now.date(), now.date() + timedelta(days=1))
+    moments = (datetime.combine(day, of_day.time()).timestamp() for day in days)
+    return next(moment for moment in moments if moment > now.timestamp())
+
+
+@contextmanager
+def _alone(reports: Path) -> Iterator[None]:
+    reports.mkdir(exist_ok=True)
+    with (reports / ".night.lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise LabError(f"another night writes to {reports}; wait until it ends") from None
+        yield
+
+
+def _test(arguments: Sequence[str], end_s: float | None) -> Iterator[tuple[str, int]]:
+    """Run the tests, and then those that need a lab of their own. Yield the part that broke off."""
+    parts = {"suites": "not slow", "slow tests": "slow"}
+    has_marks = any(word.startswith("-m") for word in arguments)
+    for part, marks in [*parts.items()][: 1 if has_marks else None]:
+        words = ["--return", "--import-mode=importlib", "-m", marks, *arguments]
+        if end_s:
+            left_s = end_s - time.time()
+            words.append(f"--session-timeout={max(left_s - LAST_TEST_S, left_s / 2):.0f}")
+        if (status := _run("pytest", words, end_s)) not in ORDINARY:
+            yield part, status
+            return
+
+
+def _prove(reports: Path, tonight: nights.Night, words: Sequence[str], end_s: float | None) -> int:
+    """Test the broken clusters, unless all were caught within the last week."""
+    stamp = reports / ".proved"
+    if stamp.exists() and time.time() - stamp.stat().st_mtime < WEEK.total_seconds():
+        return Exit.OK
+    tonight.model_copy(update={"proves": True}).write(reports)
+    if (status := _run("suites.checks.prove", words, end_s, cwd=CHECKOUT)) == Exit.OK:
+        stamp.touch()
+    return status
+
+
+def _run(module: str, words: Sequence[str], end_s: float | None, cwd: Path | None = None) -> int:
+    left_s = end_s and end_s - ENDING_S - time.time()
+    if left_s is not None and left_s <= 0:
+        return Exit.OUT_OF_TIME
+    status = run_module(module, [*PLUGIN, *words], within_s=left_s, cwd=cwd)
+    if status == Exit.INTERRUPTED or (module == "pytest" and status in REFUSED):
+        raise typer.Exit(status)
+    return status
+
+
+def _report(reports: Path, history: History, problems: Sequence[str]) -> None:
+    lines = [*summary(history, problems), f"History: {reports / 'history.html'}"]
+    write_history(history, problems, reports / "history.html")
+    for killed in (run for run in history.runs if not (run / PAGE).exists()):
+        write_report(by_name([killed]), killed / PAGE)
+    if history.runs:
+        write_report(by_name(history.runs), reports / "night.html")
+        lines.append(f"Report: {reports / 'night.html'}")
+    write_text(reports / "night.txt", "\n".join(lines) + "\n")
+    write("\n".join(lines))
+
+
+def _status(history: History, statuses: Iterable[int]) -> int:
+    """Return the worst exit status. The verdicts include those before an interrupt."""
+    found = {*statuses}
+    if history.having(Verdict.FAIL) or Exit.FAILED in found:
+        return Exit.FAILED
+    if found - {Exit.OUT_OF_TIME}:
+        return Exit.LAB
+    if history.having(Verdict.INVALID):
+        return Exit.INVALID
+    if found:
+        return Exit.OUT_OF_TIME
+    return Exit.OK if history.last else NO_TESTS

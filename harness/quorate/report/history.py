@@ -1,0 +1,94 @@
+"""What a night says in the morning: a summary for a mail, and the page of all nights."""
+
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.judge.judgement import Verdict
+from quorate.report.page import write_page
+from quorate.runs.history import History
+
+NAMED = 3
+"""Tests that a line of the summary names."""
+
+
+class Trend(NamedTuple):
+    """The longest outage of a service in one test, over the nights."""
+
+    service: str
+    lengths_s: dict[int, float]
+    """By the number of the night, from 0."""
+    before_s: float | None
+
+
+def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
+    """Return the verdict of the last night, and its sentence. `problems` are not of a test."""
+    passed, failed, invalid = (len(history.having(verdict)) for verdict in Verdict)
+    left = len(history.left)
+    counts = f"{passed} passed, {failed} failed, {invalid} invalid, {left} not run"
+    if failed:
+        return Verdict.FAIL, f"Failed: {counts}"
+    if invalid or left or problems or not passed:
+        return Verdict.INVALID, f"Incomplete: {counts}"
+    return Verdict.PASS, f"Passed: {counts}"
+
+
+def news(history: History) -> dict[str, list[str]]:
+    """Return the tests to look at, by what has happened to them."""
+    red = history.newly(Verdict.FAIL)
+    return {
+        "Newly red": red,
+        "Still red": [test for test in history.having(Verdict.FAIL) if test not in red],
+        "Newly slow": [
+            f"{one.test} ({one.service}: {one.after_s:.0f} s, was {one.before_s:.0f} s)"
+            for one in history.slower()
+        ],
+        "Newly invalid": history.newly(Verdict.INVALID),
+        "Not run": history.left,
+    }
+
+
+def summary(history: History, problems: Sequence[str]) -> Iterator[str]:
+    """Yield at most eight lines. The first one can be the subject of a mail."""
+    yield f"{headline(history, problems)[1]} (Quorate, {history.began:%Y-%m-%d %H:%M})"
+    if problems:
+        yield f"Problems: {'; '.join(problems)}"
+    yield f"Compared with: {_reference(history)}"
+    for title, tests in news(history).items():
+        more = f", and {len(tests) - NAMED} more" if tests[NAMED:] else ""
+        names = ", ".join(test.split("::", 1)[-1] for test in tests[:NAMED])
+        yield f"{title}: {names or 'none'}{more}"
+
+
+def write_history(history: History, problems: Sequence[str], page: Path) -> None:
+    """Write the page of all nights.
+
+    Raises:
+        LabError: it cannot be written.
+    """
+    write_page(
+        "history",
+        page,
+        history=history,
+        problems=problems,
+        headline=headline(history, problems),
+        reference=_reference(history),
+        news=news(history),
+        trends={test: [*_trends(history, test)] for test in history.tests},
+    )
+
+
+def _reference(history: History) -> str:
+    if history.accepted:
+        return f"the accepted results, the last of run {history.accepted[-1].name}"
+    before = "the night before" if len(history.nights) > 1 else "nothing"
+    return f"{before}; `quorate accept RUN` names a run for that"
+
+
+def _trends(history: History, test: str) -> Iterator[Trend]:
+    lengths: dict[str, dict[int, float]] = {}
+    for number, results in enumerate(history.nights.values()):
+        for service, length_s in results[test].outages_s.items() if test in results else ():
+            lengths.setdefault(service, {})[number] = length_s
+    before = point.outages_s if (point := history.before(test)) else {}
+    return (Trend(name, of, before.get(name)) for name, of in lengths.items() if any(of.values()))

@@ -1,0 +1,119 @@
+"""The results of each test over the nights, and what is new in the last one."""
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.judge.judgement import Judgement, Verdict
+from quorate.runs.comparison import verdicts
+from quorate.runs.night import accepted, nights
+from quorate.runs.results import WORST
+from quorate.runs.test_file import folder_name, read_selection
+
+SLOWER, SLOWER_S = 1.5, 5.0
+"""An outage is newly slow if it is so many times as long, and longer by so many seconds. Two power
+cuts in emulation differ by a quarter, and a guest that no fault hits may pause for seconds."""
+
+
+class Point(NamedTuple):
+    """A result of a test."""
+
+    run: Path
+    verdict: Verdict
+    outages_s: dict[str, float]
+    """The longest outage of each service, as `web reads`. An invalid test has none."""
+
+
+class Slower(NamedTuple):
+    """An outage that is newly slow."""
+
+    test: str
+    service: str
+    before_s: float
+    after_s: float
+
+
+class History:
+    """All nights up to the one that began at `last`.
+
+    Raises:
+        InputError: a file of a run is damaged.
+    """
+
+    def __init__(self, reports: Path, last: datetime) -> None:
+        found = {began: runs for began, runs in nights(reports).items() if began <= last}
+        self.began = last
+        self.runs = found.setdefault(last, [])
+        self.accepted = accepted(reports)
+        self.nights = {began: points(runs) for began, runs in found.items()}
+        *earlier, self.last = self.nights.values()
+        self._before: dict[str, Point] = {}
+        for results in (*earlier, *(points([run]) for run in self.accepted)):
+            self._before |= {folder_name(test): point for test, point in results.items()}
+
+    def before(self, test: str) -> Point | None:
+        """Return the test's result that was accepted last, or else that of its night before."""
+        return self._before.get(folder_name(test))
+
+    @property
+    def tests(self) -> list[str]:
+        """The tests of all nights."""
+        return sorted({test for results in self.nights.values() for test in results})
+
+    def having(self, verdict: Verdict) -> list[str]:
+        """Return the tests that have a verdict in the last night."""
+        return [test for test, point in self.last.items() if point.verdict is verdict]
+
+    def newly(self, verdict: Verdict) -> list[str]:
+        """Return those of them that had another one before, or none."""
+        pairs = ((test, self.before(test)) for test in self.having(verdict))
+        return [test for test, old in pairs if not old or old.verdict is not verdict]
+
+    def slower(self) -> Iterator[Slower]:
+        """Yield the outage of each passed test that has grown most, if it is newly slow."""
+        for test in self.having(Verdict.PASS):
+            old = point.outages_s if (point := self.before(test)) else {}
+            grown = [
+                Slower(test, service, old[service], after_s)
+                for service, after_s in self.last[test].outages_s.items()
+                if service in old and after_s > max(SLOWER * old[service], old[service] + SLOWER_S)
+            ]
+            yield from sorted(grown, key=lambda one: one.after_s - one.before_s)[-1:]
+
+    @property
+    def left(self) -> list[str]:
+        """The tests that the last night was to run, and of which it has no result."""
+        selections = filter(None, map(read_selection, self.runs))
+        wanted = dict.fromkeys(test.id for selection in selections for test in selection.selected)
+        return [test for test in wanted if test not in self.last]
+
+
+def points(runs: Iterable[Path]) -> dict[str, Point]:
+    """Return the worst result of each test in these runs."""
+    found: dict[str, Point] = {}
+    for run in runs:
+        for test, judged in verdicts(run).items():
+            new = Point(run, judged.verdict, _outages_s(judged))
+            found[test] = min(found.get(test, new), new, key=lambda one: WORST.index(one.verdict))
+    return found
+
+
+def last_judged(reports: Path) -> dict[str, datetime]:
+    """Return the last night in which each test passed or failed."""
+    return {
+        test: began
+        for began, runs in nights(reports).items()
+        for run in runs
+        for test, judged in verdicts(run).items()
+        if judged.verdict is not Verdict.INVALID
+    }
+
+
+def _outages_s(judged: Judgement) -> dict[str, float]:
+    return {
+        f"{name} {access}": max((outage.length_s for outage in service.outages), default=0.0)
+        for access, services in (("reads", judged.reads), ("writes", judged.writes))
+        for name, service in services.items()
+        if judged.verdict is not Verdict.INVALID
+    }

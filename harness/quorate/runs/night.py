@@ -1,0 +1,102 @@
+"""Which runs belong to a night, which a person has accepted, and which are removed.
+
+Each run states that in a file of its own folder, so a run can be copied or deleted by hand.
+"""
+
+import shutil
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import TypeVar
+
+from pydantic import AwareDatetime, BaseModel, Field, ValidationError
+
+from quorate.errors import InputError
+from quorate.files import write_text
+from quorate.runs.run_folder import this_machine
+
+NIGHT = "night.json"
+"""In a run: its night. In reports/: the night that has begun and not ended."""
+ACCEPTED = "accepted.json"
+LONGEST = timedelta(hours=20)
+"""An interrupted night continues within this time. The next evening begins a new one."""
+Model = TypeVar("Model", bound=BaseModel)
+
+
+def _now() -> datetime:
+    return datetime.now().astimezone()
+
+
+class Night(BaseModel):
+    """A night. Its beginning tells it from others."""
+
+    began: AwareDatetime = Field(default_factory=_now)
+    arguments: list[str] = []
+    proves: bool = False
+    """Whether the cluster is broken on purpose. Such a run is no part of the history."""
+
+    def write(self, folder: Path) -> None:
+        """Write its file into a run, or into reports/."""
+        write_text(folder / NIGHT, self.model_dump_json(indent=1) + "\n")
+
+
+class Accepted(BaseModel):
+    """Who made a run the one that nights are compared with."""
+
+    by: str
+    at: AwareDatetime = Field(default_factory=_now)
+
+
+def night_of(folder: Path) -> Night | None:
+    """Return the night of a run, or the one under way in reports/."""
+    return _read(Night, folder / NIGHT) if (folder / NIGHT).exists() else None
+
+
+def begin(reports: Path, arguments: list[str]) -> Night:
+    """Continue the interrupted night if it had the same arguments, or else begin a new one."""
+    night, last = Night(arguments=arguments), night_of(reports)
+    if last and last.arguments == arguments and night.began - last.began < LONGEST:
+        night.began = last.began
+    night.write(reports)
+    return night
+
+
+def nights(reports: Path, *, proves: bool = False) -> dict[datetime, list[Path]]:
+    """Return the runs of each night, by its beginning, the oldest first."""
+    found: dict[datetime, list[Path]] = {}
+    for run in _with_file(reports, NIGHT):
+        night = _read(Night, run / NIGHT)
+        if night.proves is proves:
+            found.setdefault(night.began, []).append(run)
+    return dict(sorted(found.items()))
+
+
+def accept(run: Path) -> None:
+    """Mark a run as accepted by this user."""
+    write_text(run / ACCEPTED, Accepted(by=this_machine()["user"]).model_dump_json(indent=1) + "\n")
+
+
+def accepted(reports: Path) -> list[Path]:
+    """Return the accepted runs, in the order in which they were accepted."""
+    return sorted(_with_file(reports, ACCEPTED), key=lambda run: _read(Accepted, run / ACCEPTED).at)
+
+
+def remove_old(reports: Path, keep: int) -> None:
+    """Remove the runs of all nights but the last `keep`. Accepted runs, and all others, stay."""
+    tested, spared = nights(reports), accepted(reports)
+    for oldest in [*tested][-keep:][:1]:
+        for began, runs in (*tested.items(), *nights(reports, proves=True).items()):
+            for run in runs:
+                if began < oldest and run not in spared:
+                    shutil.rmtree(run)
+
+
+def _with_file(reports: Path, name: str) -> list[Path]:
+    """Return the runs that have a file. A link, such as `latest`, may lead anywhere."""
+    return sorted(file.parent for file in reports.glob(f"*/{name}") if not file.parent.is_symlink())
+
+
+def _read(model: type[Model], file: Path) -> Model:
+    try:
+        return model.model_validate_json(file.read_bytes())
+    except ValidationError:
+        raise InputError(f"{file}: damaged; delete it") from None

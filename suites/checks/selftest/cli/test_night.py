@@ -1,0 +1,168 @@
+"""`quorate night` with a real pytest, and its history with stored verdicts."""
+
+import json
+import time
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+import pytest
+from lxml import html
+from quorate.cli import night_commands
+from quorate.errors import Exit
+from quorate.report.history import news, summary, write_history
+from quorate.runs import night
+from quorate.runs.gate import run_module
+from quorate.runs.history import History
+
+from suites.checks.selftest.stored_runs import run
+from suites.checks.selftest.verdicts import verdict_of_reads as reads
+
+FAILED, INVALID = reads(20, verdict="fail"), reads(900, verdict="invalid")
+SUITE = """
+import pathlib, pytest
+
+@pytest.mark.parametrize("name", "abc")
+def test_it(timeline, name, pytestconfig):
+    assert pytestconfig.getoption("quorate_return")
+    with open("order", "a") as order:
+        order.write(name)
+    if pathlib.Path(f"interrupt-{name}").exists():
+        raise KeyboardInterrupt
+    assert name != "a"
+"""
+OWN = ("night", "--tests", "test_own.py", "-m", "", "-p", "no:hypothesispytest")
+
+
+def day(number):
+    return datetime(2026, 1, number, tzinfo=UTC)
+
+
+def stored(reports, number, **verdicts):
+    folder = run(reports / f"run{number}", verdicts)
+    night.Night(began=day(number)).write(folder)
+    return folder
+
+
+@pytest.fixture
+def here(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("test_own.py").write_text(SUITE)
+    return tmp_path / "reports"
+
+
+def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here):
+    Path("interrupt-b").touch()
+    assert quorate(*OWN).code == Exit.INTERRUPTED
+    Path("interrupt-b").unlink()
+    done = quorate(*OWN)
+    assert (done.code, Path("order").read_text()) == (Exit.FAILED, "abbc")
+    assert done.out == (here / "night.txt").read_text()
+    assert done.out.startswith("Failed: 2 passed, 1 failed, 0 invalid, 0 not run")
+    assert "Newly red: test_it[a]\n" in done.out
+    assert "failed 1 of 3" in (here / "night.html").read_text()
+
+
+@pytest.mark.usefixtures("here")
+def test_what_a_night_has_left_is_named_and_comes_first_in_the_next(quorate):
+    assert "Not run: test_it[b], test_it[c]\n" in quorate(*OWN, "-x").out
+    assert "Newly red: none\nStill red: test_it[a]\n" in quorate(*OWN, "--keep=2").out
+    assert Path("order").read_text() == "abca"
+
+
+@pytest.fixture(autouse=True)
+def _no_hard_exit(monkeypatch):
+    monkeypatch.setattr("quorate.cli.run.os._exit", lambda _: None)
+
+
+@pytest.mark.parametrize(
+    ("ended", "status", "problem"),
+    [(11, 11, "the lab failed"), (-9, 11, "exit status -9"), (12, 12, "time was over"), (5, 5, "")],
+)
+@pytest.mark.usefixtures("here")
+def test_a_night_without_a_verdict_is_no_pass(quorate, monkeypatch, ended, status, problem):
+    monkeypatch.setattr(night_commands, "run_module", lambda *_, **__: ended)
+    done = quorate("night")
+    assert (done.code, done.out.split(":")[0]) == (status, "Incomplete")
+    assert problem in done.out
+
+
+def test_broken_clusters_are_tested_until_all_are_caught_then_weekly(quorate, here, monkeypatch):
+    statuses = [Exit.FAILED, Exit.OK]
+    monkeypatch.setattr(night_commands, "CHECKOUT", here.parent)
+    monkeypatch.setattr(
+        night_commands, "run_module", lambda name, *_, **__: name != "pytest" and statuses.pop(0)
+    )
+    assert ["caught" in quorate("night", "--prove").out for _ in range(3)] == [True, False, False]
+    assert not statuses
+
+
+def test_a_second_night_is_refused(quorate, here):
+    with night_commands._alone(here):
+        quorate("night").refuses("another night", Exit.LAB)
+
+
+def test_a_run_that_is_out_of_time_is_ended(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.runs.gate.CLEANING_S", 0.1)
+    (tmp_path / "deaf.py").write_text(
+        "import signal, time; signal.signal(2, print); time.sleep(60)"
+    )
+    began_s = time.monotonic()
+    assert run_module("deaf", [], cwd=tmp_path, within_s=0.3) == Exit.OUT_OF_TIME
+    assert time.monotonic() - began_s < 30
+
+
+@pytest.mark.parametrize(("hours", "ahead"), [(2, 2), (0, 24), (-1, 23)])
+def test_the_given_time_is_the_next_one_on_the_clock(hours, ahead):
+    now = day(10).astimezone()
+    end_s = night_commands.next_time(now + timedelta(hours=hours), now)
+    assert end_s - now.timestamp() == 3600 * ahead
+
+
+def test_only_a_recent_night_with_the_same_arguments_continues(tmp_path):
+    night.Night(began=day(1)).write(tmp_path)
+    first = night.begin(tmp_path, [])
+    assert day(1) != first.began == night.begin(tmp_path, []).began
+    assert night.begin(tmp_path, ["-x"]).began != first.began
+
+
+def test_the_accepted_run_shows_what_grows_a_little_each_night(tmp_path, quorate):
+    first = stored(tmp_path, 1, a=reads(20), b=reads(20), c=reads(20), d=reads(1))
+    stored(tmp_path, 2, a=reads(26), b=FAILED, c=reads(20), d=reads(1))
+    stored(tmp_path, 3, a=reads(33), b=FAILED, c=INVALID, d=reads(4))
+    assert [*news(History(tmp_path, day(3))).values()] == [[], ["b"], [], ["c"], []]
+    assert "4 pass, 0 fail" in quorate("accept", first).out
+    slow = ["a (web reads: 33 s, was 20 s)"]
+    assert [*news(History(tmp_path, day(3))).values()] == [["b"], [], slow, ["c"], []]
+
+
+def test_the_trend_has_no_figure_of_an_invalid_test(tmp_path):
+    for number, verdict in enumerate((reads(20), INVALID, reads(22)), start=1):
+        stored(tmp_path, number, **{"<b>": verdict})
+    write_history(History(tmp_path, day(3)), [], tmp_path / "page.html")
+    page = html.parse(tmp_path / "page.html")
+    assert page.xpath("//svg/@aria-label") == ["Seconds: 20.0, 22.0"]
+    assert page.xpath("//p[@class='nights']/a/@class") == ["pass", "invalid", "pass"]
+    assert page.xpath("//h3/code/text()") == ["<b>"]
+
+
+def test_the_summary_stays_short(tmp_path):
+    stored(tmp_path, 1, **dict.fromkeys("abcdefghijkl", FAILED))
+    lines = [*summary(History(tmp_path, day(1)), ["one", "two"])]
+    assert (len(lines), lines[3]) == (8, "Newly red: a, b, c, and 9 more")
+
+
+def test_only_old_nights_that_nobody_accepted_are_removed(tmp_path):
+    reports = tmp_path / "reports"
+    runs = [stored(reports, number, a=FAILED) for number in (2, 3, 4, 5)]
+    night.accept(runs[0])
+    run(reports / "by-hand", {"a": FAILED})
+    (reports / "link").symlink_to(stored(tmp_path, 1, a=FAILED))
+    night.Night(began=day(3), proves=True).write(run(reports / "proof", {"a": FAILED}))
+    night.remove_old(reports, keep=2)
+    left = {one.parent.name for one in reports.glob("*/a")}
+    assert left == {"by-hand", "link", "run2", "run4", "run5"}
+    assert json.loads((runs[0] / night.ACCEPTED).read_text())["by"]
+
+
+def test_a_folder_without_a_verdict_is_not_accepted(quorate, tmp_path):
+    quorate("accept", tmp_path).refuses("no verdict in it")
