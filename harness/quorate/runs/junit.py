@@ -107,7 +107,8 @@ def _joined(found: Iterable[Case]) -> list[Case]:
 
 
 def _read(file: Path, ids: Mapping[str, str]) -> Iterator[Case]:
-    for case in etree.parse(file).iterfind(".//testcase"):
+    # For a test that was interrupted, pytest writes a case without a name and without a failure.
+    for case in etree.parse(file).iterfind(".//testcase[@name]"):
         name = f"{case.get('classname')}.{case.get('name')}"
         unknown = folder_name(f"{case.get('classname')}.py.{case.get('name')}")
         properties = {one.get("name"): one.get("value") for one in case.iterfind(".//property")}
