@@ -13,10 +13,13 @@ PIP := $(BIN)/python -m pip install -qq --disable-pip-version-check --no-compile
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
 
-failover: ready ## run the quick failover tests on the real lab: power cuts and planned moves
+failover: ready ## run the quick failover tools tests on the real lab: power cuts and planned moves
 	$(BIN)/pytest suites/failover -m quick $(ARGS)
 
-test: lint ## lint, then the harness's own tests (no lab needed)
+tools: ready ## install Quorate, and the programs that `quorate check` uses
+	@flock --close Makefile sh harness/quorate/host/install.sh check-packages.txt
+
+test: lint tools ## lint, then the harness's own tests (no lab needed)
 	$(BIN)/pytest suites/checks/selftest --numprocesses=auto --timeout=90 $(ARGS)
 
 lint: ready-dev ## style, types and the direction of imports
@@ -35,7 +38,10 @@ night: ready ## run all suites (hours), and show what is new; continues after an
 kills: ready ## kill runs and labs at 40 random moments, and look for what is left (40 minutes)
 	$(BIN)/python -m suites.checks.kills $(ARGS)
 
-pages: ready ## open each kind of page in Chromium, which must be installed
+forecast: tools ## hold the forecast of `quorate check` against ten faults on the real lab
+	$(BIN)/pytest suites/checks/forecast -m slow $(ARGS)
+
+pages: tools ## open each kind of page in Chromium, which must be installed
 	@$(PIP) --no-build-isolation --editable '.[pages]'
 	$(BIN)/pytest suites/checks/pages -m slow $(ARGS)
 
@@ -92,4 +98,4 @@ host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help failover test lint prove night kills pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help failover test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

@@ -11,7 +11,8 @@ def main() -> NoReturn:
     The imports take about a second. An interrupt ends the process silently meanwhile.
     """
     handler = signal.signal(signal.SIGINT, signal.SIG_DFL)
-    from quorate.cli.run import run
+    from quorate.cli.run import load, run
 
+    load()
     signal.signal(signal.SIGINT, handler or signal.default_int_handler)
     sys.exit(run())

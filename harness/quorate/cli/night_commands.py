@@ -58,7 +58,8 @@ def night(
     Other options are passed to pytest. The same command continues after an interrupt. It writes
     night.txt, night.html and history.html in reports/, and exits as pytest does.
     """
-    reports, end_s = reports_of(Path.cwd()), until and next_time(until, datetime.now().astimezone())
+    reports = reports_of(Path.cwd())
+    end_s = next_time(until, datetime.now().astimezone()) if until else None
     if prove and reports != CHECKOUT / "reports":
         raise InputError("--prove: works only in a checkout of Quorate; leave it out")
     chosen = tests or [str(SUITES.resolve()), f"--ignore={SUITES.resolve() / 'checks'}"]

@@ -94,7 +94,7 @@ app = typer.Typer(
 
 @app.callback(invoke_without_command=True)
 def quorate(context: typer.Context, version: Version = False) -> None:
-    """Control a lab by hand. Suites run with pytest: pytest suites/failover"""
+    """Check a cluster's files, or control a lab. Suites run with pytest: pytest suites/failover"""
     if version:
         print(f"quorate {importlib.metadata.version('quorate-ha')}")
         raise typer.Exit

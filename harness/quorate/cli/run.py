@@ -4,29 +4,31 @@ import io
 import os
 import sys
 import traceback
+from importlib import import_module
 
 import typer
 
-from quorate.cli import (
-    change_commands,
-    fault_commands,
-    lab_commands,
-    night_commands,
-    run_commands,
-    status_command,
-)
 from quorate.cli.options import app
 from quorate.errors import Exit, InputError, LabError, one_line
 
-COMMANDS = (
-    change_commands,
-    fault_commands,
-    lab_commands,
-    night_commands,
-    run_commands,
-    status_command,
+MODULES = (
+    "site_commands",
+    "change_commands",
+    "fault_commands",
+    "lab_commands",
+    "night_commands",
+    "run_commands",
+    "status_command",
 )
-"""Each module adds its commands to `app` when it is imported."""
+"""Each adds its commands to `app` when it is imported."""
+OF_SITE = {"check", "collect", "rules"}
+"""Commands that need only the first module. To import the others takes longer than a check."""
+
+
+def load() -> None:
+    """Import the commands."""
+    for name in MODULES[:1] if OF_SITE & {*sys.argv[1:2]} else MODULES:
+        import_module(f"quorate.cli.{name}")
 
 
 def run() -> int:

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Installs the Debian packages of packages.txt whose proof is missing.
+# Installs the Debian packages of packages.txt, or of the list that is named, whose proof is missing.
 # Prints nothing if none is missing.
 set -eu
 
-list=$(dirname "$0")/packages.txt
+list=$(dirname "$0")/${1:-packages.txt}
 log=/var/log/quorate-host-packages.log
 policy=/usr/sbin/policy-rc.d
 PATH=$PATH:/usr/sbin:/sbin # some commands of the packages are here, outside a user's PATH
@@ -31,7 +31,7 @@ fail() {
 # Runs this script again with sudo, if sudo needs no password or can ask for it on a terminal.
 become_root() {
     if sudo -n true 2>/dev/null || { [ -t 0 ] && command -v sudo >/dev/null; }; then
-        exec sudo sh "$0"
+        exec sudo sh "$0" "${list##*/}"
     fi
     fail "missing on this machine:$packages; type: su -c 'apt-get install$packages'"
 }
@@ -60,7 +60,12 @@ echo "quorate: installing$packages (log: $log)"
 : >"$log"
 forbid_services
 apt update || fail "apt-get update failed: does the package mirror answer? See $log"
+had_corosync=$(command -v corosync) || :
 # Unquoted, because it is a list of names.
 apt install --no-install-recommends $packages || fail "apt-get install failed, see $log"
+# Debian's tools of Pacemaker depend on its daemons, which would start at the next boot.
+if [ -z "$had_corosync" ] && present corosync && present systemctl; then
+    systemctl disable corosync pacemaker >>"$log" 2>&1 || fail "cannot disable Corosync, see $log"
+fi
 packages=$(missing)
 [ -z "$packages" ] || fail "installed, but the proof in $list is missing:$packages"

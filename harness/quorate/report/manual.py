@@ -5,10 +5,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from markdown_it import MarkdownIt
 from markupsafe import Markup
-
-from quorate.runs.test_file import folder_name
 
 FILE = Path(__file__).with_name("findings.md")
 """In a checkout, it is a link to docs/findings.md."""
@@ -28,6 +25,8 @@ class Section(NamedTuple):
     @property
     def html(self) -> Markup:
         """Its text."""
+        from markdown_it import MarkdownIt  # only a page needs it
+
         markdown = MarkdownIt("commonmark", {"html": False}).enable("table")
         return Markup(markdown.render(self.text).replace("<th></th>", "<td></td>"))
 
@@ -41,10 +40,10 @@ def sections() -> list[Section]:
 
 def about_test(test: str) -> list[Section]:
     """Return the findings that name the file of a test. Its id may begin below `suites/`."""
-    name = f".{folder_name(test)}"
+    name = "." + test.replace("/", ".")
 
     def names_it(section: Section) -> bool:
         files = re.findall(r"`suites(/\S+\.py)`", section.text)
-        return any(f"{folder_name(file)}." in name for file in files)
+        return any(file.replace("/", ".") in name for file in files)
 
     return [*filter(names_it, sections())]

@@ -8,6 +8,7 @@ from quorate.judge.judgement import Gap, Verdict
 from quorate.report import comparison
 from quorate.report.history import write_history
 from quorate.report.page import write_report
+from quorate.report.site_check import write_check
 from quorate.runs.comparison import compare
 from quorate.runs.history import History
 from quorate.runs.night import Night
@@ -15,10 +16,11 @@ from quorate.runs.results import by_name
 from quorate.runs.test_file import About
 
 from suites.checks.selftest.doctored import CAPTURED
+from suites.checks.selftest.site.example import checked, edited
 from suites.checks.selftest.test_page import MARKUP, NOWHERE, store
 
 pytestmark = pytest.mark.slow
-PAGES = ("report", "comparison", "history")
+PAGES = ("report", "comparison", "history", "check")
 VIEWS = {"desk": (1400, "screen"), "phone": (390, "screen"), "A4": (673, "print")}
 """The width in pixels; that of A4 is without its margins."""
 FILE = "suites/failover/test_power_cut.py"
@@ -46,6 +48,9 @@ def pages(tmp_path_factory):
     write_report(by_name(runs), folder / "report.html")
     comparison.write(compare([runs]), [runs], folder / "comparison.html")
     write_history(History(folder, night.began), [], folder / "history.html")
+    write_check(
+        [checked(edited(folder / "site", "drbd.res | ko-count 3; |"))], folder / "check.html"
+    )
     return folder
 
 

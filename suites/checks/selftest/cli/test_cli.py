@@ -20,6 +20,7 @@ from suites.checks.selftest.lab.parts import noting
 def test_help_and_doctor_need_no_libvirt_binding():
     """So that the doctor can say on any machine that it is missing."""
     block = "import sys; sys.modules['libvirt'] = None; import quorate.cli.run, quorate.host.doctor"
+    block += "; quorate.cli.run.load()"
     subprocess.run([sys.executable, "-c", block], check=True, cwd=CHECKOUT)
 
 

@@ -1,0 +1,40 @@
+# Prints the files of a node, each after its name between two zero bytes. It changes nothing.
+PATH=$PATH:/usr/sbin:/sbin
+export LC_ALL=C
+
+output() {
+    name=$1
+    shift
+    text=$("$@" 2>/dev/null </dev/null) && printf '\0%s\0%s\n' "$name" "$text"
+}
+
+files() {
+    for file; do
+        [ -f "$file" ] && output "${file#/}" cat "$file"
+    done
+}
+
+missing_handlers() {
+    cat /etc/drbd.conf /etc/drbd.d/*.conf /etc/drbd.d/*.res | sed 's/#.*//' |
+        grep -oE '(fence-peer|after-resync-target|split-brain)\s+"?/[^ ";]+' | grep -o '/.*' |
+        sort -u | while read -r program; do [ -x "$program" ] || echo "$program"; done
+}
+
+output node uname -n
+# Pacemaker may be stopped.
+output cib.xml timeout 30 cibadmin --query || output cib.xml cat /var/lib/pacemaker/cib/cib.xml
+printf '%s\n' "$text" | grep 'name="config"' | sed -n 's/.* value="\(\/[^"]*\)".*/\1/p' |
+    while read -r file; do [ -f "$file" ] && grep -q '<domain' "$file" && files "$file"; done
+files /etc/corosync/corosync.conf /etc/drbd.conf /etc/drbd.d/*.conf /etc/drbd.d/*.res \
+    /etc/libvirt/qemu/*.xml /etc/libvirt/qemu/autostart/*.xml /etc/hosts \
+    /etc/default/sbd /etc/sysconfig/sbd /etc/lvm/lvm.conf /etc/lvm/lvmlocal.conf \
+    /proc/meminfo /sys/kernel/mm/lru_gen/min_ttl_ms
+# These files may hold keys, so only the lines about bridges leave the node.
+for file in /etc/network/interfaces /etc/network/interfaces.d/* /etc/systemd/network/*.netdev; do
+    grep -qsi stp "$file" &&
+        output "${file#/}" sed -E '/^\s*(bridge[-_]|STP=|ForwardDelay)/!s/.*//' "$file"
+done
+output missing-handlers.txt missing_handlers
+output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \
+    --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec
+exit 0

@@ -1,0 +1,67 @@
+"""Runs in the Python of crmsh: turns statements into XML, both as a list in JSON.
+
+`crm configure load` would run each agent that the text names, and give the names to a shell. It
+also refuses a whole text for one unknown line. So this calls the parser alone, answers what that
+would ask the machine, and lets it start no program. Tried with crmsh 4.4 and 5.0.
+"""
+
+import json
+import logging
+import sys
+from types import SimpleNamespace
+from typing import Any
+
+from lxml import etree
+
+OF_PACEMAKER = ("ping", "pingd", "controld", "o2cb", "remote", "HealthCPU", "HealthSMART")
+OPERATION = "id name interval timeout role on-fail start-delay enabled requires record-pending"
+STARTS = ("subprocess.Popen", "os.system", "os.exec", "os.posix_spawn", "os.fork")
+
+
+def _agent(text: str) -> tuple[str, ...] | None:
+    *before, name = text.split(":")
+    if before in ([], ["ocf"]):
+        usual = "linbit" if name == "drbd" else "heartbeat"
+        return "ocf", "pacemaker" if name in OF_PACEMAKER else usual, name
+    return None if before[2:] else (before[0], "".join(before[1:]), name)
+
+
+def _forbid(event: str, _: object) -> None:
+    if event in STARTS:
+        raise PermissionError(event)
+
+
+def _parser() -> Any:
+    factory = SimpleNamespace(resolve_id_ref=lambda _, name: name, node_id_list=lambda: ["*"])
+    modules: dict[str, Any] = sys.modules
+    modules["crmsh.cibconfig"] = SimpleNamespace(cib_factory=factory)
+    from crmsh import utils
+
+    utils.handle_role_for_ocf_1_1 = lambda value, **_: value  # before others import it
+    from crmsh import parse
+
+    vars(parse.validator).update(
+        resource_roles=lambda: ["Stopped", "Started", "Master", "Slave", "Promoted", "Unpromoted"],
+        resource_actions=lambda: ["start", "promote", "demote", "stop"],
+        date_ops=lambda: ["lt", "gt", "in_range", "date_spec"],
+        expression_types=lambda: ["string", "number", "integer", "version"],
+        rsc_order_kinds=lambda: ["Optional", "Mandatory", "Serialize"],
+        op_attributes=lambda: [*OPERATION.split(), "description", "interval-origin"],
+        node_type_optional=lambda: True,
+        class_provider_type=_agent,
+    )
+    return parse
+
+
+def _xml(parser: Any, statement: str) -> str:
+    try:
+        return etree.tostring(parser.parse(statement), encoding="unicode")
+    except Exception:  # noqa: BLE001  whatever it is, the statement is named as not understood
+        return ""
+
+
+if __name__ == "__main__":
+    logging.disable()
+    crmsh = _parser()
+    sys.addaudithook(_forbid)
+    print(json.dumps([_xml(crmsh, statement) for statement in json.load(sys.stdin)]))

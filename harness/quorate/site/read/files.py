@@ -1,0 +1,133 @@
+"""The files below a path: one file, a folder, or an archive, which is read as a stream."""
+
+import bz2
+import gzip
+import lzma
+import os
+import re
+import tarfile
+import zipfile
+import zlib
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import IO, Any
+
+from quorate.errors import InputError
+from quorate.site.read.source import Source, decode, kind_of
+
+HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
+"""Bytes: those that tell a file's kind, the limit for a file, and for all that are kept. The CIB of
+500 resources has 2 MiB."""
+ARCHIVE = re.compile(r"\.(tar(\.\w+)?|t[gbx]z2?|zip)$", re.IGNORECASE)
+PACKED: dict[str, Callable[..., Any]] = {".gz": gzip.open, ".bz2": bz2.open, ".xz": lzma.open}
+ASIDE = re.compile(
+    r"(\.(log|raw|sig|last|bak|old|orig|example|sample|dpkg-\w+|rpm\w+|md|rst|html|py|ya?ml|gz|bz2|xz)"
+    r"|~)$|\.example\.|(^|/)(var/log|usr|pengine|sos_commands/(?!pacemaker|virsh|systemd)\w+)/"
+)
+"""Logs, earlier versions and documents. They are read only if the user names them."""
+FOREIGN = "no part of a cluster's configuration"
+DAMAGE = (OSError, EOFError, RuntimeError, zlib.error, lzma.LZMAError)
+
+
+@dataclass
+class Files:
+    """What was found."""
+
+    name: str
+    sources: list[Source] = field(default_factory=list)
+    skipped: dict[str, list[str]] = field(default_factory=dict)
+    """By the reason."""
+    damaged: list[str] = field(default_factory=list)
+    _size: int = 0
+
+    def of(self, *kinds: str) -> list[Source]:
+        """Return the files of some kinds."""
+        return [source for source in self.sources if source.kind in kinds]
+
+    def skip(self, name: str, why: str = FOREIGN) -> None:
+        """Note a file that is not read."""
+        self.skipped.setdefault(why, []).append(name)
+
+    def join(self, other: "Files") -> None:
+        """Add what was found below another path."""
+        self.sources += other.sources
+        self.damaged += other.damaged
+        for why, names in other.skipped.items():
+            self.skipped.setdefault(why, []).extend(names)
+
+    def read(self, name: str, stream: IO[bytes]) -> None:
+        """Keep a file if it is part of a cluster."""
+        head = stream.read(HEAD)
+        if not (kind := kind_of(name, decode(head))):
+            self.skip(name)
+        elif kind == "pcs":
+            self.skip(name, "no program reads the text of pcs; type `pcs cluster cib > cib.xml`")
+        elif name.endswith((".j2", ".erb")):
+            self.skip(name, "a template; check the file that is made from it")
+        elif len(data := head + stream.read(LARGEST)) > LARGEST:
+            self.damaged.append(f"{name}: more than {LARGEST >> 20} MiB; is it a log?")
+        else:
+            self.sources.append(Source(name, kind, decode(data)))
+            self._size += len(data)
+        if self._size > ALTOGETHER:
+            raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
+
+
+def find(path: Path) -> Files:
+    """Read a file, a folder or an archive.
+
+    Raises:
+        InputError: it is not there, or too large.
+    """
+    if not os.path.exists(path):  # noqa: PTH110  it raises no error
+        raise InputError(f"{path}: not found; name a file, a folder or an archive")
+    found = Files(str(path))
+    if not path.is_dir():
+        _file(found, path)
+        return found
+    for folder, below, names in os.walk(path, onerror=lambda e: found.damaged.append(str(e))):
+        below[:] = sorted(name for name in below if not name.startswith("."))
+        for file in (Path(folder, name) for name in sorted(names)):
+            aside = ASIDE.search(str(file.relative_to(path))) and not ARCHIVE.search(file.name)
+            if aside or not os.path.isfile(file):  # noqa: PTH113
+                found.skip(str(file))
+            else:
+                _file(found, file)
+    return found
+
+
+def _file(found: Files, file: Path) -> None:
+    try:
+        if file.suffix.lower() == ".zip":
+            _zip(found, file)
+        elif ARCHIVE.search(file.name):
+            _tar(found, file)
+        else:
+            with PACKED.get(file.suffix, open)(file, "rb") as stream:
+                found.read(str(file), stream)
+    except (*DAMAGE, tarfile.TarError, zipfile.BadZipFile) as error:
+        why = getattr(error, "strerror", None) or str(error).partition("\n")[0]
+        found.damaged.append(f"{file}: cannot be read ({why}); copy it again")
+
+
+def _tar(found: Files, file: Path) -> None:
+    with tarfile.open(file) as archive:
+        while member := archive.next():
+            archive.members.clear()  # type: ignore[attr-defined]  # it would keep them all
+            name = f"{file}/{member.name}"
+            wanted = member.isfile() and not ASIDE.search(member.name)
+            if wanted and (stream := archive.extractfile(member)):
+                found.read(name, stream)
+            elif member.isfile():
+                found.skip(name)
+
+
+def _zip(found: Files, file: Path) -> None:
+    with zipfile.ZipFile(file) as archive:
+        for member in (name for name in archive.namelist() if not name.endswith("/")):
+            if ASIDE.search(member):
+                found.skip(f"{file}/{member}")
+                continue
+            with archive.open(member) as stream:
+                found.read(f"{file}/{member}", stream)

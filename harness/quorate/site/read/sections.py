@@ -1,0 +1,97 @@
+"""The syntax of corosync.conf and drbd.conf: entries, in sections with braces.
+
+`drbdadm dump-xml` has no line numbers, and refuses a whole file for one option of another version.
+So drbdadm only says whether it takes the files (`tools.py`).
+"""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from quorate.site.read.source import Place, Remark, Source, Unreadable
+
+DEEPEST = 20
+TOKEN = re.compile(r'#.*|"(?:[^"\\\n]|\\.)*"|[{};]|[^\s{};"#]+')
+Token = tuple[int, str]
+"""Its line and its text."""
+
+
+@dataclass
+class Entry:
+    """A key with its value, or a section with its entries. One that is not there is false."""
+
+    name: str
+    place: Place
+    value: str = ""
+    entries: list["Entry"] = field(default_factory=list)
+    is_section: bool = False
+    written: str = ""
+    """Its name and its value, with their quotes."""
+
+    def __bool__(self) -> bool:
+        return bool(self.name)
+
+    def __str__(self) -> str:
+        return f"{self.name} {self.value}".strip()
+
+    def __getitem__(self, name: str) -> "Entry":
+        """Return the last entry of a name, or a false one at the place of this section."""
+        return (self.all(name) or [Entry("", self.place)])[-1]
+
+    def all(self, *names: str) -> list["Entry"]:
+        """Return the entries of these names."""
+        return [entry for entry in self.entries if entry.name.rstrip(":") in names]
+
+    def walk(self, within: str = "") -> Iterator[tuple[str, "Entry"]]:
+        """Yield all entries at any depth, each with the sections around it."""
+        for entry in self.entries:
+            yield within, entry
+            yield from entry.walk(f"{within} {entry}".strip())
+
+    def number(self, default: int) -> int:
+        """Return the value as a number."""
+        return int(self.value) if re.fullmatch(r"[0-9]{1,18}", self.value) else default
+
+
+def parse(source: Source, unread: list[Remark]) -> Entry:
+    """Return a file as one section. Add to `unread` what makes no sense.
+
+    Raises:
+        Unreadable: its sections are nested too deeply.
+    """
+    opened, words, first = [Entry(source.kind, Place(source.name))], list[str](), 1
+    for line, token in _of_corosync(source.text) if source.kind == "corosync" else _of_drbd(source):
+        if token not in ("{", "}", ";"):
+            first = first if words else line
+            words.append(token)
+            continue
+        name, value = "".join(words[:1]), " ".join(word.strip('"') for word in words[1:])
+        entry = Entry(name, Place(source.name, first), value, written=" ".join(words))
+        opened[-1].entries += [entry] if words else []
+        words.clear()
+        if token == "{":
+            entry.is_section = True
+            opened.append(entry)
+        elif token == "}" and opened[1:]:
+            opened.pop()
+        elif token == "}":
+            unread.append(Remark(Place(source.name, line), "this brace closes no section"))
+        if opened[DEEPEST:]:
+            raise Unreadable(f"more than {DEEPEST} sections are open in line {line}; close them")
+    unread += [Remark(entry.place, f"{entry.name} has no closing brace") for entry in opened[1:]]
+    unread += [Remark(Place(source.name, first), f"{word} has no end") for word in words[:1]]
+    return opened[0]
+
+
+def _of_drbd(source: Source) -> Iterator[Token]:
+    for number, line in enumerate(source.text.split("\n"), start=1):
+        yield from ((number, token) for token in TOKEN.findall(line) if token[0] != "#")
+
+
+def _of_corosync(text: str) -> Iterator[Token]:
+    """Yield the tokens that DRBD's syntax would have. A colon stays in the name of a section."""
+    for number, line in enumerate(text.split("\n"), start=1):
+        for before, brace in re.findall(r"([^{}]*)([{}]?)", line.partition("#")[0]):
+            parts = [before] if brace == "{" else before.split(":", 1)
+            end = brace or (";" if ":" in before else "")
+            yield from ((number, word.strip()) for word in (*parts, end) if word.strip())

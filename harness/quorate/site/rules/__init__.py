@@ -1,0 +1,1 @@
+"""Known mistakes in the files of a site. `catalogue.py` lists the modules."""

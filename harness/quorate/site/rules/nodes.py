@@ -1,0 +1,180 @@
+"""Mistakes in the definitions of guests, and in the settings of the nodes' systems."""
+
+from collections.abc import Iterator
+
+from quorate.site.read.cib import (
+    INFINITY,
+    Value,
+    Values,
+    score,
+)
+from quorate.site.read.source import Place
+from quorate.site.rules.rule import Hits, rule, shared
+from quorate.site.site import Site
+
+
+def _units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
+    """Yield the properties of some services on each node, from the output of `systemctl show`."""
+    for source in site.files.of("units"):
+        blocks: list[list[Value]] = [[]]
+        for place, found in source.matches(r"(\w+)=(.*)|$"):
+            if found[0]:
+                blocks[-1].append(Value(found[1], found[2], place))
+            else:
+                blocks.append([])
+        for unit in (Values(Place(source.name), block) for block in blocks):
+            if (name := unit["Id"].text.removesuffix(".service")) in names:
+                yield name, unit
+
+
+@rule("error")
+def cache_unsafe(site: Site) -> Hits:
+    """QEMU confirms a guest's writes before they are on a disk.
+
+    A power cut loses acknowledged writes, and can damage the guest's file system.
+
+    Write cache='none'.
+    """
+    for guest in site.definitions:
+        drivers = guest.root.iterfind("devices/disk/driver[@cache='unsafe']")
+        yield from ((guest.at(driver), guest.name) for driver in drivers)
+
+
+@rule("error")
+def disk_below_replica(site: Site) -> Hits:
+    """A guest or a file system uses the disk below a replica.
+
+    Its writes are not replicated, while DRBD reports both copies as up to date.
+
+    Use DRBD's device, as /dev/drbd/by-res/NAME/0.
+    """
+    below = {disk.value: one.name for one in site.drbds for disk in one.all("disk")}
+    used = [pair for guest in site.definitions for pair in guest.disks.items()]
+    used += [one.params["device"][1:] for one in site.cib.of_type("Filesystem")]
+    yield from ((at, f"{path} is below {below[path]}") for path, at in used if path in below)
+
+
+@rule("error")
+def guests_collide(site: Site) -> Hits:
+    """Two guests have one UUID or one MAC address.
+
+    libvirt refuses the second UUID on a node, which shows at a failover. With one MAC address, both
+    guests lose packets.
+
+    Give each guest its own.
+    """
+    for path in ("uuid", "devices/interface/mac"):
+        yield from shared(
+            ((one.get("address") or one.text or "").lower(), guest.name, guest.at(one))
+            for guest in site.definitions
+            for one in guest.root.iterfind(path)
+        )
+
+
+@rule("error")
+def guest_autostarts(site: Site) -> Hits:
+    """libvirt starts a guest of the cluster when its node boots.
+
+    After a failover the guest runs twice, unless its storage refuses that.
+
+    Type `virsh autostart --disable GUEST` on each node.
+    """
+    managed = {one.name for one in map(site.definition_of, site.guests) if one}
+    own = (one for one in site.definitions if "/autostart/" in one.file and one.name in managed)
+    yield from ((one.place, one.name) for one in own)
+
+
+@rule("warning")
+def service_competes(site: Site) -> Hits:
+    """A service of the node starts and stops what Pacemaker manages.
+
+    At a shutdown, libvirt-guests stops or saves guests behind Pacemaker's back. At a boot, DRBD's
+    service waits for the peer.
+
+    Type `systemctl disable libvirt-guests drbd`.
+    """
+    managed = {"libvirt-guests": site.guests, "drbd": site.replicas}
+    for name, unit in _units(site, *managed):
+        if managed[name] and unit["UnitFileState"].is_("enabled"):
+            yield unit["UnitFileState"].place, name
+
+
+@rule("warning")
+def stop_outlasts_node(site: Site) -> Hits:
+    """A guest may take longer to stop than its node waits for Pacemaker.
+
+    At a shutdown, Pacemaker is ended while the guest runs, and the node is fenced.
+
+    Raise shutdown-escalation and TimeoutStopSec of pacemaker.service, or shorten the guest's stop.
+    """
+    units = [unit["TimeoutStopUSec"].seconds(INFINITY) for _, unit in _units(site, "pacemaker")]
+    limit_s = min(site.options["shutdown-escalation"].seconds() or 1200, *(units or [1800]))
+    for guest in site.guests:
+        if (stop_s := guest.timeout_s("stop")) >= limit_s:
+            yield guest.operation("stop").place, f"{guest.id}: {stop_s:g} s, of {limit_s:g} s"
+
+
+@rule("warning")
+def bridge_waits(site: Site) -> Hits:
+    """A bridge runs the spanning tree protocol.
+
+    A guest that has moved to it is silent for twice the forward delay, by default for 30 s.
+
+    Turn STP off on the bridge of the guests.
+    """
+    for source in site.files.of("network") if site.guests else ():
+        delays = source.matches(r"(?:bridge[-_]fd|ForwardDelaySec|DELAY)\W+(\d+)")
+        if max((score(found[1]) for _, found in delays), default=15) > 2:
+            lines = source.matches(r"(bridge[-_])?stp\W+(on|yes|true|1)")
+            yield from ((place, found[0]) for place, found in lines)
+
+
+@rule("warning")
+def lvm_scans_guests(site: Site) -> Hits:
+    """LVM looks into logical volumes.
+
+    Unless a filter excludes them, a node that boots activates the volumes inside a guest's disk.
+    DRBD then finds that disk busy.
+
+    Set `scan_lvs = 0`.
+    """
+    for source in site.files.of("lvm") if site.guests and site.replicas else ():
+        yield from ((at, "scan_lvs = 1") for at, _ in source.matches(r".*\bscan_lvs\s*=\s*1"))
+
+
+@rule("note", "The kernel ends Corosync first")
+def corosync_killable(site: Site) -> Hits:
+    """The kernel may end Corosync when memory runs out.
+
+    In the lab it did so first, and the node was fenced with all its guests.
+
+    Set OOMScoreAdjust=-900 for corosync.service and pacemaker.service.
+    """
+    values = (unit["OOMScoreAdjust"] for _, unit in _units(site, "corosync"))
+    yield from ((value.place, str(value)) for value in values if value and value.number >= 0)
+
+
+@rule("note", "A program with many processes")
+def pacemaker_without_weight(site: Site) -> Hits:
+    """Pacemaker has no share of the processors of its own.
+
+    Beside 300 busy processes its monitors timed out in the lab, and a guest that served was out for
+    21 s.
+
+    Type `systemctl set-property pacemaker CPUWeight=100`.
+    """
+    values = (unit["CPUWeight"] for _, unit in _units(site, "pacemaker"))
+    yield from ((value.place, str(value)) for value in values if value and not value.number)
+
+
+@rule("note", "A node without free memory")
+def node_hangs_without_memory(site: Site) -> Hits:
+    """The kernel does not protect the pages that programs are using.
+
+    A node without free memory hangs and stays a member, so nobody fences it: for over 110 s in the
+    lab.
+
+    Write 1000 to /sys/kernel/mm/lru_gen/min_ttl_ms at each boot, and turn lru_gen on.
+    """
+    for source in site.files.of("min_ttl"):
+        yield from ((place, "min_ttl_ms is 0") for place, _ in source.matches("0$"))

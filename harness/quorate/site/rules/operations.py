@@ -1,0 +1,155 @@
+"""Mistakes in monitors and time-outs, and states in which a person has left a cluster."""
+
+import re
+from itertools import combinations
+
+from quorate.site import fencing
+from quorate.site.read.cib import (
+    INFINITY,
+)
+from quorate.site.rules.rule import Hits, rule
+from quorate.site.site import Site
+
+LEAST_S = {
+    "VirtualDomain": {"start": 30, "stop": 60},
+    "Xen": {"stop": 40},
+    "drbd": {"start": 60, "promote": 60, "stop": 60},
+    "Filesystem": {"start": 30, "stop": 30},
+}
+"""Time-outs below these are far below what the agents advise."""
+
+
+@rule("warning")
+def monitor_missing(site: Site) -> Hits:
+    """A resource has no monitor.
+
+    When it fails, Pacemaker goes on showing it as started, and does nothing.
+
+    Add `op monitor interval=30s timeout=60s`.
+    """
+    yield from ((r.place, r.id) for r in site.resources if not r.monitors and "sbd" not in r.type)
+
+
+@rule("error")
+def monitors_share_interval(site: Site) -> Hits:
+    """Two monitors of a resource have one interval.
+
+    Pacemaker tells them apart by it, and ignores one.
+
+    Give each role another interval, as 29 s and 31 s.
+    """
+    for one in (one for one in site.resources if not one.element.get("template")):
+        for first, second in combinations(one.monitors, 2):
+            if first["interval"].seconds() == second["interval"].seconds():
+                yield second.place, f"{one.id}: {second['interval']}"
+
+
+@rule("warning")
+def timeout_short(site: Site) -> Hits:
+    """An operation has far less time than its agent advises.
+
+    Without a time-out of its own it gets 20 s. A guest that takes longer to shut down is switched
+    off. A stop that times out gets the node fenced, a start bans the resource from it.
+
+    Write the time-outs that `crm ra info AGENT` advises, or longer ones.
+    """
+    for one in (one for one in site.cib.of_type(*LEAST_S) if one.standard == "ocf"):
+        names = [
+            name
+            for name, least_s in LEAST_S[one.type].items()
+            if one.timeout_s(name) < least_s and (site.cib.whole or one.operation(name)["timeout"])
+        ]
+        if names:
+            times = ", ".join(f"{name} {one.timeout_s(name):g} s" for name in names)
+            yield one.operation(names[0]).place, f"{one.id}: {times}"
+
+
+@rule("warning")
+def failed_stop_not_fenced(site: Site) -> Hits:
+    """A stop that fails does not get the node fenced.
+
+    With `block`, the resource stays down until a person comes. With `ignore`, it may run twice.
+
+    Remove on-fail from the stop operation.
+    """
+    for one in (one for one in site.resources if not one.is_fence_device):
+        reaction = one.operation("stop")["on-fail"]
+        if reaction.is_("ignore") or (reaction.is_("block") and fencing.is_on(site)):
+            yield reaction.place, f"{one.id}: {reaction}"
+
+
+@rule("note")
+def failures_never_expire(site: Site) -> Hits:
+    """Failures count towards a migration-threshold, and never expire.
+
+    A few of them over years ban a resource from a node, which shows at the next failover.
+
+    Set failure-timeout, or run `crm_resource --cleanup` after each failure.
+    """
+    for one in site.resources if site.cib.whole else ():
+        most = one.meta["migration-threshold"]
+        if 0 < most.number < 100 and not one.meta["failure-timeout"].seconds():
+            yield most.place, str(most)
+
+
+@rule("error")
+def failed_too_often(site: Site) -> Hits:
+    """A resource has failed too often on a node.
+
+    It cannot fail over to that node.
+
+    Find the cause, then type `crm_resource --cleanup --resource ID`.
+    """
+    for name, node in site.cib.nodes.items():
+        for key, count in node.attributes.items():
+            found = re.match(r"fail-count-([^#:]+)", key)
+            one = site.cib.resources.get(found[1]) if found else None
+            if one and count.number >= (one.meta["migration-threshold"].number or INFINITY):
+                yield count.place, f"{one.id} on {name}: {count.text}"
+
+
+@rule("warning")
+def not_managed(site: Site) -> Hits:
+    """The cluster, a node or a resource is in maintenance, or not managed.
+
+    Pacemaker recovers nothing there.
+
+    Remove the setting when the work is done.
+    """
+    values = [site.options["maintenance-mode"], site.options["stop-all-resources"]]
+    values += [node.attributes["maintenance"] for node in site.cib.nodes.values()]
+    values += [one.meta["maintenance"] for one in site.resources]
+    yield from ((value.place, str(value)) for value in values if value.on)
+    managed = (one.meta["is-managed"] for one in site.resources)
+    yield from ((value.place, str(value)) for value in managed if value.off)
+
+
+@rule("warning")
+def node_in_standby(site: Site) -> Hits:
+    """A node is in standby, and at most one is left that may run resources.
+
+    When that one is lost, nothing takes over.
+
+    Type `crm node online NODE` when the work is done.
+    """
+    flags = {name: node.attributes["standby"] for name, node in site.cib.nodes.items()}
+    own = [one.id for one in site.resources if not one.is_fence_device]
+    hosts = [node for node in flags if not all(site.constraints.ban(one, node) for one in own)]
+    if sum(not flags[node].on for node in hosts) < 2:
+        yield from ((flags[node].place, node) for node in hosts if flags[node].on)
+
+
+@rule("note")
+def resource_stopped(site: Site) -> Hits:
+    """A resource is stopped on purpose.
+
+    It runs nowhere, nor does what needs it, so the forecast says nothing of them.
+
+    Remove target-role=Stopped if it should run.
+    """
+    for one in site.resources:
+        if one.is_stopped and not one.is_fence_device:
+            yield (
+                one.meta["target-role"].place,
+                [one.element, *one.parents][-1].get("id", "") if one.is_clone else one.id,
+            )

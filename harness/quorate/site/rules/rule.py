@@ -1,0 +1,58 @@
+"""A rule: a function that yields the places of a mistake. Its docstring is what the user reads.
+
+The docstring has three paragraphs: the mistake, what happens and when, and what to write instead.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from difflib import get_close_matches
+from typing import Literal
+
+from quorate.site.read.source import Place, Remark
+from quorate.site.site import Site
+
+Severity = Literal["error", "warning", "note", "upgrade"]
+Hits = Iterator[tuple[Place, str]]
+Find = Callable[[Site], Hits]
+
+
+@dataclass(frozen=True)
+class Rule:
+    """A known mistake."""
+
+    name: str
+    severity: Severity
+    title: str
+    consequence: str
+    instead: str
+    manual: str
+    """The first words of a heading in docs/findings.md, if the lab has measured it."""
+    find: Find
+
+    def remarks(self, site: Site) -> tuple[Remark, ...]:
+        """Return each place of the mistake once."""
+        return tuple(sorted({Remark(*hit) for hit in self.find(site)}))
+
+
+def rule(severity: Severity, manual: str = "") -> Callable[[Find], Rule]:
+    """Make a rule of a function."""
+
+    def make(find: Find) -> Rule:
+        title, what, instead = (" ".join(p.split()) for p in (find.__doc__ or "").split("\n\n"))
+        return Rule(find.__name__.replace("_", "-"), severity, title, what, instead, manual, find)
+
+    return make
+
+
+def meant(word: str, known: Iterable[str]) -> str:
+    """Return a question for the known word that is nearly the same, or ""."""
+    close = get_close_matches(word[:80].lower(), [*known], n=1, cutoff=0.85)
+    return "".join(f"; did you mean {one}?" for one in close)
+
+
+def shared(uses: Iterable[tuple[str, str, Place]]) -> Hits:
+    """Yield each value that two owners have. A use is a value, its owner and its place."""
+    first: dict[str, str] = {}
+    for value, owner, place in uses:
+        if value and first.setdefault(value, owner) != owner:
+            yield place, f"{first[value]} and {owner} both have {value}"

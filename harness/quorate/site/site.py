@@ -1,0 +1,154 @@
+"""A site: all that its files say, and how they fit together."""
+
+from collections.abc import Callable, Iterator
+from functools import cached_property
+from pathlib import PurePosixPath
+from typing import TypeVar
+
+from lxml import etree
+
+from quorate.site import tools
+from quorate.site.read import crm_text, drbd, sections, xml
+from quorate.site.read.cib import Cib, Resource, Values, score
+from quorate.site.read.constraints import Constraints
+from quorate.site.read.corosync import Corosync, name_of
+from quorate.site.read.files import Files
+from quorate.site.read.source import Place, Remark, Source, Unreadable
+
+T = TypeVar("T")
+MEMORY = ("hv_memory", "host_memory", "memory")
+"""Names of a utilization in MiB."""
+ON_DISKS = ("Filesystem", "LVM", "LVM-activate", "iSCSILogicalUnit", "VirtualDomain", "Xen")
+
+
+class Site:
+    """A user's cluster. Of several copies of a file the first counts, and of CIBs the newest."""
+
+    def __init__(self, files: Files) -> None:
+        self.files = files
+        self.unread: list[Remark] = []
+        self.unchecked: list[str] = []
+        """What could not be done, each with the way out."""
+        self.cibs = sorted(self._each("cib", _cib), key=_age, reverse=True)
+        self.cibs += self._each("crm", lambda source: crm_text.read(source, self.unread))
+        self.cib = self.cibs[0] if self.cibs else Cib(etree.Element("cib"), files.name, whole=False)
+        self.options, self.resources = self.cib.options, [*self.cib.resources.values()]
+        self.constraints = Constraints(self.cib)
+        self.corosyncs = [*map(Corosync, self._each("corosync", self._sections))]
+        self.corosync = [*self.corosyncs, Corosync(sections.Entry("", Place(files.name)))][0]
+        self.drbd_copies = [*drbd.resources([*self._each("drbd", self._sections)])]
+        self._drbd = {one.name: one for one in reversed(self.drbd_copies)}
+        self.drbds = [*reversed(self._drbd.values())]
+        self.definitions = [*self._each("guest", xml.Guest)]
+        self.guests = [one for one in self.resources if one.is_guest]
+        self.replicas = [one for one in self.cib.of_type("drbd") if one.standard == "ocf"]
+
+    def _each(self, kind: str, read: Callable[[Source], T]) -> Iterator[T]:
+        for source in self.files.of(kind):
+            try:
+                yield read(source)
+            except Unreadable as error:
+                self.unread.append(Remark(Place(source.name), str(error)))
+            except tools.Failed as error:
+                self.unchecked.append(f"{source.name}: {error}")
+
+    def _sections(self, source: Source) -> sections.Entry:
+        return sections.parse(source, self.unread)
+
+    @cached_property
+    def nodes(self) -> list[str]:
+        """The names of the members, from the first file that has them."""
+        members = [name for name, node in self.cib.nodes.items() if not node.is_remote]
+        hosts = [*dict.fromkeys(host for one in self.drbds for host in one.hosts)]
+        listed = [*map(name_of, self.corosync.nodes)]
+        return members or (hosts if len(hosts) >= len(listed) else listed)
+
+    @property
+    def votes(self) -> int:
+        """All votes: as corosync.conf says, or else one for each node."""
+        return max(self.corosync.votes, 0 if self.corosync.nodes else len(self.nodes))
+
+    def drbd_of(self, replica: Resource) -> drbd.Drbd | None:
+        """Return DRBD's side of a replica that Pacemaker manages."""
+        return self._drbd.get(replica.params["drbd_resource"].text)
+
+    @cached_property
+    def managed(self) -> list[tuple[Resource, drbd.Drbd]]:
+        """The replicas of which both sides are known."""
+        return [(replica, own) for replica in self.replicas if (own := self.drbd_of(replica))]
+
+    def definition_of(self, guest: Resource) -> xml.Guest | None:
+        """Return libvirt's side of a guest."""
+        stem = PurePosixPath(guest.params["config"].text).stem
+        named = (one for one in self.definitions if one.name in (stem, guest.id))
+        filed = (one for one in self.definitions if one.file.endswith(f"/{stem}.xml"))
+        return next(filed, None) or next(named, None)
+
+    def memory_mib(self, guest: Resource) -> int:
+        """Return a guest's memory; 0 if no file says."""
+        definition = self.definition_of(guest)
+        return _memory_mib(guest.utilization) or (definition.memory_mib if definition else 0)
+
+    def room_mib(self, node: str) -> int:
+        """Return a node's memory for guests, or else all that it has; 0 if no file says."""
+        own = (one for one in self.files.of("meminfo") if f"/{node}/" in f"/{one.name}")
+        totals = (
+            score(found[1]) >> 10 for one in own for _, found in one.matches(r"MemTotal: +(\d+)")
+        )
+        known = self.cib.nodes.get(node)
+        return (_memory_mib(known.utilization) if known else 0) or next(totals, 0)
+
+    @cached_property
+    def storage(self) -> list[tuple[Resource, Resource]]:
+        """Each resource with a replica or file system that it needs, by paths or by constraints."""
+        pairs, replicas = [], {one.id: one for one in self.replicas if one.is_promotable}
+        mounts = [
+            (f"{one.params['directory'].text.rstrip('/')}/", one)
+            for one in self.cib.of_type("Filesystem")
+            if one.params["directory"]
+        ]
+        for user in self.cib.of_type(*ON_DISKS):
+            for path in self._paths(user):
+                pairs += [(user, one) for one in replicas.values() if self._is_device(one, path)]
+                pairs += [(user, one) for folder, one in mounts if path.startswith(folder)]
+            links = self.constraints.orders.of(user.id) + self.constraints.colocations.of(user.id)
+            pairs += [(user, replicas[one.leader.id]) for one in links if one.leader.id in replicas]
+        return [pair for pair in dict.fromkeys(pairs) if pair[0] is not pair[1]]
+
+    def _paths(self, user: Resource) -> list[str]:
+        definition = self.definition_of(user) if user.is_guest else None
+        own = (user.params[name].text for name in ("device", "config", "xmfile", "path"))
+        return [*filter(None, own), *(definition.disks if definition else ())]
+
+    def _is_device(self, replica: Resource, path: str) -> bool:
+        if not path.startswith("/dev/drbd"):
+            return False
+        if "/by-res/" in path:
+            return f"/by-res/{replica.params['drbd_resource'].text}/" in f"{path}/"
+        own = self.drbd_of(replica)
+        return path in own.devices if own else len(self.replicas) == 1
+
+
+def short(name: str) -> str:
+    """Return a node's name as people and programs confuse it: in small letters, without domain."""
+    return name.lower().partition(".")[0]
+
+
+def _memory_mib(utilization: Values) -> int:
+    return next((utilization[name].number for name in MEMORY if utilization[name]), 0)
+
+
+def _cib(source: Source) -> Cib:
+    root = xml.parse(source)
+    if root.tag == "configuration":
+        root, configuration = etree.Element("cib"), root
+        root.append(configuration)
+    if root.find("configuration") is None:
+        raise Unreadable("it has no configuration; save the output of `cibadmin -Q`")
+    before_1_0 = root.find("configuration//attributes") is not None
+    return Cib(root, source.name, whole=not before_1_0)
+
+
+def _age(cib: Cib) -> tuple[int, ...]:
+    version = (score(cib.root.get(name)) for name in ("admin_epoch", "epoch", "num_updates"))
+    return (*version, len(cib.root.findall("status/*")))

@@ -1,0 +1,92 @@
+"""The programs that own the formats. Each gets a copy in a folder of its own, never a cluster."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Sequence
+from pathlib import Path
+
+PACKAGES = {"crm": "crmsh", "drbdadm": "drbd-utils"}
+"""All others are in pacemaker-cli-utils."""
+DEADLINE_S = 120
+DRBD_VERSIONS = ("8.4.11", "9.0.0", "8.3.16")
+
+
+class Failed(Exception):
+    """A program gave no result. The message has the way out."""
+
+
+def find(name: str) -> str:
+    """Return the path of a program. Debian has them outside a user's PATH."""
+    if found := shutil.which(name) or shutil.which(name, path="/usr/sbin:/sbin"):
+        return found
+    package = PACKAGES.get(name, "pacemaker-cli-utils")
+    raise Failed(f"{name} is not installed; type `apt-get install {package}`")
+
+
+def crmsh(statements: Sequence[str]) -> list[str]:
+    """Return the XML of each statement, or "" for one that crmsh does not understand."""
+    python = Path(find("crm")).read_text(errors="replace").partition("\n")[0].lstrip("#!").split()
+    parser = Path(__file__).parent / "read" / "crmsh_parser.py"
+    done, _ = _run([*python, "-I", str(parser)], json.dumps(statements).encode())
+    return [*json.loads(_output("crmsh", done).splitlines()[-1])]
+
+
+def simulate(cib: bytes, *options: str) -> tuple[bytes, bytes]:
+    """Return the report of crm_simulate on one transition, and the CIB after it."""
+    files = ("--xml-file=input", "--save-output=output", "--output-as=xml")
+    done, after = _run([find("crm_simulate"), "--simulate", *files, *options], cib)
+    return _output("crm_simulate", done), after
+
+
+def verify(cib: bytes) -> list[str]:
+    """Return the errors that crm_verify finds."""
+    done, _ = _run([find("crm_verify"), "--xml-file=input", "-V"], cib)
+    return re.findall(r"\berror: +(.+)", done.stderr.decode(errors="replace"))
+
+
+def drbd_refusal(text: str, host: str) -> tuple[int, str] | None:
+    """Return the line and the words of a syntax error, if no version of drbdadm reads a text."""
+    errors = []
+    for version in DRBD_VERSIONS:
+        command = [find("drbdadm"), "-c", "input", "dump-xml"]
+        given = f"global {{ usage-count no; disable-ip-verification; }} {text}".encode()
+        done, _ = _run(command, given, __DRBD_NODE__=host, DRBD_DRIVER_VERSION_OVERRIDE=version)
+        found = re.search(r"input:(\d+): (Parse error|.*out of range)", str(done.stderr))
+        if not found:
+            return None
+        errors.append((int(found[1]), "range" if "range" in found[2] else "syntax"))
+    return max(errors)
+
+
+def _run(
+    command: Sequence[str], given: bytes, **variables: str
+) -> tuple["subprocess.CompletedProcess[bytes]", bytes]:
+    with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
+        Path(folder, "input").write_bytes(given)
+        Path(folder, "output").touch()
+        env = dict.fromkeys(("HOME", "TMPDIR", "CIB_shadow_dir"), folder) | variables
+        env |= {"PATH": f"{os.defpath}:/usr/sbin", "CIB_file": f"{folder}/input"}
+        try:
+            done = subprocess.run(
+                command,
+                input=given,
+                cwd=folder,
+                env=env,
+                capture_output=True,
+                check=False,
+                timeout=DEADLINE_S,
+            )
+        except subprocess.TimeoutExpired:
+            raise Failed(f"{command[0]} gave no result in {DEADLINE_S} s") from None
+        return done, Path(folder, "output").read_bytes()
+
+
+def _output(name: str, done: "subprocess.CompletedProcess[bytes]") -> bytes:
+    if done.returncode:
+        said = re.findall(rb"<error>([^<]*)", done.stdout) or done.stderr.splitlines() or [b"?"]
+        raise Failed(f"{name} failed: {said[-1].decode(errors='replace').strip()}")
+    return done.stdout

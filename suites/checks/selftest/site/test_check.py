@@ -1,0 +1,137 @@
+"""`quorate check` with files as people have them."""
+
+import json
+import shutil
+
+import pytest
+from lxml import html
+from quorate.errors import Exit
+
+from suites.checks.selftest.site.example import EXAMPLE, edited, found
+
+EDITS = (
+    "crm.txt | enabled=true | enabled=false",
+    "corosync.conf | sha256 | none",
+    "drbd.res | protocol C | protocol A",
+    "mail.xml | none | unsafe",
+)
+WANTED = {
+    ("fencing-off", 33),
+    ("rings-without-key", 7),
+    ("replication-asynchronous", 11),
+    ("cache-unsafe", 7),
+}
+SAVED = {
+    "windows": lambda text: text.replace("\n", "\r\n").encode("utf-8-sig"),
+    "powershell": lambda text: text.encode("utf-16"),
+    "tabs": lambda text: text.replace("    ", "\t").rstrip().encode(),
+    "mail": lambda text: text.replace("\\\n", "\n").replace("    ", "\xa0").encode(),
+    "cat -n": lambda text: "".join(
+        f"{n:6}\t{s}\n" for n, s in enumerate(text.split("\n"))
+    ).encode(),
+    "prompt": lambda text: f"{text}root@east:~# ".replace(
+        "\nclone", "\ncrm(live)configure# clone"
+    ).encode(),
+}
+
+
+@pytest.mark.parametrize("saved", SAVED.values(), ids=SAVED)
+def test_the_form_and_the_name_of_a_file_change_nothing(tmp_path, saved):
+    for number, file in enumerate([*edited(tmp_path, *EDITS).iterdir()]):
+        file.write_bytes(saved(file.read_text()))
+        file.rename(tmp_path / f"copy {number}")
+    assert found(tmp_path) == WANTED
+
+
+@pytest.mark.parametrize("form", ["gztar", "bztar", "xztar", "zip"])
+def test_an_archive_is_read_without_its_logs_and_backups(tmp_path, form):
+    folder = edited(
+        tmp_path / "in", "corosync.conf.bak | | @corosync.conf", "a.log | | totem {", *EDITS
+    )
+    archive = tmp_path / shutil.make_archive(tmp_path / "report", form, folder)
+    assert found(archive) == WANTED
+    (folder / archive.name).write_bytes(archive.read_bytes()[:300])
+    assert found(folder) == {*WANTED, ("not-understood", 1)}
+
+
+def test_nothing_that_a_file_names_is_run_or_read(tmp_path, quorate):
+    script, secret = tmp_path / "agent", tmp_path / "secret"
+    script.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran\n")
+    script.chmod(0o755)
+    secret.write_text("hunter2")
+    edits = (
+        f"crm.txt | | primitive a lsb:../..{script}\\nprimitive b '$({script})'",
+        "crm.txt | | primitive c Dummy passwd=hunter2 '",
+        f'drbd.res | net {{ | include "{secret}"; net {{',
+        f'cib.xml | | <!DOCTYPE cib [<!ENTITY a SYSTEM "{secret}">]>\\n<cib>&a;</cib>',
+    )
+    done = quorate("check", edited(tmp_path / "site", *edits))
+    assert "If east loses power" in done.out
+    assert "hunter2" not in done.out
+    assert "drbd-refuses" not in done.out
+    assert not (tmp_path / "ran").exists()
+
+
+def test_what_a_part_lacks_is_no_finding(tmp_path):
+    (tmp_path / "part").write_text("node a\nprimitive vm VirtualDomain op monitor interval=9")
+    assert found(tmp_path) == set()
+
+
+def test_without_the_programs_the_rest_is_checked(tmp_path, quorate, monkeypatch):
+    monkeypatch.setattr("shutil.which", lambda *_, **__: None)
+    done = quorate("check", "--json", edited(tmp_path, "crm.txt | | node unseen", *EDITS))
+    assert "apt-get install crmsh" in done.out
+    assert "cache-unsafe" in done.out
+
+
+def test_a_file_that_nothing_could_read_is_no_pass(tmp_path, quorate, monkeypatch):
+    monkeypatch.setattr("shutil.which", lambda *_, **__: None)
+    quorate("check", edited(tmp_path, "crm.txt | | node unseen")).refuses("crmsh", Exit.LAB)
+
+
+@pytest.mark.parametrize(("level", "status"), [("error", 0), ("note", 1), ("never", 0)])
+def test_the_severity_decides_the_exit_status(tmp_path, quorate, level, status):
+    folder = edited(tmp_path, EDITS[2])
+    assert quorate("check", folder, "--no-forecast", f"--fail-on={level}").code == status
+
+
+@pytest.mark.parametrize(
+    "edit",
+    [
+        "mail.xml | | <!-- quorate: ignore cache-unsafe: swap -->",
+        ".quorate-ignore | | cache-unsafe: swap",
+    ],
+)
+def test_a_rule_is_switched_off_with_a_reason(tmp_path, quorate, edit):
+    done = quorate("check", "--no-forecast", edited(tmp_path, EDITS[3], edit))
+    assert (done.code, "Switched off: cache-unsafe: swap\n" in done.out) == (Exit.OK, True)
+
+
+@pytest.mark.parametrize(
+    ("text", "way_out"),
+    [
+        ("Cluster Name: one\nCorosync Nodes:", "pcs cluster cib"),
+        ("milk, eggs", "cibadmin -Q"),
+        ("totem {}\n# quorate: ignore one-ring", "your reason"),
+        ("totem {}\n# quorate: ignore one-rings: a bond", "did you mean one-ring?"),
+    ],
+)
+def test_a_file_that_cannot_be_used_gets_one_line(tmp_path, quorate, text, way_out):
+    (tmp_path / "file").write_text(text)
+    quorate("check", tmp_path / "file").refuses(way_out)
+
+
+def test_all_forms_have_each_cluster_and_keep_text_as_text(tmp_path, quorate, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    bad = edited(tmp_path / "<i> a", EDITS[3])
+    done = quorate("check", bad, EXAMPLE, "--json", "--page=page.html", "--sarif=found.sarif")
+    first, second = json.loads(done.out)["clusters"]
+    assert (first["findings"][0]["line"], len(second["forecast"])) == (7, 5)
+    page = html.parse("page.html")
+    assert (page.findtext(".//h1"), page.find(".//i")) == (
+        "The files show 1 error and 0 warnings",
+        None,
+    )
+    result = json.loads((tmp_path / "found.sarif").read_text())["runs"][0]["results"][0]
+    where = result["locations"][0]["physicalLocation"]
+    assert where["artifactLocation"]["uri"] == "%3Ci%3E%20a/mail.xml"

@@ -1,0 +1,54 @@
+"""The forecast, from the real crm_simulate. `make forecast` holds it against real faults."""
+
+import pytest
+from quorate.report.site_words import event, outcome
+
+from suites.checks.selftest.site.example import EXAMPLE, THIRD, checked, edited
+
+CUT = "If east loses power now"
+
+
+def said(folder):
+    return {event(one): [*outcome(one)] for one in checked(folder).forecasts}
+
+
+def test_a_healthy_cluster_fails_over():
+    lines = said(EXAMPLE)
+    moves = [
+        "Promoted on west: disk",
+        "Starts on west: mail",
+        "Stays on west: router",
+        "Guests on west need 4096 MiB of 8192 MiB: enough",
+    ]
+    assert lines[CUT] == ["west fences it with fence-east", *moves]
+    assert lines["If east goes into standby"] == moves
+    assert "Writes wait until it is fenced: disk" in lines["If west loses power now"]
+    assert lines["If the quorum is lost"] == ["Down (no quorum): mail, router, disk"]
+
+
+@pytest.mark.parametrize(
+    ("edit", "line"),
+    [
+        ("corosync.conf | two_node: 1 |", "Nobody fences it: the others have no quorum"),
+        ("corosync.conf | two_node | auto_tie_breaker", "Down (no quorum): mail, router, disk"),
+        ("corosync.conf | two_node: 1 | device { model: net }", "Starts on west: mail"),
+        ("crm.txt | -inf: east | -inf: west", "Down (the lost node is not fenced): mail, disk"),
+        ("crm.txt | enabled=true | enabled=false", "Nobody fences it: fencing is off"),
+        ("crm.txt | | location ban mail -inf: west", "Down (ban rules out west): mail"),
+        (
+            "crm.txt | west utilization hv_memory=8192 | west",
+            "Down (no node has the capacity): mail",
+        ),
+        ("crm.txt | | property maintenance-mode=true", "Down (not managed): mail, disk"),
+        ("crm.txt | | property maintenance-mode=true", "Stays on west: router"),
+        ("crm.txt | clone disks | ms disks", "Promoted on west: disk"),
+    ],
+)
+def test_what_follows_from_a_power_cut(tmp_path, edit, line):
+    assert line in said(edited(tmp_path, edit))[CUT]
+
+
+def test_all_nodes_but_one_go_into_standby(tmp_path):
+    lines = said(edited(tmp_path, *THIRD))
+    assert "Starts on west: mail" in lines["If east and third go into standby"]
+    assert "Down (no-disk rules out third): mail, disk" in lines["If east and west go into standby"]

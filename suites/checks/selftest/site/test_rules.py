@@ -1,0 +1,35 @@
+"""Each rule names the line of its mistake, and is silent without it."""
+
+import re
+from pathlib import Path
+
+import pytest
+from quorate.report.site_check import measured
+from quorate.site.read.files import find
+from quorate.site.rules.catalogue import RULES
+from quorate.site.site import Site
+
+from suites.checks.selftest.site.example import EXAMPLE, edited, found
+
+TABLE = Path(__file__).with_name("mistakes.txt").read_text()
+MISTAKES = re.findall(r"^([\w-]+) (\S+)\n((?: .*\n)+)", TABLE, re.MULTILINE)
+
+
+def places(name, folder, edits):
+    remarks = RULES[name].remarks(Site(find(edited(folder, *edits))))
+    return [str(remark.place).removeprefix(f"{folder}/") for remark in remarks]
+
+
+@pytest.mark.parametrize(("name", "place", "edits"), MISTAKES, ids=[one[0] for one in MISTAKES])
+def test_rule(tmp_path, name, place, edits):
+    assert place in places(name, tmp_path / "with", edits.splitlines())
+    assert places(name, tmp_path / "without", edits.splitlines()[:-1]) == []
+
+
+def test_each_rule_has_a_mistake_and_its_page_of_the_manual():
+    assert {name for name, _, _ in MISTAKES} == RULES.keys()
+    assert all(len(measured(rule)) == bool(rule.manual) for rule in RULES.values())
+
+
+def test_the_example_has_no_finding():
+    assert found(EXAMPLE) == set()
