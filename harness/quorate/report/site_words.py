@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from quorate.site import fencing
 from quorate.site.check import Checked, named
 from quorate.site.forecast import Forecast
-from quorate.site.simulation import has_state
+from quorate.site.scheduler_input import has_state
 from quorate.site.site import Site
 
 MOST = 12

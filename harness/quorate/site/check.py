@@ -12,7 +12,8 @@ from quorate.site.read.files import ARCHIVE, FOREIGN, Files, find
 from quorate.site.read.source import Remark
 from quorate.site.rules.catalogue import RULES, rule_named
 from quorate.site.rules.rule import Rule
-from quorate.site.simulation import State, has_state, present
+from quorate.site.scheduler_input import has_state
+from quorate.site.simulation import State, present
 from quorate.site.site import Site
 
 IGNORE = re.compile(r"(?:#|<!--)\s*quorate:\s*ignore\b(.*)", re.IGNORECASE)

@@ -6,10 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Literal
 
-from quorate.site import fencing
+from quorate.site import fencing, simulation
 from quorate.site.read.cib import Resource
 from quorate.site.read.constraints import End
-from quorate.site.simulation import State, changed, settle
+from quorate.site.simulation import State
 from quorate.site.site import Site
 
 Event = Literal["power", "standby", "quorum"]
@@ -105,8 +105,7 @@ def _stays_quorate(site: Site, now: State, lost: str) -> bool:
 
 def _simulated(site: Site, now: State, found: Forecast) -> Forecast:
     lost, standby = (found.nodes, ()) if found.event == "power" else ((), found.nodes)
-    cib = changed(now.cib, standby=standby, quorum=found.quorate)
-    after = settle(site, cib, *(f"--node-fail={node}" for node in lost))
+    after = simulation.after(site, now, lost=lost, standby=standby, quorum=found.quorate)
     seen = now.running if found.unfenced else now.running | after.running
     running = (one for one in site.resources if one.id in seen and not one.is_fence_device)
     found.fates = [_fate(site, found, one, now, after) for one in running]

@@ -1,28 +1,37 @@
-"""A site's CIB in Pacemaker's scheduler, whichever version wrote it and whichever is installed."""
+"""What Pacemaker's scheduler does with a site, transition by transition.
+
+crm_simulate plans each transition, and this notes its actions as done. `--simulate` would do that
+too, but it copies the CIB for each action: for 500 resources it had no result after two minutes.
+"""
 
 import re
-from copy import deepcopy
+from collections.abc import Collection
 from dataclasses import dataclass, field
 
 from lxml import etree
 
-from quorate.site import fencing, tools
-from quorate.site.read.cib import OLD_DEFAULTS, PROMOTED, RENAMED, score
-from quorate.site.read.constraints import references
+from quorate.site import tools
+from quorate.site.read.cib import PROMOTED
 from quorate.site.read.xml import Element
+from quorate.site.scheduler_input import add_set, has_state, prepared
 from quorate.site.site import Site
 
 TRANSITIONS = 4
 """A replica starts, is promoted, and its guest starts: each may take a transition."""
-FEATURES = (3, 0, 14)
-"""A scheduler refuses a newer feature set than its own. Older ones name fail counts differently."""
-FORMER = {
-    "nodes/node[@type='normal']": ("type", "member"),
-    **{f".//*[@class='{old}']": ("class", "lsb") for old in ("upstart", "nagios", "heartbeat")},
+ROLES = {
+    "demote": "started",
+    "stop": "stopped",
+    "start": "started",
+    "migrate_from": "started",
+    "promote": "promoted",
 }
-"""Values that the scheduler no longer knows, and those that mean the same to it."""
+"""The role after each operation, in the order in which a transition has them."""
+HISTORY = {"stopped": ("stop", 0, 0), "started": ("monitor", 1, 0), "promoted": ("monitor", 1, 8)}
+"""The operation, its interval and its exit code. A start without a digest would cause a restart."""
+LOST = {"in_ccm": "false", "crmd": "offline"}
 LATER = b' name="quorate-later-'
-ONLINE = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
+Copy = tuple[str, str]
+"""A resource and a node."""
 
 
 @dataclass
@@ -39,140 +48,123 @@ class State:
     """What was done to each resource, as `restart` or `migrate`."""
 
 
-def settle(site: Site, cib: bytes, *options: str) -> State:
-    """Let Pacemaker work until all runs that should, or until nothing changes.
-
-    Raises:
-        tools.Failed: crm_simulate is not installed, or refuses the CIB.
-    """
-    state = State(cib)
-    wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}
-    for number in range(TRANSITIONS):
-        answer, state.cib = tools.simulate(state.cib, *(() if number else options))
-        report = etree.fromstring(answer[answer.find(b"<pacemaker-result") :])
-        actions = report.findall("actions/rsc_action")
-        for action in actions:
-            state.actions.setdefault(_name(action, "resource"), set()).add(action.get("action", ""))
-        _read(site, state, report)
-        only_stops = all(action.get("action") == "stop" for action in actions)
-        if not actions or wanted <= state.running.keys() or (only_stops and not state.running):
-            break
-    return state
-
-
-def _read(site: Site, state: State, report: Element) -> None:
-    nodes = report.findall("revised_cluster_status/nodes/node[@online='true']")
-    state.online = [node.get("name", "") for node in nodes]
-    state.usable = [node.get("name", "") for node in nodes if node.get("standby") != "true"]
-    state.running = {}
-    for one in report.iterfind("revised_cluster_status/resources//resource"):
-        own = site.cib.resources.get(_name(one, "id"))
-        if own and (not own.is_promotable or one.get("role", "").lower() in PROMOTED):
-            for node in {node.get("name", "") for node in one} & {*state.online}:
-                state.running[own.id] = sorted({node, *state.running.get(own.id, ())})
-
-
-def _name(element: Element, attribute: str) -> str:
-    return element.get(attribute, "").partition(":")[0]
-
-
-def changed(cib: bytes, *, standby: tuple[str, ...] = (), quorum: bool = True) -> bytes:
-    """Return a CIB with nodes in standby, or without quorum."""
-    root = etree.fromstring(cib)
-    if not quorum:
-        root.set("have-quorum", "0")
-    for node in (*root.iterfind("configuration/nodes/node"), *root.iterfind("status/node_state")):
-        if node.get("uname") in standby:
-            for pair in node.findall(".//nvpair[@name='standby']"):
-                pair.set("value", "on")
-            if node.tag == "node":
-                _set(node, "instance_attributes", {"standby": "on"})
-    return etree.tostring(root)
-
-
 def present(site: Site) -> State:
-    """Return the state in the CIB, or else the one in which a person will have begun a maintenance.
+    """Return the state in the CIB, or else that after a boot and before any maintenance.
 
     Raises:
         tools.Failed: crm_simulate is not installed, or refuses the CIB.
     """
     cib = prepared(site)
     if has_state(site):
-        return settle(site, cib)
-    state = settle(site, re.sub(rb' name="(?=(maintenance(-mode)?|is-managed)")', LATER, cib))
+        return _settle(site, cib)
+    state = _settle(site, re.sub(rb' name="(?=(maintenance(-mode)?|is-managed)")', LATER, cib))
     state.cib = state.cib.replace(LATER, b' name="')
     return state
 
 
-def has_state(site: Site) -> bool:
-    """Return whether the CIB says what runs where."""
-    return site.cib.root.find("status//lrm_resource") is not None
+def after(
+    site: Site, now: State, *, lost: Collection[str], standby: Collection[str], quorum: bool
+) -> State:
+    """Return the state after nodes were lost or put into standby.
 
-
-def prepared(site: Site, *, with_state: bool = True) -> bytes:
-    """Return the CIB for the scheduler.
-
-    It names no schema: a text for crm may mix the syntax of several, and Pacemaker 2 does not know
-    that of Pacemaker 3. So this does itself what an upgrade of the schema means for the scheduler.
+    Raises:
+        tools.Failed: as `present`.
     """
-    root = deepcopy(site.cib.root)
-    root.attrib.update({"validate-with": "none", "epoch": "1", "admin_epoch": "0"})
-    own = tuple(map(score, root.get("crm_feature_set", "9").split(".")))
-    root.set("crm_feature_set", ".".join(map(str, min(own, FEATURES))))
-    _modernize(site, root)
-    for section in root.iterfind("configuration/constraints"):
-        for constraint in [*section]:
-            if not all(map(site.cib.members, references(constraint))):
-                section.remove(constraint)
-    if not fencing.devices(site) and not site.cib.whole:  # else Pacemaker would start nothing
-        _set(root.findall(".//crm_config")[0], "cluster_property_set", {"stonith-enabled": "false"})
-    for state in root.iterfind("status/node_state"):  # Pacemaker 3 writes times
-        for name, words in {"in_ccm": ("false", "true"), "crmd": ("offline", "online")}.items():
-            value = state.get(name, "")
-            state.set(name, words[value != "0"] if value.isdecimal() else value or words[0])
-    if not (with_state and has_state(site)):
-        _boot(site, root)
-    return etree.tostring(root)
+    root = etree.fromstring(now.cib)
+    if not quorum:
+        root.set("have-quorum", "0")
+    for node in root.iterfind("configuration/nodes/node"):
+        if node.get("uname") in standby:
+            add_set(node, "instance_attributes", {"standby": "on"})
+    for node in (*root.iterfind("configuration/nodes/node"), *root.iterfind("status/node_state")):
+        if node.get("uname") in lost and node.tag == "node_state":
+            node.attrib.update(LOST)
+        for pair in (
+            node.findall(".//nvpair[@name='standby']") if node.get("uname") in standby else ()
+        ):
+            pair.set("value", "on")
+    return _settle(site, etree.tostring(root))
 
 
-def _modernize(site: Site, root: Element) -> None:
-    configuration = root.findall("configuration")[0]
-    for tag in ("crm_config", "nodes", "rsc_defaults", "op_defaults"):
-        if configuration.find(tag) is None:
-            etree.SubElement(configuration, tag)
-    for master in configuration.findall(".//master"):
-        master.tag = "clone"
-        _set(master, "meta_attributes", {"promotable": "true"})
-    for pair in configuration.findall(".//nvpair[@name]"):
-        pair.set("name", name := RENAMED.get(pair.get("name", ""), pair.get("name", "")))
-        if name in OLD_DEFAULTS:
-            kind, new = OLD_DEFAULTS[name]
-            _set(configuration.findall(kind)[0], "meta_attributes", {new: site.options[name].text})
-    for path, (name, value) in FORMER.items():
-        for one in configuration.iterfind(path):
-            one.set(name, value)
+def _settle(site: Site, cib: bytes) -> State:
+    """Let Pacemaker work until all runs that should, or until nothing changes."""
+    state, root = State(cib), etree.fromstring(cib)
+    wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}
+    for _ in range(TRANSITIONS):
+        report, graph = map(etree.fromstring, tools.schedule(state.cib))
+        for action in report.iterfind("actions/rsc_action"):
+            name = action.get("resource", "").partition(":")[0]
+            state.actions.setdefault(name, set()).add(action.get("action", ""))
+        done = _carry_out(graph, root)
+        state.cib = etree.tostring(root)
+        _read(site, state, report, done)
+        ended = not state.running and root.get("have-quorum") == "0"
+        if not done or ended or wanted <= state.running.keys():
+            break
+    return state
 
 
-def _boot(site: Site, root: Element) -> None:
-    """Add the state of nodes that have just booted, with what their agents would report."""
-    etree.strip_elements(root, "status")
-    status = etree.SubElement(root, "status")
-    root.set("have-quorum", "1")
-    reported = {f"master-{one.id}": "10000" for one in site.resources if one.is_promotable}
-    for ping in site.cib.of_type("ping", "pingd"):
-        hosts, each = len(ping.params["host_list"].text.split()), ping.params["multiplier"].number
-        reported[ping.params["name"].text or "pingd"] = str((hosts or 1) * (each or 1))
-    for name in site.nodes:
-        names = {"id": site.cib.nodes[name].id if name in site.cib.nodes else name, "uname": name}
-        if name not in site.cib.nodes:
-            etree.SubElement(root.findall("configuration/nodes")[0], "node", names)
-        state = etree.SubElement(status, "node_state", names | ONLINE)
-        passing = etree.SubElement(state, "transient_attributes", id=names["id"])
-        _set(passing, "instance_attributes", reported)
+def _carry_out(graph: Element, root: Element) -> dict[Copy, str]:
+    """Note the actions of a transition in the CIB's status, and return the new roles."""
+    states = {one.get("uname"): one for one in root.iterfind("status/node_state")}
+    for event in graph.iterfind("*/action_set/crm_event"):
+        node = states.get(event.get("on_node"))
+        if node is not None and event.get("operation") in ("stonith", "do_shutdown"):
+            node.attrib.update(LOST | {"join": "down", "expected": "down"})
+            etree.strip_elements(node, "lrm", "transient_attributes")
+    known = {(r.get("id"), n): r for n, one in states.items() for r in one.iter("lrm_resource")}
+    done = {}
+    for operation, role in ROLES.items():
+        for action in graph.iterfind(f"*/action_set/rsc_op[@operation='{operation}']"):
+            copy = action[0].get("id", ""), action.get("on_node", "")
+            if copy not in known:
+                known[copy] = _new_history(root, action)
+            _note(known[copy], role)
+            done[copy[0].partition(":")[0], copy[1]] = role
+    return done
 
 
-def _set(parent: Element, tag: str, values: dict[str, str]) -> None:
-    name = f"quorate-{parent.tag}-{parent.get('id')}-{len(parent)}"
-    added = etree.SubElement(parent, tag, id=name)
-    for key, value in values.items():
-        etree.SubElement(added, "nvpair", id=f"{name}-{key}", name=key, value=value)
+def _new_history(root: Element, action: Element) -> Element:
+    status, name = root.findall("status")[0], action.get("on_node", "")
+    own = [one for one in status if one.get("uname") == name]
+    node = (
+        own[0]
+        if own
+        else etree.SubElement(status, "node_state", id=name, uname=name, remote_node="true")
+    )
+    for tag in ("lrm", "lrm_resources"):
+        node = (node.findall(tag) or [etree.SubElement(node, tag)])[0]
+    return etree.SubElement(node, "lrm_resource", {str(k): str(v) for k, v in action[0].items()})
+
+
+def _note(history: Element, role: str) -> None:
+    """Replace the history of a resource on a node. Failures stay, because they may ban it."""
+    for one in [*history]:
+        if one.get("rc-code") in ("0", "8") or (one.get("rc-code"), one.get("interval")) == (
+            "7",
+            "0",
+        ):
+            history.remove(one)
+    for call, step in enumerate(dict.fromkeys(("stopped", role)), start=2**30):
+        operation, interval, code = map(str, HISTORY[step])
+        values = {"call-id": str(call), "rc-code": code, "op-status": "0", "interval": interval}
+        values["transition-key"] = f"1:1:{code}:{'0' * 36}"
+        etree.SubElement(history, "lrm_rsc_op", values, id=f"quorate-{step}", operation=operation)
+
+
+def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> None:
+    listed = report.iterfind("cluster_status/nodes/node[@online='true']")
+    nodes = [node for node in listed if node.get("unclean") != "true"]
+    state.online = [node.get("name", "") for node in nodes]
+    state.usable = [node.get("name", "") for node in nodes if node.get("standby") != "true"]
+    roles = {
+        (one.get("id", "").partition(":")[0], node.get("name", "")): one.get("role", "").lower()
+        for one in report.iterfind("cluster_status/resources//resource")
+        for node in one
+        if node.get("name") in state.online
+    }
+    state.running = {}
+    for (name, node), role in sorted((roles | done).items()):
+        own = site.cib.resources.get(name)
+        if own and role != "stopped" and (role in PROMOTED or not own.is_promotable):
+            state.running.setdefault(name, []).append(node)

@@ -35,11 +35,12 @@ def crmsh(statements: Sequence[str]) -> list[str]:
     return [*json.loads(_output("crmsh", done).splitlines()[-1])]
 
 
-def simulate(cib: bytes, *options: str) -> tuple[bytes, bytes]:
-    """Return the report of crm_simulate on one transition, and the CIB after it."""
-    files = ("--xml-file=input", "--save-output=output", "--output-as=xml")
-    done, after = _run([find("crm_simulate"), "--simulate", *files, *options], cib)
-    return _output("crm_simulate", done), after
+def schedule(cib: bytes) -> tuple[bytes, bytes]:
+    """Return the report of crm_simulate on the next transition, and its graph."""
+    files = ("--xml-file=input", "--save-graph=output", "--output-as=xml")
+    done, graph = _run([find("crm_simulate"), "--run", *files], cib)
+    report = _output("crm_simulate", done)
+    return report[report.find(b"<pacemaker-result") :], graph
 
 
 def verify(cib: bytes) -> list[str]:

@@ -12,7 +12,7 @@ from quorate.site.read.crm_text import statements
 from quorate.site.read.sections import Entry
 from quorate.site.read.source import Place
 from quorate.site.rules.rule import Hits, rule
-from quorate.site.simulation import prepared
+from quorate.site.scheduler_input import prepared
 from quorate.site.site import Site, short
 
 Facts = dict[str, Place]
