@@ -1,12 +1,14 @@
 """Pages for people. Each is one HTML file that runs no script and loads nothing."""
 
 import os
+import re
 import shlex
 from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import quote
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from markupsafe import Markup, escape
 
 from quorate.files import write_text
 from quorate.report.drawing import draw_levels
@@ -47,6 +49,9 @@ def write_page(template: str, page: Path, **values: object) -> None:
         lstrip_blocks=True,
     )
     jinja.filters |= {function.__name__: function for function in FILTERS}
+    jinja.filters["coded"] = lambda text: Markup(
+        re.sub("`(.+?)`", r"<code>\1</code>", escape(text))
+    )
     jinja.filters["link"] = lambda file: quote(os.fsencode(relative(file)))
     jinja.filters["argument"] = lambda file: shlex.quote(relative(file))
     text = jinja.get_template(f"{template}.html.j2").render(values)

@@ -151,7 +151,7 @@ def _obstacles(site: Site, found: Forecast, one: Resource, after: State) -> Iter
         ", ".join(f"{ban} rules out {node}" for node, ban in bans.items()): not free,
         "no node has the capacity": not any(_fits(site, one, node, after) for node in free),
         f"needs {''.join(down[:1])}": bool(down),
-        "no other copy may be promoted": one.is_promotable,
+        "no other copy has a score for its promotion": one.is_promotable,
     }
     yield from (why for why, holds in reasons.items() if holds)
     yield "Pacemaker finds no node; `crm_simulate --show-scores` has its scores"

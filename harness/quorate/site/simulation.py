@@ -28,7 +28,7 @@ ROLES = {
 """The role after each operation, in the order in which a transition has them."""
 HISTORY = {"stopped": ("stop", 0, 0), "started": ("monitor", 1, 0), "promoted": ("monitor", 1, 8)}
 """The operation, its interval and its exit code. A start without a digest would cause a restart."""
-LOST = {"in_ccm": "false", "crmd": "offline"}
+LOST: dict[str | bytes, str | bytes] = {"in_ccm": "false", "crmd": "offline"}
 LATER = b' name="quorate-later-'
 Copy = tuple[str, str]
 """A resource and a node."""

@@ -1,5 +1,7 @@
 """The forecast, from the real crm_simulate. `make forecast` holds it against real faults."""
 
+from pathlib import Path
+
 import pytest
 from quorate.report.site_words import event, outcome
 
@@ -52,3 +54,14 @@ def test_all_nodes_but_one_go_into_standby(tmp_path):
     lines = said(edited(tmp_path, *THIRD))
     assert "Starts on west: mail" in lines["If east and third go into standby"]
     assert "Down (no-disk rules out third): mail, disk" in lines["If east and west go into standby"]
+
+
+def test_the_labs_own_files_with_the_state_of_pacemaker_3():
+    collected = Path(__file__).parents[1] / "captured" / "collected.tar.xz"
+    assert checked(collected, forecast=False).findings == []
+    assert said(collected)["If bravo loses power now"][:4] == [
+        "arbiter fences it with fence-bravo",
+        "Writes wait until it is fenced: drbd-web",
+        "Promoted on alpha: drbd-shop",
+        "Starts on alpha: shop",
+    ]
