@@ -19,7 +19,16 @@ from quorate.errors import OldName
 from quorate.paths import PACKAGE
 
 FORMER = "harness"
-RENAMED = {"HttpSample": "Read", "HttpHeld": "ReadHeld", "DrbdChange": "ReplicaChange"}
+RENAMED = {
+    "HttpSample": "Read",
+    "HttpHeld": "ReadHeld",
+    "DrbdChange": "ReplicaChange",
+    "PROJECT": "CHECKOUT",
+}
+COMMANDS = {
+    f"suites.{name}": f"suites.checks.{name}" for name in ("prove", "mutants", "kvm_proof", "peers")
+}
+"""Programs of a checkout, for `python -m`."""
 
 
 def find(name: str) -> ModuleSpec | None:
@@ -49,11 +58,11 @@ def _is_ours(name: str) -> bool:
     folders = [Path(one).resolve() for one in other.submodule_search_locations or ()]
     if top == FORMER:  # a checkout has such a folder, and an uninstalled 0.1.0 may leave one
         return other.origin is None and not any(any(one.glob("*.py")) for one in folders)
-    return (PACKAGE / top).resolve() in folders and name in moved()
+    return (PACKAGE / top).resolve() in folders and (name in moved() or name in COMMANDS)
 
 
 def _new(name: str) -> str:
-    return f"quorate.{name}".replace(f".{FORMER}", "", 1)
+    return COMMANDS.get(name) or f"quorate.{name}".replace(f".{FORMER}", "", 1)
 
 
 class FormerName(Loader):
@@ -71,6 +80,8 @@ class FormerName(Loader):
 
     def get_code(self, name: str) -> CodeType:
         """Return the program for `python -m`."""
+        if name in COMMANDS:
+            warnings.warn(f"`{name}` is now `{_new(name)}`", OldName, stacklevel=2)
         program = f"import runpy; runpy.run_module({_new(name)!r}, run_name='__main__')"
         return compile(program, name, "exec")
 

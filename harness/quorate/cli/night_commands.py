@@ -2,7 +2,7 @@
 
 import fcntl
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -33,9 +33,8 @@ NO_TESTS = 5
 """Pytest's exit status."""
 REFUSED = (Exit.USAGE, 4)
 ORDINARY = (Exit.OK, Exit.FAILED, Exit.INVALID, NO_TESTS)
-"""Exit statuses of which the verdicts say everything."""
+"""Exit statuses of a run that came to its end."""
 PROBLEMS: dict[int, str] = {
-    Exit.FAILED: "not all broken clusters were caught, or the healthy one did not pass",
     Exit.LAB: "the lab failed",
     Exit.OUT_OF_TIME: "the time was over",
 }
@@ -68,21 +67,18 @@ def night(
         for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
             (reports / name).unlink(missing_ok=True)
         statuses = dict(_test(tonight.arguments, end_s))
-        if prove and not statuses and (status := _prove(reports, tonight, context.args, end_s)):
-            statuses["prove"] = status
+        if prove and {*statuses.values()} <= {*ORDINARY}:
+            statuses["prove"] = _prove(reports, tonight, context.args, end_s)
         nights.remove_old(reports, keep)
         history = History(reports, tonight.began)
-        problems = [
-            f"{part}: {PROBLEMS.get(n, f'exit status {n}')}" for part, n in statuses.items()
-        ]
-        _report(reports, history, problems)
+        _report(reports, history, [*_problems(history, statuses)])
         (reports / nights.NIGHT).unlink()
     raise typer.Exit(_status(history, statuses.values()))
 
 
 @app.command()
 def accept(runs: Runs) -> None:
-    """Compare later nights with these runs, and never remove them."""
+    """Compare later nights with these runs of reports/, and never remove them."""
     for run in runs:
         check_run(run)
         if not verdicts(run):
@@ -113,7 +109,7 @@ def _alone(reports: Path) -> Iterator[None]:
 
 
 def _test(arguments: Sequence[str], end_s: float | None) -> Iterator[tuple[str, int]]:
-    """Run the tests, and then those that need a lab of their own. Yield the part that broke off."""
+    """Run the tests, and then those that need a lab of their own. Yield how each part ended."""
     parts = {"suites": "not slow", "slow tests": "slow"}
     has_marks = any(word.startswith("-m") for word in arguments)
     for part, marks in [*parts.items()][: 1 if has_marks else None]:
@@ -121,8 +117,8 @@ def _test(arguments: Sequence[str], end_s: float | None) -> Iterator[tuple[str, 
         if end_s:
             left_s = end_s - time.time()
             words.append(f"--session-timeout={max(left_s - LAST_TEST_S, left_s / 2):.0f}")
-        if (status := _run("pytest", words, end_s)) not in ORDINARY:
-            yield part, status
+        yield part, (status := _run("pytest", words, end_s))
+        if status not in ORDINARY:
             return
 
 
@@ -147,6 +143,21 @@ def _run(module: str, words: Sequence[str], end_s: float | None, cwd: Path | Non
     return status
 
 
+def _problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
+    """Yield how a part ended, unless that was well or the verdicts show it."""
+    shown: dict[int, object] = {
+        Exit.OK: True,
+        NO_TESTS: True,
+        Exit.FAILED: history.having(Verdict.FAIL),
+        Exit.INVALID: history.having(Verdict.INVALID),
+    }
+    for part, status in statuses.items():
+        if (part, status) == ("prove", Exit.FAILED):
+            yield "prove: not all broken clusters were caught, or the healthy one did not pass"
+        elif not shown.get(status):
+            yield f"{part}: {PROBLEMS.get(status, f'exit status {status}')}"
+
+
 def _report(reports: Path, history: History, problems: Sequence[str]) -> None:
     lines = [*summary(history, problems), f"History: {reports / 'history.html'}"]
     write_history(history, problems, reports / "history.html")
@@ -161,12 +172,12 @@ def _report(reports: Path, history: History, problems: Sequence[str]) -> None:
 
 def _status(history: History, statuses: Iterable[int]) -> int:
     """Return the worst exit status. The verdicts include those before an interrupt."""
-    found = {*statuses}
+    found = {*statuses} - {Exit.OK, NO_TESTS}
     if history.having(Verdict.FAIL) or Exit.FAILED in found:
         return Exit.FAILED
-    if found - {Exit.OUT_OF_TIME}:
+    if found - {Exit.OUT_OF_TIME, Exit.INVALID}:
         return Exit.LAB
-    if history.having(Verdict.INVALID):
+    if history.having(Verdict.INVALID) or Exit.INVALID in found:
         return Exit.INVALID
     if found:
         return Exit.OUT_OF_TIME

@@ -2,6 +2,7 @@
 
 import json
 import shlex
+import sys
 from pathlib import Path
 from typing import Annotated, Literal
 
@@ -42,7 +43,9 @@ def check_files(
     `virsh dumpxml`, also from a folder or an archive of `crm report` or `sos report`.
     """
     sites = []
+    _progress("reading the files")
     for files in clusters(paths):
+        _progress(f"checking {len(files.sources)} files of {files.name}")
         sites.append(check(files, forecast=forecast))
         if not as_json:
             write("\n".join(map(one_line, report.text(sites[-1]))))
@@ -56,6 +59,11 @@ def check_files(
     if sarif:
         write_text(sarif, json.dumps(report.sarif(sites), indent=1) + "\n")
     _exit(sites, fail_on)
+
+
+def _progress(step: str) -> None:
+    if sys.stderr.isatty():
+        print(f"quorate: {one_line(step)}", file=sys.stderr)
 
 
 def _exit(sites: list[Checked], fail_on: Level) -> None:

@@ -20,7 +20,7 @@ from quorate.progress import log, reporter
 from suites.checks.checkout import copy_checkout
 from suites.checks.kvm_proof import hypervisor
 
-CHECKOUT = ("harness", "fixtures", "suites", "conftest.py", "pytest.ini", "pyproject.toml")
+CHECKOUT = ("harness", "fixtures", "suites", "docs", "conftest.py", "pytest.ini", "pyproject.toml")
 RUN = Path(__file__).with_name("run.sh")
 END = "kvm-proof: exit status "
 ATTEMPTS = 3

@@ -76,7 +76,13 @@ def _no_hard_exit(monkeypatch):
 
 @pytest.mark.parametrize(
     ("ended", "status", "problem"),
-    [(11, 11, "the lab failed"), (-9, 11, "exit status -9"), (12, 12, "time was over"), (5, 5, "")],
+    [
+        (11, 11, "the lab failed"),
+        (-9, 11, "exit status -9"),
+        (12, 12, "time was over"),
+        (5, 5, ""),
+        (1, 1, "exit status 1"),
+    ],
 )
 @pytest.mark.usefixtures("here")
 def test_a_night_without_a_verdict_is_no_pass(quorate, monkeypatch, ended, status, problem):

@@ -57,3 +57,10 @@ def test_a_lab_is_frozen_only_upon_a_checkpoint(baseline, living_cluster, monkey
     baseline.restores = False
     with pytest.raises(LabError, match="without a checkpoint cannot be frozen"):
         baseline.freeze("run/test")
+
+
+def test_a_lab_that_was_killed_keeps_its_checkpoint(baseline, living_cluster, monkeypatch):
+    monkeypatch.setattr(type(living_cluster), "gone", property(lambda _: "ended"), raising=False)
+    with pytest.raises(LabError, match="ended"):
+        baseline.go_without("libvirt does not answer")
+    assert (baseline.restores, living_cluster.done) == (True, [])
