@@ -6,10 +6,12 @@ has its own /run, /etc/libvirt and /var/lib/libvirt, so it does not touch the ho
 
 import ctypes
 import os
+import select
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+import threading
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -102,6 +104,19 @@ class Capsule:
         self._record.write_text(record.model_dump_json())
         self._outer = outer
         log.info("capsule: pid %d", inner.pid)
+
+    def when_ended(self, act: Callable[[], None]) -> None:
+        """Call a function, in a thread, as soon as the lab has ended."""
+
+        def wait(pid: int) -> None:
+            with suppress(OSError), os.fdopen(os.pidfd_open(pid)) as process:
+                ended = select.poll()
+                ended.register(process, select.POLLIN)
+                ended.poll()
+                act()
+
+        if init := self.init:
+            threading.Thread(target=wait, args=[init.pid], name="lab's end", daemon=True).start()
 
     def enter_network(self) -> None:
         """Move this thread into the lab's network namespace, before it starts other threads.

@@ -141,6 +141,8 @@ class Lab:
     def attach(self) -> None:
         """Connect to the lab, which is up already."""
         self.capsule.enter_network()
+        # A killed machine closes no connection, so each command would wait for its deadline.
+        self.capsule.when_ended(self.forget_connections)
         self._hypervisor = Hypervisor(self.capsule.libvirt_uri, self._yield_processors)
 
     def save(self, stack: str) -> None:

@@ -25,13 +25,13 @@ from quorate.runs.gate import PYTEST
 
 LAB = State(Path(os.environ.get("QUORATE_LAB_DIR") or HOME / ".lab").resolve(), "kills")
 PHASES = {
-    "restoring": (12, "restoring the checkpoint: begins", "victim: injects"),
-    "injecting": (12, "victim: injects", "freezing the lab: begins"),
-    "freezing": (6, "freezing the lab: begins", "taking the lab down: begins"),
-    "ending": (6, "taking the lab down: begins", "the end of the process"),
-    "building": (4, "booting the machines: begins", ""),
+    "restoring": (10, "freeze", "restoring the checkpoint: begins", "freezing the lab: begins"),
+    "freezing": (8, "freeze", "freezing the lab: begins", "taking the lab down: begins"),
+    "ending": (8, "freeze", "taking the lab down: begins", "the end of the process"),
+    "injecting": (10, "ring", "victim: injects", "victim: has lifted"),
+    "building": (4, "ring", "booting the machines: begins", ""),
 }
-"""The number of kills, and the lines of the log between which they happen."""
+"""The number of kills, the test, and the lines of the log between which they happen."""
 BUILDING_S = 180
 ENDING_S, ALONE_S = 30, 300
 """Limits for the end of everything after that of pytest, and for a pytest that lost its lab."""
@@ -91,17 +91,18 @@ def left_over(before):
     return sorted(new)
 
 
-def lengths_s(run, before):
-    """Return the length of each phase in a run that nobody kills."""
-    found = {"building": BUILDING_S}
-    for phase, (_, first, last) in PHASES.items():
-        if last:
+def lengths_s(run, test, before):
+    """Return the length of each phase of a test, in a run that nobody kills."""
+    found = {}
+    for phase, (_, own, first, last) in PHASES.items():
+        if last and own == test:
             run.must(run.reaches(first), f"the run did not come to {phase}")
             began_s = time.monotonic()
             if phase == "injecting":
                 run.must(any("net:" in one for one in present() - before), "a lab is not noticed")
             run.reaches(last)
             found[phase] = time.monotonic() - began_s
+    run.must(run.process.wait() == Exit.OK, "a run that nobody killed did not pass")
     return found
 
 
@@ -125,21 +126,24 @@ def main(seed, phases, options):
     """Kill, and print a line for each kill."""
     print(f"kills: --seed {seed}", flush=True)
     chance, folder, before = random.Random(seed), tempfile.mkdtemp(prefix="kills-"), present()
-    first = Run(folder, "passes", *options, "--lab=default")  # ours takes over its checkpoint
-    first.must(first.process.wait() == Exit.OK, "the first run did not pass")
-    lengths = lengths_s(Run(folder, "fails", "--freeze-on-failure", *options), before)
+    # The first run uses the usual lab, whose checkpoint ours takes over.
+    lengths = lengths_s(Run(folder, "ring", *options, "--lab=default"), "ring", before)
+    lengths |= lengths_s(Run(folder, "freeze", *options), "freeze", before)
+    lengths["building"] = BUILDING_S
     moments = [phase for phase in phases for _ in range(PHASES[phase][0])]
     for number, (phase, whom) in enumerate(zip(moments, cycle(("pytest", "lab", "both"))), 1):
-        how, killed = "--no-checkpoint" if phase == "building" else "--freeze-on-failure", ""
+        (_, test, first, _), killed = PHASES[phase], ""
+        # A test that has lost its lab is invalid. This is no time to run it again.
+        how = "--no-checkpoint" if phase == "building" else "--session-timeout=1"
         while not killed:  # a run may end before its moment
-            run, after_s = Run(folder, "fails", how, *options), chance.uniform(0, lengths[phase])
-            run.must(run.reaches(PHASES[phase][1]), f"the run did not come to {phase}")
+            run, after_s = Run(folder, test, how, *options), chance.uniform(0, lengths[phase])
+            run.must(run.reaches(first), f"the run did not come to {phase}")
             time.sleep(after_s)
             killed = kill(run, whom)
         what = f"{number}/{len(moments)}: {killed} after {after_s:.1f} s of {phase}"
         run.must(not (left := left_over(before)), f"{what}: left {left}")
         print(f"kills: {what}: exit status {run.process.returncode}, nothing left", flush=True)
-    last = Run(folder, "passes", *options)
+    last = Run(folder, "ring", *options)
     last.must(last.process.wait() == Exit.OK, "the next run did not pass")
     print(f"kills: {len(moments)} kills, nothing left, and the next run passed")
     for made in (folder, LAB.folder):

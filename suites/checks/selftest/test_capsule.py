@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+import threading
 from datetime import timedelta
 from pathlib import Path
 
@@ -206,3 +207,13 @@ def test_only_root_may_make_a_lab(user, monkeypatch):
             require_root()
     else:
         require_root()
+
+
+def test_the_end_of_a_lab_is_noticed(state, monkeypatch):
+    ended = threading.Event()
+    with subprocess.Popen(["sleep", "60"]) as first:
+        monkeypatch.setattr(Capsule, "init", first)
+        Capsule(state).when_ended(ended.set)
+        assert not ended.wait(0.1)
+        first.kill()
+        assert ended.wait(20)
