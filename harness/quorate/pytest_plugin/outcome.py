@@ -112,7 +112,8 @@ def _report(item: pytest.Item, trial: Observed) -> None:
 def _unfit_lab(item: pytest.Item) -> Invalid | None:
     """Return Invalid with the reason if the test's lab is unfit, else None."""
     get_reason = item.stash.get(UNFIT, None)
-    reason = get_reason() if get_reason else None
+    target = getattr(item, "funcargs", {}).get("living_cluster")  # a smoke test has only this
+    reason = get_reason() if get_reason else getattr(target, "gone", None)
     return Invalid(reason) if reason else None
 
 

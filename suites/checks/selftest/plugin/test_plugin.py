@@ -131,6 +131,18 @@ def test_allure_has_promises_as_titles_and_invalid_tests_apart(suite):
     assert found["categories.json"][1]["name"].startswith("Invalid")
 
 
+def test_a_lab_that_was_killed_fails_no_test_of_the_installation(suite):
+    code = """
+import pytest, types
+
+@pytest.fixture
+def living_cluster(): return types.SimpleNamespace(gone="the lab was ended")
+
+def test_it(living_cluster): assert False
+"""
+    assert run(suite, code).ret == Exit.INVALID
+
+
 UNSUPPORTED = """
 import pytest
 from quorate.target.target import Unsupported
