@@ -130,8 +130,10 @@ class NodeAgents:
                 self._start_agent(node)
             except LabError as gap:
                 self._note_gap(node, gap)
+                if self._target.gone:  # this ends the test's waits for its guests
+                    raise
                 if not isinstance(gap, Unreachable):
-                    return  # no lab, nothing to observe any more
+                    return  # another attempt would fail alike
 
     def _listen(self) -> None:
         self._socket.settimeout(0.5)

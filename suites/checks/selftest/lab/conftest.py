@@ -31,6 +31,7 @@ def lab(state, plan, tmp_path, done, monkeypatch):
     monkeypatch.setattr(lab, "checkpoint", parts(done, "checkpoint", "save restore define"))
     capsule = parts(done, "capsule", "start stop leave enter_network kill_machines")
     capsule.libvirt_uri = "uri"
+    capsule.when_ended = lambda _: None
     monkeypatch.setattr(lab, "capsule", capsule)
     libvirt = parts(done, "libvirt", "close define_pool define_networks")
     monkeypatch.setattr(module, "Hypervisor", noting(done, "libvirt open", libvirt))
