@@ -15,7 +15,6 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation
-from quorate.observe.observer import wait_while_observed
 from quorate.progress import log, reporter
 from quorate.record.events import (
     Blame,
@@ -250,16 +249,12 @@ class Trial:
         since_s, within = lab_time.now_s(), self._cluster.target.timings.patience
         for client in self.clients.values():
             client.wait_until_answered()
-        wait_while_observed(
-            "each store acknowledges a write",
-            lambda: self._written_since(since_s),
-            bool,
-            timeline=self._timeline,
-            within=within,
-            every=CHECK_PERIOD / 2,
-        )
+        served = "each store acknowledges a write"
+        wait_until(served, lambda: self._written_since(since_s), within=within)
 
     def _written_since(self, moment_s: float) -> bool:
+        if gone := self._cluster.target.gone:
+            raise Invalid(gone)
         writes = [w for w in self._timeline.of(Write) if w.at_s >= moment_s and w.acknowledged_s]
         return {write.store for write in writes} == set(self._stores)
 
