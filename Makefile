@@ -35,7 +35,7 @@ prove: ready ## test the verdicts: break clusters and observers on the real lab
 night: ready ## run all suites (hours), and show what is new; continues after an interrupt
 	$(BIN)/quorate night --prove $(ARGS)
 
-kills: ready ## kill runs and labs at 40 random moments, and look for what is left (40 minutes)
+kills: ready ## kill runs and labs at 40 random moments, and look for what is left (25 minutes)
 	$(BIN)/python -m suites.checks.kills $(ARGS)
 
 forecast: tools ## hold the forecast of `quorate check` against ten faults on the real lab

@@ -28,8 +28,10 @@ def lab_cluster():
     console = Path("alpha.log").absolute()
     console.write_text("panic")
     host = SimpleNamespace(consoles=lambda: {"alpha": console}, logs=dict)
-    gone, seen = "the lab was ended", {Capability.HOST}
-    return SimpleNamespace(host=host, capabilities=seen, redact=bytes, gone=gone, plan=load())
+    shell, seen = SimpleNamespace(each=lambda *_: {}), {Capability.HOST}
+    return SimpleNamespace(
+        host=host, capabilities=seen, redact=bytes, gone=None, plan=load(), shell=shell
+    )
 """
 
 
