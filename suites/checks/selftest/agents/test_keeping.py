@@ -4,6 +4,7 @@ import time
 from collections.abc import Callable
 
 import pytest
+from quorate.errors import LabError
 from quorate.record.events import AgentStarted, Blind, Failure
 
 from suites.checks.selftest.agents.nodes import STARTED, ended, nodes_queried
@@ -75,3 +76,11 @@ def test_a_gap_is_noted_once_for_each_reason_however_often_the_node_is_tried(
     shell.silent.add("bravo")
     keep("bravo")
     assert [gap.reason for gap in timeline.of(Blind)] == [silent, "bravo: no power", silent]
+
+
+def test_a_lab_that_was_killed_ends_the_observation(agents, lab, monkeypatch):
+    monkeypatch.setattr(lab.hypervisor, "is_running", ended)
+    monkeypatch.setattr(agents._end, "wait", lambda _: False)
+    agents._last_line_s["bravo"], lab.gone = float("-inf"), "killed"
+    with pytest.raises(LabError, match="has ended"):
+        agents._keep_running(lab.plan.nodes["bravo"])

@@ -162,3 +162,9 @@ def test_the_verdict_is_told_once_there_is_one(begun):
     first, *_, last = begun.describe()["verdict"].splitlines()
     assert first == "verdict: pass"
     assert last == "stored: reports/run/test_one"
+
+
+def test_nobody_waits_for_the_writes_of_a_lab_that_was_killed(begun, stage):
+    stage.lab.gone = "killed"
+    with pytest.raises(Invalid, match="killed"):
+        begun.passed()
