@@ -1,7 +1,7 @@
 """What Pacemaker's scheduler does with a site, transition by transition.
 
 crm_simulate plans each transition, and this notes its actions as done. `--simulate` would do that
-too, but it copies the CIB for each action: for 500 resources it had no result after two minutes.
+too, but it copies the CIB for each action: for 500 resources that takes minutes.
 """
 
 import re

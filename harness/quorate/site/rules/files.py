@@ -52,7 +52,7 @@ def backslash_swallows_line(site: Site) -> Hits:
 
 
 @rule("error")
-def pacemaker_refuses(site: Site) -> Hits:
+def crm_verify_error(site: Site) -> Hits:
     """Pacemaker's own check reports an error.
 
     Pacemaker ignores that part of the configuration.
@@ -66,7 +66,7 @@ def pacemaker_refuses(site: Site) -> Hits:
 
 
 @rule("error")
-def drbd_refuses(site: Site) -> Hits:
+def drbd_syntax_error(site: Site) -> Hits:
     """No version of drbdadm reads a file.
 
     Each call of drbdadm fails, so Pacemaker can neither start nor promote a replica.

@@ -155,7 +155,7 @@ def corosync_killable(site: Site) -> Hits:
 
 
 @rule("note", "A program with many processes")
-def pacemaker_without_weight(site: Site) -> Hits:
+def cpu_weight_missing(site: Site) -> Hits:
     """Pacemaker has no share of the processors of its own.
 
     Beside 300 busy processes its monitors timed out in the lab, and a guest that served was out for

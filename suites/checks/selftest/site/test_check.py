@@ -68,7 +68,7 @@ def test_nothing_that_a_file_names_is_run_or_read(tmp_path, quorate):
     done = quorate("check", edited(tmp_path / "site", *edits))
     assert "If east loses power" in done.out
     assert "hunter2" not in done.out
-    assert "drbd-refuses" not in done.out
+    assert "drbd-syntax-error" not in done.out
     assert not (tmp_path / "ran").exists()
 
 

@@ -10,12 +10,12 @@ from suites.checks.selftest.site.example import EXAMPLE, THIRD, checked, edited
 CUT = "If east loses power now"
 
 
-def said(folder):
+def forecast_lines(folder):
     return {event(one): [*outcome(one)] for one in checked(folder).forecasts}
 
 
 def test_a_healthy_cluster_fails_over():
-    lines = said(EXAMPLE)
+    lines = forecast_lines(EXAMPLE)
     moves = [
         "Promoted on west: disk",
         "Starts on west: mail",
@@ -47,11 +47,11 @@ def test_a_healthy_cluster_fails_over():
     ],
 )
 def test_what_follows_from_a_power_cut(tmp_path, edit, line):
-    assert line in said(edited(tmp_path, edit))[CUT]
+    assert line in forecast_lines(edited(tmp_path, edit))[CUT]
 
 
 def test_all_nodes_but_one_go_into_standby(tmp_path):
-    lines = said(edited(tmp_path, *THIRD))
+    lines = forecast_lines(edited(tmp_path, *THIRD))
     assert "Starts on west: mail" in lines["If east and third go into standby"]
     assert "Down (no-disk rules out third): mail, disk" in lines["If east and west go into standby"]
 
@@ -59,7 +59,7 @@ def test_all_nodes_but_one_go_into_standby(tmp_path):
 def test_the_labs_own_files_with_the_state_of_pacemaker_3():
     collected = Path(__file__).parents[1] / "captured" / "collected.tar.xz"
     assert checked(collected, forecast=False).findings == []
-    assert said(collected)["If bravo loses power now"][:4] == [
+    assert forecast_lines(collected)["If bravo loses power now"][:4] == [
         "arbiter fences it with fence-bravo",
         "Writes wait until it is fenced: drbd-web",
         "Promoted on alpha: drbd-shop",
