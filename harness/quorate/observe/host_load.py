@@ -42,11 +42,13 @@ class Reading:
     busy_s: float
     """Processor time of all processes of this machine."""
     own_s: float
-    """Processor time of the lab's QEMU processes, of the harness, and of other labs."""
+    """Processor time of the lab's QEMU processes and of the harness."""
     stolen_s: float
     waited_s: dict[Process, float]
     stalled_s: dict[Process, float]
     """Longest stall since the previous reading."""
+    neighbours_s: float = 0.0
+    """Processor time of other labs."""
 
 
 class HostLoad:
@@ -139,12 +141,12 @@ class HostLoad:
     def _reading(self) -> Reading:
         lab_s = lab_time.lab_s
         cpu, serving = psutil.cpu_times(), [qemu for qemu in self._qemus if qemu.serving]
-        own_s = self._lab_s + self._neighbours.used_s(self._target.host.neighbours())
         return Reading(
             at_s=lab_time.now_s(),
             # `user` includes the time of virtual machines.
             busy_s=lab_s(cpu.user + cpu.nice + cpu.system + cpu.irq + cpu.softirq),
-            own_s=lab_s(own_s + time.process_time()),
+            own_s=lab_s(self._lab_s + time.process_time()),
+            neighbours_s=lab_s(self._neighbours.used_s(self._target.host.neighbours())),
             stolen_s=lab_s(cpu.steal),
             waited_s={(of.node, of.pid): lab_s(of.waited_s) for of in serving},
             stalled_s={(of.node, of.pid): lab_s(of.take_longest_stall_s()) for of in serving},
@@ -154,7 +156,8 @@ class HostLoad:
 def load_between(last: Reading, now: Reading, *, processors: int) -> events.HostLoad:
     """Return the load between two readings, of nodes that had power at both."""
     seconds = now.at_s - last.at_s
-    strangers_s = (now.busy_s - last.busy_s) - (now.own_s - last.own_s)
+    neighbours_s = now.neighbours_s - last.neighbours_s
+    strangers_s = (now.busy_s - last.busy_s) - (now.own_s - last.own_s) - neighbours_s
     stolen_s = now.stolen_s - last.stolen_s
     both = now.waited_s.keys() & last.waited_s.keys()
     waited = {of[0]: (now.waited_s[of] - last.waited_s[of]) / seconds for of in both}
@@ -165,4 +168,5 @@ def load_between(last: Reading, now: Reading, *, processors: int) -> events.Host
         stalled_s={of[0]: round(now.stalled_s[of], 3) for of in both},
         strangers=round(max(0.0, strangers_s / seconds / processors), 3),
         stolen=round(stolen_s / seconds / processors, 3),
+        neighbours=round(neighbours_s / seconds / processors, 3),
     )

@@ -52,6 +52,13 @@ def test_strangers_have_what_is_busy_and_not_our_own_as_a_share_of_all_processor
     assert load_between(last, now, processors=2).strangers == strangers
 
 
+def test_another_lab_has_a_share_of_its_own_and_is_no_stranger():
+    last = replace(waits({}), neighbours_s=7.0)
+    now = replace(last, at_s=12.0, busy_s=4.0, own_s=1.0, neighbours_s=9.0)
+    load = load_between(last, now, processors=2)
+    assert (load.neighbours, load.strangers) == (0.5, 0.25)
+
+
 def test_theft_is_a_share_of_all_processors():
     last = replace(waits({}), stolen_s=3.0)
     assert load_between(last, replace(last, at_s=12.0, stolen_s=4.0), processors=2).stolen == 0.25

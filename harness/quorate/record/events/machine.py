@@ -47,6 +47,8 @@ class HostLoad(Event):
     """Name of the process that took most of `strangers`, if that was looked for."""
     stolen: float
     """Share of this machine's processors that the hypervisor under it took (steal time)."""
+    neighbours: float = 0.0
+    """Share of this machine's processors used by other labs."""
 
 
 class Blind(Event):

@@ -52,6 +52,15 @@ def test_processor_time_that_others_took_is_slowness(taker):
     assert slowness(of(load(1, 1.2), gone)) == pytest.approx(12.0)
 
 
+@pytest.mark.parametrize(
+    ("waited", "expected"),
+    [({"alpha": 0.7, "bravo": 0.1}, 2.4), ({"alpha": 0.25}, 1.6), ({"alpha": 0.0}, 1.2), ({}, 1.2)],
+)
+def test_another_lab_is_slowness_as_far_as_a_node_waited(waited, expected):
+    shared = host_load(1).model_copy(update={"neighbours": 0.5, "waited": waited})
+    assert slowness(of(load(1, 1.2), shared)) == pytest.approx(expected)
+
+
 def test_without_a_reference_no_machine_is_slow():
     assert slowness(of(load(1, 9.0), reference={})) == 1.0
 
