@@ -143,4 +143,6 @@ def _lacking(site: Site) -> Iterator[str]:
     }
     yield from (text for text, holds in lacks.items() if holds)
     yield "Whether fence devices, agents and handlers work: only a test shows that"
-    yield from (f"Skipped {named(names)}: {why}" for why, names in files.skipped.items())
+    for why, names in files.skipped.items():
+        below = [name.removeprefix(f"{files.name}/") for name in names]
+        yield f"Skipped {named(below)}: {why}"

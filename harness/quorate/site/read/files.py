@@ -24,8 +24,10 @@ PACKED: dict[str, Callable[..., Any]] = {".gz": gzip.open, ".bz2": bz2.open, ".x
 ASIDE = re.compile(
     r"(\.(log|raw|sig|last|bak|old|orig|example|sample|dpkg-\w+|rpm\w+|md|rst|html|py|ya?ml|gz|bz2|xz)"
     r"|~)$|\.example\.|(^|/)(var/log|usr|pengine|sos_commands/(?!pacemaker|virsh|systemd)\w+)/"
+    r"|(^|/)drbd_info\.txt$"
 )
-"""Logs, earlier versions and documents. They are read only if the user names them."""
+"""Logs, earlier versions, documents, and crm_report's mix of DRBD's state and settings. They are
+read only if the user names them."""
 FOREIGN = "no part of a cluster's configuration"
 DAMAGE = (OSError, EOFError, RuntimeError, zlib.error, lzma.LZMAError)
 

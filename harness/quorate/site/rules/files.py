@@ -5,9 +5,7 @@ from collections.abc import Iterator
 
 from quorate.site import tools
 from quorate.site.collect import SECRET
-from quorate.site.read.cib import (
-    Cib,
-)
+from quorate.site.read.cib import Cib
 from quorate.site.read.crm_text import statements
 from quorate.site.read.sections import Entry
 from quorate.site.read.source import Place
@@ -20,6 +18,8 @@ Facts = dict[str, Place]
 OF_ONE_NODE = ("bindnetaddr", "totem nodeid", "logging", "secret", "totem key")
 """Settings that may differ between nodes, or must not be shown."""
 OF_THE_MOMENT = ("dc-version", "last-lrm-refresh")
+DUMPED = re.compile(r"^# resource \S+ on \S+: .*stacked", re.MULTILINE)
+"""`drbdadm dump` writes the same settings in other places and words, so only dumps compare."""
 SAID_BY_OTHERS = re.compile(
     r"stonith|fenc|did not pass|invalid value|same.*interval", re.IGNORECASE
 )
@@ -101,8 +101,10 @@ def files_differ(site: Site) -> Hits:
     """
     copies = [("Pacemaker", cib.file, _of_cib(cib)) for cib in site.cibs]
     copies += [("Corosync", one.file.place.file, _of(one.file)) for one in site.corosyncs]
+    dumps = {source.name for source in site.files.of("drbd") if DUMPED.search(source.text)}
     for drbd in site.drbd_copies:
-        copies.append((f"DRBD {drbd.name}", drbd.place.file, _of(drbd.common) | _of(drbd.section)))
+        what = f"DRBD {drbd.name}{', as dumped' if drbd.place.file in dumps else ''}"
+        copies.append((what, drbd.place.file, _of(drbd.common) | _of(drbd.section)))
     for guest in site.definitions:
         own = dict.fromkeys((f"{guest.memory_mib} MiB", *guest.networks), guest.place)
         copies.append((f"guest {guest.name}", guest.file, own | guest.disks))

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+from pathlib import Path
 
 import pytest
 from lxml import html
@@ -52,6 +53,17 @@ def test_an_archive_is_read_without_its_logs_and_backups(tmp_path, form):
     assert found(archive) == WANTED
     (folder / archive.name).write_bytes(archive.read_bytes()[:300])
     assert found(folder) == {*WANTED, ("not-understood", 1)}
+
+
+def test_what_drbdadm_dumps_does_not_contradict_the_files_that_it_has_read(tmp_path):
+    captured = Path(__file__).parents[1] / "captured"
+    for name in ("collected.tar.xz", "drbd_info.txt"):  # the second is from crm_report
+        shutil.copy(captured / name, tmp_path)
+    dump = (captured / "drbd_info.txt").read_text().split("drbd.conf\n")[1].partition("---")[0]
+    (tmp_path / "alpha.dump").write_text(dump)
+    assert found(tmp_path) == set()
+    (tmp_path / "bravo.dump").write_text(dump.replace("crc32c", "sha1"))
+    assert {rule for rule, _ in found(tmp_path)} == {"files-differ"}
 
 
 def test_nothing_that_a_file_names_is_run_or_read(tmp_path, quorate):
