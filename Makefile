@@ -13,7 +13,7 @@ PIP := $(BIN)/python -m pip install -qq --disable-pip-version-check --no-compile
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
 
-failover: ready ## run the quick failover tools tests on the real lab: power cuts and planned moves
+failover: ready ## run the quick failover tests on the real lab: power cuts and planned moves
 	$(BIN)/pytest suites/failover -m quick $(ARGS)
 
 tools: ready ## install Quorate, and the programs that `quorate check` uses
@@ -98,4 +98,4 @@ host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help failover test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help failover tools test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

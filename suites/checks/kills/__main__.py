@@ -13,6 +13,7 @@ import sys
 import tempfile
 import time
 from contextlib import suppress
+from datetime import timedelta
 from itertools import cycle
 from pathlib import Path
 
@@ -22,6 +23,7 @@ from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.paths import HOME
 from quorate.runs.gate import PYTEST
+from quorate.waiting import Timeout, observations, wait_until
 
 LAB = State(Path(os.environ.get("QUORATE_LAB_DIR") or HOME / ".lab").resolve(), "kills")
 PHASES = {
@@ -33,7 +35,8 @@ PHASES = {
 }
 """The number of kills, the test, and the lines of the log between which they happen."""
 BUILDING_S = 180
-ENDING_S, ALONE_S = 30, 300
+LONGEST_RUN, POLL = timedelta(hours=1), timedelta(milliseconds=50)
+ENDING, ALONE_S = timedelta(seconds=30), 300
 """Limits for the end of everything after that of pytest, and for a pytest that lost its lab."""
 LISTS = (
     "cat /proc/self/mountinfo; ip -br link; ip rule; ip netns; nft -s list ruleset; iptables -S; "
@@ -57,10 +60,11 @@ class Run:
     def reaches(self, line):
         """Wait for a line of the log, or for the end. Return whether it came."""
         log = self.folder / "reports" / "latest" / "log.txt"
-        while self.process.poll() is None:
+        for status in observations(self.process.poll, within=LONGEST_RUN, every=POLL):
+            if status is not None:
+                break
             if log.exists() and line in log.read_text(errors="replace"):
                 return True
-            time.sleep(0.05)
         return False
 
     def must(self, holds, what):
@@ -85,10 +89,9 @@ def present():
 
 def left_over(before):
     """Return what is new, and does not go."""
-    end_s = time.monotonic() + ENDING_S
-    while (new := present() - before) and time.monotonic() < end_s:
-        time.sleep(0.3)
-    return sorted(new)
+    with suppress(Timeout):
+        wait_until("nothing is left", lambda: present() <= before, within=ENDING)
+    return sorted(present() - before)
 
 
 def lengths_s(run, test, before):
