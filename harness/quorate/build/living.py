@@ -12,7 +12,7 @@ from quorate.changes.change import Change, check_keys
 from quorate.changes.derive import derive
 from quorate.errors import ClusterError, InputError, LabError, first_line
 from quorate.host.checks import Verdict
-from quorate.host.doctor import speed
+from quorate.host.doctor import speed_at
 from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab import Lab
 from quorate.observe.agent_control import AgentControl, agent_digest
@@ -127,7 +127,7 @@ def _build(lab: Lab, *, keep: bool) -> None:
 def _warn_if_slow(lab: Lab) -> None:
     """Say before minutes of building that tests may be invalid. Another rate needs a new build."""
     if lab.accel is Acceleration.TCG:
-        found = speed(lab.plan.clock_rate)
+        found = speed_at(lab.plan.clock_rate)
         if found.verdict is not Verdict.OK:
             reporter.console.print(found.detail, markup=False, soft_wrap=True)
 

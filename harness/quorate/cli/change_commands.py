@@ -66,8 +66,7 @@ def gate(change: ChangeName, selection: Selection, repeat: Rounds = 3) -> None:
     if not found.outcomes:
         raise InputError("no test gave a verdict: all were skipped")
     folder = pairs[-1][1]
-    page_of.show(found)
-    page_of.write(found, pairs, folder / f"{FILE}.html")
+    page_of.show(found, folder / f"{FILE}.html", pairs)
     _store(found, folder / f"{FILE}.json")
     write(f"stored: {folder}/{FILE}.html and .json")
     _exit(found)

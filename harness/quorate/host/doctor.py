@@ -55,7 +55,7 @@ def examine(state: State, plan_file: Path) -> list[Finding]:
         checks.tun(TUN),
         checks.namespaces(),
         acceleration(state),
-        speed(load(plan_file).clock_rate),
+        speed(plan_file),
         lab(state),
     ]
 
@@ -85,7 +85,12 @@ def acceleration(state: State) -> Finding:
     return Finding("acceleration", Verdict.OK, detail)
 
 
-def speed(clock_rate: float) -> Finding:
+def speed(plan_file: Path) -> Finding:
+    """Return `speed_at` the clock rate of a plan."""
+    return speed_at(load(plan_file).clock_rate)
+
+
+def speed_at(clock_rate: float) -> Finding:
     """Compare this machine's speed with that of the one on which the limits were measured."""
     with busy_processors():
         stolen = psutil.cpu_times_percent(interval=BUSY_S).steal / 100

@@ -22,11 +22,13 @@ from quorate.runs.effect import LEVEL, Measure
 WIDTH = 160
 
 
-def show(comparison: Comparison) -> None:
-    """Print the comparison."""
+def show(comparison: Comparison, page: Path | None = None, pairs: Sequence[Pair] = ()) -> None:
+    """Print the comparison, and `write` it if a page is named."""
     console = Console(width=WIDTH)
     console.print(*map(table, _tables(comparison).values()), sep="\n\n")
     console.print("", *conclusions(comparison), sep="\n", markup=False)
+    if page:
+        write(comparison, pairs, page)
 
 
 def write(comparison: Comparison, pairs: Sequence[Pair], page: Path) -> None:
@@ -36,7 +38,7 @@ def write(comparison: Comparison, pairs: Sequence[Pair], page: Path) -> None:
         InputError: a file of a run is damaged.
         LabError: the page cannot be written.
     """
-    sides = zip(("Before", "After"), zip(*pairs, strict=True), strict=True)
+    sides = zip(("Before", "After"), zip(*pairs, strict=True), strict=False)
     write_page(
         "comparison",
         page,
@@ -59,6 +61,7 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
     """Yield what the comparison means, one line each: broken promises first, then the rest."""
     for outcome in comparison.outcomes:
         yield from (f"newly broken: {sentence(one)} ({outcome.test})" for one in outcome.broken)
+    for outcome in comparison.outcomes:
         if not outcome.comparable:
             yield f"not compared: {outcome.test}: one side has no valid run"
     yield from (f"new warning: {one}" for one in comparison.warnings)

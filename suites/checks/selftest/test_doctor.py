@@ -125,7 +125,7 @@ def test_a_slow_machine_is_noted_with_the_rate_that_suits_it(
     monkeypatch.setattr(doctor, "step_ns", lambda: times * doctor.REFERENCE_NS)
     taken = SimpleNamespace(steal=100 * stolen)
     monkeypatch.setattr(psutil, "cpu_times_percent", lambda **_: taken)
-    found = doctor.speed(1.0)
+    found = doctor.speed_at(1.0)
     assert found.verdict is verdict
     assert found.detail.endswith(detail)
 
@@ -149,7 +149,7 @@ def test_the_speed_is_measured_while_all_processors_work(monkeypatch):
 
     monkeypatch.setattr(doctor, "BUSY_S", 0.01)
     monkeypatch.setattr(doctor, "step_ns", step_ns)
-    doctor.speed(1.0)
+    doctor.speed_at(1.0)
     assert set(workers) == {psutil.cpu_count()}
     assert not psutil.Process().children()
 
