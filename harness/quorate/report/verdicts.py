@@ -1,6 +1,7 @@
 """Verdicts as text for people: of one test, and of the repeats of a test."""
 
 import math
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from statistics import median
 
@@ -56,16 +57,31 @@ def performed(under: Performance) -> Iterator[str]:
     yield from (f"gave way: {sentence(one)}" for one in under.gave)
 
 
-def reasons(judged: Judgement) -> Iterator[str]:
-    """Yield what explains a verdict: broken promises, doubts, known gaps, causes, what is open."""
+def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
+    """Yield what explains a verdict: broken promises, doubts, known gaps, causes, what is open.
+
+    A summary shows `most` findings of each rule, and counts the others.
+    """
     grounds: dict[str, Sequence[Finding]] = {
         "broken": judged.broken,
         "doubt": judged.doubts,
         "cause": judged.causes,
     }
-    yield from (f"{title}: {sentence(one)}" for title, found in grounds.items() for one in found)
+    for title, found in grounds.items():
+        shown = [*_first_of_each_rule(found, most)] if most else found
+        yield from (f"{title}: {sentence(one)}" for one in shown)
+        if more := len(found) - len(shown):
+            yield f"{title}: {more} more like these, listed with the test"
     yield from (f"known gap: {_gap(gap)}" for gap in judged.gaps)
     yield from (f"not tested: {sentence(one)}" for one in judged.untested)
+
+
+def _first_of_each_rule(found: Sequence[Finding], most: int) -> Iterator[Finding]:
+    seen = Counter[str]()
+    for one in found:
+        seen[one.rule] += 1
+        if seen[one.rule] <= most:
+            yield one
 
 
 def why(judged: Judgement) -> str:

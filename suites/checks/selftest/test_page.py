@@ -92,6 +92,17 @@ def test_a_failure_in_one_run_decides_and_its_reason_needs_no_click(tmp_path, or
     assert text(page, "(//li[not(ancestor::details)])[1]") == "broken: web is nowhere"
 
 
+def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path):
+    last = Finding(rule="no_write", subject="shop.file")
+    store(tmp_path, verdict=Verdict.FAIL, broken=(*[NOWHERE] * 30, last))
+    page = page_of(tmp_path)
+    summary = text(page, "(//article)[1]")
+    assert summary.count("web is nowhere") == 2
+    assert "shop.file" in summary
+    assert "28 more like these" in summary
+    assert text(page, "//article[@class='test']/ul").count("web is nowhere") == 30
+
+
 @pytest.mark.parametrize(
     ("changed", "words"),
     [
