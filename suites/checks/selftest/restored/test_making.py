@@ -87,7 +87,7 @@ def test_a_slow_machine_is_named_before_the_build(lab, monkeypatch, terminal, ve
         raise InterruptedError
 
     monkeypatch.setattr(lab, "boot", boot)
-    monkeypatch.setattr(module, "speed", lambda _: Finding("speed", verdict, "a lower rate"))
+    monkeypatch.setattr(module, "speed_at", lambda _: Finding("speed", verdict, "a lower rate"))
     with pytest.raises(InterruptedError):
         module._build(lab, keep=False)
     assert ("a lower rate" in terminal.getvalue()) is (verdict is Verdict.NOTE)
