@@ -13,6 +13,7 @@ from importlib.abc import Loader
 from importlib.machinery import ModuleSpec, PathFinder
 from importlib.util import find_spec
 from pathlib import Path
+from pkgutil import resolve_name
 from types import CodeType, ModuleType
 
 from quorate.errors import OldName
@@ -24,7 +25,16 @@ RENAMED = {
     "HttpHeld": "ReadHeld",
     "DrbdChange": "ReplicaChange",
     "PROJECT": "CHECKOUT",
+    "Duration": "Case",
+    "HttpProbe": "ReadProbe",
+    "ProfileLimits": "AccelerationLimits",
+    "ReportError": "LabError",
+    "StoredVerdict": "Judgement",
+    "logged": "Logged",
+    "parse_replicas": "read_replicas",
 }
+PLUGINS = ("harness.pytest_plugin", "harness.pytest_plugin.plugin", "fixtures.lab")
+"""pytest takes no module twice as a plugin, and would find one again in the real folder."""
 COMMANDS = {
     f"suites.{name}": f"suites.checks.{name}" for name in ("prove", "mutants", "kvm_proof", "peers")
 }
@@ -34,8 +44,18 @@ COMMANDS = {
 def find(name: str) -> ModuleSpec | None:
     """Return how to import a module by its former name, or None if the name is not ours."""
     if _is_ours(name) and (name in moved() or find_spec(_new(name))):
-        return ModuleSpec(name, FormerName(), is_package=name in moved())
+        return ModuleSpec(name, FormerName(), is_package=_needs_stand_in(name))
     return None
+
+
+def attribute(old: str, function: str) -> property:
+    """Return a former attribute of a class. A function of the object has taken its place."""
+
+    def get(self: object) -> object:
+        warnings.warn(f"`{old}` is now `{function}()`", OldName, stacklevel=2)
+        return resolve_name(function)(self)
+
+    return property(get)
 
 
 @cache
@@ -61,6 +81,11 @@ def _is_ours(name: str) -> bool:
     return (PACKAGE / top).resolve() in folders and (name in moved() or name in COMMANDS)
 
 
+def _needs_stand_in(name: str) -> bool:
+    """Return whether no module of this package can take the former name."""
+    return name in PLUGINS or (name in moved() and not find_spec(_new(name)))
+
+
 def _new(name: str) -> str:
     return COMMANDS.get(name) or f"quorate.{name}".replace(f".{FORMER}", "", 1)
 
@@ -69,12 +94,12 @@ class FormerName(Loader):
     """Imports a module of this package under its former name."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Put the module with the new name in its place, or let it look for the names it had."""
+        """Put the module with the new name in its place, and let it look for the names it had."""
         name = module.__name__
+        if not _needs_stand_in(name):
+            module = sys.modules[name] = import_module(_new(name))
         if name in moved():
             vars(module)["__getattr__"] = partial(_look_up, name)
-            return
-        sys.modules[name] = import_module(_new(name))
         if "." not in name:
             warnings.warn(f"the package `{name}` is now `{_new(name)}`", OldName, stacklevel=2)
 
@@ -88,7 +113,7 @@ class FormerName(Loader):
 
 def _look_up(module: str, name: str) -> object:
     new = RENAMED.get(name, name)
-    for home in () if name == "__file__" else moved()[module]:
+    for home in () if name in ("__file__", "__path__") else moved()[module]:
         if new in (names := vars(import_module(home))):
             if (home, new) != (_new(module), name):
                 warnings.warn(f"`{module}.{name}` is now `{home}.{new}`", OldName, stacklevel=2)

@@ -86,8 +86,9 @@ class Injector:
         aimed_s = self._await(when) if when else 0.0
         begin_s = lab_time.now_s()
         self._timeline.note(_injecting(fault, name))
-        for line in fault.expects(self._target.plan):
-            self._timeline.note(line)
+        if hasattr(fault, "expects"):  # a fault written for version 0.1.0 states no lines
+            for line in fault.expects(self._target.plan):
+                self._timeline.note(line)
         fault.inject(self._target)
         if when:
             late_s = lab_time.now_s() - aimed_s

@@ -86,7 +86,7 @@ def acceleration(state: State) -> Finding:
 
 
 def speed(plan_file: Path) -> Finding:
-    """Return `speed_at` the clock rate of a plan."""
+    """Check whether this machine is quick enough for a plan."""
     return speed_at(load(plan_file).clock_rate)
 
 

@@ -4,6 +4,7 @@ from enum import StrEnum
 
 from pydantic import BaseModel, ConfigDict
 
+from quorate import former
 from quorate.judge.measures import outage, phases
 from quorate.judge.measures.performance import Performance
 from quorate.judge.measures.write_loss import Losses
@@ -120,6 +121,8 @@ class Judgement(Part):
     """Each objective, with the measured value and whether it was met."""
     performance: tuple[Performance, ...] = ()
     """Under each fault, in order."""
+
+    unfit = former.attribute("unfit", "quorate.former_calls.unfit")
 
     @property
     def reasons(self) -> tuple[Finding, ...]:

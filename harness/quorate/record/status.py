@@ -2,6 +2,8 @@
 
 from dataclasses import dataclass, field
 
+from quorate import former
+
 
 @dataclass(frozen=True)
 class Replica:
@@ -11,6 +13,9 @@ class Replica:
     disk: str = "Unknown"
     connection: str = "Unknown"
     peer_disk: str = "Unknown"
+
+    healthy = former.attribute("healthy", "quorate.storage.storage.is_healthy")
+    primary = former.attribute("primary", "quorate.storage.storage.may_write")
 
 
 @dataclass(frozen=True)

@@ -205,3 +205,11 @@ def test_an_invalid_run_before_shows_neither_a_known_nor_a_new_promise(tmp_path)
     assert not found.outcomes[0].broken
     assert "not compared: test_a: one side has no valid run" in conclusions(found)
     assert compare([(one, now) for one in old]).outcomes[0].broken == NO_ANSWER.broken
+
+
+def test_a_broken_promise_comes_before_a_test_that_was_not_compared(tmp_path):
+    invalid = verdict_of_reads(1, verdict="invalid")
+    before = run(tmp_path / "1", {"test_a": OF_1S, "test_b": OF_1S})
+    after = run(tmp_path / "2", {"test_a": invalid, "test_b": NO_ANSWER})
+    kinds = [line.partition(":")[0] for line in conclusions(compare([(before, after)]))]
+    assert kinds[:2] == ["newly broken", "not compared"]

@@ -19,7 +19,7 @@ OF_ONE_NODE = ("bindnetaddr", "totem nodeid", "logging", "secret", "totem key")
 """Settings that may differ between nodes, or must not be shown."""
 OF_THE_MOMENT = ("dc-version", "last-lrm-refresh")
 DUMPED = re.compile(r"^# resource \S+ on \S+: .*stacked", re.MULTILINE)
-"""`drbdadm dump` writes the same settings in other places and words, so only dumps compare."""
+"""Marks the output of `drbdadm dump`. It rewrites settings, so it is compared only with dumps."""
 SAID_BY_OTHERS = re.compile(
     r"stonith|fenc|did not pass|invalid value|same.*interval", re.IGNORECASE
 )

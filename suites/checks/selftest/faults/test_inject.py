@@ -244,3 +244,9 @@ def test_the_same_fault_has_a_number_when_it_is_injected_again(inject, fault, ti
     assert steps(timeline)[4:] == [
         ("fault (2)", step) for step in ("bites", "still bites", "lifted", "gone")
     ]
+
+
+def test_a_fault_written_for_the_first_release_states_no_lines(inject, fault, monkeypatch):
+    monkeypatch.delattr(FakeFault, "expects")
+    with inject(fault):
+        assert fault.there

@@ -1,0 +1,65 @@
+"""Functions and classes of version 0.1.0 that Quorate itself no longer needs. See former.py."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from quorate.errors import LabError
+from quorate.faults.fault import ShellFault
+from quorate.faults.trigger import Reported
+from quorate.judge.judgement import Judgement
+from quorate.judge.objectives import measured
+from quorate.record.events import Event
+from quorate.record.timeline import Record
+from quorate.report.page import write_report
+from quorate.report.sentences import limit, sentence
+from quorate.runs.results import by_name
+from quorate.runs.store import judged_anew, judged_tests
+
+
+class ClusterSetting(ShellFault):
+    """A setting of the whole cluster. A person makes it, and hits no node."""
+
+    disturbs_guests = False
+    ends_with_boot = False
+
+
+@dataclass(frozen=True)
+class _Meeting(Reported):
+    test: Callable[[Event], bool]
+
+    def met_by(self, event: Event) -> bool:
+        return self.test(event)
+
+
+def reported(met_by: Callable[[Event], bool]) -> Reported:
+    """Return how a trigger waits for an event on the record."""
+    return _Meeting(met_by)
+
+
+def unfit(judgement: Judgement) -> tuple[str, ...]:
+    """Return the doubts, one line each."""
+    return tuple(map(sentence, judgement.doubts))
+
+
+def lines(record: Record) -> list[str]:
+    """Return each objective with its measured value, one line each."""
+    return [limit(one, met=one.met) for one in measured(record)]
+
+
+def judged_again(run: Path) -> Iterator[tuple[str, Judgement]]:
+    """Judge each stored test again. The names are those of `store.stored`."""
+    return ((name, judged_anew(test)) for name, test in judged_tests(run).items())
+
+
+def join_pages(runs: Sequence[Path], page: Path) -> None:
+    """Write one page for all runs."""
+    page.parent.mkdir(parents=True, exist_ok=True)
+    write_report(by_name(runs), page)
+
+
+def write_html(results: Path, target: Path) -> None:
+    """Write the page of the run that has these results of Allure."""
+    if not any(results.glob("*.json")):
+        raise LabError(f"no Allure results in {results}: name the folder `allure` of a run")
+    join_pages([results.resolve().parent], target)
