@@ -5,12 +5,12 @@ from typing import Literal
 import pytest
 from quorate import DroppedTraffic, nobody_fenced_but
 from quorate.fixtures.stack.membership import rings_connected
+from quorate.plan.plan import RING_PORTS, RINGS
 from quorate.waiting import wait_until
 
 pytestmark = pytest.mark.network
 
-PORTS = {"backplane": 5405, "lan": 5406}
-"""Corosync's UDP port on each ring: 5405 plus the number of the link (seen with ss)."""
+PORTS = dict(zip(RINGS, RING_PORTS, strict=True))
 Way = Literal["both", "in", "out"]
 WAYS: dict[str, Way] = {"all packets": "both", "incoming packets": "in", "outgoing packets": "out"}
 

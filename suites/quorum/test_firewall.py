@@ -4,11 +4,9 @@ from datetime import timedelta
 
 import pytest
 from quorate import DroppedTraffic, PowerOff, every, fenced, runs_on, stopped_on
+from quorate.plan.plan import RING_PORTS
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.network]
-
-COROSYNC = (5405, 5406)
-"""UDP ports of the two rings: 5405 plus the number of the link (seen with ss)."""
 
 
 @pytest.mark.common
@@ -25,7 +23,7 @@ def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
     probe.require(objectives.isolation.hit)
     bystander.require(objectives.isolation.bystander)
 
-    with inject(DroppedTraffic(host, ports=(*COROSYNC, *replication))):
+    with inject(DroppedTraffic(host, ports=(*RING_PORTS, *replication))):
         cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
         probe.wait_until_answered()
 
@@ -44,7 +42,7 @@ def test_guests_stop_when_a_firewall_takes_the_quorum(cluster, guest, clients, i
 
     with inject(PowerOff(cluster.arbitrator)):
         cluster.wait_until(fenced(cluster.arbitrator))
-        with inject(DroppedTraffic(host, ports=COROSYNC)):
+        with inject(DroppedTraffic(host, ports=RING_PORTS)):
             cluster.wait_until(stopped, within=overdue)
         for client in clients.values():
             client.wait_until_answered()

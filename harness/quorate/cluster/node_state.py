@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 
 from lxml import etree
 
+from quorate.record.status import FAIL_COUNT
+
 QUERY = r"""
 shopt -s nullglob
 ask() {
@@ -64,7 +66,7 @@ dpkg-query --show --showformat='${Package} ${Version}\n' corosync pacemaker reso
 """
 """Goes before `QUERY` at the beginning of a test. What a node does not have is left out."""
 
-FAILED, FAIL_COUNT = "failed: ", "fail-count-"
+FAILED = "failed: "
 CLEANED_UP = "last-lrm-refresh"
 """Under this name crm_resource(8) stores the time of a cleanup, which configures nothing."""
 DIGITS = 12

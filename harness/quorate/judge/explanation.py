@@ -1,7 +1,7 @@
 """Whether a doubt can explain a broken promise.
 
-Missing evidence explains only what rests on it alone. A disturbance explains what began with it or
-soon after it, and lasted no longer than the disturbance and one failover.
+Missing evidence explains only what rests on it alone. A disturbance explains what lack of time can
+cause, if it began with the disturbance or soon after it, and lasted at most one failover longer.
 """
 
 from collections.abc import Iterator, Sequence
@@ -9,12 +9,14 @@ from collections.abc import Iterator, Sequence
 from quorate.judge import objectives
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.measures.outage import Outage
-from quorate.record.events import HostLoad
+from quorate.record.events import FaultStep, HostLoad
 from quorate.record.finding import Doubt, Finding, Witness
 from quorate.record.timeline import Record
 
 SURE = ("I1", "I2", "I5", "I7.copies", "I7.changed", "I7.unequal", "limit.lost_writes")
 """No lack of processors creates a second copy, loses a write or changes a file."""
+DELIBERATE = ("I3.early", "I3.unconfirmed", "I7.setting", "I8.constraint", "I8.trace", "I10")
+"""What a cluster or a person decides to do. Lack of time only delays it."""
 AFTER_S = 20.0
 """Time from a disturbance to its effect. An emulated cluster needs 9 to 12 s to notice a lost node
 and to fence it."""
@@ -22,10 +24,14 @@ FAILOVER_S = 60.0
 """A node that was disturbed may lose the token. That costs its guests one failover, of up to 50 s
 in emulation."""
 DISTURBANCES = ("load", "suspended")
-UNPROVED = ("expected", "unended", "I7", "I8")
-"""What can go wrong because a fault was not there when it should be, or was there too long."""
+FINAL = ("I7", "I8")
+"""The state at the end. Its period is that in which it began, and says nothing about its length."""
+IN_PLACE = ("unended", *FINAL)
+"""What can go wrong because a fault is still there at the end."""
 BEFORE_S = 30.0
 """Time from a failure of the lab until the harness reports it."""
+LAST_ANSWER_S = 5.0
+"""An outage begins with the last answer, which may come this long before the lab fails."""
 
 
 def forbids_pass(doubt: Doubt) -> bool:
@@ -65,13 +71,21 @@ def _blinds(doubt: Doubt, witness: Witness, finding: Finding) -> bool:
 def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
     if doubt.is_of("fault"):
         nothing = doubt.is_of("fault.none") and not finding.is_of(*SURE)
-        return nothing or finding.is_of(*UNPROVED)
+        remains = finding.is_of(*IN_PLACE) and _may_remain(record, doubt)
+        return nothing or remains or finding.is_of("expected")
     if doubt.is_of("lab"):
         return not finding.is_of(*SURE) and _began_s(finding) >= _last_sign_s(record, doubt)
-    if not doubt.is_of(*DISTURBANCES) or finding.is_of(*SURE):
+    if not doubt.is_of(*DISTURBANCES) or finding.is_of(*SURE, *DELIBERATE):
         return False
     failover_s = 0.0 if finding.is_of("I4.stayed") else FAILOVER_S  # none happens without quorum
-    return _meet(doubt, finding, AFTER_S) and finding.excess_s <= _length_s(doubt) + failover_s
+    brief = finding.is_of(*FINAL) or finding.excess_s <= _length_s(doubt) + failover_s
+    return brief and _meet(doubt, finding, AFTER_S)
+
+
+def _may_remain(record: Record, doubt: Doubt) -> bool:
+    """Return whether the fault that is in doubt may still be there."""
+    steps = {step.step for step in record.of(FaultStep) if step.fault == doubt.subject}
+    return doubt.is_of("fault.unproved") and not steps & {"gone", "ended"}
 
 
 def _harmless(record: Record, outage: Outage, doubts: Sequence[Doubt]) -> bool:
@@ -105,8 +119,12 @@ def _ends(doubt: Doubt) -> list[float]:
 def _last_sign_s(record: Record, failure: Doubt) -> float:
     """Return since when the failure of the lab can be the cause.
 
-    The lab reports its load every second, as long as it lives.
+    The lab reports its load every second, as long as it lives. A failure while the evidence is
+    collected, or afterwards, is no cause of what was observed before.
     """
     at_s = failure.from_s or record.end_s
     signs: Iterator[float] = (load.at_s for load in record.of(HostLoad) if load.at_s <= at_s)
-    return min(max(signs, default=record.settled_s), at_s - BEFORE_S)
+    last_s = max(signs, default=record.settled_s)
+    if at_s > record.observed_until_s:
+        return last_s - LAST_ANSWER_S
+    return min(last_s, at_s - BEFORE_S)

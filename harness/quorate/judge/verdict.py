@@ -118,7 +118,13 @@ def _no_more_writes(record: Record) -> Iterator[Finding]:
     if not record.ended_well:
         return
     for event in record.of(StoreUnread):
-        yield Finding(rule="unread", subject=event.store, facts={"problem": event.problem})
+        yield Finding(
+            rule="unread",
+            subject=event.store,
+            from_s=record.observed_until_s,
+            until_s=event.at_s,
+            facts={"problem": event.problem},
+        )
     for store in record.opened.stores if record.faults else ():
         if not acknowledged_after(record, store, _last_fault_s(record)):
             witness = (f"write_workload {store}",)

@@ -23,6 +23,8 @@ from quorate.plan.strict_yaml import StrictModel
 
 NETWORKS = ("mgmt", "backplane", "lan")
 RINGS = ("backplane", "lan")
+RING_PORTS = (5405, 5406)
+"""Corosync's UDP port on each ring: 5405 plus the number of the link."""
 
 OVERHEAD_MIB = 640
 """Memory of a data node for Debian, Pacemaker and QEMU, beside its guests' memory."""

@@ -4,6 +4,9 @@ from dataclasses import dataclass, field
 
 from quorate import former
 
+FAIL_COUNT = "fail-count-"
+"""The beginning of the attributes in which Pacemaker counts the failures of a resource."""
+
 
 @dataclass(frozen=True)
 class Replica:

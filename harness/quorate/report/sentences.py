@@ -259,6 +259,7 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "I5": lambda finding: f"{finding.subject}: {losses(_mapping(finding, 'losses'))}",
     "I6.power": _times,
     "I6.fenced": _times,
+    "I6.attempt": "Pacemaker tried to fence {subject}, no fault intended it",
     "I6.reboot": "{subject} rebooted at {from_s:.1f} s without losing its power",
     "I7.changed": lambda f: (
         f"configuration of {', '.join(_list(f, 'nodes'))}: {f.subject} "
@@ -270,6 +271,7 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "I7.no_dc": "no node is DC",
     "I7.no_quorum": "{subject} has no quorum",
     "I7.state": _state,
+    "I7.setting": _state,
     "I7.fencing": "a fencing of {subject} is pending",
     "I7.roles": _roles,
     "I7.link": "link {link} of Corosync from {subject} to host {host} is down",
@@ -278,6 +280,7 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "I7.copies": "{subject}: its disk's copies differ at byte {value:.0f}",
     "I8.constraint": "left behind: {subject}",
     "I8.failure": "left behind: {subject}",
+    "I8.fail_count": "left behind on {node}: {subject}",
     "I8.trace": "left behind on {node}: {subject}",
     "I9.line": _log_line,
     "I9.more": "and {value:.0f} more",

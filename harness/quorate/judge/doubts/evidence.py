@@ -8,6 +8,7 @@ from quorate.judge.measures.write_loss import (
     rate_hz,
     skipped_writes,
     unrecorded_writes,
+    writes_to,
 )
 from quorate.record.events import (
     ClusterView,
@@ -52,6 +53,8 @@ def writes_at_stake(record: Record) -> Iterator[Doubt]:
     for store in record.opened.stores:
         if record.faults:
             yield from _at_fault(record, store, record.faults[0].at_s)
+        for later in record.faults[1:]:
+            yield from _idle(record, store, later.at_s)
         numbers, rule = unrecorded_writes(record, store), "unseen.unrecorded_writes"
         if not numbers:
             numbers, rule = skipped_writes(record, store), "unseen.skipped_writes"
@@ -69,6 +72,13 @@ def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
         yield _of_store("unseen.old_write", store, value=age_s, limit=LATEST_WRITE_S)
     if (usual_s := median(took_s for _, took_s in taken)) > SLOWEST_S:
         yield _of_store("unseen.slow_writes", store, value=usual_s, limit=SLOWEST_S)
+
+
+def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
+    """Yield if a store that worked got no write before a later fault. It may be out by then."""
+    before = [write.acknowledged_s for write in writes_to(record, store) if write.at_s <= fault_s]
+    if before and before[-1] is not None and (age_s := fault_s - before[-1]) > LATEST_WRITE_S:
+        yield _of_store("unseen.old_write", store, value=age_s, limit=LATEST_WRITE_S)
 
 
 def _of_store(rule: str, store: str, *, value: float, limit: float | None = None) -> Doubt:

@@ -7,7 +7,7 @@ from pydantic import JsonValue
 
 from quorate.record.boots import boots, lives_of
 from quorate.record.events import JournalLine, JournalRead
-from quorate.record.finding import Doubt
+from quorate.record.finding import Doubt, Witness
 from quorate.record.observers import JOURNALS
 from quorate.record.power import is_gone
 from quorate.record.timeline import Record
@@ -17,6 +17,8 @@ LOST_LINES = re.compile(
     r"|Failed to write entry|No space left on device"
 )
 """Messages of the loads that a test starts as services are no loss."""
+OF_OTHERS = re.compile(r"kernel messages| from (?!\S*(corosync|pacemaker))")
+"""Lines of these programs may be errors, but tell nothing about quorum, links and fencing."""
 
 
 def incomplete_journals(record: Record) -> Iterator[Doubt]:
@@ -24,10 +26,18 @@ def incomplete_journals(record: Record) -> Iterator[Doubt]:
     for node in record.opened.nodes:
         yield from _journal_of(record, node)
         yield from _late_journals(record, node)
+    yield from _lost_lines(record)
+
+
+def _lost_lines(record: Record) -> Iterator[Doubt]:
+    """Yield the first loss of lines on each node, and the first one of the cluster's own lines."""
+    found: dict[tuple[str, Witness], Doubt] = {}
     for line in record.of(JournalLine):
         if line.at_s >= record.settled_s and LOST_LINES.search(line.text) and _of_logging(line):
-            yield _of_journal("unseen.lines", line.node, line.at_s, text=line.text.strip())
-            return
+            doubt = _of_journal("unseen.lines", line.node, line.at_s, text=line.text.strip())
+            blinds = () if OF_OTHERS.search(line.text) else doubt.blinds
+            found.setdefault((line.node, blinds), doubt.model_copy(update={"blinds": blinds}))
+    yield from found.values()
 
 
 def _journal_of(record: Record, node: str) -> Iterator[Doubt]:

@@ -5,25 +5,20 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pydantic import JsonValue
 
-from quorate.record.events import (
-    ClusterView,
-    Configuration,
-    CopiesCompared,
-    JournalLine,
-    NodeSurvey,
-    Recovered,
-)
+from quorate.judge.measures.states import beginning_and_end, first_view, lasting, views
+from quorate.record.events import Configuration, CopiesCompared, JournalLine, NodeSurvey, Recovered
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import link_changes, quorum_changes
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
 from quorate.storage import storage
 
-Nodes = dict[str, Configuration]
 Roles = Mapping[str, Counter[str]]
 LINK_BACK_S = 15.0
 """Time after the last lift in which Corosync has found each link again. It probes each one
 about once a second."""
+SETTINGS = ("in standby", "in maintenance", "in maintenance mode", "unmanaged")
+"""States that a person orders."""
 
 
 def configuration_restored(record: Record) -> Iterator[Finding]:
@@ -48,31 +43,19 @@ def configuration_restored(record: Record) -> Iterator[Finding]:
 
 def view_restored(record: Record) -> Iterator[Finding]:
     """I7: all nodes are members again, and every resource has its roles of the beginning."""
-    if not (record.of(Recovered) and (views := _views(record))):
+    if not (record.of(Recovered) and (seen := views(record))):
         return
-    end = views[-1].view
-    begin = _beginning(record, views).view
-    yield from _unwell_members(begin, end)
-    if end.dc is None:
-        yield Finding(rule="I7.no_dc")
-    if not end.quorate:
-        yield Finding(rule="I7.no_quorum", subject="the cluster")
+    begin = (first_view(record) or seen[-1]).view
+    yield from lasting((one.at_s, [*_of_view(begin, one.view)]) for one in seen)
     last = {
-        line.node: has
+        line.node: (has, line.at_s)
         for line, has in quorum_changes(record)
         if line.at_s <= record.observed_until_s
     }
-    for node in (node for node, has in last.items() if not has):
-        yield Finding(rule="I7.no_quorum", subject=node, witnesses=((f"journals {node}",),))
-    if end.maintenance:
-        yield _state("the cluster", "in maintenance mode")
-    pending = (f.target for f in end.fencings if f.status not in ("success", "failed"))
-    yield from (Finding(rule="I7.fencing", subject=target) for target in pending)
-    yield from _changed_roles(_roles(begin), _roles(end))
-    for resource in end.resources:
-        flags = {"unmanaged": not resource.managed, "blocked": resource.blocked}
-        for flag in (name for name, on in (flags | {"failed": resource.failed}).items() if on):
-            yield _state(resource.name, flag, resource.nodes)
+    for node, (has, since_s) in last.items():
+        if not has:
+            witness = (f"journals {node}",)
+            yield Finding(rule="I7.no_quorum", subject=node, from_s=since_s, witnesses=(witness,))
 
 
 def links_restored(record: Record) -> Iterator[Finding]:
@@ -105,18 +88,9 @@ def replicas_healthy(record: Record) -> Iterator[Finding]:
     """I7: each replica is connected and up to date on both sides."""
     if not record.of(Recovered):
         return
-    last = {survey.node: survey.status for survey in record.of(NodeSurvey)}
-    data = [node for node, kind in record.opened.nodes.items() if kind == "data" and node in last]
-    for node in data:
-        for guest in record.opened.guests:
-            replica = last[node].replicas.get(guest)
-            if replica is None:
-                yield Finding(rule="I7.no_replica", subject=guest, facts={"node": node})
-            elif not storage.is_healthy(replica):
-                states = f"{replica.connection} {replica.disk}/{replica.peer_disk}"
-                yield Finding(
-                    rule="I7.replica", subject=guest, facts={"node": node, "states": states}
-                )
+    for node in record.opened.data_nodes:
+        surveys = (survey for survey in record.of(NodeSurvey) if survey.node == node)
+        yield from lasting((one.at_s, [*_of_replicas(record, one)]) for one in surveys)
 
 
 def copies_equal(record: Record) -> Iterator[Finding]:
@@ -127,18 +101,6 @@ def copies_equal(record: Record) -> Iterator[Finding]:
     for guest, offset in differ.items():
         if offset is not None:
             yield Finding(rule="I7.copies", subject=guest, value=offset)
-
-
-def beginning_and_end(record: Record) -> tuple[Nodes, Nodes]:
-    """Return each node's first configuration of the beginning, and its last one of the end."""
-    begin: Nodes = {}
-    end: Nodes = {}
-    for event in (e for e in record.of(Configuration) if e.elements and e.files):
-        if event.moment == "beginning":
-            begin.setdefault(event.node, event)
-        else:
-            end[event.node] = event
-    return begin, end
 
 
 def _changes(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:
@@ -159,25 +121,13 @@ def _differences(begin: Mapping[str, str], end: Mapping[str, str]) -> Iterator[t
 
 def _state(subject: str, state: str, nodes: Sequence[str] = ()) -> Finding:
     """Return a finding about the state at the end: `state` is the stack's own word for it."""
-    return Finding(rule="I7.state", subject=subject, facts={"state": state, "nodes": [*nodes]})
+    rule = "I7.setting" if state in SETTINGS else "I7.state"
+    return Finding(rule=rule, subject=subject, facts={"state": state, "nodes": [*nodes]})
 
 
-def _views(record: Record) -> list[ClusterView]:
-    """Return the views that are not empty. A Pacemaker that is down reports an empty cluster."""
-    return [event for event in record.of(ClusterView) if event.view.members]
-
-
-def _beginning(record: Record, views: list[ClusterView]) -> ClusterView:
-    """Return the first view of the settled cluster, else the last one before the first fault."""
-    fault_s = record.faults[0].at_s if record.faults else float("inf")
-    before = [event for event in views if event.at_s <= fault_s]
-    settled = [event for event in before if event.at_s >= record.settled_s]
-    return (settled or before[-1:] or views[-1:])[0]
-
-
-def _unwell_members(begin: Pacemaker, end: Pacemaker) -> Iterator[Finding]:
-    for node in sorted({*begin.members, *end.members}):
-        if (member := end.members.get(node)) is None:
+def _of_members(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
+    for node in sorted({*begin.members, *view.members}):
+        if (member := view.members.get(node)) is None:
             yield _state(node, "no member")
             continue
         states = {
@@ -188,6 +138,41 @@ def _unwell_members(begin: Pacemaker, end: Pacemaker) -> Iterator[Finding]:
             "in maintenance": member.maintenance,
         }
         yield from (_state(node, state) for state, on in states.items() if on)
+
+
+def _of_view(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
+    yield from _of_members(begin, view)
+    if view.dc is None:
+        yield Finding(rule="I7.no_dc")
+    if not view.quorate:
+        yield Finding(rule="I7.no_quorum", subject="the cluster")
+    if view.maintenance:
+        yield _state("the cluster", "in maintenance mode")
+    pending = (f.target for f in view.fencings if f.status not in ("success", "failed"))
+    yield from (Finding(rule="I7.fencing", subject=target) for target in pending)
+    yield from _of_resources(begin, view)
+
+
+def _of_resources(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
+    """Pacemaker also calls a resource unmanaged that a failure has blocked."""
+    yield from _changed_roles(_roles(begin), _roles(view))
+    for one in view.resources:
+        states = {
+            "unmanaged": not (one.managed or one.blocked),
+            "blocked": one.blocked,
+            "failed": one.failed,
+        }
+        yield from (_state(one.name, state, one.nodes) for state, on in states.items() if on)
+
+
+def _of_replicas(record: Record, survey: NodeSurvey) -> Iterator[Finding]:
+    for guest in record.opened.guests:
+        if (replica := survey.status.replicas.get(guest)) is None:
+            yield Finding(rule="I7.no_replica", subject=guest, facts={"node": survey.node})
+        elif not storage.is_healthy(replica):
+            states = f"{replica.connection} {replica.disk}/{replica.peer_disk}"
+            facts: dict[str, JsonValue] = {"node": survey.node, "states": states}
+            yield Finding(rule="I7.replica", subject=guest, facts=facts)
 
 
 def _roles(view: Pacemaker) -> dict[str, Counter[str]]:

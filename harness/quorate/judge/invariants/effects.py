@@ -1,6 +1,6 @@
 """What a fault can cause, and until when."""
 
-from quorate.plan.plan import RINGS
+from quorate.plan.plan import RING_PORTS, RINGS
 from quorate.record.events import FaultInjecting, FencingAllowed
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
@@ -38,12 +38,37 @@ def intended(record: Record, node: str, *, by_hand: bool = False) -> list[Stretc
     return sorted([*periods, *(Stretch(at_s, float("inf")) for at_s in allowed)])
 
 
+def can_part(record: Record, fault: FaultInjecting) -> bool:
+    """Return whether the fault can take its victim out of Corosync's membership.
+
+    A fault of one guest cannot, nor one under which the victim's guests must keep running.
+    """
+    of_node = fault.disturbs_guests and fault.form.get("guest") is None
+    return (of_node or bool(fault.may_be_fenced)) and _can_fence(record, fault)
+
+
+def can_disturb(fault: FaultInjecting, guest: str) -> bool:
+    """Return whether the fault can disturb that guest, if it runs on a victim."""
+    return fault.disturbs_guests and fault.form.get("guest") in (None, guest)
+
+
+def can_stop(record: Record, fault: FaultInjecting, guest: str) -> bool:
+    """Return whether the fault can end that guest's process, if it runs on a victim."""
+    return can_disturb(fault, guest) and not _only_delays(record, fault)
+
+
 def _can_fence(record: Record, fault: FaultInjecting) -> bool:
     """Return whether the fault can cost its victim the token. One ring alone suffices for that."""
-    networks = fault.form.get("networks")
-    if isinstance(networks, list) and not {*RINGS} <= {*networks}:
-        return False
+    for key, needed in (("networks", RINGS), ("ports", RING_PORTS)):
+        hit = fault.form.get(key)
+        if isinstance(hit, list) and hit and not {*needed} <= {*hit}:
+            return False
+    return not _only_delays(record, fault)
+
+
+def _only_delays(record: Record, fault: FaultInjecting) -> bool:
+    """Return whether the fault delays packets by too little for any time-out of the cluster."""
     delay_ms, rate_kbit = fault.form.get("delay_ms"), fault.form.get("rate_kbit")
-    if not isinstance(delay_ms, int) or delay_ms == 0 or rate_kbit:
-        return True
-    return delay_ms / 1000 >= record.opened.token_s / 2
+    if not isinstance(delay_ms, int) or rate_kbit:
+        return False
+    return 0 < delay_ms / 1000 < record.opened.token_s / 2

@@ -1,6 +1,5 @@
 """I3 and I6: a takeover follows a true fencing, and only the intended nodes lose power."""
 
-from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import product
 
@@ -8,6 +7,7 @@ from pydantic import JsonValue
 
 from quorate.judge.invariants.effects import BY_HAND, intended
 from quorate.judge.measures.spans import Span, primary, running, surely_overlap
+from quorate.judge.measures.states import views
 from quorate.record.boots import Life, clock_uncertainty_s, life_of, lives, lives_of
 from quorate.record.events import ClusterView, JournalLine, NodeSample, ReplicaChange
 from quorate.record.finding import Finding
@@ -70,12 +70,12 @@ def only_intended_nodes_lose_power(record: Record) -> Iterator[Finding]:
     """I6: each node loses power, reboots or is fenced at most once for each fault that intends it.
 
     Yields one finding for each node, with the strongest evidence: the hypervisor's report, then
-    boot ids, then the journals, then Pacemaker's fencing history.
+    boot ids, then the journals, then Pacemaker's fencing history. An attempt that failed counts for
+    a node that no fault may cost its power.
     """
     for node in record.opened.nodes:
-        kinds = (_lost_power(record, node), _booted(record, node), _fenced(record, node))
-        for kind in kinds:
-            if found := next(kind, None):
+        for check in (_lost_power, _booted, _fenced, _attempted):
+            if found := next(check(record, node), None):
                 yield found
                 break
 
@@ -89,12 +89,14 @@ def _was_off(record: Record, node: str, since_s: float, until_s: float) -> bool:
 
 
 def fencings(record: Record) -> Iterator[tuple[JournalLine, str, float]]:
-    """Yield each fencing confirmed by each journal.
+    """Yield each fencing that each journal confirms in this test.
 
     The values are the first line, the target, and the clock's uncertainty in seconds.
     """
     last_s: dict[tuple[str, str], float] = {}
     for line, target in confirmations(record):
+        if line.at_s < record.opened.at_s:
+            continue
         if line.at_s - last_s.get((line.node, target), float("-inf")) >= SAME_FENCING_S:
             last_s[line.node, target] = line.at_s
             yield line, target, clock_uncertainty_s(record, life_of(line), "journals")
@@ -200,21 +202,29 @@ def _fenced(record: Record, node: str) -> Iterator[Finding]:
         ):
             if (at_s := _unintended(moments, periods)) is not None:
                 yield _of_node("I6.fenced", node, at_s, len(moments), len(periods))
-    new, most = _in_history(record, node), len(intended(record, node))
+    new, most = _in_history(record, node, "success"), len(intended(record, node))
     if new > most:
         yield _of_node("I6.fenced", node, None, new, most)
 
 
-def _in_history(record: Record, node: str) -> int:
-    """Return how many fencings Pacemaker's history has gained in the test."""
-    views = record.of(ClusterView)
+def _attempted(record: Record, node: str) -> Iterator[Finding]:
+    """Yield a fencing that failed or is pending, of a node that no fault may cost its power."""
+    asked_s = (line.at_s for line, target in requests(record) if target == node)
+    at_s = next((at_s for at_s in asked_s if at_s >= record.settled_s), None)
+    tried = at_s is not None or _in_history(record, node, "failed", "pending") > 0
+    if tried and not intended(record, node):
+        yield Finding(rule="I6.attempt", subject=node, from_s=at_s, until_s=at_s)
+
+
+def _in_history(record: Record, node: str, *states: str) -> int:
+    """Return how many fencings in these states Pacemaker's history has gained in the test."""
     begin_s = min((fault.at_s for fault in record.faults), default=record.settled_s)
-    before = [event for event in views if event.view.members and event.at_s <= begin_s]
+    before = [event for event in views(record) if event.at_s <= begin_s]
     old, new = (
-        Counter(f.target for event in some for f in event.view.fencings if f.status == "success")
-        for some in (before[:1], views[-1:])
+        sum(f.target == node and f.status in states for event in some for f in event.view.fencings)
+        for some in (before[:1], record.of(ClusterView)[-1:])
     )
-    return new[node] - old[node]
+    return new - old
 
 
 def _unintended(moments: Sequence[float], periods: Sequence[Stretch]) -> float | None:

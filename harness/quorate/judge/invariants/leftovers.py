@@ -1,11 +1,12 @@
 """I8: no leftovers of tools, handlers or faults remain."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
-from quorate.judge.invariants.convergence import beginning_and_end
-from quorate.record.events import ClusterView, Recovered, Traces
+from quorate.judge.measures.states import beginning_and_end, first_view, lasting
+from quorate.record.events import ClusterView, Configuration, Recovered, Traces
 from quorate.record.finding import Finding
+from quorate.record.status import FAIL_COUNT, Pacemaker
 from quorate.record.timeline import Record
 from quorate.storage import storage
 
@@ -16,17 +17,28 @@ PART = re.compile(r"-(rule|expr)-")
 
 
 def nothing_left_behind(record: Record) -> Iterator[Finding]:
-    """I8: no constraint of a tool or handler, no failed action and no trace of a fault is left."""
+    """I8: no constraint of a tool or handler, no failed action and no trace of a fault is left.
+
+    What was there at the beginning is no leftover.
+    """
     if not record.of(Recovered):
         return
-    views = record.of(ClusterView)
-    end = views[-1].view if views else None
-    _, configurations = beginning_and_end(record)
-    ids = {name for event in configurations.values() for name in event.elements}
-    yield from _constraints(ids | set(end.bans if end else ()))
-    for failure in end.failures if end else ():
-        yield Finding(rule="I8.failure", subject=failure)
+    views, first = record.of(ClusterView), first_view(record)
+    begin, end = beginning_and_end(record)
+    before = first.view if first and record.faults else Pacemaker()
+    now = views[-1].view if views else Pacemaker()
+    yield from _constraints(_ids(end, now) - _ids(begin, before))
+    yield from lasting((one.at_s, [*_failures(before, one.view)]) for one in views)
     yield from _traces(record)
+
+
+def _ids(configurations: Mapping[str, Configuration], view: Pacemaker) -> set[str]:
+    return {*view.bans, *(name for event in configurations.values() for name in event.elements)}
+
+
+def _failures(before: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
+    new = (failure for failure in view.failures if failure not in before.failures)
+    return (Finding(rule="I8.failure", subject=failure) for failure in new)
 
 
 def _constraints(ids: set[str]) -> Iterator[Finding]:
@@ -48,4 +60,5 @@ def _traces(record: Record) -> Iterator[Finding]:
     for node, traces in found.items():
         for trace in traces:
             if trace not in before.get(node, set()):
-                yield Finding(rule="I8.trace", subject=trace, facts={"node": node})
+                rule = "I8.fail_count" if trace.startswith(FAIL_COUNT) else "I8.trace"
+                yield Finding(rule=rule, subject=trace, facts={"node": node})

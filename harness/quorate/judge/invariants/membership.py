@@ -1,13 +1,13 @@
 """I13: no node leaves the cluster without a cause."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
-from quorate.judge.invariants.effects import active
+from quorate.judge.invariants.effects import active, can_part
 from quorate.record.boots import Life, booted_in_test, life_of
-from quorate.record.events import JournalLine
+from quorate.record.events import FaultInjecting, JournalLine
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import members_of, memberships
-from quorate.record.power import Stretch, off, suspended
+from quorate.record.power import Stretch, losses_of_power, off, suspended
 from quorate.record.timeline import Record
 
 JUST_BEFORE_S = 20.0
@@ -51,13 +51,30 @@ def _has_cause(record: Record, line: JournalLine, node: str) -> bool:
     since_s, until_s = line.at_s - JUST_BEFORE_S, line.at_s + 1
     if any(_meets(s, since_s, until_s) for s in (*off(record, node), *suspended(record, node))):
         return True
-    causes = (*active(record, line.at_s), *active(record, since_s))
-    return any({node, line.node} & _concerned(fault.victims, fault.form) for fault in causes)
+    return any(
+        {node, line.node} & _concerned(fault)
+        and can_part(record, fault)
+        and not _returned(record, fault, line, node)
+        for fault in (*active(record, line.at_s), *active(record, since_s))
+    )
 
 
-def _concerned(victims: tuple[str, ...], form: Mapping[str, object]) -> set[str]:
+def _concerned(fault: FaultInjecting) -> set[str]:
     """Return the victims, and the peer with which a victim cannot talk."""
-    return {*victims, str(form.get("peer"))}
+    return {*fault.victims, str(fault.form.get("peer"))}
+
+
+def _returned(record: Record, fault: FaultInjecting, line: JournalLine, node: str) -> bool:
+    """Return whether the node had booted anew after the fault, and had joined again."""
+    lifted_s = record.lifted_s(fault)
+    loss = next((one for one in losses_of_power(record, node) if one.from_s >= fault.at_s), None)
+    if lifted_s is None or loss is None:
+        return False
+    return any(
+        max(lifted_s, loss.until_s) < other.at_s < line.at_s and node in members_of(record, other)
+        for other in memberships(record)
+        if other.node == line.node
+    )
 
 
 def _meets(stretch: Stretch, since_s: float, until_s: float) -> bool:

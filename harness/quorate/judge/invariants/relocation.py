@@ -1,8 +1,9 @@
 """I11 and I12: a fault relocates only guests of the node that it hits, and none fails back."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 
-from quorate.judge.invariants.effects import active
+from quorate.judge.invariants.effects import active, can_disturb, can_stop
 from quorate.judge.measures.outage import reads, reboots, writes
 from quorate.judge.measures.spans import Process, processes
 from quorate.judge.measures.write_loss import stores_of
@@ -23,9 +24,10 @@ def bystanders_undisturbed(record: Record) -> Iterator[Finding]:
     quorum by two faults together must stop its guests, so that is no breach either.
     """
     for guest in record.opened.guests:
+        can = partial(can_stop, record, guest=guest)
         for process in processes(record, guest):
             for moment_s, rule in _disturbances(record, guest, process):
-                if moment_s >= record.settled_s and not _excused(record, process, moment_s):
+                if moment_s >= record.settled_s and not _excused(record, process, moment_s, can):
                     yield _disturbed(record, f"I11.{rule}", guest, process, moment_s, moment_s)
                     break
         yield from _unserved(record, guest)
@@ -53,6 +55,7 @@ def _unserved(record: Record, guest: str) -> Iterator[Finding]:
     limited = {(e.guest, e.service) for e in record.of(OutageObjective)}
     services = {guest: ("reads", reads(record, guest))}
     services |= {s: ("writes", writes(record, s)) for s in stores_of(record, guest)}
+    can = partial(can_disturb, guest=guest)
     for subject, (service, outages) in services.items():
         if (guest, service) in limited:
             continue
@@ -61,7 +64,7 @@ def _unserved(record: Record, guest: str) -> Iterator[Finding]:
             too_long = outage.length.total_seconds() > LONGEST_S[service]
             # It begins with the last answer, which may come just before the fault.
             missed_s = outage.began_s + max(1.0, outage.resolution.total_seconds())
-            if too_long and host and not _excused(record, host, missed_s):
+            if too_long and host and not _excused(record, host, missed_s, can):
                 ends = outage.began_s, outage.ended_s
                 found = _disturbed(record, f"I11.{service}", subject, host, *ends)
                 yield found.model_copy(update={"limit": LONGEST_S[service]})
@@ -97,10 +100,12 @@ def _disturbances(record: Record, guest: str, process: Process) -> Iterator[tupl
         yield process.ended_s, "stopped"
 
 
-def _excused(record: Record, process: Process, moment_s: float) -> bool:
-    """Return whether the process could be disturbed: its node was hit, or lost quorum."""
+def _excused(
+    record: Record, process: Process, moment_s: float, can: Callable[[FaultInjecting], bool]
+) -> bool:
+    """Return whether a fault that `can` do this hit the process's node, or that lost quorum."""
     hit = any(
-        fault.disturbs_guests
+        can(fault)
         and process.node in fault.victims
         and not _lifted_by(record, fault, process.started_s)
         for fault in active(record, moment_s)
@@ -129,7 +134,7 @@ def _failback(
     returned = next(
         (p for p in later if p.node == origin.node and p.started_s > moved.started_s), None
     )
-    hit = [fault.at_s for fault in record.faults if moved.node in fault.victims]
+    hit = [f.at_s for f in record.faults if moved.node in f.victims and can_stop(record, f, guest)]
     if returned is None or any(moved.started_s <= at_s <= returned.started_s for at_s in hit):
         return None
     return Finding(

@@ -110,7 +110,7 @@ def test_a_survey_that_was_cut_short_shows_no_boot():
         ([], []),
         ([("alpha", "success")], []),
         ([("alpha", "failed"), ("alpha", "success")], []),
-        ([("bravo", "failed")], []),
+        ([("bravo", "failed")], ["Pacemaker tried to fence bravo, no fault intended it"]),
         ([("bravo", "success")], ["bravo was fenced, no fault intended it"]),
         ([("alpha", "success")] * 2, ["alpha was fenced 2 times, 1 was intended"]),
     ],

@@ -178,9 +178,22 @@ def acknowledged(*moments):
 )
 def test_writes_before_a_fault_must_be_dense_enough(sent, reason):
     of_another = [write(number, 1, store="web.file") for number in (7, 8, 9)]
-    faults = [cut(10, "alpha"), cut(50, "bravo")]
     few = ("unseen.few_writes", "unseen.old_write")
-    assert weak(sent, of_another, faults, rules=few) == reason
+    assert weak(sent, of_another, cut(10, "alpha"), rules=few) == reason
+
+
+@pytest.mark.parametrize(
+    ("later", "reason"),
+    [
+        ([48.0], None),
+        ([47.9], "the last write before the fault was 2.1 s old, the limit is 2 s"),
+        ([20.0, None], None),
+    ],
+    ids=["just new enough", "too old", "the store is out"],
+)
+def test_a_store_that_works_gets_a_write_before_each_later_fault(later, reason):
+    faults = [cut(10, "alpha"), cut(50, "bravo")]
+    assert weak(acknowledged(9.0, 9.5, *later), faults, rules=["unseen.old_write"]) == reason
 
 
 @pytest.mark.parametrize(

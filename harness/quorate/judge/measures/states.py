@@ -1,0 +1,52 @@
+"""The state of the cluster at the beginning and at the end of a test."""
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from quorate.record.events import ClusterView, Configuration
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+
+Nodes = dict[str, Configuration]
+Seen = tuple[float, Sequence[Finding]]
+"""A moment, and what was wrong at it."""
+
+
+def views(record: Record) -> list[ClusterView]:
+    """Return the views that are not empty. A Pacemaker that is down reports an empty cluster."""
+    return [event for event in record.of(ClusterView) if event.view.members]
+
+
+def first_view(record: Record) -> ClusterView | None:
+    """Return the first view of the settled cluster, else the last one before the first fault."""
+    fault_s = record.faults[0].at_s if record.faults else float("inf")
+    before = [event for event in views(record) if event.at_s <= fault_s]
+    settled = [event for event in before if event.at_s >= record.settled_s]
+    return next(iter(settled or before[-1:]), None)
+
+
+def beginning_and_end(record: Record) -> tuple[Nodes, Nodes]:
+    """Return each node's first configuration of the beginning, and its last one of the end."""
+    begin: Nodes = {}
+    end: Nodes = {}
+    for event in (e for e in record.of(Configuration) if e.elements and e.files):
+        if event.moment == "beginning":
+            begin.setdefault(event.node, event)
+        else:
+            end[event.node] = event
+    return begin, end
+
+
+def lasting(seen: Iterable[Seen]) -> Iterator[Finding]:
+    """Yield what was wrong at the last moment, with the period in which it began.
+
+    A disturbance explains only what began with it.
+    """
+    moments = [*seen]
+    for finding in moments[-1][1] if moments else ():
+        from_s = until_s = None
+        for at_s, found in reversed(moments):
+            if finding not in found:
+                from_s = at_s
+                break
+            until_s = at_s
+        yield finding.model_copy(update={"from_s": from_s, "until_s": until_s})

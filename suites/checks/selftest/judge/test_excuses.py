@@ -1,0 +1,222 @@
+"""What doubts, faults and the time before a test excuse, by doctored copies of a real power cut."""
+
+from dataclasses import replace
+
+import pytest
+from quorate.judge.judgement import Verdict
+from quorate.judge.verdict import judge
+from quorate.record.events import (
+    ClusterView,
+    Configuration,
+    Failure,
+    FaultInjecting,
+    FaultStep,
+    Write,
+)
+from quorate.record.status import Fencing
+from quorate.record.timeline import Record
+
+from suites.checks.selftest.doctored import at, changed, honest, with_events
+from suites.checks.selftest.judge.test_broken_records import FAIL
+from suites.checks.selftest.judge.test_kinds import FENCED, LATE, busy, left
+from suites.checks.selftest.judge.variations import crashed, end_s, journal, view
+
+FINAL_STATES = ["a resource left stopped", "no DC in the end", "a store is gone in the end"]
+DELIBERATE = [
+    "left in maintenance",
+    "a node left in standby",
+    "a node left in its own maintenance",
+    "a resource left unmanaged",
+    "a rule is left",
+]
+FAILED = "web_monitor_10000 on bravo: timed out"
+REQUESTED = " notice: Requesting peer fencing (reboot) targeting {}"
+
+
+def broken(name):
+    return FAIL[name][0]()
+
+
+def under_load(record, since_s, until_s):
+    return Record(map(busy(since_s, until_s), record.events))
+
+
+def beside(record, *events):
+    return Record([*record.events, *events])
+
+
+def unexplained(record):
+    """Return the rule that fails the record, or else its verdict."""
+    judgement = judge(record)
+    return judgement.broken[0].rule if judgement.verdict is Verdict.FAIL else judgement.verdict
+
+
+def views(since_s, **update):
+    """Return the record with each view of the cluster changed from that moment on."""
+
+    def change(event):
+        if isinstance(event, ClusterView) and event.view.members and event.at_s >= at(since_s):
+            return event.model_copy(update={"view": replace(event.view, **update)})
+        return event
+
+    return changed(change)
+
+
+def other_fault(node, since_s, until_s, *, fences=False, disturbs=True, **form):
+    """Return the events of one more fault, with all its proofs."""
+    begins = FaultInjecting(
+        at_s=at(since_s),
+        fault="other",
+        victims=(node,),
+        may_be_fenced=(node,) if fences else (),
+        disturbs_guests=disturbs,
+        form=form,
+    )
+    steps = {"bites": since_s, "still bites": until_s, "lifted": until_s, "gone": until_s}
+    return [begins, *(FaultStep(at_s=at(s), fault="other", step=k) for k, s in steps.items())]
+
+
+@pytest.mark.parametrize("name", DELIBERATE)
+def test_no_load_explains_what_only_an_order_causes(name):
+    assert judge(under_load(broken(name), end_s() - 10, end_s())).verdict is Verdict.FAIL
+
+
+def test_no_load_explains_a_takeover_before_the_fencing():
+    assert unexplained(under_load(broken("taken over 0.9 s too early"), 5, 11)) == "I3.early"
+
+
+@pytest.mark.parametrize("name", FINAL_STATES)
+def test_load_explains_a_final_state_only_if_it_began_with_the_load(name):
+    assert judge(under_load(broken(name), 10, 16)).verdict is Verdict.FAIL
+    assert judge(under_load(broken(name), end_s() - 10, end_s())).verdict is Verdict.INVALID
+
+
+@pytest.mark.parametrize(
+    ("since_s", "expected"), [(2, "I8.failure"), (45, Verdict.INVALID), (66, "I8.failure")]
+)
+def test_load_explains_a_failed_action_that_came_with_it(since_s, expected):
+    record = under_load(views(50, failures=(FAILED,)), since_s, since_s + 6)
+    assert unexplained(record) == expected
+
+
+def test_load_at_any_time_explains_a_fail_count_because_nobody_knows_its_time():
+    assert unexplained(under_load(broken("a fail count is left"), 10, 16)) is Verdict.INVALID
+
+
+@pytest.mark.parametrize("name", [*DELIBERATE, "copies of a disk differ"])
+def test_a_fault_that_came_late_explains_no_final_state(name):
+    assert judge(beside(broken(name), LATE)).verdict is Verdict.FAIL
+
+
+@pytest.mark.parametrize(("step", "expected"), [("bites", "I8.trace"), ("gone", Verdict.INVALID)])
+def test_only_a_fault_that_may_still_be_there_explains_its_trace(step, expected):
+    events = broken("a rule is left").events
+    record = Record(e for e in events if not (isinstance(e, FaultStep) and e.step == step))
+    assert unexplained(record) == expected
+
+
+@pytest.mark.parametrize(("after_s", "expected"), [(-1, Verdict.INVALID), (1, "I11.stopped")])
+def test_a_lab_that_fails_after_the_observation_explains_nothing_in_it(after_s, expected):
+    failure = Failure(at_s=at(end_s() + after_s), reason="no journal", blame="lab")
+    assert unexplained(beside(changed(crashed(55)), failure)) == expected
+
+
+@pytest.mark.parametrize(
+    ("lost", "expected"),
+    [
+        (["Suppressed 12 messages from ssh.service"], "I4.started"),
+        (["Missed 3 kernel messages"], "I4.started"),
+        (["Suppressed 12 messages from corosync.service"], Verdict.INVALID),
+        (["Missed 3 kernel messages", "Failed to write entry"], Verdict.INVALID),
+    ],
+)
+def test_lost_lines_hide_the_return_of_quorum_only_if_they_may_be_corosyncs(lost, expected):
+    lines = [journal(13, "bravo", "systemd-journald", text) for text in lost]
+    assert unexplained(beside(broken("bravo kept its guests without quorum"), *lines)) == expected
+
+
+@pytest.mark.parametrize(
+    ("how", "expected"),
+    [
+        ({"fences": True}, Verdict.PASS),
+        ({"service": "corosync"}, Verdict.PASS),
+        ({"fences": True, "ports": [5405, 5406, 7788]}, Verdict.PASS),
+        ({"fences": True, "ports": [7788]}, "I13.left"),
+        ({"fences": True, "networks": ["lan"]}, "I13.left"),
+        ({"fences": True, "delay_ms": 1}, "I13.left"),
+        ({"guest": "web"}, "I13.left"),
+        ({"disturbs": False}, "I13.left"),
+    ],
+)
+def test_a_node_may_leave_only_under_a_fault_that_can_cause_that(how, expected):
+    assert unexplained(beside(left("1 2", 50, 65), *other_fault("arbiter", 45, 60, **how))) == (
+        expected
+    )
+
+
+def test_a_node_that_has_booted_and_joined_may_not_leave_again():
+    assert unexplained(left("2 3", 60, 65)) == "I13.left"
+
+
+@pytest.mark.parametrize(
+    ("how", "expected"),
+    [
+        ({"guest": "web"}, Verdict.PASS),
+        ({"guest": "shop"}, "I11.stopped"),
+        ({"delay_ms": 1}, "I11.stopped"),
+    ],
+)
+def test_a_guest_may_stop_only_under_a_fault_that_can_cause_that(how, expected):
+    assert (
+        unexplained(beside(changed(crashed(55)), *other_fault("bravo", 50, 60, **how))) == expected
+    )
+
+
+def test_a_harmless_fault_of_its_new_node_lets_no_guest_fail_back():
+    record = beside(broken("web went back"), *other_fault("bravo", 50, 60, disturbs=False))
+    assert "I12" in {finding.rule for finding in judge(record).broken}
+
+
+@pytest.mark.parametrize(("node", "expected"), [("arbiter", "I6.attempt"), ("alpha", Verdict.PASS)])
+def test_pacemaker_may_not_even_try_to_fence_a_healthy_node(node, expected):
+    history = honest().of(ClusterView)[-1].view.fencings
+    failed = view(fencings=(*history, Fencing(node, "reboot", "failed", "")))
+    asked = with_events(journal(50, "bravo", "pacemaker-fenced", REQUESTED.format(node)))
+    assert unexplained(failed) == unexplained(asked) == expected
+
+
+def test_nothing_is_at_stake_in_a_later_fault_if_nobody_has_written():
+    def idle(event):
+        return None if isinstance(event, Write) and at(46.5) < event.at_s < at(50) else event
+
+    record = beside(changed(idle), *other_fault("bravo", 50, 60))
+    assert "unseen.old_write" in {doubt.rule for doubt in judge(record).doubts}
+
+
+def with_old_constraint():
+    def change(event):
+        if isinstance(event, Configuration):
+            return event.model_copy(update={"elements": event.elements | {"cli-prefer-web": "1"}})
+        return event
+
+    return changed(change)
+
+
+def old_line(text):
+    line = journal(0, "bravo", "pacemaker-fenced", text)
+    return with_events(line.model_copy(update={"at_s": honest().opened.at_s - 0.001}))
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        with_old_constraint,
+        lambda: views(-99, bans=("cli-ban-web-on-arbiter",)),
+        lambda: views(-99, failures=(FAILED,)),
+        lambda: old_line(FENCED.format("arbiter", "pacemaker-controld")),
+        lambda: old_line(REQUESTED.format("arbiter")),
+    ],
+    ids=["constraint", "ban", "failure", "fencing", "request"],
+)
+def test_what_was_there_before_the_test_is_no_finding_of_it(case):
+    assert unexplained(case()) is Verdict.PASS
