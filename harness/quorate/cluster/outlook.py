@@ -14,6 +14,9 @@ from quorate.record.timeline import Timeline
 from quorate.storage import storage
 from quorate.target.target import Target
 
+ACTS_S = 20.0
+"""Time from the result of a monitor until a snapshot shows that Pacemaker acts on it."""
+
 
 class Outlook:
     """Tells during one wait why Pacemaker will not do what is awaited. In doubt, it may yet do it.
@@ -93,15 +96,21 @@ class Outlook:
 
     @property
     def _notice_s(self) -> float:
-        """The longest time in which Pacemaker notices something.
+        """The longest time in which Pacemaker notices something, and begins to act.
 
-        A monitor begins, and hangs until its time-out, or the ping agent waits before it reports.
+        The monitor of a guest or a replica begins, and hangs until its time-out. That of the ping
+        target makes its attempts, and its result is dampened. They run side by side.
         """
-        timings, operations = self._target.timings, self._target.plan.operations
-        return (
-            operations.longest_monitor_s * timings.monitor_scale
-            + operations.guest_monitor_timeout_s * timings.agent_scale
-            + timings.ping_dampen_s
+        timings, plan = self._target.timings, self._target.plan
+        of, scale = plan.operations, timings.agent_scale
+        replica_s = max(of.drbd_monitor_promoted_s, of.drbd_monitor_unpromoted_s)
+        monitors = (
+            (of.guest_monitor_s, of.guest_monitor_timeout_s * scale),
+            (replica_s, of.drbd_monitor_timeout_s * scale),
+            (of.ping_monitor_s, plan.ping.attempts * plan.ping.timeout_s + timings.ping_dampen_s),
+        )
+        return ACTS_S + max(
+            every_s * timings.monitor_scale + late_s for every_s, late_s in monitors
         )
 
 

@@ -28,8 +28,8 @@ ANYWHERE = Awaited("web", ("alpha", "bravo"))
 BARRED = Barred("drbd-web", "bravo", "its fail count is 3, the limit 3")
 WHY = "drbd-web may not run on bravo, its fail count is 3, the limit 3"
 PATIENCE_S = 360
-NOTICE_S = 280
-"""Of the emulated cluster: 80 s between two monitors, 120 s for one that hangs, 80 s to dampen."""
+NOTICE_S = 180
+"""Of the emulated cluster: 40 s between two monitors, 120 s for one that hangs, 20 s to act."""
 Doctor = Callable[[ClusterStatus], ClusterStatus]
 Ask = Callable[..., str | None]
 
@@ -129,6 +129,17 @@ def test_a_cluster_that_stays_idle_has_given_up(lab, clock, plan):
     clock.jump(1)
     why = outlook.impossible(changed(status, "alpha", boot="new"))
     assert why == f"Pacemaker has had nothing to do for {NOTICE_S} s"
+
+
+def test_a_cluster_has_not_given_up_while_it_may_dampen_a_lost_ping_target(lab, clock, plan):
+    slow = lab.timings.model_copy(update={"ping_dampen_s": 200})
+    lab.plan = plan.model_copy(update={"timings": dict.fromkeys(plan.timings, slow)})
+    outlook = Outlook(lab, Timeline(), [ON_BRAVO], end_s=clock.now_s + PATIENCE_S)
+    assert outlook.impossible(healthy(plan)) is None
+    clock.jump(285)
+    assert outlook.impossible(healthy(plan)) is None
+    clock.jump(1)
+    assert outlook.impossible(healthy(plan)) == "Pacemaker has had nothing to do for 286 s"
 
 
 def test_a_cluster_that_will_forget_a_failure_has_not_given_up(lab, clock, plan):
