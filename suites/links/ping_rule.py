@@ -2,8 +2,22 @@
 
 from datetime import timedelta
 
-from quorate import Cluster
+from quorate import Cluster, NodePlan
 from quorate.suites.monitors import reacted
+from quorate.waiting import wait_until
+
+NOTICED = """attrd_updater --query --name pingd | grep -q 'value="0"'"""
+"""The attribute daemon has the result of a monitor at once. It dampens only the way to the CIB."""
+
+
+def wait_until_noticed(cluster: Cluster, node: NodePlan) -> None:
+    """Wait until the node's monitor has missed the ping target."""
+    wait_until(
+        f"{node} misses its ping target",
+        lambda: cluster.target.shell.run(node, NOTICED).ok,
+        within=time_to_act(cluster),
+        every=timedelta(seconds=2),
+    )
 
 
 def time_to_act(cluster: Cluster) -> timedelta:
