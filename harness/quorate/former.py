@@ -12,6 +12,7 @@ from importlib import import_module
 from importlib.abc import Loader
 from importlib.machinery import ModuleSpec, PathFinder
 from importlib.util import find_spec
+from operator import attrgetter
 from pathlib import Path
 from pkgutil import resolve_name
 from types import CodeType, ModuleType
@@ -26,6 +27,8 @@ RENAMED = {
     "DrbdChange": "ReplicaChange",
     "PROJECT": "CHECKOUT",
     "Duration": "Case",
+    "FileStore": "File",
+    "RedisStore": "Redis",
     "HttpProbe": "ReadProbe",
     "ProfileLimits": "AccelerationLimits",
     "ReportError": "LabError",
@@ -54,6 +57,16 @@ def attribute(old: str, function: str) -> property:
     def get(self: object) -> object:
         warnings.warn(f"`{old}` is now `{function}()`", OldName, stacklevel=2)
         return resolve_name(function)(self)
+
+    return property(get)
+
+
+def renamed(old: str, new: str) -> property:
+    """Return a former attribute or method of a class. `new` may have dots."""
+
+    def get(self: object) -> object:
+        warnings.warn(f"`{old}` is now `{new}`", OldName, stacklevel=2)
+        return attrgetter(new)(self)
 
     return property(get)
 

@@ -4,6 +4,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import ClassVar
 
+from quorate import former
 from quorate.plan.plan import GuestPlan
 from quorate.services.connection import LineConnection
 
@@ -37,6 +38,9 @@ class Store(Service, ABC):
     """A service that stores entries in the order in which they arrive."""
 
     kind: ClassVar[str]
+
+    push = former.renamed("push", "write")
+    read = former.renamed("read", "read_all")
 
     def __init__(self, guest: GuestPlan) -> None:
         self.name = f"{guest.name}.{self.kind}"

@@ -8,18 +8,22 @@ from typing import Literal
 import pytest
 from pydantic.dataclasses import dataclass
 from quorate import Trigger
+from quorate.build.baseline import LabBaseline
 from quorate.errors import OldName
 from quorate.faults.fault import as_json
 from quorate.host import doctor
 from quorate.judge.verdict import unjudged
+from quorate.lab.lab import Lab
 from quorate.record.events import PowerChange
 from quorate.record.status import Replica
 from quorate.record.timeline import Timeline
 from quorate.report.comparison import show
 from quorate.runs.comparison import compare
 from quorate.runs.store import stored
+from quorate.services.redis import Redis
 from quorate.waiting import Timeout
 
+from suites.checks.selftest.records import opened
 from suites.checks.selftest.stored_runs import rounds
 
 pytestmark = pytest.mark.filterwarnings("ignore:the package `harness`")
@@ -36,6 +40,8 @@ def old(name):
         ("judge.objectives:Objectives", "judge.limits:Objectives"),
         ("judge.objectives:load", "judge.limits:load"),
         ("judge.invariants.boots:lives_of", "record.boots:lives_of"),
+        ("observe.stores:RedisStore", "services.redis:Redis"),
+        ("observe.stores:FileStore", "services.file:File"),
         ("faults.trigger:logged", "faults.trigger:Logged"),
         ("record.events.node:DrbdChange", "record.events:ReplicaChange"),
         ("runs.store:StoredVerdict", "judge.judgement:Judgement"),
@@ -43,6 +49,26 @@ def old(name):
 )
 def test_a_name_that_moved_is_found_with_a_warning(name, new):
     assert old(name) is resolve_name(f"quorate.{new}")
+
+
+def test_an_attribute_that_was_renamed_is_found_with_a_warning(plan):
+    store, lab = Redis(plan.guests["web"]), Lab.__new__(Lab)
+    lab.baseline = LabBaseline(lab, lambda: None, restores=False)
+    for owner, name, value in (
+        (plan.drbd, "resync_rate_mib", plan.drbd.c_min_rate_mib),
+        (opened(), "profile", "tcg"),
+        (store, "push", store.write),
+        (store, "read", store.read_all),
+        (lab, "identity", None),
+        (lab, "begin_test", lab.baseline.begin_test),
+    ):
+        with pytest.warns(OldName, match=f"`{name}` is now"):
+            assert getattr(owner, name) == value
+
+
+def test_the_fixture_evidence_is_still_there(request):
+    with pytest.warns(OldName, match="`evidence` does nothing"):
+        request.getfixturevalue("evidence")
 
 
 def test_a_module_that_lost_a_name_is_still_one_module():

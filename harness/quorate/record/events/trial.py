@@ -4,6 +4,7 @@ from typing import Literal
 
 from pydantic import AliasChoices, Field, JsonValue
 
+from quorate import former
 from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
 
 
@@ -42,6 +43,8 @@ class Opened(Event):
     excuses nothing."""
     restored: bool = True
     """Whether the test began from a checkpoint. If not, the stores hold writes of earlier tests."""
+
+    profile = former.renamed("profile", "acceleration")
 
     @property
     def data_nodes(self) -> tuple[str, ...]:
