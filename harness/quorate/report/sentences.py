@@ -344,6 +344,7 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "unseen.unsure_clock": "the clock of {subject} is known to {value:.1f} s only",
     "unseen.late_clock": "the clock of {subject} was not read at the end: a step would not be seen",
     "unseen.step": "the clock of {subject} was stepped by {value:.1f} s in the test",
+    "unseen.backwards": "the clock of {subject} was set back at {at_s:.1f} s",
     "unseen.disagreement": "the clocks of {nodes} disagree by {value:.1f} s at {from_s:.1f} s",
     "unseen.power": "the hypervisor was not asked for the power of {subject} at both ends of the "
     "test",

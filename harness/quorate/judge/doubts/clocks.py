@@ -6,7 +6,7 @@ from itertools import combinations
 from pydantic import JsonValue
 
 from quorate.record.boots import Life, boots, clock_uncertainty_s, life_of
-from quorate.record.events import ClockReading
+from quorate.record.events import ClockReading, NodeLoad
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import confirmations, memberships
 from quorate.record.power import is_gone, suspended
@@ -51,6 +51,7 @@ def stepped_clocks(record: Record) -> Iterator[Doubt]:
         if stepped_s > unsure_s + CLOCK_DRIFT_S:
             yield _of_clock("unseen.step", life.node, stepped_s)
     yield from _disagreements(record)
+    yield from _backwards(record)
 
 
 def _of_clock(rule: str, node: str, value: float | None = None, **facts: JsonValue) -> Doubt:
@@ -64,6 +65,21 @@ def _step_s(record: Record, one: ClockReading, other: ClockReading) -> float:
         if one.at_s <= s.from_s and s.until_s <= other.at_s
     )
     return other.offset_s - one.offset_s + halted_s
+
+
+def _backwards(record: Record) -> Iterator[Doubt]:
+    """Yield each node whose clock went back: by it, the waits that the node counts have shrunk."""
+    last: dict[Life, NodeLoad] = {}
+    stepped_s: dict[str, float] = {}
+    for load in record.of(NodeLoad):
+        life = life_of(load)
+        before, last[life] = last.get(life, load), load
+        apart_s = load.at_s - before.at_s
+        unsure_s = CLOCK_DRIFT_S + 2 * clock_uncertainty_s(record, life)
+        if load.processor_s < before.processor_s and apart_s > unsure_s:
+            stepped_s.setdefault(load.node, load.at_s)
+    for node, at_s in stepped_s.items():
+        yield _of_clock("unseen.backwards", node, at_s=at_s)
 
 
 def _disagreements(record: Record) -> Iterator[Doubt]:

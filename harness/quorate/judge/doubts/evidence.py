@@ -30,6 +30,8 @@ lost writes proves little."""
 LATEST_WRITE_S = 2.0
 """Longest time from the last acknowledged write to a fault. An older write has reached both disks
 anyway. There is one in each second."""
+IDLE_S = 4.0
+"""The same before a later fault. Under a fault, a writer rests for up to 3 s after a slow write."""
 SLOWEST_S = 1.5
 """Longest median time from a write to its acknowledgement, which needs a sync of both nodes' disks.
 It is 0.05 to 0.3 s in emulation on a fast host. A client of these stores gives up after 2 s."""
@@ -53,7 +55,7 @@ def writes_at_stake(record: Record) -> Iterator[Doubt]:
     for store in record.opened.stores:
         if record.faults:
             yield from _at_fault(record, store, record.faults[0].at_s)
-        for later in record.faults[1:]:
+        for later in (fault for fault in record.faults[1:] if fault.may_be_fenced):
             yield from _idle(record, store, later.at_s)
         numbers, rule = unrecorded_writes(record, store), "unseen.unrecorded_writes"
         if not numbers:
@@ -77,8 +79,8 @@ def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
 def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
     """Yield if a store that worked got no write before a later fault. It may be out by then."""
     before = [write.acknowledged_s for write in writes_to(record, store) if write.at_s <= fault_s]
-    if before and before[-1] is not None and (age_s := fault_s - before[-1]) > LATEST_WRITE_S:
-        yield _of_store("unseen.old_write", store, value=age_s, limit=LATEST_WRITE_S)
+    if before and before[-1] is not None and (age_s := fault_s - before[-1]) > IDLE_S:
+        yield _of_store("unseen.old_write", store, value=age_s, limit=IDLE_S)
 
 
 def _of_store(rule: str, store: str, *, value: float, limit: float | None = None) -> Doubt:

@@ -1,61 +1,76 @@
 """I13: no node leaves the cluster without a cause."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
+
+from pydantic import JsonValue
 
 from quorate.judge.invariants.effects import active, can_part
 from quorate.record.boots import Life, booted_in_test, life_of
 from quorate.record.events import FaultInjecting, JournalLine
 from quorate.record.finding import Finding
-from quorate.record.journal_lines import members_of, memberships
-from quorate.record.power import Stretch, losses_of_power, off, suspended
+from quorate.record.journal_lines import confirmations, members_of, memberships
+from quorate.record.power import losses_of_power, off, suspended
 from quorate.record.timeline import Record
 
 JUST_BEFORE_S = 20.0
 """Corosync notices a lost node within this time, also on a slow machine."""
 
 
+class Departure(NamedTuple):
+    """A node that is missing in a new membership."""
+
+    node: str
+    line: JournalLine
+    """Another node's report of that membership."""
+    since_s: float
+    """The time of its report before, in which the node was a member."""
+
+
 def only_with_cause(record: Record) -> Iterator[Finding]:
-    """I13: Corosync drops a node only if the node was off or suspended, or a fault hit either side.
+    """I13: Corosync drops a node only if it was off, halted or fenced, or a fault hit one side.
 
-    The report of a majority counts: a node that is alone misses all others.
+    A node that is alone misses all others. So its report counts only if no majority has one.
     """
-    reported: set[str] = set()
-    for line, gone in departures(record):
-        for node in gone:
-            if node not in reported and not _has_cause(record, line, node):
-                reported.add(node)
-                yield Finding(
-                    rule="I13.left",
-                    subject=node,
-                    from_s=line.at_s,
-                    until_s=line.at_s,
-                    facts={"journal": line.node},
-                )
+    found = [one for one in departures(record) if not _has_cause(record, one)]
+    half = len(record.opened.nodes) / 2
+    first: dict[str, JournalLine] = {}
+    for one in [one for one in found if len(members_of(record, one.line)) > half] or found:
+        first.setdefault(one.node, one.line)
+    for node, line in first.items():
+        facts: dict[str, JsonValue] = {"journal": line.node}
+        yield Finding(
+            rule="I13.left", subject=node, from_s=line.at_s, until_s=line.at_s, facts=facts
+        )
 
 
-def departures(record: Record) -> Iterator[tuple[JournalLine, frozenset[str]]]:
-    """Yield each new membership of a majority with the nodes that left by it."""
-    last: dict[Life, frozenset[str]] = {}
+def departures(record: Record) -> Iterator[Departure]:
+    """Yield each node that left by a new membership, for each node that reports it."""
+    last: dict[Life, tuple[frozenset[str], float]] = {}
     everyone = frozenset(record.opened.nodes)
     for line in memberships(record):
         members, life = members_of(record, line), life_of(line)
-        before = last.get(life, frozenset() if booted_in_test(record, life) else everyone)
-        last[life] = members
-        watched = record.settled_s <= line.at_s <= record.observed_until_s
-        if watched and 2 * len(members) > len(everyone) and (gone := before - members):
-            yield line, gone
+        at_first = frozenset() if booted_in_test(record, life) else everyone
+        before, since_s = last.get(life, (at_first, record.settled_s))
+        last[life] = members, line.at_s
+        if members and record.settled_s <= line.at_s <= record.observed_until_s:
+            yield from (Departure(node, line, since_s) for node in sorted(before - members))
 
 
-def _has_cause(record: Record, line: JournalLine, node: str) -> bool:
-    """Return whether the node could be missed: it was off, or a fault hit one of both sides."""
-    since_s, until_s = line.at_s - JUST_BEFORE_S, line.at_s + 1
-    if any(_meets(s, since_s, until_s) for s in (*off(record, node), *suspended(record, node))):
-        return True
-    return any(
-        {node, line.node} & _concerned(fault)
-        and can_part(record, fault)
-        and not _returned(record, fault, line, node)
-        for fault in (*active(record, line.at_s), *active(record, since_s))
+def _has_cause(record: Record, left: Departure) -> bool:
+    """Return whether the node could be missed.
+
+    A node that is told of its own fencing stops its Corosync, even if it has booted since.
+    """
+    at_s, sides = left.line.at_s, {left.node, left.line.node}
+    since_s = at_s - JUST_BEFORE_S
+    halts = [*off(record, left.node), *(s for side in sides for s in suspended(record, side))]
+    fenced_s = (line.at_s for line, target in confirmations(record) if target == left.node)
+    faults = (*active(record, at_s), *active(record, since_s))
+    return (
+        any(halt.from_s <= at_s + 1 and halt.until_s >= since_s for halt in halts)
+        or any(left.since_s < moment_s <= at_s for moment_s in fenced_s)
+        or any(sides & _concerned(fault) and _can_cause(record, fault, left) for fault in faults)
     )
 
 
@@ -64,18 +79,9 @@ def _concerned(fault: FaultInjecting) -> set[str]:
     return {*fault.victims, str(fault.form.get("peer"))}
 
 
-def _returned(record: Record, fault: FaultInjecting, line: JournalLine, node: str) -> bool:
-    """Return whether the node had booted anew after the fault, and had joined again."""
+def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
+    """A fault is over for a node that has booted anew, and has joined after the lift."""
     lifted_s = record.lifted_s(fault)
-    loss = next((one for one in losses_of_power(record, node) if one.from_s >= fault.at_s), None)
-    if lifted_s is None or loss is None:
-        return False
-    return any(
-        max(lifted_s, loss.until_s) < other.at_s < line.at_s and node in members_of(record, other)
-        for other in memberships(record)
-        if other.node == line.node
-    )
-
-
-def _meets(stretch: Stretch, since_s: float, until_s: float) -> bool:
-    return stretch.from_s <= until_s and stretch.until_s >= since_s
+    booted_s = [s.until_s for s in losses_of_power(record, left.node) if s.from_s >= fault.at_s]
+    over = lifted_s is not None and booted_s and max(lifted_s, booted_s[0]) < left.since_s
+    return can_part(record, fault) and not over

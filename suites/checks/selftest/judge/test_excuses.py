@@ -11,15 +11,18 @@ from quorate.record.events import (
     Failure,
     FaultInjecting,
     FaultStep,
+    JournalLine,
+    NodeLoad,
     Write,
 )
 from quorate.record.status import Fencing
 from quorate.record.timeline import Record
 
-from suites.checks.selftest.doctored import at, changed, honest, with_events
+from suites.checks.selftest.doctored import at, boot_of, changed, honest, with_events
 from suites.checks.selftest.judge.test_broken_records import FAIL
 from suites.checks.selftest.judge.test_kinds import FENCED, LATE, busy, left
-from suites.checks.selftest.judge.variations import crashed, end_s, journal, view
+from suites.checks.selftest.judge.variations import crashed, end_s, journal, power, view
+from suites.checks.selftest.sentences import texts
 
 FINAL_STATES = ["a resource left stopped", "no DC in the end", "a store is gone in the end"]
 DELIBERATE = [
@@ -49,6 +52,16 @@ def unexplained(record):
     """Return the rule that fails the record, or else its verdict."""
     judgement = judge(record)
     return judgement.broken[0].rule if judgement.verdict is Verdict.FAIL else judgement.verdict
+
+
+def who_left(record):
+    return [finding.subject for finding in judge(record).broken if finding.is_of("I13")]
+
+
+def members(after_s, node, ids):
+    boot = next(line.boot for line in honest().of(JournalLine) if line.node == node)
+    line = journal(after_s, "bravo", "corosync", f"  [QUORUM] Members[{len(ids.split())}]: {ids}")
+    return line.model_copy(update={"node": node, "boot": boot})
 
 
 def views(since_s, **update):
@@ -155,7 +168,27 @@ def test_a_node_may_leave_only_under_a_fault_that_can_cause_that(how, expected):
 
 
 def test_a_node_that_has_booted_and_joined_may_not_leave_again():
-    assert unexplained(left("2 3", 60, 65)) == "I13.left"
+    assert who_left(left("2 3", 66, 69)) == ["alpha"]
+
+
+def test_a_node_leaves_when_it_is_told_late_of_its_own_fencing():
+    told = journal(65, "bravo", "pacemaker-fenced", FENCED.format("alpha", "pacemaker-controld"))
+    assert who_left(beside(left("2 3", 66, 69), told)) == []
+
+
+def test_no_node_may_leave_while_another_one_is_off():
+    assert who_left(with_events(members(20, "bravo", "2"), members(25, "bravo", "2 3"))) == [
+        "arbiter"
+    ]
+
+
+def test_a_node_that_is_alone_is_the_one_that_has_left():
+    assert who_left(beside(left("1 2", 66, 69), members(66, "arbiter", "3"))) == ["arbiter"]
+
+
+def test_a_node_that_was_suspended_may_miss_the_others():
+    halt = power(62, "arbiter", "suspended"), power(65, "arbiter", "resumed")
+    assert who_left(with_events(*halt, members(66, "arbiter", "3"))) == []
 
 
 @pytest.mark.parametrize(
@@ -185,12 +218,29 @@ def test_pacemaker_may_not_even_try_to_fence_a_healthy_node(node, expected):
     assert unexplained(failed) == unexplained(asked) == expected
 
 
-def test_nothing_is_at_stake_in_a_later_fault_if_nobody_has_written():
+@pytest.mark.parametrize("fences", [True, False])
+def test_a_later_loss_of_power_has_nothing_at_stake_if_nobody_has_written(fences):
     def idle(event):
-        return None if isinstance(event, Write) and at(46.5) < event.at_s < at(50) else event
+        return None if isinstance(event, Write) and at(44.5) < event.at_s < at(50) else event
 
-    record = beside(changed(idle), *other_fault("bravo", 50, 60))
-    assert "unseen.old_write" in {doubt.rule for doubt in judge(record).doubts}
+    record = beside(changed(idle), *other_fault("bravo", 50, 60, fences=fences))
+    assert ("unseen.old_write" in {doubt.rule for doubt in judge(record).doubts}) is fences
+
+
+@pytest.mark.parametrize(
+    ("apart_s", "waited_s", "expected"),
+    [(0.4, 4.9, Verdict.INVALID), (0.2, 4.9, Verdict.PASS), (0.4, 5.0, Verdict.PASS)],
+)
+def test_a_clock_was_set_back_if_a_counter_shrinks_by_it(apart_s, waited_s, expected):
+    of_bravo = {"node": "bravo", "boot": boot_of("bravo"), "free_mib": 500, "calculation_ms": 1}
+    loads = [
+        NodeLoad(at_s=at(after_s), processor_s=counted_s, memory_s=0, disk_s=0, **of_bravo)
+        for after_s, counted_s in ((59, 4.0), (60, 5.0), (60 + apart_s, waited_s))
+    ]
+    judgement = judge(with_events(*loads))
+    assert judgement.verdict is expected
+    told = [f"the clock of bravo was set back at {at(60.4):.1f} s"]
+    assert [*texts(judgement.doubts)] == (told if expected is Verdict.INVALID else [])
 
 
 def with_old_constraint():

@@ -185,8 +185,8 @@ def test_writes_before_a_fault_must_be_dense_enough(sent, reason):
 @pytest.mark.parametrize(
     ("later", "reason"),
     [
-        ([48.0], None),
-        ([47.9], "the last write before the fault was 2.1 s old, the limit is 2 s"),
+        ([46.0], None),
+        ([45.9], "the last write before the fault was 4.1 s old, the limit is 4 s"),
         ([20.0, None], None),
     ],
     ids=["just new enough", "too old", "the store is out"],
