@@ -6,6 +6,7 @@ from pydantic import JsonValue
 
 from quorate.judge.doubts.slowness import AROUND_S, allowance
 from quorate.judge.measures.outage import echoes, reads, writes
+from quorate.judge.measures.performance import loads
 from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.results import Harmless, Measured, Timed, counted, result_of_losses, results_of
 from quorate.record.events import (
@@ -19,6 +20,9 @@ from quorate.record.timeline import Record
 
 LAST_ASKED_S = 5.0
 """Longest time from the last request to the end. A writer waits for the time-out of a write."""
+BUSY = 0.7
+"""Share of a failover in which programs of an emulated node wait for its processor. While the node
+only serves its guest, it is 0.15 to 0.4."""
 
 
 def measured(record: Record) -> list[Measured]:
@@ -89,10 +93,22 @@ def _timed(record: Record) -> list[Timed]:
 
 def _prolonged(record: Record, objective: Timed) -> Timed:
     """Return the objective with limits for the speed that the machine had in the longest outage."""
-    factor = allowance(record, *_period(record, objective))
+    period = _period(record, objective)
+    factor = 1 + (allowance(record, *period) - 1) * (_computed(record, *period) if period else 1)
     limits = {name: value for name, value in objective if name in ("longest_s", "further_s")}
     longer = {name: seconds * factor for name, seconds in limits.items()}
     return objective.model_copy(update=longer)
+
+
+def _computed(record: Record, from_s: float, until_s: float) -> float:
+    """Return how busy the busiest data node was, as a share of a failover; 1 if nobody knows.
+
+    A slow machine lengthens what the nodes compute, and no time-out for which they wait.
+    """
+    busiest = max(
+        (one.processor_wait for one in loads(record, from_s, until_s).values()), default=0
+    )
+    return min(1.0, busiest / BUSY) or 1.0
 
 
 def _period(record: Record, objective: Timed) -> tuple[float, ...]:

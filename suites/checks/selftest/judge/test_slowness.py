@@ -5,7 +5,7 @@ from quorate.judge.doubts.slowness import allowance, slowness
 from quorate.judge.judgement import Verdict
 from quorate.judge.measures.outage import writes
 from quorate.judge.verdict import judge
-from quorate.record.events import HostLoad, PhaseObjective
+from quorate.record.events import HostLoad, NodeLoad, PhaseObjective
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.client_events import write
@@ -104,6 +104,23 @@ def real(slower, *, limit_s, since_s=-999, until_s=999, change=lambda event: eve
 def test_an_outage_is_judged_by_the_speed_of_the_machine(slower, limit_s, expected):
     """A miss proves nothing on a machine that is slower than the limits can allow for."""
     assert judge(real(slower, limit_s=limit_s)).verdict is expected
+
+
+@pytest.mark.parametrize(
+    ("busy", "limit_s", "expected"),
+    [
+        (0.7, 19, Verdict.INVALID),
+        (1.0, 17, Verdict.FAIL),
+        (0.35, 24, Verdict.INVALID),
+        (0.35, 21, Verdict.FAIL),
+    ],
+)
+def test_a_slow_machine_lengthens_an_outage_as_far_as_a_node_computes(busy, limit_s, expected):
+    counted = (
+        e.model_copy(update={"processor_s": busy * e.at_s}) if isinstance(e, NodeLoad) else e
+        for e in real(1.5, limit_s=limit_s).events
+    )
+    assert judge(Record(counted)).verdict is expected
 
 
 def test_a_machine_that_is_slow_after_an_outage_does_not_excuse_it():
