@@ -19,6 +19,7 @@ CONFIRMED = re.compile(
     r"Operation '(?P<action>reboot|off)' targeting (?P<node>\S+) by (?P<by>\S+) .*: OK"
 )
 REQUESTED = re.compile(r"Requesting peer fencing \((?:reboot|off)\) targeting (?P<node>\S+)")
+STARTS = re.compile(r"Requesting local execution of start operation for (?P<resource>\S+) on ")
 REQUESTER = re.compile(r" for (?P<program>[^\s@]+?)(\.\d+)?@\S+: ")
 JOINED = re.compile(r"State transition S_PENDING -> ")
 """The controller has joined the cluster: it is the DC, or the DC has accepted it."""
@@ -88,6 +89,12 @@ def requests(record: Record) -> Iterator[tuple[JournalLine, str]]:
     """Yield lines in which Pacemaker requests a fencing, each with the target."""
     for line, match in _matching(record, "pacemaker-fenced", REQUESTED):
         yield line, match["node"]
+
+
+def starts(record: Record) -> Iterator[tuple[JournalLine, str]]:
+    """Yield lines in which Pacemaker begins to start a resource on their node, with its name."""
+    for line, match in _matching(record, "pacemaker-controld", STARTS):
+        yield line, match["resource"]
 
 
 def requester(line: JournalLine) -> str:

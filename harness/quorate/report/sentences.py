@@ -285,6 +285,8 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "I9.line": _log_line,
     "I9.more": "and {value:.0f} more",
     "I10.secondary": "{subject} ran on {node} at {from_s:.1f} s, its replica there not primary",
+    "I10.early": "Pacemaker began to start {subject} on {node} at {from_s:.1f} s, its replica "
+    "there not primary",
     "I10.arbitrator": "{subject} ran on {node} at {from_s:.1f} s, which holds no replica",
     "I11.stopped": _disturbed("{subject} had stopped on {node} by {from_s:.1f} s"),
     "I11.rebooted": _disturbed("{subject} had rebooted on {node} by {from_s:.1f} s"),

@@ -24,6 +24,7 @@ from quorate.judge.invariants.log_errors import nothing_unexpected
 from quorate.judge.invariants.membership import only_with_cause
 from quorate.judge.invariants.placement import (
     never_on_arbitrator,
+    only_after_promotion,
     only_on_its_primary,
     only_with_quorum,
 )
@@ -89,6 +90,7 @@ CATALOGUE: tuple[Invariant, ...] = (
     Invariant("I8", "nothing is left behind", nothing_left_behind),
     Invariant("I9", "no journal or console holds an unexpected error", nothing_unexpected),
     Invariant("I10", "a guest runs only where its replica is primary", only_on_its_primary),
+    Invariant("I10", "no guest is started before the promotion", only_after_promotion),
     Invariant("I10", "no guest runs on the arbitrator", never_on_arbitrator),
     Invariant("I11", "no fault disturbs a guest that it does not hit", bystanders_undisturbed),
     Invariant("I12", "no guest fails back by itself", no_failback),

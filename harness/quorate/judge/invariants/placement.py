@@ -14,9 +14,12 @@ from quorate.record.boots import (
 )
 from quorate.record.events import JournalLine, NodeSample, NodeSurvey
 from quorate.record.finding import Finding
-from quorate.record.journal_lines import members_of, memberships, quorum_changes
+from quorate.record.journal_lines import members_of, memberships, quorum_changes, starts
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
+
+NEXT_SAMPLE_S = 2.0
+"""An agent reports each second. A later sample may show what came after a start."""
 
 
 def only_with_quorum(record: Record) -> Iterator[Finding]:
@@ -44,6 +47,25 @@ def only_on_its_primary(record: Record) -> Iterator[Finding]:
             misplaced.setdefault((guest, earlier.node), earlier.at_s)
     for (guest, node), at_s in misplaced.items():
         yield _misplaced("I10.secondary", guest, node, at_s)
+
+
+def only_after_promotion(record: Record) -> Iterator[Finding]:
+    """I10: Pacemaker starts no guest before its replica is primary.
+
+    Without an order of both, the promotion often wins the race, and nothing else shows it.
+    """
+    for line, guest in starts(record):
+        life = life_of(line)
+        off_s = sum(clock_uncertainty_s(record, life, reader) for reader in (AGENT, "journals"))
+        samples = samples_by_boot(record).get(life, ())
+        later = (one for one in samples if off_s <= one.at_s - line.at_s <= off_s + NEXT_SAMPLE_S)
+        if (
+            guest in record.opened.guests
+            and (one := next(later, None))
+            and guest not in one.primary
+        ):
+            found = _misplaced("I10.early", guest, line.node, line.at_s)
+            yield found.model_copy(update={"witnesses": ((f"clock {line.node}",),)})
 
 
 def never_on_arbitrator(record: Record) -> Iterator[Finding]:

@@ -98,6 +98,15 @@ FAIL: dict[str, tuple[Case, str]] = {
         "power_cut.hit web reads",
     ),
     "taken over 0.9 s too early": (taken_over_early, "I3: web"),
+    "web is started before its promotion": (
+        lambda: with_events(
+            journal(
+                *(5, "bravo", "pacemaker-controld"),
+                " notice: Requesting local execution of start operation for web on bravo",
+            )
+        ),
+        "I10: Pacemaker began to start web on bravo",
+    ),
     "web ran twice on one node": (lambda: copied(40, 60), "I1: web"),
     "web ran twice on two nodes": (
         lambda: with_events(*running("alpha", ["web"], 55, 58, boot=boot_of("alpha", last=True))),

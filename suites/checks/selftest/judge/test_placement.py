@@ -3,6 +3,7 @@
 import pytest
 from quorate.judge.invariants.placement import (
     never_on_arbitrator,
+    only_after_promotion,
     only_on_its_primary,
     only_with_quorum,
 )
@@ -184,3 +185,23 @@ def test_a_guest_on_the_arbitrator_is_a_breach_and_one_on_a_data_node_is_none():
     assert sentences(never_on_arbitrator(record(surveys))) == [
         "web ran on arbiter at 120.0 s, which holds no replica"
     ]
+
+
+@pytest.mark.parametrize(
+    ("resource", "samples", "early"),
+    [
+        ("web", [node_sample(10.5, "bravo"), node_sample(11, "bravo", primary="web")], True),
+        ("web", [node_sample(12.5, "bravo")], True),
+        ("web", [node_sample(12.6, "bravo")], False),
+        ("web", [node_sample(10.4, "bravo"), node_sample(11, "bravo", primary="web")], False),
+        ("web", [node_sample(11, "alpha")], False),
+        ("drbd-web", [node_sample(11, "bravo")], False),
+    ],
+    ids=["a race", "still seen", "not seen", "unsure clocks", "another node", "no guest"],
+)
+def test_pacemaker_starts_no_guest_before_its_promotion(resource, samples, early):
+    text = f" notice: Requesting local execution of start operation for {resource} on bravo"
+    started = line(10, "bravo", "pacemaker-controld", text)
+    found = sentences(only_after_promotion(record(clock(0, "bravo", 0.25), started, samples)))
+    told = "Pacemaker began to start web on bravo at 10.0 s, its replica there not primary"
+    assert found == ([told] if early else [])
