@@ -9,8 +9,9 @@ from collections.abc import Iterator, Sequence
 from quorate.judge import objectives
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.measures.outage import Outage
-from quorate.record.events import FaultStep, HostLoad
+from quorate.record.events import ClusterView, FaultStep, HostLoad
 from quorate.record.finding import Doubt, Finding, Witness
+from quorate.record.power import losses_of_power
 from quorate.record.timeline import Record
 
 SURE = ("I1", "I2", "I5", "I7.copies", "I7.changed", "I7.unequal", "limit.lost_writes")
@@ -77,9 +78,17 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
         return not finding.is_of(*SURE) and _began_s(finding) >= _last_sign_s(record, doubt)
     if not doubt.is_of(*DISTURBANCES) or finding.is_of(*SURE, *DELIBERATE):
         return False
+    if finding.is_of("I12") and not _was_forced(record, finding):
+        return False
     failover_s = 0.0 if finding.is_of("I4.stayed") else FAILOVER_S  # none happens without quorum
     brief = finding.is_of(*FINAL) or finding.excess_s <= _length_s(doubt) + failover_s
     return brief and _meet(doubt, finding, AFTER_S)
+
+
+def _was_forced(record: Record, failback: Finding) -> bool:
+    """Return whether an action has failed, or the guest's new node lost its power."""
+    failed = any(event.view.failures for event in record.of(ClusterView))
+    return failed or bool(losses_of_power(record, str(failback.facts.get("from"))))
 
 
 def _may_remain(record: Record, doubt: Doubt) -> bool:

@@ -3,8 +3,9 @@
 import pytest
 from quorate.judge.explanation import explained
 from quorate.record.finding import Doubt, Finding
+from quorate.record.status import Pacemaker
 
-from suites.checks.selftest.node_events import host_load
+from suites.checks.selftest.node_events import host_load, power, view
 from suites.checks.selftest.records import record
 
 PROBE, AGENT, JOURNAL = ("http_probe web",), ("node_agent alpha",), ("journals alpha",)
@@ -117,3 +118,17 @@ def test_load_delays_the_stop_without_quorum_by_no_more_than_it_lasts(until_s, e
     stayed = Finding(rule="I4.stayed", from_s=100.0, until_s=until_s, limit=30.0)
     busy = Doubt(rule="load.strangers", from_s=120.0, until_s=129.0)
     assert explained(record(), stayed, [busy]) is excused
+
+
+@pytest.mark.parametrize(
+    ("event", "excused"),
+    [
+        (power(11, "alpha"), False),
+        (power(11, "bravo"), True),
+        (view(11, Pacemaker()), False),
+        (view(11, Pacemaker(failures=("web_monitor_10000 on bravo: timed out",))), True),
+    ],
+)
+def test_load_explains_a_failback_only_by_a_failure_that_it_may_have_caused(event, excused):
+    back = Finding(rule="I12", from_s=12, until_s=12, facts={"node": "alpha", "from": "bravo"})
+    assert explained(record(event), back, [load()]) is excused
