@@ -72,7 +72,7 @@ def _backwards(record: Record) -> Iterator[Doubt]:
     last: dict[Life, NodeLoad] = {}
     stepped_s: dict[str, float] = {}
     for load in record.of(NodeLoad):
-        life = life_of(load)
+        life = Life(load.node, load.boot)
         before, last[life] = last.get(life, load), load
         apart_s = load.at_s - before.at_s
         unsure_s = CLOCK_DRIFT_S + 2 * clock_uncertainty_s(record, life)
