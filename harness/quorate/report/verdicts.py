@@ -69,7 +69,7 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
     }
     for title, found in grounds.items():
         shown = [*_first_of_each_rule(found, most)] if most else found
-        yield from (f"{title}: {text}" for text in _sentences(shown))
+        yield from (f"{title}: {sentence(one)}" for one in shown)
         if more := len(found) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
     yield from (f"known gap: {_gap(gap)}" for gap in judged.gaps)
@@ -85,13 +85,11 @@ def _first_of_each_rule(found: Sequence[Finding], most: int) -> Iterator[Finding
 
 
 def why(judged: Judgement) -> str:
-    """Return all reasons for a verdict in one line, the decisive ones first."""
-    return "; ".join(_sentences(judged.reasons))
+    """Return all reasons for a verdict in one line, the decisive ones first.
 
-
-def _sentences(found: Sequence[Finding]) -> list[str]:
-    """Return each sentence once: doubts about different periods may read the same."""
-    return [*dict.fromkeys(map(sentence, found))]
+    Doubts about different periods may read the same. Each sentence stands once.
+    """
+    return "; ".join(dict.fromkeys(map(sentence, judged.reasons)))
 
 
 def _gap(gap: Gap) -> str:
