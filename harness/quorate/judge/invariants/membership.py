@@ -28,7 +28,7 @@ class Departure(NamedTuple):
 
 
 def only_with_cause(record: Record) -> Iterator[Finding]:
-    """I13: Corosync drops a node only if it was off, halted or fenced, or a fault hit one side.
+    """I13: Corosync drops a node only if it was off, suspended or fenced, or a fault hit a side.
 
     A node that is alone misses all others. So its report counts only if no majority has one.
     """
@@ -80,7 +80,10 @@ def _concerned(fault: FaultInjecting) -> set[str]:
 
 
 def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
-    """A fault is over for a node that has booted anew, and has joined after the lift."""
+    """Return whether the fault can be why the node left.
+
+    It is over for a node that has booted anew, and has joined after the lift.
+    """
     lifted_s = record.lifted_s(fault)
     booted_s = [s.until_s for s in losses_of_power(record, left.node) if s.from_s >= fault.at_s]
     over = lifted_s is not None and booted_s and max(lifted_s, booted_s[0]) < left.since_s
