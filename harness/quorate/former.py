@@ -7,6 +7,7 @@ starts, asks `find` for each import of these names.
 import sys
 import tomllib
 import warnings
+from collections.abc import Callable
 from functools import cache, partial
 from importlib import import_module
 from importlib.abc import Loader
@@ -16,6 +17,7 @@ from operator import attrgetter
 from pathlib import Path
 from pkgutil import resolve_name
 from types import CodeType, ModuleType
+from typing import Any
 
 from quorate.errors import OldName
 from quorate.paths import PACKAGE
@@ -35,6 +37,7 @@ RENAMED = {
     "StoredVerdict": "Judgement",
     "logged": "Logged",
     "parse_replicas": "read_replicas",
+    "verify": "check_kvm",
 }
 PLUGINS = ("harness.pytest_plugin", "harness.pytest_plugin.plugin", "fixtures.lab")
 """pytest takes no module twice as a plugin, and would find one again in the real folder."""
@@ -59,6 +62,16 @@ def attribute(old: str, function: str) -> property:
         return resolve_name(function)(self)
 
     return property(get)
+
+
+def method(old: str, function: str) -> Callable[..., Any]:
+    """Return a former method of a class. A function of the object has taken its place."""
+
+    def call(*arguments: object) -> object:
+        warnings.warn(f"`{old}()` is now `{function}()`", OldName, stacklevel=2)
+        return resolve_name(function)(*arguments)
+
+    return call
 
 
 def renamed(old: str, new: str) -> property:

@@ -1,6 +1,6 @@
 """Functions and classes of version 0.1.0 that Quorate itself no longer needs. See former.py."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -8,11 +8,10 @@ from quorate.errors import LabError
 from quorate.faults.fault import ShellFault
 from quorate.faults.trigger import Reported
 from quorate.judge.judgement import Judgement
-from quorate.judge.objectives import measured
+from quorate.progress import Reporter
 from quorate.record.events import Event
-from quorate.record.timeline import Record
+from quorate.report.allure import complete
 from quorate.report.page import write_report
-from quorate.report.sentences import limit, sentence
 from quorate.runs.results import by_name
 from quorate.runs.store import judged_anew, judged_tests
 
@@ -37,16 +36,6 @@ def reported(met_by: Callable[[Event], bool]) -> Reported:
     return _Meeting(met_by)
 
 
-def unfit(judgement: Judgement) -> tuple[str, ...]:
-    """Return the doubts, one line each."""
-    return tuple(map(sentence, judgement.doubts))
-
-
-def lines(record: Record) -> list[str]:
-    """Return each objective with its measured value, one line each."""
-    return [limit(one, met=one.met) for one in measured(record)]
-
-
 def judged_again(run: Path) -> Iterator[tuple[str, Judgement]]:
     """Judge each stored test again. The names are those of `store.stored`."""
     return ((name, judged_anew(test)) for name, test in judged_tests(run).items())
@@ -63,3 +52,11 @@ def write_html(results: Path, target: Path) -> None:
     if not any(results.glob("*.json")):
         raise LabError(f"no Allure results in {results}: name the folder `allure` of a run")
     join_pages([results.resolve().parent], target)
+
+
+def finish_run(run: Path, reporter: Reporter, facts: Mapping[str, str]) -> None:
+    """Write the page of a run and print its path. Allure shows `facts` as the environment."""
+    if (run / "allure").is_dir():
+        complete(run / "allure", facts)
+    join_pages([run], run / "report.html")
+    reporter.console.print(f"report: {run / 'report.html'}", markup=False)

@@ -27,6 +27,8 @@ class Part(BaseModel):
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, allow_inf_nan=False)
 
+    plain = former.method("plain", "quorate.former_judge.plain")
+
 
 class Outage(Part):
     """A period in which a client had no service."""
@@ -122,7 +124,8 @@ class Judgement(Part):
     performance: tuple[Performance, ...] = ()
     """Under each fault, in order."""
 
-    unfit = former.attribute("unfit", "quorate.former_calls.unfit")
+    unfit = former.attribute("unfit", "quorate.former_judge.doubted")
+    of = former.method("StoredVerdict.of", "copy.copy")
 
     @property
     def reasons(self) -> tuple[Finding, ...]:

@@ -4,6 +4,8 @@ import re
 
 from pydantic import BaseModel, ConfigDict, JsonValue
 
+from quorate import former
+
 Witness = tuple[str, ...]
 """What one witness needs, each as `observer part`: `journals bravo`, `clock alpha`."""
 
@@ -28,6 +30,11 @@ class Finding(BaseModel):
     """What else the sentence of the rule needs."""
     witnesses: tuple[Witness, ...] = ()
     """Who saw it, if a gap or an error of these alone could look the same. Each would do alone."""
+
+    __str__ = former.method("str", "quorate.report.sentences.sentence")
+    invariant = former.attribute("invariant", "quorate.former_judge.number")
+    evidence = former.attribute("evidence", "quorate.former_judge.evidence")
+    sure = former.attribute("sure", "quorate.former_judge.is_sure")
 
     def is_of(self, *rules: str) -> bool:
         """Return whether it belongs to one of these rules.

@@ -72,7 +72,7 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
         yield from (f"{title}: {sentence(one)}" for one in shown)
         if more := len(found) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
-    yield from (f"known gap: {_gap(gap)}" for gap in judged.gaps)
+    yield from (f"known gap: {known_gap(gap)}" for gap in judged.gaps)
     yield from (f"not tested: {sentence(one)}" for one in judged.untested)
 
 
@@ -92,7 +92,7 @@ def why(judged: Judgement) -> str:
     return "; ".join(dict.fromkeys(map(sentence, judged.reasons)))
 
 
-def _gap(gap: Gap) -> str:
+def known_gap(gap: Gap) -> str:
     """Return a known gap. That of an earlier release has its reason in the sentence."""
     text = sentence(gap.finding)
     return f"{text} ({gap.why}; {gap.remedy})" if gap.why else text

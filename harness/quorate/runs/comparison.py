@@ -80,7 +80,7 @@ def compare(pairs: Sequence[Pair]) -> Comparison:
     return Comparison(
         tuple(outcomes.values()),
         tuple(compared((_by_test([before]), _by_test([after])) for before, after in sides)),
-        tuple(_margins(*([one for test in shared for one in side[test]] for side in (old, new)))),
+        tuple(margins(*([one for test in shared for one in side[test]] for side in (old, new)))),
         tuple(new_warnings(shared, *zip(*pairs, strict=True))),
     )
 
@@ -121,9 +121,9 @@ def _promise(finding: Finding) -> Promise:
     return rule, finding.subject, FIGURE.sub("", " ".join(str(one) for one in details if one))
 
 
-def _margins(before: Sequence[Judgement], after: Sequence[Judgement]) -> Iterator[Margin]:
+def margins(before: Iterable[Judgement], after: Iterable[Judgement]) -> Iterator[Margin]:
     """Yield the limits that both sides were measured against, the smallest margin first."""
-    old, new = _worst(before), _worst(after)
+    old, new = _worst([*before]), _worst([*after])
     found = (Margin(*key, old[key], new[key]) for key in old.keys() & new.keys())
     yield from sorted(found, key=lambda margin: (margin.left, margin.objective))
 

@@ -7,6 +7,7 @@ from datetime import timedelta
 from itertools import pairwise
 from statistics import median_low
 
+from quorate import former
 from quorate.judge.doubts.slowness import allowance
 from quorate.record.events import IcmpSample, Read, Write
 from quorate.record.timeline import Record, once
@@ -46,6 +47,8 @@ class Outage:
     """False if the service did not answer again."""
     after_s: float | None = None
     """Seconds from the first fault to the beginning of the outage; None without a fault."""
+
+    plain = former.method("plain", "quorate.former_judge.plain")
 
     @property
     def length(self) -> timedelta:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from itertools import pairwise
 
+from quorate import former
 from quorate.judge.measures.outage import Outage, outage_of_fault
 from quorate.judge.measures.spans import Span, primary, running
 from quorate.record.boots import clock_uncertainty_s, life_of, samples_by_boot
@@ -30,6 +31,8 @@ class Phase:
 
     begin: Moment
     end: Moment
+
+    plain = former.method("plain", "quorate.former_judge.plain")
 
     @property
     def length(self) -> timedelta:
