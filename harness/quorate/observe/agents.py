@@ -20,6 +20,7 @@ from quorate.plan.plan import NodePlan
 from quorate.record.boots import AGENT, Life
 from quorate.record.events import AgentStarted, Blind, NodeSample
 from quorate.record.observers import AGENTS
+from quorate.record.power import has_just_started
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
 from quorate.target.target import Needs, Target
@@ -107,13 +108,18 @@ class NodeAgents:
 
         At the beginning of a test, the agent's earlier lines are deleted.
         """
-        self._control.require_power(node)
+        self._require_awake(node)
         start = self._control.begin if begins else self._control.start
         measured = start(node, self._socket.getsockname()[1])
         self._note_clock(node, measured)
         if measured.output == STARTED:
             self._timeline.note(AgentStarted(node=node.name, boot=measured.boot))
         self._note_sign_of_life(node)
+
+    def _require_awake(self, node: NodePlan) -> None:
+        self._control.require_power(node)
+        if has_just_started(self._timeline, node.name):
+            raise Unreachable(f"{node}: it boots")
 
     def _note_clock(self, node: NodePlan, measured: Measured) -> None:
         boot, clock, _ = measured
@@ -148,7 +154,7 @@ class NodeAgents:
 
     def _read_remaining(self, node: NodePlan) -> None:
         try:
-            self._control.require_power(node)
+            self._require_awake(node)
             self._note_clock(node, self._control.measure(node))
             self._logs[node.name] = self._control.read(node)
         except LabError as gap:

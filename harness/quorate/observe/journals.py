@@ -14,6 +14,7 @@ from quorate.plan.plan import NodePlan
 from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, JournalLine, JournalRead
 from quorate.record.observers import JOURNALS
+from quorate.record.power import away, has_just_started, losses_of_power
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
 from quorate.target.target import Needs, Target
@@ -39,6 +40,8 @@ LOST = "the mark of the beginning is not in the journal: it was rotated or lost"
 DEADLINE = timedelta(seconds=60)
 BOOTING = timedelta(seconds=90)
 """An emulated node boots in 40 s."""
+AT_ONCE_S = 2.0
+"""A node that loses its power so soon after the first fault has had no time to react to it."""
 
 
 class Begin(NamedTuple):
@@ -96,9 +99,18 @@ class Journals:
         self._note_clock(node, measured)
 
     def _read_after_boot(self, node: NodePlan) -> None:
+        if has_just_started(self._timeline, node.name) and self._lost_at_once(node):
+            raise Unreachable(f"{node}: it boots, and has logged nothing of the fault")
         with suppress(Timeout):
             wait_until(f"{node} answers", lambda: self._answers(node), within=BOOTING)
         self._read(node)
+
+    def _lost_at_once(self, node: NodePlan) -> bool:
+        """Return whether the node had power only before the faults, and need not have returned."""
+        record = self._timeline.record()
+        losses = losses_of_power(record, node.name)
+        early = all(losses[-1].from_s < fault.at_s + AT_ONCE_S for fault in record.faults)
+        return early and bool(away(record, node.name))
 
     def _answers(self, node: NodePlan) -> bool:
         try:

@@ -3,6 +3,7 @@
 from quorate.errors import LabError, first_line
 from quorate.record.events import Blind, PowerChange, PowerState
 from quorate.record.observers import POWER_LOG
+from quorate.record.power import POWER_LOST
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability, Needs, Target
 
@@ -44,6 +45,8 @@ class PowerLog:
 
     def _note_change(self, node: str, change: str) -> None:
         self._timeline.note(PowerChange(node=node, change=change))
+        if change in POWER_LOST:  # a command on the dead connection would wait for 15 s
+            self._target.shell.forget(self._target.plan.nodes[node])
 
     def _note_state(self, node: str) -> None:
         try:

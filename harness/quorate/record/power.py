@@ -3,15 +3,18 @@
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
+from quorate import lab_time
 from quorate.record.events import PowerChange, PowerState
 from quorate.record.journal_lines import members_of, memberships
-from quorate.record.timeline import Record, once
+from quorate.record.timeline import Record, Timeline, once
 
 POWER_LOST = ("stopped", "crashed")
 """Changes that are a loss of power. A shutdown ends with `stopped` too."""
 STARTED, SUSPENDED = "started", "suspended"
 ENDS_SUSPENSION = ("resumed", STARTED, *POWER_LOST)
 """Changes that end a suspension. libvirt also reports `defined` when a link is set up or down."""
+SILENT_S = 5.0
+"""Time after its start in which no node accepts a login. Each attempt takes 3 s to fail."""
 
 
 class Stretch(NamedTuple):
@@ -82,6 +85,13 @@ def away(record: Record, node: str) -> list[Stretch]:
 def is_gone(record: Record, node: str) -> bool:
     """Return whether the node has no power at the end, or need not have returned by then."""
     return any(s.until_s >= record.end_s for s in (*off(record, node), *away(record, node)))
+
+
+def has_just_started(timeline: Timeline, node: str) -> bool:
+    """Return whether the node got its power back so shortly ago that it cannot answer yet."""
+    changes = timeline.of(PowerChange)
+    losses = _periods(changes, node, POWER_LOST, (STARTED,), end_s=float("-inf"))
+    return bool(losses) and lab_time.now_s() < losses[-1].until_s + SILENT_S
 
 
 def _periods(

@@ -15,6 +15,7 @@ from quorate.record.events import (
     FencingAllowed,
     KnownGap,
     NodeSurvey,
+    PowerChange,
 )
 from quorate.record.status import NodeStatus, Pacemaker
 from quorate.record.timeline import Timeline
@@ -80,6 +81,15 @@ def test_each_answer_and_each_gap_is_an_event(cluster, lab, timeline):
     assert sorted(gaps) == ["arbiter", "bravo"]
     assert gaps["bravo"].reason == "no power"
     assert "does not answer" in gaps["arbiter"].reason
+
+
+def test_a_node_that_has_just_got_its_power_back_is_not_asked(cluster, timeline):
+    timeline.note(PowerChange(node="alpha", change="started"))  # as a restore may report it
+    assert "alpha" in cluster.status().reachable
+    for change in ("stopped", "started"):
+        timeline.note(PowerChange(node="alpha", change=change))
+    assert "alpha" not in cluster.status().reachable
+    assert timeline.of(Blind)[-1].reason == "it boots"
 
 
 def test_what_is_noted_is_read_back_as_it_was(cluster, tmp_path):

@@ -40,6 +40,13 @@ def test_each_change_is_noted_between_the_states_at_the_start_and_in_the_end(log
     assert states(timeline)[3:] == [("alpha", True), ("bravo", False), ("arbiter", False)]
 
 
+def test_the_connection_to_a_node_ends_with_its_power(log, lab):
+    log.start()
+    lab.hypervisor.power_off("bravo")
+    log.stop()
+    assert lab.shell.forgotten == ["bravo"]
+
+
 def test_a_change_while_it_asks_is_not_missed(log, lab, timeline, monkeypatch):
     def cut(_):
         lab.hypervisor.power_off("bravo")

@@ -5,7 +5,7 @@ from collections.abc import Callable
 
 import pytest
 from quorate.errors import LabError
-from quorate.record.events import AgentStarted, Blind, Failure
+from quorate.record.events import AgentStarted, Blind, Failure, PowerChange
 
 from suites.checks.selftest.agents.nodes import STARTED, ended, nodes_queried
 
@@ -40,6 +40,13 @@ def test_a_node_without_power_is_out_of_sight_and_not_asked(keep, lab, timeline,
     keep("bravo")
     [gap] = timeline.of(Blind)
     assert (gap.part, gap.reason) == ("bravo", "bravo: no power")
+    assert nodes_queried(shell, "") == []
+
+
+def test_a_node_that_has_just_got_its_power_back_is_not_asked(keep, timeline, shell):
+    for change in ("stopped", "started"):
+        timeline.note(PowerChange(node="bravo", change=change))
+    keep("bravo")
     assert nodes_queried(shell, "") == []
 
 

@@ -6,7 +6,7 @@ import pytest
 from quorate.observe.clock import Clock
 from quorate.observe.journals import LOST
 from quorate.record.boots import Life
-from quorate.record.events import ClockReading, JournalLine
+from quorate.record.events import ClockReading, Failure, JournalLine, Kept, PowerChange
 
 from suites.checks.selftest.journals.journal import (
     BEGIN,
@@ -21,6 +21,7 @@ from suites.checks.selftest.journals.journal import (
     printed,
     reads,
 )
+from suites.checks.selftest.records import fault
 
 
 def test_lines_have_this_machines_time_and_who_wrote_them(journals, lab, timeline):
@@ -48,6 +49,28 @@ def test_the_journal_of_a_node_that_boots_is_read_when_it_answers(journals, lab,
     clock.after(40, lambda: lab.shell.silent.discard("alpha"))
     journals.collect()
     assert gaps(timeline) == []
+
+
+@pytest.mark.parametrize(
+    ("lost_s", "started_s", "ending", "read"),
+    [
+        (21, 89, [Kept()], False),
+        (30, 89, [Kept()], True),
+        (21, 80, [Kept()], True),
+        (21, 89, [Failure(reason="no failover", blame="cluster")], True),
+    ],
+    ids=["cut at once", "fenced later", "up by now", "the test failed"],
+)
+def test_no_boot_is_awaited_for_a_journal_without_the_fault(
+    journals, timeline, lost_s, started_s, ending, read
+):
+    journals.start()
+    stopped = PowerChange(at_s=lost_s, node="alpha", change="stopped")
+    started = PowerChange(at_s=started_s, node="alpha", change="started")
+    for event in (fault(20, "alpha"), stopped, started, *ending):
+        timeline.note(event)
+    journals.collect()
+    assert [node for node, _ in gaps(timeline)] == ([] if read else ["alpha"])
 
 
 def test_an_unescaped_line_separator_does_not_cut_an_entry(journals, lab, timeline):
