@@ -161,6 +161,13 @@ EXPECTED = (
         _IN_FAULT,
     ),
     Expected(
+        r"^kernel: drbd \S+: Error receiving initial packet$",
+        "DRBD 8.4 drops a connection on which a peer that stood still sent nothing, and makes "
+        "another one",
+        _IN_FAULT,
+        beside=r"^kernel: drbd \S+: Handshake successful",
+    ),
+    Expected(
         rf"^kernel: {_DEVICE}: "
         r"(\[\S+\] sock_sendmsg time expired, ko = \d+|drbd_send_ping has failed)$",
         "DRBD 8.4 logs this when a slow or lost peer takes nothing from its send buffer",

@@ -256,3 +256,10 @@ def test_a_handler_may_give_up_only_if_the_replicas_have_connected(at_s, node, d
     broken = line(20, "alpha", "kernel", text, priority=3)
     reason = line(at_s, node, "crm-fence-peer.sh", f"WARNING {disks}")
     assert (found(cut(10, "alpha"), reason, broken) == []) is expected
+
+
+@pytest.mark.parametrize(("then", "expected"), [("Handshake successful", True), ("Closed", False)])
+def test_an_empty_connection_is_no_error_if_the_next_one_works(then, expected):
+    empty = line(20, "bravo", "kernel", "drbd web: Error receiving initial packet", priority=4)
+    after = line(20.2, "bravo", "kernel", f"drbd web: {then}")
+    assert (found(cut(10, "alpha"), empty, after) == []) is expected
