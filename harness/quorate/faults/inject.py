@@ -88,7 +88,7 @@ class Injector:
         self._timeline.note(_injecting(fault, name))
         if hasattr(fault, "expects"):  # a fault written for version 0.1.0 states no lines
             for line in fault.expects(self._target.plan):
-                self._timeline.note(line)
+                self._timeline.note(line.model_copy(update={"fault": name}))
         fault.inject(self._target)
         if when:
             late_s = lab_time.now_s() - aimed_s

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from quorate.judge.invariants.error_lines import ErrorLine, error_lines
-from quorate.judge.invariants.periods import PERIODS
+from quorate.judge.invariants.periods import PERIODS, is_over
 from quorate.record.events import ExpectedError, JournalLine
 from quorate.record.expected_lines import Expected, Period
 from quorate.record.finding import Finding
@@ -90,11 +90,12 @@ def nothing_unexpected(record: Record) -> Iterator[Finding]:
 
 
 def _expected(record: Record, line: ErrorLine) -> bool:
-    """Return whether every test expects the line, or this test or a fault of it had by then."""
+    """Return whether every test expects the line, or this test or a fault of it did then."""
     latest_s = line.at_s + line.uncertainty_s
     declared = (e for e in record.of(ExpectedError) if e.at_s <= latest_s)
-    here = (e.pattern for e in declared if e.machines is None or line.machine in e.machines)
-    if any(re.search(pattern, line.full_text) for pattern in here):
+    here = (e for e in declared if e.machines is None or line.machine in e.machines)
+    patterns = (e.pattern for e in here if not is_over(record, line, e.fault))
+    if any(re.search(pattern, line.full_text) for pattern in patterns):
         return True
     return any(_covers(expected, record, line) for expected in EXPECTED)
 

@@ -33,6 +33,13 @@ def in_fault(record: Record, line: ErrorLine) -> bool:
     return _since_fault(record, line, lasting_s=AFTER_LIFT_S)
 
 
+def is_over(record: Record, line: ErrorLine, fault: str) -> bool:
+    """Return whether the line came more than 120 s after the lift of the fault with this name."""
+    lifts_s = (record.lifted_s(one) for one in record.faults if one.fault == fault)
+    earliest_s = line.at_s - line.uncertainty_s
+    return any(at_s is not None and at_s + AFTER_LIFT_S < earliest_s for at_s in lifts_s)
+
+
 def at_boot(record: Record, line: ErrorLine) -> bool:
     """Within 60 s of a boot that began in this test."""
     life = Life(line.machine, line.boot)

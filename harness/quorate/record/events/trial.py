@@ -146,6 +146,8 @@ class ExpectedError(Event):
     why: str
     machines: tuple[str, ...] | None = None
     """The machines that may log them; None for any."""
+    fault: str = ""
+    """The fault that causes them. They are errors again when the cluster has got over it."""
 
 
 class KnownGap(Event):

@@ -58,7 +58,7 @@ def test_the_fault_is_on_record_with_all_it_may_cause_before_it_does_harm(
         pass
     [event] = timeline.of(FaultInjecting)
     assert known == [True, True]
-    assert timeline.of(ExpectedError) == fault.causes
+    assert [(e.pattern, e.fault) for e in timeline.of(ExpectedError)] == [("panic", fault.name)]
     assert (event.fault, event.victims, event.may_be_fenced) == (
         *("fault", ("alpha", "bravo"), ("bravo",)),
     )

@@ -263,3 +263,18 @@ def test_an_empty_connection_is_no_error_if_the_next_one_works(then, expected):
     empty = line(20, "bravo", "kernel", "drbd web: Error receiving initial packet", priority=4)
     after = line(20.2, "bravo", "kernel", f"drbd web: {then}")
     assert (found(cut(10, "alpha"), empty, after) == []) is expected
+
+
+@pytest.mark.parametrize(
+    ("of", "lifts", "at_s", "expected"),
+    [
+        ("fault", [step(30, "lifted")], 150, True),
+        ("fault", [step(30, "lifted")], 151, False),
+        ("fault", [], 500, True),
+        ("", [step(30, "lifted")], 500, True),
+    ],
+)
+def test_the_lines_of_a_fault_are_errors_again_after_it(of, lifts, at_s, expected):
+    stated = ExpectedError(at_s=10, pattern="^app: broken$", why="it is killed", fault=of)
+    late = line(at_s, "alpha", "app", "broken", priority=3)
+    assert (found(fault(10, "alpha"), stated, *lifts, late) == []) is expected
