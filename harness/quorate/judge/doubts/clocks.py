@@ -6,7 +6,7 @@ from itertools import combinations
 from pydantic import JsonValue
 
 from quorate.record.boots import Life, boots, clock_uncertainty_s, life_of
-from quorate.record.events import ClockReading, NodeLoad
+from quorate.record.events import ClockReading, JournalLine, NodeLoad
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import confirmations, memberships
 from quorate.record.power import is_gone, suspended
@@ -20,6 +20,9 @@ MOST_UNSURE_S = 0.5
 it counts as no breach, so a larger one would excuse a second copy."""
 MOST_APART_S, SAME_EVENT_S = 1.0, 5.0
 """Two journals report the same event within 0.1 s. Reports further apart are of two events."""
+AMID_CHANGE_S = 2.0
+"""Time after a new membership in which all daemons of Pacemaker have work. A busy node's fencer
+then reported a fencing 1.03 s late, while Corosync, which has real-time priority, was on time."""
 
 
 def unsure_clocks(record: Record) -> Iterator[Doubt]:
@@ -89,7 +92,7 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
     between two readings shows only there.
     """
     reports = [(line, line.text) for line in memberships(record)]
-    reports += [(line, target) for line, target in confirmations(record)]
+    reports += [(line, to) for line, to in confirmations(record) if not _amid_change(record, line)]
     for (one, what), (other, same) in combinations(reports, 2):
         apart_s = abs(other.at_s - one.at_s)
         if what == same and one.node != other.node and MOST_APART_S < apart_s < SAME_EVENT_S:
@@ -102,3 +105,9 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
                 blinds=tuple(f"clock {node}" for node in nodes),
             )
             return
+
+
+def _amid_change(record: Record, line: JournalLine) -> bool:
+    """Return whether the node has just reported a membership, which shows its clock better."""
+    own = (other for other in memberships(record) if other.node == line.node)
+    return any(other.at_s <= line.at_s <= other.at_s + AMID_CHANGE_S for other in own)

@@ -1,10 +1,12 @@
 """The readings of one clock agree, but for its uncertainty and its suspensions."""
 
 import pytest
+from quorate.judge.doubts.clocks import stepped_clocks
 from quorate.record.events import ClockReading
 
 from suites.checks.selftest.judge.reliable_record import reasons, reasons_replacing
-from suites.checks.selftest.node_events import clock, journal, node_sample, power
+from suites.checks.selftest.node_events import clock, fenced, journal, members, node_sample, power
+from suites.checks.selftest.records import record
 
 
 def of_clock(node):
@@ -105,3 +107,10 @@ def test_the_suspension_of_one_node_stills_no_others_clock():
     assert reasons_replacing(any_clock, *HALT, *shrunk) == [
         "the clock of bravo was stepped by 10.0 s in the test"
     ]
+
+
+@pytest.mark.parametrize(("joined_s", "doubted"), [(19.5, False), (17.5, True), (22, True)])
+def test_a_fencer_may_be_late_just_after_a_membership_on_which_all_agree(joined_s, doubted):
+    agreed = [members(joined_s, node) for node in ("bravo", "arbiter")]
+    reports = [fenced(20, "alpha", on="arbiter"), fenced(21.2, "alpha", on="bravo")]
+    assert bool(list(stepped_clocks(record(*agreed, *reports)))) is doubted
