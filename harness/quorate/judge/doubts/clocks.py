@@ -5,7 +5,7 @@ from itertools import combinations
 
 from pydantic import JsonValue
 
-from quorate.record.boots import Life, boots, clock_uncertainty_s, life_of
+from quorate.record.boots import Life, booted_in_test, boots, clock_uncertainty_s, life_of
 from quorate.record.events import ClockReading, JournalLine, NodeLoad
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import confirmations, memberships
@@ -92,7 +92,7 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
     between two readings shows only there.
     """
     reports = [(line, line.text) for line in memberships(record)]
-    reports += [(line, to) for line, to in confirmations(record) if not _amid_change(record, line)]
+    reports += [(line, to) for line, to in confirmations(record) if not _is_busy(record, line)]
     for (one, what), (other, same) in combinations(reports, 2):
         apart_s = abs(other.at_s - one.at_s)
         if what == same and one.node != other.node and MOST_APART_S < apart_s < SAME_EVENT_S:
@@ -107,7 +107,9 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
             return
 
 
-def _amid_change(record: Record, line: JournalLine) -> bool:
-    """Return whether the node has just reported a membership, which shows its clock better."""
+def _is_busy(record: Record, line: JournalLine) -> bool:
+    """Return whether the node's fencer may be late. One that had just started was, by 3.5 s."""
+    if booted_in_test(record, life_of(line)):
+        return True
     own = (other for other in memberships(record) if other.node == line.node)
     return any(other.at_s <= line.at_s <= other.at_s + AMID_CHANGE_S for other in own)

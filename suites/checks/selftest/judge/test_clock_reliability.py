@@ -114,3 +114,9 @@ def test_a_fencer_may_be_late_just_after_a_membership_on_which_all_agree(joined_
     agreed = [members(joined_s, node) for node in ("bravo", "arbiter")]
     reports = [fenced(20, "alpha", on="arbiter"), fenced(21.2, "alpha", on="bravo")]
     assert bool(list(stepped_clocks(record(*agreed, *reports)))) is doubted
+
+
+def test_the_fencer_of_a_node_that_boots_may_be_late():
+    boot = [power(5, "alpha"), power(6, "alpha", "started"), clock(15, "alpha", 0.01, boot="2")]
+    reports = [fenced(20, "bravo", on="arbiter"), fenced(23.5, "bravo", on="alpha", boot="2")]
+    assert list(stepped_clocks(record(clock(1, "alpha", 0.01), *boot, *reports))) == []
