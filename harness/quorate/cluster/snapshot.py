@@ -13,7 +13,7 @@ from lxml import etree
 from quorate.cluster.status import ClusterStatus
 from quorate.plan.plan import NodePlan
 from quorate.record.events import Blind, ClusterView, NodeSurvey
-from quorate.record.power import has_just_started
+from quorate.record.power import is_silent
 from quorate.record.status import Barred, Fencing, Member, NodeStatus, Pacemaker, Resource
 from quorate.record.timeline import Timeline
 from quorate.storage import storage
@@ -80,7 +80,7 @@ def _survey(target: Target, timeline: Timeline, node: NodePlan) -> NodeStatus | 
     try:
         if target.is_off(node):
             raise Unreachable("no power")
-        if has_just_started(timeline, node.name):
+        if is_silent(timeline, node.name):
             raise Unreachable("it boots")
         answer = target.shell.run(node, SURVEY, deadline=DEADLINE)
     except Unreachable as error:

@@ -20,7 +20,7 @@ from quorate.plan.plan import NodePlan
 from quorate.record.boots import AGENT, Life
 from quorate.record.events import AgentStarted, Blind, NodeSample
 from quorate.record.observers import AGENTS
-from quorate.record.power import has_just_started
+from quorate.record.power import is_silent
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
 from quorate.target.target import Needs, Target
@@ -118,7 +118,7 @@ class NodeAgents:
 
     def _require_awake(self, node: NodePlan) -> None:
         self._control.require_power(node)
-        if has_just_started(self._timeline, node.name):
+        if is_silent(self._timeline, node.name):
             raise Unreachable(f"{node}: it boots")
 
     def _note_clock(self, node: NodePlan, measured: Measured) -> None:

@@ -14,7 +14,7 @@ from quorate.plan.plan import NodePlan
 from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, JournalLine, JournalRead
 from quorate.record.observers import JOURNALS
-from quorate.record.power import away, has_just_started, losses_of_power
+from quorate.record.power import SILENT_S, away, losses_of_power
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
 from quorate.target.target import Needs, Target
@@ -99,18 +99,20 @@ class Journals:
         self._note_clock(node, measured)
 
     def _read_after_boot(self, node: NodePlan) -> None:
-        if has_just_started(self._timeline, node.name) and self._lost_at_once(node):
+        if self._can_be_left(node):
             raise Unreachable(f"{node}: it boots, and has logged nothing of the fault")
         with suppress(Timeout):
             wait_until(f"{node} answers", lambda: self._answers(node), within=BOOTING)
         self._read(node)
 
-    def _lost_at_once(self, node: NodePlan) -> bool:
-        """Return whether the node had power only before the faults, and need not have returned."""
+    def _can_be_left(self, node: NodePlan) -> bool:
+        """Return whether the node was off from the first fault to the end, and need not return."""
         record = self._timeline.record()
-        losses = losses_of_power(record, node.name)
-        early = all(losses[-1].from_s < fault.at_s + AT_ONCE_S for fault in record.faults)
-        return early and bool(away(record, node.name))
+        if not away(record, node.name):
+            return False
+        lost_s, back_s = losses_of_power(record, node.name)[-1]
+        early = all(lost_s < fault.at_s + AT_ONCE_S for fault in record.faults)
+        return early and record.observed_until_s < back_s + SILENT_S
 
     def _answers(self, node: NodePlan) -> bool:
         try:

@@ -87,10 +87,13 @@ def is_gone(record: Record, node: str) -> bool:
     return any(s.until_s >= record.end_s for s in (*off(record, node), *away(record, node)))
 
 
-def has_just_started(timeline: Timeline, node: str) -> bool:
-    """Return whether the node got its power back so shortly ago that it cannot answer yet."""
+def is_silent(timeline: Timeline, node: str) -> bool:
+    """Return whether the node has lost its power, and cannot answer yet.
+
+    A machine has power some time before libvirt reports its start.
+    """
     changes = timeline.of(PowerChange)
-    losses = _periods(changes, node, POWER_LOST, (STARTED,), end_s=float("-inf"))
+    losses = _periods(changes, node, POWER_LOST, (STARTED,), end_s=float("inf"))
     return bool(losses) and lab_time.now_s() < losses[-1].until_s + SILENT_S
 
 

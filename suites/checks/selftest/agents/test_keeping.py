@@ -43,8 +43,9 @@ def test_a_node_without_power_is_out_of_sight_and_not_asked(keep, lab, timeline,
     assert nodes_queried(shell, "") == []
 
 
-def test_a_node_that_has_just_got_its_power_back_is_not_asked(keep, timeline, shell):
-    for change in ("stopped", "started"):
+@pytest.mark.parametrize("reported", [("stopped",), ("stopped", "started")])
+def test_a_node_that_has_just_got_its_power_back_is_not_asked(keep, timeline, shell, reported):
+    for change in reported:
         timeline.note(PowerChange(node="bravo", change=change))
     keep("bravo")
     assert nodes_queried(shell, "") == []

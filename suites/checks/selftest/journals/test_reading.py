@@ -6,7 +6,14 @@ import pytest
 from quorate.observe.clock import Clock
 from quorate.observe.journals import LOST
 from quorate.record.boots import Life
-from quorate.record.events import ClockReading, Failure, JournalLine, Kept, PowerChange
+from quorate.record.events import (
+    ClockReading,
+    Failure,
+    JournalLine,
+    Kept,
+    ObservationEnds,
+    PowerChange,
+)
 
 from suites.checks.selftest.journals.journal import (
     BEGIN,
@@ -67,7 +74,7 @@ def test_no_boot_is_awaited_for_a_journal_without_the_fault(
     journals.start()
     stopped = PowerChange(at_s=lost_s, node="alpha", change="stopped")
     started = PowerChange(at_s=started_s, node="alpha", change="started")
-    for event in (fault(20, "alpha"), stopped, started, *ending):
+    for event in (fault(20, "alpha"), stopped, started, *ending, ObservationEnds(at_s=90)):
         timeline.note(event)
     journals.collect()
     assert [node for node, _ in gaps(timeline)] == ([] if read else ["alpha"])
