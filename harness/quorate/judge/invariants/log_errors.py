@@ -69,6 +69,13 @@ EXPECTED = (
         "reports a daemon that stays unresponsive",
     ),
     Expected(
+        r"^pacemaker-fenced: +error: No (modify|move) match for /cib/status/",
+        "the fencer of a node that joins may get a change of a status that it does not have yet; "
+        "it drops its copy of the CIB, and asks for a new one",
+        (Period.AFTER_CHANGE,),
+        beside=r"^pacemaker-fenced: .*Patch aborted: Application of update diff failed",
+    ),
+    Expected(
         r"^sshd(-session)?: (error: kex_exchange_identification|fatal: Timeout before auth)",
         "sshd logs this when the harness gave up a connection to a node that did not answer",
     ),

@@ -278,3 +278,18 @@ def test_the_lines_of_a_fault_are_errors_again_after_it(of, lifts, at_s, expecte
     stated = ExpectedError(at_s=10, pattern="^app: broken$", why="it is killed", fault=of)
     late = line(at_s, "alpha", "app", "broken", priority=3)
     assert (found(fault(10, "alpha"), stated, *lifts, late) == []) is expected
+
+
+@pytest.mark.parametrize(
+    ("part", "joined_s", "expected"),
+    [("status", 95, True), ("status", 20, False), ("configuration", 95, False)],
+)
+def test_the_fencer_of_a_node_that_joins_may_miss_its_status(part, joined_s, expected):
+    lines = [
+        line(100, "alpha", "pacemaker-fenced", text, priority=priority)
+        for priority, text in (
+            (3, f" error: No modify match for /cib/{part}/node_state[@id='3'] in 0x5555555ab6d0"),
+            (5, " notice: [cib_diff_notify] Patch aborted: Application of update diff failed"),
+        )
+    ]
+    assert (found(members(joined_s, "alpha", "1 2 3"), *lines) == []) is expected
