@@ -37,7 +37,6 @@ RENAMED = {
     "StoredVerdict": "Judgement",
     "logged": "Logged",
     "parse_replicas": "read_replicas",
-    "verify": "check_kvm",
 }
 PLUGINS = ("harness.pytest_plugin", "harness.pytest_plugin.plugin", "fixtures.lab")
 """pytest takes no module twice as a plugin, and would find one again in the real folder."""

@@ -8,12 +8,16 @@ from quorate.errors import LabError
 from quorate.faults.fault import ShellFault
 from quorate.faults.trigger import Reported
 from quorate.judge.judgement import Judgement
+from quorate.lab.suspension import check_kvm
 from quorate.progress import Reporter
 from quorate.record.events import Event
 from quorate.report.allure import complete
 from quorate.report.page import write_report
 from quorate.runs.results import by_name
 from quorate.runs.store import judged_anew, judged_tests
+
+verify = check_kvm
+"""Its name in `fixtures.stack.guests`."""
 
 
 class ClusterSetting(ShellFault):
