@@ -76,6 +76,12 @@ EXPECTED = (
         beside=r"^pacemaker-fenced: .*Patch aborted: Application of update diff failed",
     ),
     Expected(
+        r"^pacemakerd: +error: Could not get executable for PID \d+: No such file or directory$",
+        "pacemakerd 3.0 goes on checking its daemons while it stops them",
+        (Period.IN_FAULT,),
+        beside=r"^pacemakerd: +notice: Stopping subdaemon ",
+    ),
+    Expected(
         r"^sshd(-session)?: (error: kex_exchange_identification|fatal: Timeout before auth)",
         "sshd logs this when the harness gave up a connection to a node that did not answer",
     ),

@@ -293,3 +293,11 @@ def test_the_fencer_of_a_node_that_joins_may_miss_its_status(part, joined_s, exp
         )
     ]
     assert (found(members(joined_s, "alpha", "1 2 3"), *lines) == []) is expected
+
+
+@pytest.mark.parametrize(("before", "expected"), [("Stopping", True), ("Respawning", False)])
+def test_pacemakerd_may_miss_only_a_daemon_that_it_stops(before, expected):
+    text = " error: Could not get executable for PID 646: No such file or directory"
+    stops = line(20, "alpha", "pacemakerd", f" notice: {before} subdaemon pacemaker-fenced")
+    misses = line(20.1, "alpha", "pacemakerd", text, priority=3)
+    assert (found(fault(10, "alpha"), stops, misses) == []) is expected
