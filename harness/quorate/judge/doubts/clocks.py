@@ -108,7 +108,7 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
 
 
 def _is_busy(record: Record, line: JournalLine) -> bool:
-    """Return whether the node's fencer may be late. One that had just started was, by 3.5 s."""
+    """Return whether the node's fencer may log late: by 3.5 s on a node that boots."""
     if booted_in_test(record, life_of(line)):
         return True
     own = (other for other in memberships(record) if other.node == line.node)

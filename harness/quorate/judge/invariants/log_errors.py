@@ -103,7 +103,7 @@ def nothing_unexpected(record: Record) -> Iterator[Finding]:
 
 
 def _expected(record: Record, line: ErrorLine) -> bool:
-    """Return whether every test expects the line, or this test or a fault of it did then."""
+    """Return whether every test expects the line, or this test or a fault does at its time."""
     latest_s = line.at_s + line.uncertainty_s
     declared = (e for e in record.of(ExpectedError) if e.at_s <= latest_s)
     here = (e for e in declared if e.machines is None or line.machine in e.machines)
