@@ -1,6 +1,7 @@
 """Pacemaker's configuration, filled with the shipped plan, in the form that Pacemaker stores."""
 
 import re
+import subprocess
 from collections import Counter
 
 import pytest
@@ -9,6 +10,7 @@ from quorate.fixtures.stack.resources import written_at_election
 from quorate.fixtures.stack.templating import render
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
+from quorate.site.scheduler_input import ONLINE, add_set
 
 
 @pytest.fixture(params=Acceleration)
@@ -127,6 +129,48 @@ def test_a_guest_prefers_its_node_less_than_it_likes_to_stay(cib, plan):
         place = find(cib, "rsc_location", f"{name}-prefers")
         assert (place.get("rsc"), place.get("node")) == (name, guest.prefers)
         assert 0 < int(str(place.get("score"))) < stay
+
+
+HEAD = {"validate-with": "pacemaker-3.7", "have-quorum": "1"}
+HEAD |= dict.fromkeys(("admin_epoch", "epoch", "num_updates"), "0")
+
+
+def booted(configuration):
+    """Return a whole CIB whose nodes have just booted, with up-to-date replicas."""
+    cib = etree.Element("cib", HEAD)
+    cib.append(configuration)
+    status = etree.SubElement(cib, "status")
+    for node in configuration.iter("node"):
+        state = etree.SubElement(status, "node_state", dict(node.attrib) | ONLINE)
+        passing = etree.SubElement(state, "transient_attributes", id=node.get("id"))
+        add_set(passing, "instance_attributes", {"master-drbd-web": "10000", "pingd": "1000"})
+    return cib
+
+
+def scheduled(cib, folder, *events):
+    """Return the CIB after Pacemaker's scheduler has answered the events, and where web runs."""
+    file = folder / "cib.xml"
+    file.write_bytes(etree.tostring(cib))
+    command = ["crm_simulate", "--simulate", "--in-place", "--xml-file", file, *events]
+    text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    return etree.parse(file).getroot(), re.findall(r"\* web\s.*Started (\w+)", text)[-1]
+
+
+@pytest.mark.parametrize(("anchored", "node"), [(True, "bravo"), (False, "alpha")])
+def test_a_stopped_guest_starts_where_its_primary_is(cib, tmp_path, anchored, node):
+    if not anchored:
+        for part in cib.xpath(".//*[@id='web_anchor' or @rsc='web_anchor']"):
+            part.getparent().remove(part)
+    find(cib, "rsc_location", "web-prefers").set("node", "bravo")
+    moved, _ = scheduled(booted(cib), tmp_path)
+    find(moved, "rsc_location", "web-prefers").set("node", "alpha")
+    assert scheduled(moved, tmp_path, "--op-inject", "web_stop_0@bravo=0")[1] == node
+
+
+def test_a_lost_ping_target_outweighs_all_that_holds_a_guest(cib, tmp_path):
+    running, node = scheduled(booted(cib), tmp_path)
+    running.find(f".//node_state[@uname='{node}']//nvpair[@name='pingd']").set("value", "0")
+    assert (node, scheduled(running, tmp_path)[1]) == ("alpha", "bravo")
 
 
 def test_a_node_starts_no_guest_that_its_memory_cannot_hold(cib, plan):

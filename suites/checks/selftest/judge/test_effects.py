@@ -24,6 +24,7 @@ def test_effects_begin_until_a_minute_after_the_lift(moment_s, expected):
         ({"networks": ["lan"]}, 0),
         ({"delay_ms": 1500}, 1),
         ({"delay_ms": 1499}, 0),
+        ({"delay_ms": 1, "rate_kbit": 8}, 1),
     ],
 )
 def test_a_fault_of_the_network_can_cost_a_node_its_power_if_it_costs_the_token(form, times):

@@ -16,7 +16,9 @@ from quorate.record.timeline import Record
 
 from suites.checks.selftest.judge.clients import http_samples
 from suites.checks.selftest.judge.reliable_record import RELIABLE
+from suites.checks.selftest.judge.test_convergence import GOOD
 from suites.checks.selftest.node_events import (
+    FENCED,
     clock,
     fenced,
     host_load,
@@ -27,9 +29,11 @@ from suites.checks.selftest.node_events import (
     node_sample,
     node_samples,
     power,
+    quorum,
     role,
     started,
     survey,
+    view,
 )
 from suites.checks.selftest.records import cut, opened, record, recovered
 
@@ -38,6 +42,7 @@ TAKEN_OVER = [
     *(*AT_HOME, cut(10, "alpha"), power(10, "alpha")),
     *node_samples(12, 20, "bravo", runs="web", born_s=12),
 ]
+PEER_IS_PRIMARY = role(6, "alpha", "Primary").model_copy(update={"what": "connection"})
 BREACHES = {
     "twice": (
         [*AT_HOME, *node_samples(4, 9, "bravo", runs="web", born_s=3.5), node_sample(10, "bravo")],
@@ -63,6 +68,14 @@ BREACHES = {
             until_s=21,
             facts={"nodes": ["alpha", "bravo"]},
         ),
+    ),
+    "primary, and its peer too": (
+        [role(4, "alpha", "Primary"), PEER_IS_PRIMARY],
+        Finding(rule="I2.peer", subject="web", from_s=6, until_s=6, facts={"node": "alpha"}),
+    ),
+    "no quorum after the return": (
+        [quorum(8, "bravo", lost=True), recovered(9), view(10, GOOD)],
+        Finding(rule="I7.no_quorum", subject="bravo", from_s=8, witnesses=(("journals bravo",),)),
     ),
     "taken over without a confirmation": (
         TAKEN_OVER,
@@ -144,6 +157,14 @@ def test_a_node_that_was_suspended_may_leave():
     assert violations(record(power(2, "alpha", "suspended"), members(9, "bravo"))) == []
 
 
+@pytest.mark.parametrize(("kind", "rules"), [("cut", ["I6.fenced"]), ("fencing", [])])
+def test_only_the_fault_of_a_fencing_intends_one_by_hand(kind, rules):
+    begun = cut(10, "alpha").model_copy(update={"form": {"kind": kind}})
+    text = FENCED.format("alpha").replace("pacemaker-controld", "stonith_admin")
+    found = violations(record(begun, line(15, "bravo", "pacemaker-fenced", f" notice: {text}")))
+    assert [one.rule for one in found if one.is_of("I6")] == rules
+
+
 RETURNED = [
     *(cut(10, "alpha"), power(10, "alpha"), members(12, "bravo"), power(20, "alpha", "started")),
     *(joins(30, "bravo"), joins(30, "arbiter"), role(20, "bravo", "Primary"), recovered(50)),
@@ -152,6 +173,17 @@ DOUBTS = {
     "an agent that was started again": (
         [started(1, "alpha"), started(9, "alpha")],
         Doubt(rule="unseen.restarts", subject="alpha", value=2, blinds=("node_agent alpha",)),
+    ),
+    "a guest that only the agent saw": (
+        [*node_samples(49, 51, "alpha", runs="web", every_s=0.5), survey(50, "alpha")],
+        Doubt(
+            rule="unseen.contradiction",
+            subject="alpha",
+            from_s=50,
+            until_s=50,
+            facts={"guest": "web"},
+            blinds=("node_agent alpha",),
+        ),
     ),
     "clocks that disagree": (
         [members(9, "bravo"), members(11, "arbiter")],
@@ -221,3 +253,4 @@ def test_a_verdict_names_what_it_did_not_see_and_each_invariant():
     lost = judge(record(TAKEN_OVER, Kept(at_s=20)))
     assert lost.untested == (Finding(rule="untested.return", subject="alpha"),)
     assert (lost.invariants["I3"], lost.invariants["I7"]) == ("broken", "not tested")
+    assert (lost.invariants["I5"], lost.invariants["I1"]) == ("not tested", "held")

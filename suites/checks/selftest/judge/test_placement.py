@@ -11,7 +11,15 @@ from quorate.record.events import NodeSurvey
 from quorate.record.status import NodeStatus
 from quorate.record.timeline import Record
 
-from suites.checks.selftest.node_events import clock, line, node_sample, node_samples, power, quorum
+from suites.checks.selftest.node_events import (
+    clock,
+    line,
+    members,
+    node_sample,
+    node_samples,
+    power,
+    quorum,
+)
 from suites.checks.selftest.records import opened, record
 from suites.checks.selftest.sentences import sentences
 
@@ -73,6 +81,12 @@ def test_a_node_that_boots_in_the_test_has_no_quorum_until_it_reports_so():
 def test_the_first_life_of_a_node_that_gets_its_power_in_the_test_has_no_quorum():
     corosync = line(9, "bravo", "corosync", "  [MAIN  ] started", boot="2")
     assert without(BOOTED[1:], corosync, SECOND) == [EARLY]
+
+
+@pytest.mark.parametrize(("ids", "found"), [("1 3", [EARLY]), ("1", []), ("1 2 3", [])])
+def test_a_node_has_no_quorum_if_a_majority_has_dropped_it(ids, found):
+    """Its own Corosync may be dead. The word of one node alone does not count."""
+    assert without(BRAVO, BEGUN, members(5, "alpha", ids)) == found
 
 
 def test_nobody_knows_the_quorum_of_a_life_whose_journal_was_not_read():
