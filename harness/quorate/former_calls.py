@@ -3,13 +3,19 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
+
+import pytest
+from vl_convert import vegalite_to_svg
 
 from quorate.errors import LabError
 from quorate.faults.fault import ShellFault
 from quorate.faults.trigger import Reported
+from quorate.host.checks import Finding, Verdict
 from quorate.judge.judgement import Judgement
 from quorate.lab.suspension import check_kvm
 from quorate.progress import Reporter
+from quorate.pytest_plugin.settings import settings
 from quorate.record.events import Event
 from quorate.report.allure import complete
 from quorate.report.page import write_report
@@ -64,3 +70,18 @@ def finish_run(run: Path, reporter: Reporter, facts: Mapping[str, str]) -> None:
         complete(run / "allure", facts)
     join_pages([run], run / "report.html")
     reporter.console.print(f"report: {run / 'report.html'}", markup=False)
+
+
+def draw(spec: Mapping[str, Any]) -> str:
+    """Return a Vega-Lite specification as SVG."""
+    return vegalite_to_svg(dict(spec))
+
+
+def report_tool(_tool: Path) -> Finding:
+    """Say that no program is missing for the page."""
+    return Finding("report tool", Verdict.OK, "the page needs none")
+
+
+def until_broken(config: pytest.Config) -> list[str]:
+    """Return the invariants whose first violation ends a test."""
+    return [*settings(config).until_broken]

@@ -127,3 +127,11 @@ def test_results_of_allure_give_the_page_of_their_run(tmp_path):
     (run / "allure" / "result.json").write_text("{}")
     write_html(run / "allure", page)
     assert "1 test" in page.read_text()
+
+
+def test_helpers_without_a_successor_still_answer(pytestconfig, tmp_path):
+    points = {"data": {"values": [{"a": 1}]}, "mark": "point"}
+    assert old("report.drawing:draw")(points).startswith("<svg")
+    assert old("host.doctor:report_tool")(tmp_path).verdict == "ok"
+    assert old("pytest_plugin.options:until_broken")(pytestconfig) == []
+    assert old("judge.coverage:Part")("http", "web", [1.0]).observer == "http"

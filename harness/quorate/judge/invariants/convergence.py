@@ -31,7 +31,7 @@ def configuration_restored(record: Record) -> Iterator[Finding]:
     begin, end = beginning_and_end(record)
     changes: dict[tuple[str, str], list[JsonValue]] = {}
     for node in (node for node in end if node in begin):
-        for change in _changes(begin[node], end[node]):
+        for change in changed_parts(begin[node], end[node]):
             changes.setdefault(change, []).append(node)
     for (name, how), nodes in changes.items():
         yield Finding(rule="I7.changed", subject=name, facts={"how": how, "nodes": nodes})
@@ -103,7 +103,7 @@ def copies_equal(record: Record) -> Iterator[Finding]:
             yield Finding(rule="I7.copies", subject=guest, value=offset)
 
 
-def _changes(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:
+def changed_parts(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:
     """Yield each element (by its id) and file (by its path) that is gone, new or changed."""
     yield from _differences(begin.elements, end.elements)
     yield from _differences(begin.files, end.files)

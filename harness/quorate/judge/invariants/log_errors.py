@@ -110,10 +110,10 @@ def _expected(record: Record, line: ErrorLine) -> bool:
     patterns = (e.pattern for e in here if not is_over(record, line, e.fault))
     if any(re.search(pattern, line.full_text) for pattern in patterns):
         return True
-    return any(_covers(expected, record, line) for expected in EXPECTED)
+    return any(covers(expected, record, line) for expected in EXPECTED)
 
 
-def _covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
+def covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
     """Return whether the line matches, at a time when it is expected."""
     if re.search(expected.pattern, line.full_text) is None:
         return False
