@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from pydantic import JsonValue
 
-from quorate.judge.doubts.slowness import AROUND_S, allowance
+from quorate.judge.doubts.slowness import AROUND_S, allowance, slowness
 from quorate.judge.measures.outage import echoes, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.write_loss import stores_of
@@ -92,9 +92,14 @@ def _timed(record: Record) -> list[Timed]:
 
 
 def _prolonged(record: Record, objective: Timed) -> Timed:
-    """Return the objective with limits for the speed that the machine had in the longest outage."""
+    """Return the objective with limits for the speed that the machine had in the longest outage.
+
+    Beyond the allowance, an outage does not count at all. A phase or a resynchronisation always
+    counts, so its limit grows further.
+    """
     period = _period(record, objective)
-    factor = 1 + (allowance(record, *period) - 1) * (_computed(record, *period) if period else 1)
+    slower = (allowance if isinstance(objective, OutageObjective) else slowness)(record, *period)
+    factor = 1 + (slower - 1) * (_computed(record, *period) if period else 1)
     limits = {name: value for name, value in objective if name in ("longest_s", "further_s")}
     longer = {name: seconds * factor for name, seconds in limits.items()}
     return objective.model_copy(update=longer)

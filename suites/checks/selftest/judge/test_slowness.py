@@ -154,13 +154,21 @@ def test_a_stutter_in_a_short_outage_of_reads_explains_no_long_one_of_writes(
     assert judge(short).verdict is expected
 
 
-def test_a_phase_is_judged_like_an_outage():
+@pytest.mark.parametrize(
+    ("slower", "limit_s", "expected"),
+    [
+        (1.0, 5, Verdict.FAIL),
+        (1.5, 5, Verdict.INVALID),
+        (2.7, 3, Verdict.INVALID),
+        (2.7, 2, Verdict.FAIL),
+    ],
+)
+def test_a_phase_may_be_as_much_longer_as_the_machine_is_slower(slower, limit_s, expected):
     """The membership took 6.5 s."""
     phase = PhaseObjective(
-        at_s=at(-1), name="power_cut.hit", guest="web", ends_with="membership", longest_s=5
+        at_s=at(-1), name="power_cut.hit", guest="web", ends_with="membership", longest_s=limit_s
     )
-    assert judge(real(1.5, limit_s=55, also=(phase,))).verdict is Verdict.INVALID
-    assert judge(real(1.0, limit_s=55, also=(phase,))).verdict is Verdict.FAIL
+    assert judge(real(slower, limit_s=55, also=(phase,))).verdict is expected
 
 
 @pytest.mark.parametrize(("slower", "outages"), [(1.0, 1), (1.5, 0)])
