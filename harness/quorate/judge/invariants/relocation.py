@@ -62,9 +62,11 @@ def _unserved(record: Record, guest: str) -> Iterator[Finding]:
         for outage in outages:
             host = next((p for p in processes(record, guest) if p.alive_at(outage.began_s)), None)
             too_long = outage.length.total_seconds() > LONGEST_S[service]
-            # It begins with the last answer, which may come just before the fault.
+            # It begins with the last answer, which comes before the fault. And a node that loses
+            # its peer holds its writes before it knows that it has no quorum.
             missed_s = outage.began_s + max(1.0, outage.resolution.total_seconds())
-            if too_long and host and not _excused(record, host, missed_s, can):
+            moments = missed_s, outage.began_s + LONGEST_S[service]
+            if too_long and host and not any(_excused(record, host, s, can) for s in moments):
                 ends = outage.began_s, outage.ended_s
                 found = _disturbed(record, f"I11.{service}", subject, host, *ends)
                 yield found.model_copy(update={"limit": LONGEST_S[service]})

@@ -4,6 +4,7 @@ import pytest
 from quorate.judge.invariants.relocation import bystanders_undisturbed, no_failback
 
 from suites.checks.selftest.client_events import sample, write
+from suites.checks.selftest.judge.clients import writes
 from suites.checks.selftest.node_events import node_sample, node_samples, power, quorum
 from suites.checks.selftest.records import cut, fault, record, step
 from suites.checks.selftest.sentences import sentences
@@ -171,6 +172,21 @@ def test_one_fault_alone_takes_nobody_elses_quorum():
         len(hurt(HOME, cut(10, "alpha"), quorum(12, "bravo", lost=True), node_sample(13, "bravo")))
         == 1
     )
+
+
+@pytest.mark.parametrize(
+    ("events", "count"),
+    [
+        ([cut(2, "arbiter"), cut(10, "alpha"), quorum(17, "bravo", lost=True)], 0),
+        ([cut(2, "arbiter"), cut(10, "alpha"), quorum(45, "bravo", lost=True)], 1),
+        ([cut(13, "bravo")], 0),
+        ([cut(45, "bravo")], 1),
+    ],
+    ids=["then no quorum", "no quorum much later", "then a fault", "a fault much later"],
+)
+def test_held_writes_need_their_excuse_when_they_become_too_long(events, count):
+    held = writes(80, (10, 70), store="shop.redis")
+    assert len(hurt(node_samples(0, 80, "bravo", runs="shop"), held, events)) == count
 
 
 AGAIN = "web ran on alpha again at 59.0 s, it had gone to bravo"
