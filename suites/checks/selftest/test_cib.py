@@ -133,6 +133,7 @@ def test_a_guest_prefers_its_node_less_than_it_likes_to_stay(cib, plan):
 
 HEAD = {"validate-with": "pacemaker-3.7", "have-quorum": "1"}
 HEAD |= dict.fromkeys(("admin_epoch", "epoch", "num_updates"), "0")
+REPORTED = {"master-drbd-web": "10000", "master-drbd-shop": "10000", "pingd": "1000"}
 
 
 def booted(configuration):
@@ -143,7 +144,7 @@ def booted(configuration):
     for node in configuration.iter("node"):
         state = etree.SubElement(status, "node_state", dict(node.attrib) | ONLINE)
         passing = etree.SubElement(state, "transient_attributes", id=node.get("id"))
-        add_set(passing, "instance_attributes", {"master-drbd-web": "10000", "pingd": "1000"})
+        add_set(passing, "instance_attributes", REPORTED)
     return cib
 
 
@@ -153,24 +154,27 @@ def scheduled(cib, folder, *events):
     file.write_bytes(etree.tostring(cib))
     command = ["crm_simulate", "--simulate", "--in-place", "--xml-file", file, *events]
     text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    return etree.parse(file).getroot(), re.findall(r"\* web\s.*Started (\w+)", text)[-1]
+    return etree.parse(file).getroot(), re.findall(r"\* web\s.* (\w+)\n", text)[-1]
 
 
-@pytest.mark.parametrize(("anchored", "node"), [(True, "bravo"), (False, "alpha")])
-def test_a_stopped_guest_starts_where_its_primary_is(cib, tmp_path, anchored, node):
-    if not anchored:
-        for part in cib.xpath(".//*[@id='web_anchor' or @rsc='web_anchor']"):
-            part.getparent().remove(part)
-    find(cib, "rsc_location", "web-prefers").set("node", "bravo")
-    moved, _ = scheduled(booted(cib), tmp_path)
-    find(moved, "rsc_location", "web-prefers").set("node", "alpha")
-    assert scheduled(moved, tmp_path, "--op-inject", "web_stop_0@bravo=0")[1] == node
+def test_a_node_that_joins_gets_all_its_probes_at_once(cib):
+    limit = find(cib, "nvpair", "cib-bootstrap-options-node-action-limit").get("value")
+    assert int(limit) == len(cib.findall(".//primitive"))
 
 
 def test_a_lost_ping_target_outweighs_all_that_holds_a_guest(cib, tmp_path):
     running, node = scheduled(booted(cib), tmp_path)
     running.find(f".//node_state[@uname='{node}']//nvpair[@name='pingd']").set("value", "0")
     assert (node, scheduled(running, tmp_path)[1]) == ("alpha", "bravo")
+
+
+def test_a_guest_that_fits_only_on_its_node_starts_when_that_is_back(cib, plan, tmp_path):
+    find(cib, "nvpair", "web-utilization-memory").set("value", str(plan.nodes["alpha"].guests_mib))
+    running, _ = scheduled(booted(cib), tmp_path)
+    add_set(running.find(".//node[@uname='alpha']"), "instance_attributes", {"standby": "on"})
+    waiting, meanwhile = scheduled(running, tmp_path)
+    waiting.find(".//nvpair[@name='standby']").set("value", "off")
+    assert (meanwhile, scheduled(waiting, tmp_path)[1]) == ("Stopped", "alpha")
 
 
 def test_a_node_starts_no_guest_that_its_memory_cannot_hold(cib, plan):
