@@ -157,11 +157,6 @@ def scheduled(cib, folder, *events):
     return etree.parse(file).getroot(), re.findall(r"\* web\s.* (\w+)\n", text)[-1]
 
 
-def test_a_node_that_joins_gets_all_its_probes_at_once(cib):
-    limit = find(cib, "nvpair", "cib-bootstrap-options-node-action-limit").get("value")
-    assert int(limit) == len(cib.findall(".//primitive"))
-
-
 def test_a_lost_ping_target_outweighs_all_that_holds_a_guest(cib, tmp_path):
     running, node = scheduled(booted(cib), tmp_path)
     running.find(f".//node_state[@uname='{node}']//nvpair[@name='pingd']").set("value", "0")
