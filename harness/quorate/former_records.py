@@ -1,15 +1,18 @@
 """What version 0.1.0 read from a record, in the forms that it had. See former.py."""
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import isinf
 from re import search
 
+from quorate.judge.invariants import log_errors
 from quorate.judge.invariants.catalogue import Invariant
 from quorate.judge.invariants.convergence import changed_parts, copies_equal
+from quorate.judge.invariants.error_lines import ErrorLine
 from quorate.judge.invariants.periods import Within
 from quorate.record import power
 from quorate.record.events import Configuration, JournalLine, KnownGap
+from quorate.record.expected_lines import Expected
 from quorate.record.timeline import Record
 from quorate.storage.drbd import SPLIT
 
@@ -48,6 +51,14 @@ def differences(begin: Configuration, end: Configuration) -> Iterator[str]:
 def either(*moments: Within) -> Within:
     """In any of these periods."""
     return lambda record, line: any(moment(record, line) for moment in moments)
+
+
+def covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
+    """Return whether the line is expected. `within` may be a function, such as `either` returns."""
+    within: object = expected.within
+    if callable(within):
+        return within(record, line) and covers(replace(expected, within=()), record, line)
+    return log_errors.covers(expected, record, line)
 
 
 def gaps(record: Record, broken: Sequence[str], sure: Collection[str]) -> dict[str, KnownGap]:

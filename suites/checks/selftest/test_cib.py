@@ -148,11 +148,11 @@ def booted(configuration):
     return cib
 
 
-def scheduled(cib, folder, *events):
-    """Return the CIB after Pacemaker's scheduler has answered the events, and where web runs."""
+def scheduled(cib, folder):
+    """Return the CIB after Pacemaker's scheduler has acted on it, and where web runs."""
     file = folder / "cib.xml"
     file.write_bytes(etree.tostring(cib))
-    command = ["crm_simulate", "--simulate", "--in-place", "--xml-file", file, *events]
+    command = ["crm_simulate", "--simulate", "--in-place", "--xml-file", file]
     text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     return etree.parse(file).getroot(), re.findall(r"\* web\s.* (\w+)\n", text)[-1]
 

@@ -103,7 +103,8 @@ def test_an_error_line_is_held_against_periods_and_patterns():
     [error] = error_lines(logged)
     at_boot, in_fault = old("invariants.moments:at_boot"), old("invariants.moments:in_fault")
     either, expected = old("invariants.moments:either"), old("invariants.expected_errors:Expected")
-    assert [either(at_boot, last)(logged, error) for last in (at_boot, in_fault)] == [False, True]
+    timed = [expected("bad", "", either(at_boot, last)) for last in (at_boot, in_fault)]
+    assert [one.covers(logged, error) for one in timed] == [False, True]
     assert [expected(text, "").covers(logged, error) for text in ("bad", "x")] == [True, False]
 
 

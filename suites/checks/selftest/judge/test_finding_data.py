@@ -14,9 +14,9 @@ from quorate.record.events import Failure, Kept, Triggered
 from quorate.record.finding import Doubt, Finding
 from quorate.record.timeline import Record
 
+from suites.checks.selftest.failover import pacemaker
 from suites.checks.selftest.judge.clients import http_samples
 from suites.checks.selftest.judge.reliable_record import RELIABLE
-from suites.checks.selftest.judge.test_convergence import GOOD
 from suites.checks.selftest.node_events import (
     FENCED,
     clock,
@@ -74,7 +74,7 @@ BREACHES = {
         Finding(rule="I2.peer", subject="web", from_s=6, until_s=6, facts={"node": "alpha"}),
     ),
     "no quorum after the return": (
-        [quorum(8, "bravo", lost=True), recovered(9), view(10, GOOD)],
+        [quorum(8, "bravo", lost=True), recovered(9), view(10, pacemaker("alpha"))],
         Finding(rule="I7.no_quorum", subject="bravo", from_s=8, witnesses=(("journals bravo",),)),
     ),
     "taken over without a confirmation": (
