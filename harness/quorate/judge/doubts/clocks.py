@@ -89,13 +89,24 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
     """Yield a moment at which two journals give different times for the same event.
 
     All members report a membership, and all nodes a fencing. A clock that was set and set back
-    between two readings shows only there.
+    between two readings shows only there. Corosync can form the same membership again within
+    seconds, so a report that the other node made at the same time is no disagreement.
     """
     reports = [(line, line.text) for line in memberships(record)]
     reports += [(line, to) for line, to in confirmations(record) if not _is_busy(record, line)]
-    for (one, what), (other, same) in combinations(reports, 2):
-        apart_s = abs(other.at_s - one.at_s)
-        if what == same and one.node != other.node and MOST_APART_S < apart_s < SAME_EVENT_S:
+    pairs = [
+        (one, other, abs(other.at_s - one.at_s))
+        for (one, what), (other, same) in combinations(reports, 2)
+        if what == same and one.node != other.node
+    ]
+    agreed = {
+        (line, twin.node)
+        for one, other, apart_s in pairs
+        if apart_s <= MOST_APART_S
+        for line, twin in ((one, other), (other, one))
+    }
+    for one, other, apart_s in pairs:
+        if apart_s < SAME_EVENT_S and agreed.isdisjoint([(one, other.node), (other, one.node)]):
             nodes = [one.node, other.node]
             yield Doubt(
                 rule="unseen.disagreement",

@@ -120,3 +120,20 @@ def test_the_fencer_of_a_node_that_boots_may_be_late():
     boot = [power(5, "alpha"), power(6, "alpha", "started"), clock(15, "alpha", 0.01, boot="2")]
     reports = [fenced(20, "bravo", on="arbiter"), fenced(23.5, "bravo", on="alpha", boot="2")]
     assert list(stepped_clocks(record(clock(1, "alpha", 0.01), *boot, *reports))) == []
+
+
+@pytest.mark.parametrize(
+    ("bravo_s", "arbiter_s", "doubts"),
+    [
+        ([10, 14], [10, 14], 0),
+        ([10, 14], [14], 0),
+        ([10], [10, 14], 0),
+        ([10, 14], [11, 15], 0),
+        ([10, 14], [12, 16], 1),
+        ([10, 20], [10, 22], 1),
+    ],
+)
+def test_a_membership_that_is_formed_again_is_no_disagreement(bravo_s, arbiter_s, doubts):
+    reports = [members(at_s, "bravo") for at_s in bravo_s]
+    reports += [members(at_s, "arbiter") for at_s in arbiter_s]
+    assert len([*stepped_clocks(record(reports))]) == doubts
