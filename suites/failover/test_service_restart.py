@@ -5,6 +5,9 @@ from quorate import RestartedService, nobody_fenced_but, runs_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.process]
 
+PROBES_S = 30
+"""The probes of a node took 21 s in emulation."""
+
 
 @pytest.mark.returns
 def test_guest_moves_when_corosync_is_restarted_on_its_node(
@@ -13,11 +16,20 @@ def test_guest_moves_when_corosync_is_restarted_on_its_node(
     """Given a guest on a data node,
     when Corosync is restarted there, and Pacemaker with it,
     then the guest stops in order and serves on the other data node in time, no acknowledged write
-    is lost, the other guest is not disturbed, nobody is fenced, and the node rejoins.
+    is lost, the other guest is not disturbed, nobody is fenced, and the node rejoins. The guest
+    is late if the node is back before it has started.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.planned_move.hit)
     bystander.require(objectives.planned_move.bystander)
+    cluster.known_gap(
+        "limit.reads limit.writes",
+        "Pacemaker starts no guest until it has probed a node that has returned",
+        "put the node into standby before an upgrade, and let its guests move first",
+        subject=rf"planned_move\.hit {guest}(\..+)?",
+        most=objectives.planned_move.hit.writes.longest_s + PROBES_S,
+        strict=False,
+    )
 
     with inject(RestartedService(host, "corosync")):
         cluster.wait_until(runs_on(guest, cluster.peer_of(host)) & nobody_fenced_but())

@@ -7,6 +7,9 @@ from quorate import Condition, DroppedTraffic, every, runs_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
+LONGEST_S = 240
+"""Writes were out for 158 s when 23 memberships in a row did not last."""
+
 
 @pytest.mark.parametrize("ways", [2, 1], ids=["both ways", "one way"])
 @pytest.mark.returns
@@ -17,7 +20,8 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
     when the data nodes do not hear each other on both, or one does not hear the other, but both
     hear the arbitrator,
     then one of them is fenced and the other one runs all guests, and all nodes are members again
-    when they hear each other (f3: group messages hung for ever).
+    when they hear each other (f3: group messages hung for ever). That should take as long as after
+    an isolation. In some runs it takes minutes.
 
         host ═╳═ peer
           ╲      ╱
@@ -28,6 +32,14 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
 
     for client in clients.values():
         client.require(objectives.isolation.hit)
+    cluster.known_gap(
+        "limit.phase limit.reads limit.writes I4.stayed",
+        "Corosync forms one membership after the other while the arbitrator hears both sides, and"
+        " Pacemaker fences only when one of them lasts",
+        "switch one of the data nodes off",
+        most=LONGEST_S,
+        strict=False,
+    )
 
     with ExitStack() as deaf:
         for node, peer in [(one, other), (other, one)][:ways]:

@@ -192,6 +192,7 @@ class Cluster:
         *,
         subject: str = "",
         most: float | None = None,
+        strict: bool = True,
         pattern: str = "",
     ) -> None:
         """State a promise that the stack under test cannot keep in this test.
@@ -201,7 +202,8 @@ class Cluster:
         expression for the whole name of the guest, store or action, and may begin with the name of
         the objective. `most` is the largest value. Such a finding is reported as a known gap, and
         does not fail the test. If the cluster returns without one, the test fails: the gap has
-        closed. A second copy of a guest, a second primary and a lost write are never known gaps.
+        closed. For a race that the stack loses only now and then, give `strict=False`. A second
+        copy of a guest, a second primary and a lost write are never known gaps.
         `why` is the fact of the stack behind it, `remedy` what a person can do about it.
 
         Deprecated: `pattern`, or a first argument that names no rule, is searched in the sentence
@@ -226,7 +228,13 @@ class Cluster:
             warnings.warn(message, OldName, stacklevel=2)
         re.compile(pattern or subject)
         gap = KnownGap(
-            rule=rule, subject=subject, most=most, pattern=pattern, why=why, remedy=remedy
+            rule=rule,
+            subject=subject,
+            most=most,
+            strict=strict,
+            pattern=pattern,
+            why=why,
+            remedy=remedy,
         )
         self.timeline.note(gap)
 

@@ -1,7 +1,7 @@
 """Known gaps: promises that the stack under test cannot keep. A test states each with its reason.
 
-A known gap does not fail a test, and the report names it. It is strict: a test that ends well
-without it fails, so that a gap that has closed is noticed.
+A known gap does not fail a test, and the report names it. A test that ends well without a strict
+one fails, so that a gap that has closed is noticed.
 """
 
 import re
@@ -26,7 +26,7 @@ def gap_of(record: Record, finding: Finding) -> KnownGap | None:
 def closed(record: Record, found: Sequence[Finding]) -> Iterator[Finding]:
     """Yield each known gap that a test which saw the return of the cluster did not meet."""
     for gap in record.of(KnownGap) if record.of(Recovered) else ():
-        if not any(_covers(gap, finding) for finding in found):
+        if gap.strict and not any(_covers(gap, finding) for finding in found):
             yield Finding(rule="gap_closed", facts={"why": gap.why})
 
 

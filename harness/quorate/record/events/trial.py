@@ -167,6 +167,8 @@ class KnownGap(Event):
     """The fact of the stack behind it."""
     remedy: str
     """What a person can do about it."""
+    strict: bool = True
+    """Whether each run meets it. A race that the stack loses only now and then is not strict."""
 
 
 class FencingAllowed(Event):

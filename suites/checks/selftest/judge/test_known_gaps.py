@@ -41,6 +41,13 @@ def test_a_gap_that_has_closed_fails_the_test():
     assert (found.verdict, texts(found.broken)) == (Verdict.FAIL, (CLOSED,))
 
 
+def test_a_race_that_the_stack_wins_closes_no_gap():
+    race = KnownGap(at_s=1, rule="limit", strict=False, why="a race", remedy="none")
+    assert judged(race).verdict is Verdict.PASS
+    assert judged(allowed(10), race).verdict is Verdict.PASS
+    assert judged(race.model_copy(update={"strict": True})).verdict is Verdict.FAIL
+
+
 def test_a_test_that_did_not_end_well_closes_no_gap():
     found = judged(gap("^I4: "), failure("web is nowhere", "cluster"), ended_well=False)
     assert CLOSED not in texts(found.broken)
