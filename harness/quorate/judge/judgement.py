@@ -27,7 +27,7 @@ class Part(BaseModel):
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, allow_inf_nan=False)
 
-    plain = former.method("plain", "quorate.former_judge.plain")
+    plain = former.method("plain", "quorate.former.judge.plain")
 
 
 class Outage(Part):
@@ -124,7 +124,7 @@ class Judgement(Part):
     performance: tuple[Performance, ...] = ()
     """Under each fault, in order."""
 
-    unfit = former.attribute("unfit", "quorate.former_judge.doubted")
+    unfit = former.attribute("unfit", "quorate.former.judge.doubted")
     of = former.method("StoredVerdict.of", "copy.copy")
 
     @property

@@ -43,4 +43,4 @@ class Expected:
     beside: str = ""
     """If given, a line that the same node must log at about that time, as a regular expression."""
 
-    covers = former.method("covers", "quorate.former_records.covers")
+    covers = former.method("covers", "quorate.former.records.covers")

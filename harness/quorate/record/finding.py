@@ -32,9 +32,9 @@ class Finding(BaseModel):
     """Who saw it, if a gap or an error of these alone could look the same. Each would do alone."""
 
     __str__ = former.method("str", "quorate.report.sentences.sentence")
-    invariant = former.attribute("invariant", "quorate.former_judge.number")
-    evidence = former.attribute("evidence", "quorate.former_judge.evidence")
-    sure = former.attribute("sure", "quorate.former_judge.is_sure")
+    invariant = former.attribute("invariant", "quorate.former.judge.number")
+    evidence = former.attribute("evidence", "quorate.former.judge.evidence")
+    sure = former.attribute("sure", "quorate.former.judge.is_sure")
 
     def is_of(self, *rules: str) -> bool:
         """Return whether it belongs to one of these rules.

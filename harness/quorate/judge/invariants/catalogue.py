@@ -48,7 +48,7 @@ class Invariant:
     check: Callable[[Record], Iterator[Finding]]
     """Yields a finding for each breach."""
 
-    sure = former.attribute("sure", "quorate.former_records.always_sure")
+    sure = former.attribute("sure", "quorate.former.records.always_sure")
     violations = former.renamed("violations", "check")
 
 

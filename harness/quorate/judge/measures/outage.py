@@ -48,7 +48,7 @@ class Outage:
     after_s: float | None = None
     """Seconds from the first fault to the beginning of the outage; None without a fault."""
 
-    plain = former.method("plain", "quorate.former_judge.plain")
+    plain = former.method("plain", "quorate.former.judge.plain")
 
     @property
     def length(self) -> timedelta:

@@ -60,7 +60,7 @@ class Performance:
     """What gave way from the injection to that of the next fault: services with an outage, failures
     that Pacemaker noticed, programs that the kernel ended to free memory, lost nodes."""
 
-    plain = former.method("plain", "quorate.former_judge.plain")
+    plain = former.method("plain", "quorate.former.judge.plain")
 
 
 def performance(record: Record) -> Iterator[Performance]:

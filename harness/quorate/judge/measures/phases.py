@@ -32,7 +32,7 @@ class Phase:
     begin: Moment
     end: Moment
 
-    plain = former.method("plain", "quorate.former_judge.plain")
+    plain = former.method("plain", "quorate.former.judge.plain")
 
     @property
     def length(self) -> timedelta:

@@ -86,7 +86,7 @@ def renamed(old: str, new: str) -> property:
 @cache
 def moved() -> dict[str, list[str]]:
     """Return the modules that now have the names of a module that was merged or split."""
-    table = tomllib.loads((PACKAGE / "former.toml").read_text(encoding="utf-8"))
+    table = tomllib.loads((PACKAGE / "former/modules.toml").read_text(encoding="utf-8"))
     return {
         f"{package}.{module}": [f"quorate.{home}" for home in homes.split()]
         for package, modules in table.items()

@@ -1,4 +1,4 @@
-"""What version 0.1.0 read from a record, in the forms that it had. See former.py."""
+"""What version 0.1.0 read from a record, in the forms that it had."""
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace

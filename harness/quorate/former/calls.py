@@ -1,4 +1,4 @@
-"""Functions and classes of version 0.1.0 that Quorate itself no longer needs. See former.py."""
+"""Functions and classes of version 0.1.0 that Quorate itself no longer needs."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""The judge as version 0.1.0 had it, with sentences instead of findings. See former.py."""
+"""The judge as version 0.1.0 had it, with sentences instead of findings."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass
