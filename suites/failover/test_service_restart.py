@@ -27,7 +27,7 @@ def test_guest_moves_when_corosync_is_restarted_on_its_node(
         "Pacemaker starts no guest until it has probed a node that has returned",
         "put the node into standby before an upgrade, and let its guests move first",
         subject=rf"planned_move\.hit {guest}(\..+)?",
-        most=objectives.planned_move.hit.writes.longest_s + PROBES_S,
+        most=objectives.planned_move.hit.limits.writes.longest_s + PROBES_S,
         strict=False,
     )
 
