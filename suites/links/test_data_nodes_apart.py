@@ -8,7 +8,7 @@ from quorate import Condition, DroppedTraffic, every, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
 LONGEST_S = 240
-"""Writes were out for 158 s when 23 memberships in a row did not last."""
+"""In four runs, writes were out for 74 to 219 s. See docs/findings.md."""
 
 
 @pytest.mark.parametrize("ways", [2, 1], ids=["both ways", "one way"])
@@ -21,7 +21,7 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
     hear the arbitrator,
     then one of them is fenced and the other one runs all guests, and all nodes are members again
     when they hear each other (f3: group messages hung for ever). That should take as long as after
-    an isolation. In some runs it takes minutes.
+    an isolation. In most runs it takes minutes.
 
         host ═╳═ peer
           ╲      ╱
