@@ -202,7 +202,7 @@ class Cluster:
         expression for the whole name of the guest, store or action, and may begin with the name of
         the objective. `most` is the largest value. Such a finding is reported as a known gap, and
         does not fail the test. If the cluster returns without one, the test fails: the gap has
-        closed. For a race that the stack loses only now and then, give `strict=False`. A second
+        closed. For a race that the stack loses only in some runs, give `strict=False`. A second
         copy of a guest, a second primary and a lost write are never known gaps.
         `why` is the fact of the stack behind it, `remedy` what a person can do about it.
 

@@ -168,7 +168,7 @@ class KnownGap(Event):
     remedy: str
     """What a person can do about it."""
     strict: bool = True
-    """Whether each run meets it. A race that the stack loses only now and then is not strict."""
+    """Whether each run meets it. A race that the stack loses only in some runs is not strict."""
 
 
 class FencingAllowed(Event):
