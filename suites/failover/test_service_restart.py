@@ -1,7 +1,7 @@
 """An unattended upgrade restarts the cluster's services under the guests (f20)."""
 
 import pytest
-from quorate import RestartedService, nobody_fenced_but, runs_on
+from quorate import RestartedService, nobody_fenced_but, stopped_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.process]
 
@@ -10,14 +10,14 @@ PROBES_S = 30
 
 
 @pytest.mark.returns
-def test_guest_moves_when_corosync_is_restarted_on_its_node(
+def test_guest_serves_again_when_corosync_is_restarted_on_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
     when Corosync is restarted there, and Pacemaker with it,
-    then the guest stops in order and serves on the other data node in time, no acknowledged write
-    is lost, the other guest is not disturbed, nobody is fenced, and the node rejoins. The guest
-    is late if the node is back before it has started.
+    then the guest stops in order and serves again in the time of a planned move, no acknowledged
+    write is lost, the other guest is not disturbed, nobody is fenced, and the node rejoins. If the
+    node is back before the guest has started, the guest is late, and may start on either node.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.planned_move.hit)
@@ -32,5 +32,6 @@ def test_guest_moves_when_corosync_is_restarted_on_its_node(
     )
 
     with inject(RestartedService(host, "corosync")):
-        cluster.wait_until(runs_on(guest, cluster.peer_of(host)) & nobody_fenced_but())
+        cluster.wait_until(stopped_on(guest, host))
         probe.wait_until_answered()
+        cluster.wait_until(nobody_fenced_but())
