@@ -22,6 +22,14 @@ def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
         [stopped_on(guest, cluster.peer_of(cluster.host_of(guest))) for guest in guests],
     )
     expect_failed_stop(cluster, *cluster.target.plan.data_nodes)
+    name = f"({'|'.join(guest.name for guest in guests)})"
+    cluster.known_gap(
+        "I8.failure I8.fail_count",
+        "a new DC does not know of a stop that is under way, so its monitor misses the guest",
+        "the guest starts again by itself; crm_resource --cleanup removes the failure",
+        subject=rf"{name}_monitor_\d+ on \S+: Not running|fail-count-{name}#monitor_.*: 1",
+        strict=False,
+    )
     nobody_fenced = not_rebooted(cluster.status())
 
     with ExitStack() as apart:
