@@ -15,6 +15,9 @@ AROUND_S = 1.0
 """Time before and after a period whose speed counts as that of the period. The speed is measured
 once a second. With 5 s, the cluster was blamed for a stutter of this machine, in which both guests
 did not answer for two seconds."""
+LEAST_PRESENT = 0.25
+"""Share of a period's measurements that a node must have for its speed to count. A node that loses
+its power as an outage begins says nothing about the minutes that follow."""
 
 
 @once
@@ -52,7 +55,8 @@ def needed(record: Record, begin_s: float, end_s: float) -> float:
     for load in record.of(NodeLoad):
         if begin_s <= load.at_s <= end_s:
             took_ms[load.node].append(load.calculation_ms)
-    measured_ms = min(map(_usual, took_ms.values()), default=0.0)
+    least = LEAST_PRESENT * max(map(len, took_ms.values()), default=0)
+    measured_ms = min((_usual(own) for own in took_ms.values() if len(own) >= least), default=0.0)
     reference_ms = record.opened.calculation_ms
     return measured_ms / reference_ms if measured_ms and reference_ms else 1.0
 

@@ -43,6 +43,12 @@ def test_it_is_the_speed_against_that_of_the_limits(loads, expected):
     assert slowness(of(loads)) == pytest.approx(expected)
 
 
+@pytest.mark.parametrize(("seconds", "expected"), [(4, 1.2), (5, 4.0)])
+def test_a_node_counts_if_it_was_there_for_a_quarter_of_the_time(seconds, expected):
+    survivor = [load(1 + second, 4.0) for second in range(seconds)]
+    assert slowness(of([load(1, 1.2, "alpha"), *survivor])) == pytest.approx(expected)
+
+
 @pytest.mark.parametrize("taker", ["strangers", "stolen"])
 def test_processor_time_that_others_took_is_slowness(taker):
     """A processor at three quarters of its time, which needs 1.2 times as long for each step."""
