@@ -10,7 +10,7 @@ PROBES_S = 30
 
 
 @pytest.mark.returns
-def test_guest_serves_again_when_corosync_is_restarted_on_its_node(
+def test_guest_moves_when_corosync_is_restarted_on_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
