@@ -7,6 +7,7 @@ the healthy cluster.
 
     python -m suites.checks.prove                 # all broken clusters
     python -m suites.checks.prove stickiness-0    # one of them
+    python -m suites.checks.prove healthy         # the tests of all, on the healthy cluster
     python -m suites.checks.prove --accel tcg     # options after the names are passed to pytest
 """
 
@@ -14,7 +15,7 @@ import re
 import subprocess
 import sys
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 
@@ -112,12 +113,23 @@ def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proo
     return proof
 
 
-def proofs(changes: Sequence[Change], options: Sequence[str]) -> list[Proof]:
-    """Run the tests of all changes, at last on the healthy cluster."""
-    selections = dict.fromkeys(tuple(change.test) for change in changes)
+def proofs(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
+    """Run the tests of these broken clusters, at last on the healthy one.
+
+    If `healthy` is among the names, it gets the tests of all broken clusters.
+    """
+    changes = [load_change(name) for name in names if name != HEALTHY]
+    tested = map(load_change, broken_names()) if HEALTHY in names else changes
+    selections = dict.fromkeys(tuple(change.test) for change in tested)
     tests = dict.fromkeys(test for selection in selections for test in tests_of(selection))
-    broken = [prove(c.name, wanted_of(c), [*options, *c.test, *_broken(c)]) for c in changes]
-    return [*broken, prove(HEALTHY, [], [*options, *tests])]
+    for change in changes:
+        yield prove(change.name, wanted_of(change), [*options, *change.test, *_broken(change)])
+    yield prove(HEALTHY, [], [*options, *tests])
+
+
+def broken_names() -> list[str]:
+    """Return the names of all broken clusters."""
+    return sorted(file.stem for file in BROKEN.iterdir())
 
 
 def tests_of(selection: Sequence[str]) -> list[str]:
@@ -155,16 +167,21 @@ def table(found: Iterable[Proof]) -> Table:
 def main(arguments: Sequence[str]) -> int:
     """Prove these broken clusters, or all. Return 1 unless all are caught and healthy is green."""
     names = [*takewhile(lambda word: not word.startswith("-"), arguments)]
-    known = sorted(file.stem for file in BROKEN.iterdir())
+    known = [*broken_names(), HEALTHY]
+    found: list[Proof] = []
     try:
         if unknown := [name for name in names if name not in known]:
             raise InputError(f"no broken cluster {unknown[0]!r}; write one of {', '.join(known)}")
-        found = proofs([load_change(name) for name in names or known], arguments[len(names) :])
+        for proof in proofs(names or known, arguments[len(names) :]):
+            found.append(proof)  # noqa: PERF402 - an interrupt keeps those that are done
     except InputError as error:
         print(f"quorate: {error}", file=sys.stderr)
         return Exit.USAGE
     except KeyboardInterrupt:
-        print("prove: interrupted; to go on, name the broken clusters that are left")
+        Console(width=WIDTH).print(table(found))
+        done = {proof.cluster for proof in found}
+        left = [name for name in names or known if name not in done] or [HEALTHY]
+        print(f"prove: interrupted; to go on: python -m suites.checks.prove {' '.join(left)}")
         return Exit.INTERRUPTED
     Console(width=WIDTH).print(table(found))
     return int(not all(proof.holds for proof in found))

@@ -97,6 +97,38 @@ def test_a_cluster_that_is_not_caught_is_an_error(runs, capsys, monkeypatch):
     assert capsys.readouterr().out.count("NOT CAUGHT") == 1
 
 
+def test_healthy_by_name_gets_the_tests_of_all_broken_clusters(runs, monkeypatch):
+    monkeypatch.setattr(module, "tests_of", lambda selection: selection[:1])
+    assert module.main(["cache-unsafe", "healthy"]) == 0
+    assert [run[0] for run in runs] == ["cache-unsafe", "healthy"]
+    assert {"suites/failover", "suites/capacity"} < set(runs[-1])
+
+
+@pytest.mark.parametrize(
+    ("names", "at", "left"),
+    [
+        ([], "two-node", "two-node healthy"),
+        ([], "healthy", "healthy"),
+        (["cache-unsafe", "one-ring", "two-node"], "one-ring", "one-ring two-node"),
+        (["cache-unsafe"], "healthy", "healthy"),
+    ],
+)
+def test_an_interrupted_run_shows_what_is_done_and_names_what_is_left(
+    names, at, left, monkeypatch, capsys
+):
+    def prove(name, wanted, _):
+        if name == at:
+            raise KeyboardInterrupt
+        return Proof(name, tuple(wanted), (), 1, 1.0)
+
+    monkeypatch.setattr(module, "prove", prove)
+    monkeypatch.setattr(module, "tests_of", lambda _: ["one"])
+    assert module.main(names) == Exit.INTERRUPTED
+    *shown, last = capsys.readouterr().out.splitlines()
+    assert "cache-unsafe" in "".join(shown)
+    assert last == f"prove: interrupted; to go on: python -m suites.checks.prove {left}"
+
+
 def test_the_status_of_a_run_is_that_of_its_proof(monkeypatch, tmp_path):
     monkeypatch.setattr(module, "LATEST", tmp_path)
     monkeypatch.setattr(module, "run_pytest", lambda *_, **__: Exit.INVALID)
