@@ -217,18 +217,29 @@ def test_each_node_gives_pacemaker_and_the_guests_their_share_of_a_busy_processo
     for unit, weight in (("system.slice", 50), ("pacemaker.service", 100)):
         lab.shell.answer(f"^systemctl set-property {unit} CPUWeight={weight}$")
         lab.shell.answer(f"^systemctl show .*=CPUWeight {unit}$", f"{weight}\n")
+    lab.shell.answer(f"^sysctl --load={processor.TURN_FILE}$")
+    lab.shell.answer("^sysctl --values kernel.sched_rr_timeslice_ms$", "4\n")
     processor.install(lab)
     processor.verify(lab)
+    assert lab.shell.files["arbiter", processor.TURN_FILE] == b"kernel.sched_rr_timeslice_ms = 4\n"
     of_slice = {name for name, command in lab.shell.asked if "system.slice" in command}
     assert of_slice == {"alpha", "bravo"}
     assert {name for name, _ in lab.shell.asked} == {"alpha", "bravo", "arbiter"}
 
 
-def test_a_node_with_another_share_is_named(lab):
+@pytest.mark.parametrize(
+    ("asked", "error"),
+    [
+        ("CPUWeight system.slice", r"system\.slice .* weight 100 instead of 50"),
+        ("sched_rr_timeslice_ms", r"kernel\.sched_rr_timeslice_ms is 100 instead of 4"),
+    ],
+)
+def test_a_node_with_another_share_is_named(lab, asked, error):
+    lab.shell.answer("sched_rr_timeslice_ms", "4\n")
     lab.shell.answer("CPUWeight system.slice", "50\n")
     lab.shell.answer("CPUWeight pacemaker.service", "100\n")
-    lab.shell.answer("CPUWeight system.slice", "100\n", on="bravo")
-    with pytest.raises(ShellError, match=r"bravo: system\.slice .* weight 100 instead of 50"):
+    lab.shell.answer(asked, "100\n", on="bravo")
+    with pytest.raises(ShellError, match=f"bravo: {error}"):
         processor.verify(lab)
 
 
