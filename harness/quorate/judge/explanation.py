@@ -16,8 +16,16 @@ from quorate.record.timeline import Record
 
 SURE = ("I1", "I2", "I5", "I7.copies", "I7.changed", "I7.unequal", "limit.lost_writes")
 """No lack of processors creates a second copy, loses a write or changes a file."""
-DELIBERATE = ("I3.early", "I3.unconfirmed", "I7.setting", "I8.constraint", "I8.trace", "I10")
-"""What a cluster or a person decides to do. Lack of time only delays it."""
+DELIBERATE = (
+    "I3.early",
+    "I3.unconfirmed",
+    "I7.setting",
+    "I8.constraint",
+    "I8.failure.setup",
+    "I8.trace",
+    "I10",
+)
+"""What a cluster or a person decides to do, or has set up. Lack of time only delays it."""
 AFTER_S = 20.0
 """Time from a disturbance to its effect. An emulated cluster needs 9 to 12 s to notice a lost node
 and to fence it."""

@@ -79,6 +79,7 @@ class Barred:
     resource: str
     node: str
     reason: str
+    """The fail count, or one of `Pacemaker.failures` that Pacemaker does not try again."""
 
 
 @dataclass(frozen=True)

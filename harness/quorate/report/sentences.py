@@ -280,6 +280,7 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "I7.copies": "{subject}: its disk's copies differ at byte {value:.0f}",
     "I8.constraint": "left behind: {subject}",
     "I8.failure": "left behind: {subject}",
+    "I8.failure.setup": "left behind: {subject}",
     "I8.fail_count": "left behind on {node}: {subject}",
     "I8.trace": "left behind on {node}: {subject}",
     "I9.line": _log_line,

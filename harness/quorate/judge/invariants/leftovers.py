@@ -37,8 +37,12 @@ def _ids(configurations: Mapping[str, Configuration], view: Pacemaker) -> set[st
 
 
 def _failures(before: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
-    new = (failure for failure in view.failures if failure not in before.failures)
-    return (Finding(rule="I8.failure", subject=failure) for failure in new)
+    """Yield each new failure. One that bars its resource at once is a mistake of the setup."""
+    for_good = {bar.reason for bar in view.barred}
+    for failure in view.failures:
+        if failure not in before.failures:
+            rule = "I8.failure.setup" if failure in for_good else "I8.failure"
+            yield Finding(rule=rule, subject=failure)
 
 
 def _constraints(ids: set[str]) -> Iterator[Finding]:

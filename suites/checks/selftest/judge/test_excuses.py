@@ -15,7 +15,7 @@ from quorate.record.events import (
     NodeLoad,
     Write,
 )
-from quorate.record.status import Fencing
+from quorate.record.status import Barred, Fencing
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.doctored import at, boot_of, changed, honest, with_events
@@ -110,6 +110,14 @@ def test_load_explains_a_final_state_only_if_it_began_with_the_load(name):
 def test_load_explains_a_failed_action_that_came_with_it(since_s, expected):
     record = under_load(views(50, failures=(FAILED,)), since_s, since_s + 6)
     assert unexplained(record) == expected
+
+
+@pytest.mark.parametrize(
+    ("reason", "expected"), [(FAILED, "I8.failure.setup"), ("its fail count is 3", Verdict.INVALID)]
+)
+def test_no_load_explains_that_an_agent_is_not_configured(reason, expected):
+    failed = views(50, failures=(FAILED,), barred=(Barred("web", "bravo", reason),))
+    assert unexplained(under_load(failed, 45, 51)) == expected
 
 
 def test_load_at_any_time_explains_a_fail_count_because_nobody_knows_its_time():
