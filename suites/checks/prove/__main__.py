@@ -87,9 +87,11 @@ class Proof:
 
     @property
     def result(self) -> str:
-        """`ok`, or what is wrong."""
+        """`ok`, or what is wrong. An invalid run says nothing about the cluster or the tests."""
         if self.holds:
             return "ok"
+        if self.status == Exit.INVALID:
+            return "INVALID"
         return "NOT GREEN" if self.cluster == HEALTHY else "NOT CAUGHT"
 
 

@@ -152,6 +152,11 @@ def test_a_healthy_cluster_that_is_not_green_is_marked():
     assert "NOT GREEN" in console.export_text()
 
 
+@pytest.mark.parametrize("cluster", ["bad", "healthy"])
+def test_an_invalid_run_blames_neither_the_tests_nor_the_cluster(cluster):
+    assert Proof(cluster, (I5,), (LOST,), Exit.INVALID, 1.0).result == "INVALID"
+
+
 def test_options_reach_each_run(runs):
     module.main(["cache-unsafe", "--set", "clock_rate=0.5"])
     assert [run[1:3] for run in runs] == [("--set", "clock_rate=0.5")] * 2
