@@ -83,7 +83,9 @@ def test_a_member_that_is_gone_is_missed():
 @pytest.mark.parametrize(("status", "count"), [("success", 0), ("failed", 0), ("pending", 1)])
 def test_no_fencing_may_be_under_way(status, count):
     fencings = (Fencing("alpha", "reboot", status, ""),)
-    assert len(seen(GOOD, replace(GOOD, fencings=fencings))) == count
+    found = seen(GOOD, replace(GOOD, fencings=fencings))
+    assert len(found) == count
+    assert all("alpha" in text for text in found)
 
 
 def test_a_cluster_needs_a_dc_and_may_not_be_left_in_maintenance():
