@@ -12,6 +12,7 @@ the healthy cluster.
 """
 
 import re
+import shlex
 import subprocess
 import sys
 import time
@@ -169,12 +170,13 @@ def table(found: Iterable[Proof]) -> Table:
 def main(arguments: Sequence[str]) -> int:
     """Prove these broken clusters, or all. Return 1 unless all are caught and healthy is green."""
     names = [*takewhile(lambda word: not word.startswith("-"), arguments)]
+    options = arguments[len(names) :]
     known = [*broken_names(), HEALTHY]
     found: list[Proof] = []
     try:
         if unknown := [name for name in names if name not in known]:
             raise InputError(f"no broken cluster {unknown[0]!r}; write one of {', '.join(known)}")
-        for proof in proofs(names or known, arguments[len(names) :]):
+        for proof in proofs(names or known, options):
             found.append(proof)  # noqa: PERF402 - an interrupt keeps those that are done
     except InputError as error:
         print(f"quorate: {error}", file=sys.stderr)
@@ -183,7 +185,8 @@ def main(arguments: Sequence[str]) -> int:
         Console(width=WIDTH).print(table(found))
         done = {proof.cluster for proof in found}
         left = [name for name in names or known if name not in done] or [HEALTHY]
-        print(f"prove: interrupted; to go on: python -m suites.checks.prove {' '.join(left)}")
+        command = shlex.join(["python", "-m", "suites.checks.prove", *left, *options])
+        print(f"prove: interrupted; to go on: {command}")
         return Exit.INTERRUPTED
     Console(width=WIDTH).print(table(found))
     return int(not all(proof.holds for proof in found))

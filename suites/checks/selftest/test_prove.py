@@ -110,7 +110,7 @@ def test_healthy_by_name_gets_the_tests_of_all_broken_clusters(runs, monkeypatch
         ([], "two-node", "two-node healthy"),
         ([], "healthy", "healthy"),
         (["cache-unsafe", "one-ring", "two-node"], "one-ring", "one-ring two-node"),
-        (["cache-unsafe"], "healthy", "healthy"),
+        (["cache-unsafe", "--set", "clock_rate=0.5"], "healthy", "healthy --set clock_rate=0.5"),
     ],
 )
 def test_an_interrupted_run_shows_what_is_done_and_names_what_is_left(

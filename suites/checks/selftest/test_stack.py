@@ -217,11 +217,12 @@ def test_each_node_gives_pacemaker_and_the_guests_their_share_of_a_busy_processo
     for unit, weight in (("system.slice", 50), ("pacemaker.service", 100)):
         lab.shell.answer(f"^systemctl set-property {unit} CPUWeight={weight}$")
         lab.shell.answer(f"^systemctl show .*=CPUWeight {unit}$", f"{weight}\n")
-    lab.shell.answer(f"^sysctl --load={processor.TURN_FILE}$")
+    lab.shell.answer(f"^sysctl --load={processor.SYSCTL_FILE}$")
     lab.shell.answer("^sysctl --values kernel.sched_rr_timeslice_ms$", "4\n")
     processor.install(lab)
     processor.verify(lab)
-    assert lab.shell.files["arbiter", processor.TURN_FILE] == b"kernel.sched_rr_timeslice_ms = 4\n"
+    written = lab.shell.files["arbiter", processor.SYSCTL_FILE]
+    assert written == b"kernel.sched_rr_timeslice_ms = 4\n"
     of_slice = {name for name, command in lab.shell.asked if "system.slice" in command}
     assert of_slice == {"alpha", "bravo"}
     assert {name for name, _ in lab.shell.asked} == {"alpha", "bravo", "arbiter"}
