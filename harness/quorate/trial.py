@@ -11,6 +11,7 @@ from quorate.cluster.cluster import Broken, Cluster
 from quorate.cluster.conditions import nothing_failed, settled
 from quorate.errors import ClusterError, Invalid, LabError, first_line
 from quorate.judge.doubts.load import MOST_STRANGERS_BEFORE, WINDOW_S, too_busy
+from quorate.judge.doubts.slowness import slowness
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
@@ -186,6 +187,7 @@ class Trial:
             self._timeline.close()
             self._judgement = judge(self._timeline.record())
             write_verdict(self.folder, self._judgement)
+            self._report_slowness(self._judgement)
         return self._judgement
 
     def describe(self) -> dict[str, str]:
@@ -271,6 +273,15 @@ class Trial:
             except Timeout:
                 raise Invalid("; ".join(unfit)) from None
             self._verify()
+
+    def _report_slowness(self, judgement: Judgement) -> None:
+        """Let the target slow down after an invalid test.
+
+        Slower clocks are no remedy for other programs. And a new cluster ends the frozen ones.
+        """
+        strangers = any(doubt.is_of("load.strangers") for doubt in judgement.doubts)
+        if judgement.verdict is Verdict.INVALID and not strangers and not self._freeze:
+            self._cluster.target.baseline.slow_down(slowness(self._timeline.record()))
 
     def _raise(self, judgement: Judgement) -> None:
         if judgement.verdict is Verdict.INVALID:

@@ -6,8 +6,10 @@ before the next one. A cluster that does not settle any more is built anew.
 
 from collections.abc import Callable
 
+from quorate.build.clock_rate import ClockRate
 from quorate.build.settle import LAB_ERRORS, put_in_order
 from quorate.errors import LabError, first_line
+from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab import Lab
 from quorate.progress import log, reporter
 
@@ -18,9 +20,10 @@ class LabBaseline:
     """See `Baseline`."""
 
     def __init__(self, lab: Lab, build: Callable[[], None], *, restores: bool) -> None:
-        """`build` makes a new cluster, without a checkpoint."""
+        """`build` makes a new cluster at the fitting rate, and saves it if this `restores`."""
         self.broken: str | None = None
         self.restores = restores
+        self.clock_rate = ClockRate(lab)
         self._lab = lab
         self._build = build
         self._distrusted = ""
@@ -35,7 +38,10 @@ class LabBaseline:
     def begin_test(self) -> None:
         """See `Baseline.begin_test`."""
         touched, self._touched = self._touched, True
-        if self.restores and self._distrusted:
+        if touched and self.clock_rate.fitting() < self._lab.plan.clock_rate:
+            self._distrusted = ""
+            self.build()
+        elif self.restores and self._distrusted:
             self.go_without(self._distrusted)
         elif touched and self.restores:
             try:
@@ -59,13 +65,15 @@ class LabBaseline:
         self.build()
 
     def build(self) -> None:
-        """Make a new cluster, without a checkpoint.
+        """Make a new cluster.
 
         Raises:
             LabError: it cannot be built.
         """
         try:
             self._build()
+        except Unrestorable as error:
+            self.go_without(first_line(error))
         except LAB_ERRORS as error:
             raise LabError(f"the cluster cannot be built: {first_line(error)}") from None
 
@@ -74,6 +82,10 @@ class LabBaseline:
         self._distrusted = why
         if not self.restores:
             self.broken = why
+
+    def slow_down(self, slowness: float) -> None:
+        """See `Baseline.slow_down`."""
+        self.clock_rate.lower(slowness)
 
     def freeze(self, name: str) -> None:
         """See `Baseline.freeze`."""

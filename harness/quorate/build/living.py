@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
 
 from quorate.build.baseline import LabBaseline
+from quorate.build.clock_rate import ClockRate
 from quorate.build.component import build, digest, load_stack
 from quorate.build.settle import AGAIN, LAB_ERRORS, clean_history, verify, verify_serving
 from quorate.build.upgrade import upgrade, with_versions
@@ -13,10 +14,10 @@ from quorate.changes.derive import derive
 from quorate.errors import ClusterError, InputError, LabError, first_line
 from quorate.host.checks import Verdict
 from quorate.host.doctor import speed_at
-from quorate.lab.checkpoint import Unrestorable
+from quorate.lab.checkpoint import Checkpoint, Unrestorable
 from quorate.lab.lab import Lab
 from quorate.observe.agent_control import AgentControl, agent_digest
-from quorate.plan.load import Overlay, resolve
+from quorate.plan.load import Overlay
 from quorate.plan.plan import Acceleration, Plan
 from quorate.progress import log, reporter
 from quorate.runs.run_folder import milestones
@@ -24,6 +25,7 @@ from quorate.waiting import wait_for
 
 EQUAL = timedelta(seconds=30)
 """A write may be in flight to one copy while both are read."""
+TOO_SLOW = "this machine was too slow for a test; `--set clock_rate=RATE` chooses another"
 ReadPlan = Callable[[Mapping[str, Overlay]], Plan]
 """Reads the plan with the overlays of changes, by their names."""
 
@@ -43,24 +45,17 @@ def living_cluster(
     unchanged = lab.plan
 
     def make() -> None:
-        lab.plan = unchanged
-        resolve(unchanged, lab.state.plan)
-        _build(lab, keep=keep)
+        _use(lab, unchanged, baseline.clock_rate)
+        if baseline.restores:
+            _restore_or_build(lab, keep=keep)
+        else:
+            _build(lab, keep=keep)
         if changes:
-            _change(lab, changes, changed, saves=False)
+            _change(lab, changes, changed, saves=baseline.restores)
 
     lab.baseline = baseline = LabBaseline(lab, make, restores=restores)
-    if not restores:
-        baseline.build()
-        return
     try:
-        if not _resumed(lab, keep=keep):
-            with lab.state.building():
-                if not _taken_over(lab, keep=keep):
-                    _build(lab, keep=keep)
-                    _save(lab)
-        if changes:
-            _change(lab, changes, changed, saves=True)
+        make()
     except Unrestorable as error:
         baseline.go_without(first_line(error))
 
@@ -83,6 +78,26 @@ def plan_with(changes: Sequence[Change], read: ReadPlan) -> Plan:
             why = "the plan, or a --set over it, has the same values"
             raise InputError(f"--change {change.name}: changes nothing: {why}; leave it out")
     return read(overlays)
+
+
+def _use(lab: Lab, plan: Plan, clock_rate: ClockRate) -> None:
+    """Give the lab a plan, with the clock rate that fits this machine."""
+    rate = clock_rate.fitting()
+    if rate != plan.clock_rate:
+        line = f"clock rate {rate:g} instead of {plan.clock_rate:g}: {TOO_SLOW}"
+        reporter.console.print(line, markup=False, soft_wrap=True)
+    lab.use(plan.model_copy(update={"clock_rate": rate}))
+    milestones.extend("clock_rate", f"{rate:g}")
+
+
+def _restore_or_build(lab: Lab, *, keep: bool) -> None:
+    """Restore the lab's checkpoint, or another lab's. If none fits, build a cluster and save it."""
+    lab.checkpoint = Checkpoint(lab.state.checkpoint, lab.state.disks)  # it may be a derived one
+    if not _resumed(lab, keep=keep):
+        with lab.state.building():
+            if not _taken_over(lab, keep=keep):
+                _build(lab, keep=keep)
+                _save(lab)
 
 
 def _resumed(lab: Lab, *, keep: bool) -> bool:
@@ -125,7 +140,7 @@ def _build(lab: Lab, *, keep: bool) -> None:
 
 
 def _warn_if_slow(lab: Lab) -> None:
-    """Say before minutes of building that tests may be invalid. Another rate needs a new build."""
+    """Say before minutes of building that tests may be invalid."""
     if lab.accel is Acceleration.TCG:
         found = speed_at(lab.plan.clock_rate)
         if found.verdict is not Verdict.OK:
@@ -194,6 +209,7 @@ def _change(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bool) -> 
         clean_history(lab)
 
     begin_s = time.monotonic()
+    plan = plan.model_copy(update={"clock_rate": lab.plan.clock_rate})
     derive(lab, changes, plan, apply=apply, settle=settle, saves=saves)
     milestones.measure("derived_checkpoint_s", time.monotonic() - begin_s)
     milestones.facts["changes"] = ", ".join(change.title for change in changes)

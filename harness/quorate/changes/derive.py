@@ -9,7 +9,6 @@ from functools import partial
 from quorate.changes.change import Change
 from quorate.lab.checkpoint import Checkpoint, prune
 from quorate.lab.lab import Lab
-from quorate.plan.load import resolve
 from quorate.plan.plan import Plan
 from quorate.progress import log, reporter
 
@@ -40,8 +39,7 @@ def derive(
         LabError, ClusterError: a change cannot be applied, or the cluster does not settle.
     """
     before, base = lab.plan, lab.checkpoint.identity or ""
-    lab.plan = plan
-    resolve(plan, lab.state.plan)
+    lab.use(plan)
 
     def change() -> None:
         with reporter.step(f"applying: {', '.join(one.title for one in changes)}"):

@@ -78,6 +78,12 @@ class Lab:
         if self.accel is Acceleration.KVM and self.plan.clock_rate != 1:
             raise LabError("clock_rate: a lab with KVM runs in real time; write 1 or --accel tcg")
 
+    def use(self, plan: Plan) -> None:
+        """Make this the plan of the lab, also for Vagrant and for other processes."""
+        self.plan = plan
+        lab_time.run_at(plan.clock_rate)
+        resolve(plan, self.state.plan)
+
     @property
     def timings(self) -> Timings:
         """The plan's timings for this lab's acceleration."""

@@ -21,6 +21,7 @@ from quorate.paths import CHECKOUT
 LATEST = "latest"
 FACTS, PLAN, PAGE = "run.json", "plan.json", "report.html"
 """Files of a run."""
+THEN = ", then "
 
 
 def make_run(reports: Path) -> Path:
@@ -126,6 +127,12 @@ class Milestones:
     def measure(self, name: str, value: float) -> None:
         """Note a figure. All figures of a name are kept; the name states the unit."""
         self.figures.setdefault(name, []).append(round(value, 3))
+
+    def extend(self, name: str, value: str) -> None:
+        """Note a fact that may change during the run. It then reads `1, then 0.5`."""
+        values = self.facts[name].split(THEN) if name in self.facts else []
+        if values[-1:] != [value]:
+            self.facts[name] = THEN.join([*values, value])
 
     def add(self, facts: dict[str, str], figures: dict[str, list[float]]) -> None:
         """Add the facts and the figures of another process of the run."""
