@@ -42,6 +42,12 @@ class Reporter:
         """Store the steps' lengths in a file, so that the next run can show the usual length."""
         self._lengths_file = file
 
+    def say(self, text: str) -> None:
+        """Print a notice on a line of its own, and write it to the log."""
+        log.info("%s", text)
+        self.on_new_line()
+        self.console.print(self.prefix + text, markup=False, soft_wrap=True)
+
     @contextmanager
     def step(self, title: str) -> Iterator[None]:
         """Show `title` while the context's body runs, and its length afterwards.

@@ -295,8 +295,7 @@ class Trial:
         except LabError as error:
             log.warning("not frozen: %s", error)
         else:
-            message = f"frozen: quorate thaw '{self._name}'"
-            reporter.console.print(message, markup=False, soft_wrap=True)
+            reporter.say(f"frozen: quorate thaw '{self._name}'")
 
 
 def blame(error: BaseException) -> Blame:

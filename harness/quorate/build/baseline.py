@@ -60,8 +60,7 @@ class LabBaseline:
         if self._lab.gone:
             raise LabError(self._lab.gone)
         self.restores = False
-        line = f"no checkpoint ({why}): {WITHOUT}; --no-checkpoint saves this attempt"
-        reporter.console.print(line, markup=False, soft_wrap=True)
+        reporter.say(f"no checkpoint ({why}): {WITHOUT}; --no-checkpoint saves this attempt")
         self.build()
 
     def build(self) -> None:

@@ -84,8 +84,7 @@ def _use(lab: Lab, plan: Plan, clock_rate: ClockRate) -> None:
     """Give the lab a plan, with the clock rate that fits this machine."""
     rate = clock_rate.fitting()
     if rate != plan.clock_rate:
-        line = f"clock rate {rate:g} instead of {plan.clock_rate:g}: {TOO_SLOW}"
-        reporter.console.print(line, markup=False, soft_wrap=True)
+        reporter.say(f"clock rate {rate:g} instead of {plan.clock_rate:g}: {TOO_SLOW}")
     lab.use(plan.model_copy(update={"clock_rate": rate}))
     milestones.extend("clock_rate", f"{rate:g}")
 
@@ -144,7 +143,7 @@ def _warn_if_slow(lab: Lab) -> None:
     if lab.accel is Acceleration.TCG:
         found = speed_at(lab.plan.clock_rate)
         if found.verdict is not Verdict.OK:
-            reporter.console.print(found.detail, markup=False, soft_wrap=True)
+            reporter.say(found.detail)
 
 
 def _settle(lab: Lab) -> None:

@@ -23,6 +23,14 @@ def test_a_step_that_fails_is_told_too(terminal):
     assert re.search(r"^booting: \d+\.\d s$", terminal.getvalue(), re.MULTILINE)
 
 
+def test_a_notice_has_a_line_of_its_own_and_names_its_worker(terminal, monkeypatch):
+    monkeypatch.setattr(reporter, "on_new_line", lambda: terminal.write("\n"))
+    monkeypatch.setattr(reporter, "prefix", "gw1: ")
+    terminal.write("test_one.py ")
+    reporter.say("frozen: test[web]")
+    assert terminal.getvalue() == "test_one.py \ngw1: frozen: test[web]\n"
+
+
 def test_steps_may_overlap(terminal):
     with reporter.step("one"), reporter.step("two"):
         pass
