@@ -13,7 +13,6 @@ from quorate.errors import OldName
 from quorate.faults.fault import as_json
 from quorate.host import doctor
 from quorate.judge.verdict import unjudged
-from quorate.lab.lab import Lab
 from quorate.record.events import PowerChange
 from quorate.record.status import Replica
 from quorate.record.timeline import Timeline
@@ -51,8 +50,8 @@ def test_a_name_that_moved_is_found_with_a_warning(name, new):
     assert old(name) is resolve_name(f"quorate.{new}")
 
 
-def test_an_attribute_that_was_renamed_is_found_with_a_warning(plan):
-    store, lab = Redis(plan.guests["web"]), Lab.__new__(Lab)
+def test_an_attribute_that_was_renamed_is_found_with_a_warning(plan, lab):
+    store = Redis(plan.guests["web"])
     lab.baseline = LabBaseline(lab, lambda: None, restores=False)
     for owner, name, value in (
         (plan.drbd, "resync_rate_mib", plan.drbd.c_min_rate_mib),
