@@ -8,34 +8,34 @@ from quorate.record.finding import Doubt
 
 
 @pytest.fixture
-def told(lab, monkeypatch):
-    told = []
+def slowdowns(lab, monkeypatch):
+    slowdowns = []
     monkeypatch.setattr("quorate.trial.slowness", lambda _: 2.5)
-    monkeypatch.setattr(lab.baseline, "slow_down", told.append)
-    return told
+    monkeypatch.setattr(lab.baseline, "slow_down", slowdowns.append)
+    return slowdowns
 
 
 @pytest.mark.parametrize(("error", "times"), [(Invalid("no"), [2.5]), (AssertionError("no"), [])])
-def test_only_an_invalid_test_tells_it_and_only_once(begun, told, error, times):
+def test_only_an_invalid_test_tells_it_and_only_once(begun, slowdowns, error, times):
     with suppress(Invalid):
         begun.failed(error)
     begun.judge()
-    assert told == times
+    assert slowdowns == times
 
 
-def test_a_test_that_passed_changes_nothing(begun, told):
+def test_a_test_that_passed_changes_nothing(begun, slowdowns):
     begun.passed()
-    assert told == []
+    assert slowdowns == []
 
 
-def test_slower_clocks_are_no_remedy_for_other_programs(begun, told, monkeypatch):
+def test_slower_clocks_are_no_remedy_for_other_programs(begun, slowdowns, monkeypatch):
     busy = Doubt(rule="load.strangers", from_s=0, until_s=5, value=0.8, limit=0.4)
     monkeypatch.setattr("quorate.judge.verdict.doubts", lambda _: [busy, Doubt(rule="lab")])
     assert begun.judge().verdict == "invalid"
-    assert told == []
+    assert slowdowns == []
 
 
-def test_a_run_that_freezes_labs_keeps_their_checkpoint(freezing, told):
+def test_a_run_that_freezes_labs_keeps_their_checkpoint(freezing, slowdowns):
     with pytest.raises(Invalid):
         freezing.failed(Invalid("no"))
-    assert told == []
+    assert slowdowns == []
