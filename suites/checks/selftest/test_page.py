@@ -166,6 +166,13 @@ def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
     assert text(page, "//table[.//th='Setting']//td") == "corosync.token_ms 3000 5000"
 
 
+@pytest.mark.parametrize(("rate", "named"), [("1", False), ("0.5", True), ("1, then 0.5", True)])
+def test_slower_clocks_are_named(tmp_path, rate, named):
+    store(tmp_path)
+    (tmp_path / "run.json").write_text(json.dumps({"clock_rate": rate}))
+    assert (f"whose clocks ran at rate {rate}." in text(page_of(tmp_path))) is named
+
+
 def test_repeats_are_shown_as_a_distribution(tmp_path):
     for number in (1, 2):
         store(tmp_path, files.About(id=f"a.py::test_cut[web-repeat{number}]"))
