@@ -28,7 +28,8 @@ def count(results: Iterable[Result]) -> str:
     verdicts = worst(results)
     counts = Counter(verdicts.values())
     parts = ", ".join(f"{counts[verdict]} {verdict}" for verdict in reversed(WORST))
-    return f"{len(verdicts)} tests, each by its worst run: {parts}"
+    tests = "1 test," if len(verdicts) == 1 else f"{len(verdicts)} tests, each"
+    return f"{tests} by its worst run: {parts}"
 
 
 def _verdict(result: Result) -> str:

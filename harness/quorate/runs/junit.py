@@ -76,7 +76,8 @@ def summary(observed: Iterable[Case]) -> Iterator[str]:
         return
     share = sum(case.harness_s for case in ordered) / whole_s
     tests = len({case.test for case in ordered})  # an invalid one runs again
-    yield f"{tests} tests in {whole_s:.0f} s, the harness's own share {share:.0%}; slowest:"
+    counted = f"{tests} test{'s' * (tests > 1)}"
+    yield f"{counted} in {whole_s:.0f} s, the harness's own share {share:.0%}; slowest:"
     for case in ordered[:SLOWEST]:
         own = f"the harness {case.harness_s:.0f} s"
         yield f"  {case.whole_s:.0f} s, of which {own}: {case.test}"

@@ -74,7 +74,7 @@ def test_the_slowest_ten_tests_come_first():
 
 def test_a_test_that_ran_again_is_one_test():
     first, *slowest = summary([Case("test", 5, 4), Case("test", 7, 5)])
-    assert first == "1 tests in 12 s, the harness's own share 25%; slowest:"
+    assert first == "1 test in 12 s, the harness's own share 25%; slowest:"
     assert len(slowest) == 2
 
 
