@@ -8,7 +8,7 @@ from pathlib import Path
 
 from quorate import lab_time
 from quorate.cluster.cluster import Broken, Cluster
-from quorate.cluster.conditions import nothing_failed, settled
+from quorate.cluster.conditions import no_guest_stops, nothing_failed, settled
 from quorate.errors import ClusterError, Invalid, LabError, first_line
 from quorate.judge.doubts.load import MOST_STRANGERS_BEFORE, WINDOW_S, too_busy
 from quorate.judge.doubts.slowness import slowness
@@ -126,8 +126,14 @@ class Trial:
             Invalid: the verdict is `invalid`.
         """
         self._timeline.note(Kept())
+        plan = self._cluster.target.plan
         self._wait_until_served()
-        if self._returns or settled(self._cluster.target.plan).holds(self._cluster.status()):
+        status = self._cluster.status()
+        if not no_guest_stops(plan).holds(status):  # it answers still, but not when it is read
+            self._cluster.wait_until(no_guest_stops(plan))
+            self._wait_until_served()
+            status = self._cluster.status()
+        if self._returns or settled(plan).holds(status):
             self.recover()
         self._raise(self.judge())
 

@@ -182,6 +182,16 @@ def idle() -> Condition:
     )
 
 
+def no_guest_stops(plan: Plan) -> Condition:
+    """Pacemaker has not begun to stop a guest, or has finished."""
+
+    def holds(status: ClusterStatus) -> bool:
+        guests = (one for one in status.view.resources if one.name in plan.guests)
+        return all(guest.role != "Stopping" for guest in guests)
+
+    return Condition("no guest is being stopped", holds)
+
+
 def nothing_failed() -> Condition:
     """There is no failed action, and no failed or unmanaged resource."""
 

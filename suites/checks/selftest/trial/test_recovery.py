@@ -1,14 +1,16 @@
 """When a cluster counts as recovered."""
 
+from dataclasses import replace
 from functools import partial
 
 import pytest
-from quorate.record.events import Recovered
+from quorate.record.events import Closed, Recovered
 from quorate.waiting import Timeout
 
 from suites.checks.selftest.client_events import write
 from suites.checks.selftest.failover import END_S
 from suites.checks.selftest.records import STORES
+from suites.checks.selftest.views import seen, started
 
 
 def acknowledges(stage, *stores):
@@ -54,3 +56,24 @@ def test_while_a_guest_does_not_answer_the_cluster_has_not_recovered(begun, stag
     with pytest.raises(Timeout, match=f"{name} answers"):
         begun.recover()
     assert not stage.timeline.knows(Recovered)
+
+
+def stopping(stage, name):
+    """Return the stage's status, in which Pacemaker has begun to stop a resource."""
+    return seen(stage.status, resources=(replace(started(name, "alpha"), role="Stopping"),))
+
+
+def test_a_guest_that_is_being_stopped_is_read_when_it_serves_again(begun, stage):
+    """It answers until its shutdown reaches its services, and then its stores cannot be read."""
+    healthy, stage.status = stage.status, stopping(stage, "web")
+    stage.clock.after(5, partial(setattr, stage, "status", healthy))
+    with pytest.raises(Timeout, match="each store acknowledges a write"):
+        begun.passed()
+    assert stage.done.count("web answered") == 2
+    assert not stage.timeline.knows(Closed)
+
+
+def test_the_stop_of_another_resource_is_not_awaited(begun, stage):
+    stage.status = stopping(stage, "ping")
+    begun.passed()
+    assert stage.done.count("web answered") == 1
