@@ -17,7 +17,7 @@ import psutil
 
 from quorate import lab_time
 from quorate.errors import LabError
-from quorate.observe.observer import observer_thread
+from quorate.observe.observer import observer_thread, wait_while_observed
 from quorate.observe.processor_time import Neighbours, QemuTime, Strangers, qemus_below
 from quorate.record import events
 from quorate.record.observers import HOST_LOAD
@@ -68,13 +68,21 @@ class HostLoad:
         self._thread = observer_thread(self.name, self._run, timeline)
 
     def start(self) -> None:
-        """See `Observer.start`. Returns when the QEMU process of each powered node was found."""
+        """See `Observer.start`. The first load tells the trial whether this machine is free."""
         try:
             self._find()
         except OSError as error:
             raise LabError(f"the lab's processes cannot be seen: {error}") from None
         self._lab_s = 0.0
         self._thread.start()
+        wait_while_observed(
+            "the load of this machine is known",
+            lambda: self._timeline.knows(events.HostLoad),
+            bool,
+            timeline=self._timeline,
+            within=self._target.timings.patience,
+            every=SAMPLE,
+        )
 
     def before_fault(self) -> None:
         """See `Observer.before_fault`. Nothing to do: the rate is constant."""

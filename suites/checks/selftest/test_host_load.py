@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import psutil
 import pytest
-from quorate.errors import LabError
+from quorate.errors import Invalid, LabError
 from quorate.observe import host_load as module
 from quorate.observe.host_load import HostLoad, Reading, load_between
 from quorate.observe.processor_time import TICK_S, Strangers
@@ -98,6 +98,18 @@ def later(timeline, seconds=2):
     more = lambda: len(timeline.of(events.HostLoad)) >= count  # noqa: E731
     wait_until("it notes", more, every=timedelta(milliseconds=1))
     return timeline.of(events.HostLoad)[-1]
+
+
+def test_the_load_is_known_when_its_observer_has_started(load, timeline):
+    """Else a trial whose other observers start quickly takes a busy machine for free."""
+    load.start()
+    assert timeline.knows(events.HostLoad)
+
+
+def test_a_load_that_cannot_be_read_ends_the_start(load, monkeypatch):
+    monkeypatch.setattr(psutil, "cpu_times", lambda: 1 / 0)
+    with pytest.raises(Invalid, match="host_load ended: ZeroDivisionError"):
+        load.start()
 
 
 def test_a_lab_that_is_down_waits_for_nothing(load, timeline):
