@@ -29,6 +29,8 @@ class LabBaseline:
         self._distrusted = ""
         self._touched = False
         """Whether a test has begun since the cluster was built or restored."""
+        self._slows_down = False
+        """Whether this run has asked for it. Another lab's rate must not end its frozen labs."""
 
     @property
     def identity(self) -> str | None:
@@ -38,7 +40,7 @@ class LabBaseline:
     def begin_test(self) -> None:
         """See `Baseline.begin_test`."""
         touched, self._touched = self._touched, True
-        if touched and self.clock_rate.fitting() < self._lab.plan.clock_rate:
+        if touched and self._slows_down and self.clock_rate.fitting() < self._lab.plan.clock_rate:
             self._distrusted = ""
             self.build()
         elif self.restores and self._distrusted:
@@ -84,6 +86,7 @@ class LabBaseline:
 
     def slow_down(self, slowness: float) -> None:
         """See `Baseline.slow_down`."""
+        self._slows_down = True
         self.clock_rate.lower(slowness)
 
     def freeze(self, name: str) -> None:

@@ -1,7 +1,7 @@
 """The rate of an emulated lab's clocks: that of its plan, or less on a machine that is too slow.
 
-Linux measures its clock when it boots, so another rate needs a new cluster. The lab's folder keeps
-a lowered rate, so that the next runs need no new one again.
+Linux measures its clock when it boots, so another rate needs a new cluster. The folder of all labs
+keeps a lowered rate, so that the next runs of each lab find a checkpoint that fits.
 """
 
 import time
@@ -27,7 +27,7 @@ class ClockRate:
     def __init__(self, lab: Lab) -> None:
         self.planned = lab.plan.clock_rate
         self._lab = lab
-        self._file = lab.state.folder / f"clock-rate-for-{self.planned:g}"
+        self._file = lab.state.root / f"clock-rate-for-{self.planned:g}"
 
     def fitting(self) -> float:
         """Return the rate that a cluster should have now."""
@@ -42,4 +42,5 @@ class ClockRate:
         """Lower the rate, so that a lab of this slowness becomes as quick as its limits expect."""
         if slowness >= LEAST_SLOWNESS:
             rate = max(LOWEST, round(self._lab.plan.clock_rate / slowness, 1))
+            rate = min(rate, self.fitting())  # another lab may have lowered it further
             write_text(self._file, f"{rate}\n")

@@ -2,6 +2,8 @@
 
 import os
 import time
+from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from quorate import lab_time
@@ -73,10 +75,34 @@ def test_the_next_run_begins_with_the_lowered_rate_unless_it_chooses_another(lab
     assert rate_of(lab) == 0.9
 
 
+def other_lab(lab, plan):
+    """The rate of a second lab on this machine."""
+    state = replace(lab.state, name="other")
+    state.prepare()
+    return ClockRate(SimpleNamespace(plan=plan, state=state, accel=lab.accel))
+
+
+def test_another_labs_rate_holds_for_the_next_run_and_not_for_this_one(lab, plan):
+    baseline = begin_run(lab, plan)
+    other_lab(lab, plan).lower(2)
+    baseline.begin_test()
+    assert (lab.done, rate_of(lab)) == (["restore"], 1)
+    begin_run(lab, plan)
+    assert rate_of(lab) == 0.5
+
+
+def test_no_lab_raises_the_rate_that_another_has_lowered(lab, plan):
+    baseline = begin_run(lab, plan)
+    other_lab(lab, plan).lower(2.6)
+    baseline.slow_down(1.5)
+    baseline.begin_test()
+    assert rate_of(lab) == 0.4
+
+
 def test_a_lowered_rate_ends_with_the_first_run_after_its_time(lab, plan):
     begin_run(lab, plan).slow_down(2)
     baseline = begin_run(lab, plan)
-    (file,) = lab.state.folder.glob("clock-rate-*")
+    (file,) = lab.state.root.glob("clock-rate-*")
     os.utime(file, (0, time.time() - KEPT.total_seconds() - 1))
     baseline.begin_test()
     assert (lab.done[-1], rate_of(lab)) == ("restore", 0.5)
@@ -86,7 +112,7 @@ def test_a_lowered_rate_ends_with_the_first_run_after_its_time(lab, plan):
 
 @pytest.mark.parametrize("text", ["", "slow", "0", "nan", "7"])
 def test_a_damaged_file_is_ignored(lab, text):
-    (lab.state.folder / "clock-rate-for-1").write_text(text)
+    (lab.state.root / "clock-rate-for-1").write_text(text)
     assert ClockRate(lab).fitting() == 1
 
 
