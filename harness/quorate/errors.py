@@ -20,7 +20,8 @@ class Exit(IntEnum):
     LAB = 11
     """The lab or this machine failed."""
     OUT_OF_TIME = 12
-    """`--session-timeout` ended the run between two tests. All tests that ran passed."""
+    """`--session-timeout` ended the run between two tests. No test failed, but some did not run, or
+    not again after they were invalid."""
     INTERRUPTED = 130
     """The user interrupted the run."""
 
