@@ -14,15 +14,12 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from lxml import etree
 from rich.console import Console
 from rich.markup import escape
 from rich.table import Table
 
 from quorate.paths import CHECKOUT
-from quorate.record.events import Recovered
-from quorate.record.timeline import Damaged, Record, read
-from quorate.runs.store import TIMELINE
+from quorate.runs.junit import durations
 
 LAB = "bench"
 LIMITS = {
@@ -103,33 +100,11 @@ def _power_cuts() -> dict[str, float]:
     for guest in ("web", "shop", "web"):
         run = _run("suites/failover", "-m", "quick", "-k", f"guest_moves and {guest}")
         bodies.append(float(run["reached_s"]["body"]))
-        own_times.append(_own_time())
+        own_times.append(durations(CHECKOUT / "reports/latest")[-1].harness_s)
     return {
         "checkpoint, to the first test's body, median of 3 [s]": median(bodies),
         "harness's own time in a power-cut test, median of 3 [s]": median(own_times),
     }
-
-
-def _own_time() -> float:
-    """Return the duration of the latest run's last test without the cluster's recovery."""
-    run = CHECKOUT / "reports/latest"
-    total_s = float(etree.parse(run / "junit.xml").findall(".//testcase")[-1].get("time", "nan"))
-    try:
-        records = [read(file) for file in run.glob(f"*/{TIMELINE}")]
-        return total_s - recovery_s(max(records, key=lambda record: record.opened.at_s))
-    except (Damaged, LookupError, ValueError) as error:
-        sys.exit(f"bench: the power-cut test has no record of its recovery: {error}")
-
-
-def recovery_s(record: Record) -> float:
-    """Return the seconds from the first fault until the cluster was settled again.
-
-    Raises:
-        LookupError: the record has no fault, or no recovery.
-    """
-    if not record.faults or not (recovered := record.of(Recovered)):
-        raise LookupError("no fault, or no recovery from it")
-    return recovered[-1].at_s - record.faults[0].at_s
 
 
 def _bare() -> float:

@@ -17,7 +17,7 @@ INVALID = ("verdict", "invalid")
 PREFIX = "INVALID: "
 """What the reason of an invalid test begins with."""
 CLUSTER_S = "cluster_s"
-"""Property of an observed test: the seconds from the settled cluster to the recovered one."""
+"""Property of an observed test: the seconds from the settled cluster to the observation's end."""
 SLOWEST = 10
 
 
