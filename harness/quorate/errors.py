@@ -20,8 +20,8 @@ class Exit(IntEnum):
     LAB = 11
     """The lab or this machine failed."""
     OUT_OF_TIME = 12
-    """`--session-timeout` ended the run between two tests. No test failed, but some did not run, or
-    not again after they were invalid."""
+    """`--session-timeout` ended the run between two tests. No test failed, but some had no time
+    to run. That includes the rerun of an invalid test."""
     INTERRUPTED = 130
     """The user interrupted the run."""
 

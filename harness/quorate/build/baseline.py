@@ -30,7 +30,7 @@ class LabBaseline:
         self._touched = False
         """Whether a test has begun since the cluster was built or restored."""
         self._slows_down = False
-        """Whether this run has asked for it. Another lab's rate must not end its frozen labs."""
+        """Whether this run asked for slower clocks. Only then may a rebuild end its frozen labs."""
 
     @property
     def identity(self) -> str | None:
