@@ -23,6 +23,7 @@ from quorate.record import events
 from quorate.record.observers import HOST_LOAD
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability, Needs, Target
+from quorate.waiting import Timeout
 
 SAMPLE = timedelta(seconds=0.2)
 PERIOD = timedelta(seconds=1)
@@ -75,14 +76,17 @@ class HostLoad:
             raise LabError(f"the lab's processes cannot be seen: {error}") from None
         self._lab_s = 0.0
         self._thread.start()
-        wait_while_observed(
-            "the load of this machine is known",
-            lambda: self._timeline.knows(events.HostLoad),
-            bool,
-            timeline=self._timeline,
-            within=self._target.timings.patience,
-            every=SAMPLE,
-        )
+        try:
+            wait_while_observed(
+                "the load of this machine is known",
+                lambda: self._timeline.knows(events.HostLoad),
+                bool,
+                timeline=self._timeline,
+                within=self._target.timings.patience,
+                every=SAMPLE,
+            )
+        except Timeout as error:  # the cluster has no part in it
+            raise LabError(str(error)) from None
 
     def before_fault(self) -> None:
         """See `Observer.before_fault`. Nothing to do: the rate is constant."""

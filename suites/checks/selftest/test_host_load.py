@@ -112,6 +112,13 @@ def test_a_load_that_cannot_be_read_ends_the_start(load, monkeypatch):
         load.start()
 
 
+def test_a_load_that_never_arrives_is_no_fault_of_the_cluster(load, lab, monkeypatch):
+    monkeypatch.setattr(module, "PERIOD", timedelta(days=1))
+    monkeypatch.setattr(type(lab.timings), "patience", timedelta(milliseconds=10))
+    with pytest.raises(LabError, match="the load of this machine is known"):
+        load.start()
+
+
 def test_a_lab_that_is_down_waits_for_nothing(load, timeline):
     load.start()
     noted = later(timeline)
