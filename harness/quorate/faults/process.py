@@ -23,6 +23,8 @@ UNITS = "$service $(systemctl show --property TriggeredBy --value $service)"
 
 ENDS_CONTROLLER = ("corosync", "pacemaker-based", "pacemaker-execd", "pacemaker-controld")
 """Programs without which Pacemaker's controller ends, so that its node may be fenced."""
+ENDS_ATTRIBUTES = ("corosync", "pacemaker-based", "pacemaker-attrd")
+"""Programs without which no agent can set an attribute of its node."""
 DAEMONS = (
     r"^((pacemaker|corosync)\S*: +(error|crit|warning): "
     r"|systemd: (pacemaker|corosync)\.service: Failed with result 'signal')"
@@ -38,6 +40,11 @@ REFUSED = (
     r"|Command output:|Command stderr: .*Refusing to be Primary while peer is not outdated)"
     r"|Command 'drbdsetup\S* primary \d+' terminated with exit code 11)"
 )
+NO_SCORE = (
+    r"^drbd\(drbd-(\S+)\): ERROR: \1: "
+    r"(Called \S*/crm_master |Exit code \d+|Command (output|stderr):)"
+)
+"""The agent reports each failed command in four lines. Only the first one names the command."""
 
 
 @dataclass(frozen=True)
@@ -56,6 +63,8 @@ class ProcessFault(NodeFault):
             yield self.logs(DAEMONS, "Pacemaker ends without Corosync")
         if self.program in ENDS_CONTROLLER:
             yield from refused_promotion(self.node)
+        if self.program in ENDS_ATTRIBUTES:
+            yield self.logs(NO_SCORE, "a monitor of DRBD in that moment cannot set its score")
         if self.program == "libvirtd":
             yield self.logs(LIBVIRT, MISSED)
 
