@@ -5,6 +5,7 @@ from functools import partial
 
 from quorate.judge.invariants.effects import active, can_disturb, can_stop
 from quorate.judge.measures.outage import reads, reboots, writes
+from quorate.judge.measures.phases import fenced_instead
 from quorate.judge.measures.spans import Process, processes
 from quorate.judge.measures.write_loss import stores_of
 from quorate.record.events import FaultInjecting, OutageObjective, Read
@@ -42,7 +43,8 @@ def no_failback(record: Record) -> Iterator[Finding]:
         found = processes(record, guest)
         reported: set[str] = set()
         for fault in record.faults:
-            for origin in (p for p in found if p.alive_at(fault.at_s) and p.node in fault.victims):
+            hit = _hit(record, fault)
+            for origin in (p for p in found if p.alive_at(fault.at_s) and p.node in hit):
                 later = [p for p in found if p.started_s > fault.at_s]
                 back = _failback(record, guest, origin, later)
                 if back and origin.node not in reported:
@@ -108,7 +110,7 @@ def _excused(
     """Return whether a fault that `can` do this hit the process's node, or that lost quorum."""
     hit = any(
         can(fault)
-        and process.node in fault.victims
+        and process.node in _hit(record, fault)
         and not _lifted_by(record, fault, process.started_s)
         for fault in active(record, moment_s)
     )
@@ -118,6 +120,10 @@ def _excused(
         for line, has in (quorum_changes(record) if len(earlier) > 1 else ())
     )
     return hit or lost_quorum
+
+
+def _hit(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
+    return *fault.victims, *fenced_instead(record, fault)
 
 
 def _lifted_by(record: Record, fault: FaultInjecting, moment_s: float) -> bool:

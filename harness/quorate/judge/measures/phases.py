@@ -69,6 +69,8 @@ def phases(record: Record, guest: str, outages: Sequence[Outage]) -> list[Phase]
     if not faults or len(faults[0].victims) != 1:
         return []
     first = faults[0]
+    if peers := fenced_instead(record, first):
+        first = first.model_copy(update={"victims": peers})
     outage = outage_of_fault(outages, *(fault.at_s for fault in faults[:2]))
     fenced = list(_fenced(record, first))
     moments = [_sure("fault", first.at_s), *fenced]
@@ -98,6 +100,17 @@ def detections_s(record: Record) -> Mapping[str, float]:
                 found[node] = line.at_s - before_s[-1]
                 break
     return found
+
+
+def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
+    """Return the nodes that were fenced instead of the fault's victims, as the fault allows.
+
+    Of two nodes that do not hear each other, the cluster may keep either one.
+    """
+    fenced = {node for line, node in confirmations(record) if line.at_s >= fault.at_s}
+    if fenced.intersection(fault.victims):
+        return ()
+    return tuple(node for node in fault.may_be_fenced if node in fenced)
 
 
 def exclusions(record: Record, node: str) -> Iterator[JournalLine]:
