@@ -69,7 +69,8 @@ EXPECTED = (
         "reports a daemon that stays unresponsive",
     ),
     Expected(
-        r"^pacemaker-fenced: +error: No (modify|move) match for /cib/status/",
+        r"^pacemaker-fenced: +error: (No (create|modify|move) match for /cib/status/"
+        r"|Moved (node_state|lrm\w*)\.\S+ to position )",
         "the fencer of a node that joins may get a change of a status that it does not have yet; "
         "it drops its copy of the CIB, and asks for a new one",
         (Period.AFTER_CHANGE,),

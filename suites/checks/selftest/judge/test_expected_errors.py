@@ -281,18 +281,23 @@ def test_the_lines_of_a_fault_are_errors_again_after_it(of, lifts, at_s, expecte
 
 
 @pytest.mark.parametrize(
-    ("part", "joined_s", "expected"),
-    [("status", 95, True), ("status", 20, False), ("configuration", 95, False)],
+    ("error", "of_status"),
+    [
+        ("No modify match for /cib/status/node_state[@id='3'] in 0x5555555ab6d0", True),
+        ("No create match for /cib/status/node_state[@id='3'] in 0x5555555ab6c0", True),
+        ("No move match for /cib/status/node_state[@id='3'] in 0x5555555ab6c0", True),
+        ("Moved lrm_rsc_op.web_last_0 to position 0 instead of 1 ((nil))", True),
+        ("No create match for /cib/configuration/resources in 0x5555555ab6c0", False),
+        ("Moved primitive.fence-alpha to position 0 instead of 1 ((nil))", False),
+    ],
 )
-def test_the_fencer_of_a_node_that_joins_may_miss_its_status(part, joined_s, expected):
-    lines = [
-        line(100, "alpha", "pacemaker-fenced", text, priority=priority)
-        for priority, text in (
-            (3, f" error: No modify match for /cib/{part}/node_state[@id='3'] in 0x5555555ab6d0"),
-            (5, " notice: [cib_diff_notify] Patch aborted: Application of update diff failed"),
-        )
-    ]
-    assert (found(members(joined_s, "alpha", "1 2 3"), *lines) == []) is expected
+def test_the_fencer_of_a_node_that_joins_may_miss_its_status(error, of_status):
+    dropped = " notice: [cib_diff_notify] Patch aborted: Application of update diff failed"
+    misses = line(100, "alpha", "pacemaker-fenced", f" error: {error}", priority=3)
+    asks_anew = line(100, "alpha", "pacemaker-fenced", dropped, priority=5)
+    assert (found(members(95, "alpha", "1 2 3"), misses, asks_anew) == []) is of_status
+    assert found(members(95, "alpha", "1 2 3"), misses)
+    assert found(members(20, "alpha", "1 2 3"), misses, asks_anew)
 
 
 @pytest.mark.parametrize(("before", "expected"), [("Stopping", True), ("Respawning", False)])
