@@ -5,7 +5,7 @@ from itertools import product
 
 from pydantic import JsonValue
 
-from quorate.judge.invariants.effects import BY_HAND, intended
+from quorate.judge.measures.effects import BY_HAND, intended
 from quorate.judge.measures.spans import Span, primary, running, surely_overlap
 from quorate.judge.measures.states import views
 from quorate.record.boots import Life, clock_uncertainty_s, life_of, lives, lives_of

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from pydantic import JsonValue
 
-from quorate.judge.invariants.effects import active, can_part
+from quorate.judge.measures.effects import active, can_part
 from quorate.record.boots import Life, booted_in_test, life_of
 from quorate.record.events import FaultInjecting, JournalLine
 from quorate.record.finding import Finding

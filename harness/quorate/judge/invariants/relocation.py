@@ -3,9 +3,8 @@
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
-from quorate.judge.invariants.effects import active, can_disturb, can_stop
+from quorate.judge.measures.effects import active, can_disturb, can_stop, fenced_instead
 from quorate.judge.measures.outage import reads, reboots, writes
-from quorate.judge.measures.phases import fenced_instead
 from quorate.judge.measures.spans import Process, processes
 from quorate.judge.measures.write_loss import stores_of
 from quorate.record.events import FaultInjecting, OutageObjective, Read

@@ -6,6 +6,7 @@ from datetime import timedelta
 from itertools import pairwise
 
 from quorate import former
+from quorate.judge.measures.effects import fenced_instead
 from quorate.judge.measures.outage import Outage, outage_of_fault
 from quorate.judge.measures.spans import Span, primary, running
 from quorate.record.boots import clock_uncertainty_s, life_of, samples_by_boot
@@ -100,17 +101,6 @@ def detections_s(record: Record) -> Mapping[str, float]:
                 found[node] = line.at_s - before_s[-1]
                 break
     return found
-
-
-def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
-    """Return the nodes that were fenced instead of the fault's victims, as the fault allows.
-
-    Of two nodes that do not hear each other, the cluster may keep either one.
-    """
-    fenced = {node for line, node in confirmations(record) if line.at_s >= fault.at_s}
-    if fenced.intersection(fault.victims):
-        return ()
-    return tuple(node for node in fault.may_be_fenced if node in fenced)
 
 
 def exclusions(record: Record, node: str) -> Iterator[JournalLine]:

@@ -1,7 +1,7 @@
 """What a fault can cause, and until when."""
 
 import pytest
-from quorate.judge.invariants.effects import active, intended
+from quorate.judge.measures.effects import active, intended
 
 from suites.checks.selftest.records import fault, record, step
 

@@ -1,11 +1,11 @@
 """Of two nodes that do not hear each other, the cluster may fence the one that no fault names."""
 
 from quorate.judge.invariants.relocation import bystanders_undisturbed, no_failback
-from quorate.judge.measures.phases import fenced_instead
+from quorate.judge.measures.effects import fenced_instead
 
 from suites.checks.selftest.judge.failover_phases import FAILOVER, measured
 from suites.checks.selftest.node_events import fenced, node_sample
-from suites.checks.selftest.records import cut, fault, record
+from suites.checks.selftest.records import cut, fault, record, step
 
 OF_BRAVO = fault(10, "bravo")
 OF_BOTH = OF_BRAVO.model_copy(update={"may_be_fenced": ("bravo", "alpha")})
@@ -41,3 +41,10 @@ def test_a_peer_counts_only_if_it_was_fenced_after_the_fault_and_the_victim_was_
     assert instead(fenced(9, "alpha")) == ()
     assert instead(fenced(17, "arbiter")) == ()
     assert instead(fenced(17, "alpha"), fenced(18, "bravo", on="arbiter")) == ()
+
+
+def test_a_fencing_long_after_the_lift_is_not_the_faults():
+    lifted = step(20, "lifted")
+    assert instead(lifted, fenced(80, "alpha")) == ("alpha",)
+    assert instead(lifted, fenced(81, "alpha")) == ()
+    assert instead(fenced(17, "alpha"), lifted, fenced(81, "bravo", on="arbiter")) == ("alpha",)

@@ -2,6 +2,7 @@
 
 from quorate.plan.plan import RING_PORTS, RINGS
 from quorate.record.events import FaultInjecting, FencingAllowed
+from quorate.record.journal_lines import confirmations
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
 
@@ -36,6 +37,18 @@ def intended(record: Record, node: str, *, by_hand: bool = False) -> list[Stretc
     allowed = (e.at_s for e in record.of(FencingAllowed) if e.node == node)
     periods = [effects(record, fault) for fault in faults]
     return sorted([*periods, *(Stretch(at_s, float("inf")) for at_s in allowed)])
+
+
+def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
+    """Return the nodes that were fenced instead of the fault's victims, as the fault allows.
+
+    Of two nodes that do not hear each other, the cluster may keep either one.
+    """
+    from_s, until_s = effects(record, fault)
+    fenced = {node for line, node in confirmations(record) if from_s <= line.at_s <= until_s}
+    if fenced.intersection(fault.victims):
+        return ()
+    return tuple(node for node in fault.may_be_fenced if node in fenced)
 
 
 def can_part(record: Record, fault: FaultInjecting) -> bool:
