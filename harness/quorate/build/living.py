@@ -7,7 +7,14 @@ from datetime import timedelta
 from quorate.build.baseline import LabBaseline
 from quorate.build.clock_rate import ClockRate
 from quorate.build.component import build, digest, load_stack
-from quorate.build.settle import AGAIN, LAB_ERRORS, clean_history, verify, verify_serving
+from quorate.build.settle import (
+    AGAIN,
+    LAB_ERRORS,
+    clean_history,
+    sync_files,
+    verify,
+    verify_serving,
+)
 from quorate.build.upgrade import upgrade, with_versions
 from quorate.changes.change import Change, check_keys
 from quorate.changes.derive import derive
@@ -151,6 +158,7 @@ def _settle(lab: Lab) -> None:
     with reporter.step("waiting for the cluster to settle and the guests to serve"):
         verify(lab, within=lab.timings.rejoin_patience)
     milestones.reach("settled")
+    sync_files(lab)
     clean_history(lab)
     with reporter.step("comparing both copies of each disk"):
         wait_for(
@@ -205,6 +213,7 @@ def _change(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bool) -> 
 
     def settle(lab: Lab) -> None:
         verify(lab, within=lab.timings.rejoin_patience)
+        sync_files(lab)
         clean_history(lab)
 
     begin_s = time.monotonic()

@@ -48,6 +48,15 @@ def clean_history(lab: Lab) -> None:
     verify(lab)
 
 
+def sync_files(lab: Lab) -> None:
+    """Write each node's files to its disk.
+
+    Linux keeps a new file in memory for 30 s. A power cut in that time would undo a setting, and
+    the node would return as one that nobody has asked to test.
+    """
+    lab.shell.each(lab.plan.nodes.values(), lambda node: lab.shell.check(node, "sync"))
+
+
 def put_in_order(lab: Lab) -> None:
     """Bring back what a test has left: power, links, replicas, guests, and Pacemaker's history.
 

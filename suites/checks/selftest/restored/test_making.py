@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 import pytest
 from quorate.build import living as module
+from quorate.changes.change import Change
 from quorate.host.checks import Finding, Verdict
 from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab_host import LabHost
@@ -20,6 +21,7 @@ def making(living_cluster, verified, monkeypatch):
     verified(None)
     lab.shell.answer("setsid python3", "boot 1795000000 started\n")
     lab.shell.answer("stonith_admin --cleanup.*; crm_resource --cleanup")
+    lab.shell.answer("^sync$")
     monkeypatch.setattr(lab, "save", lambda stack: lab.done.append(f"save {len(stack)}"))
     return lab
 
@@ -44,6 +46,24 @@ def test_a_checkpoint_is_made_of_a_cluster_without_history_and_with_equal_copies
     module._save(making)
     assert making.done == ["verify 0:12:00", "verify", "compare", "save 21", "serving"]
     assert {node for node, command in making.shell.asked if "--cleanup" in command} == {"arbiter"}
+
+
+def synced(lab):
+    return sorted(node for node, command in lab.shell.asked if command == "sync")
+
+
+def test_no_power_cut_undoes_the_build(making, monkeypatch):
+    monkeypatch.setattr(LabHost, "compare_copies", copies(making, {"web": None, "shop": None}))
+    module._settle(making)
+    assert synced(making) == ["alpha", "arbiter", "bravo"]
+
+
+def test_no_power_cut_undoes_a_change(making):
+    making.shell.answer("touch")
+    module._change(making, [Change(title="a file", nodes="touch /a")], making.plan, saves=False)
+    commands = [command for _, command in making.shell.asked]
+    assert synced(making) == ["alpha", "arbiter", "bravo"]
+    assert "touch /a" not in commands[commands.index("sync") :]
 
 
 def test_a_checkpoint_whose_guests_do_not_serve_is_none(making, verified):
