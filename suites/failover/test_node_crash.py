@@ -20,6 +20,8 @@ PAUSE_S = 3.0
 """A pause that any cluster must survive: a snapshot or a busy hypervisor takes as long."""
 UNNOTICED_S = 1.0
 """A pause of Corosync after which its node is still a member, with all its state."""
+JOINS = "corosync-cmapctl runtime.members | grep join_count"
+"""How often each node has joined the membership."""
 
 
 @pytest.mark.parametrize("how", ["panic", "reset"])
@@ -62,15 +64,20 @@ def test_nothing_moves_when_a_node_freezes_for_three_seconds(
 ):
     """Given a guest on one data node,
     when all processors of that node stand still for three seconds, no longer than the token,
-    then no node is fenced, no guest moves, and each is out only for as long as the freeze.
+    then it stays a member, no node is fenced, no guest moves, and each is out only for as long as
+    the freeze.
     """
     host = cluster.host_of(guest)
     for client in (probe, bystander):
         client.require(objectives.short_freeze.hit)
+    joins = cluster.target.shell.check(cluster.arbitrator, JOINS)
 
     with inject(FrozenNode(host)):
         lab_time.sleep(PAUSE_S)  # the length of the freeze is the fault
     cluster.holds(nobody_fenced_but() & runs_on(guest, host))
+    # A node that was dropped escapes its fencing if it is back before Pacemaker acts. That is luck.
+    joins_now = cluster.target.shell.check(cluster.arbitrator, JOINS)
+    assert joins_now == joins, "Corosync dropped a node, which then joined again"
 
 
 def test_power_cut_soon_after_a_freeze_is_noticed_in_time(
