@@ -58,6 +58,13 @@ def test_what_the_script_says_is_passed_on_when_there_is_quorum(handler, quorate
     assert (handler.parent / "asked").read_text() == day * asked
 
 
+@pytest.mark.parametrize("minor", [1, 11], ids=["primary", "promotion"])
+def test_the_script_leaves_the_processor_to_guests(handler, minor):
+    (handler.parent / "quorate").write_text("Yes\n")
+    program(handler.parent / "crm-fence-peer.sh", "#!/bin/sh\nexit $(nice)\n")
+    assert run(handler, minor=minor).returncode >= 5
+
+
 def test_a_node_that_has_no_quorum_waits(handler):
     (handler.parent / "quorate").write_text("No\n")
     with pytest.raises(subprocess.TimeoutExpired):
