@@ -62,7 +62,7 @@ def test_what_the_script_says_is_passed_on_when_there_is_quorum(handler, quorate
 def test_the_script_leaves_the_processor_to_guests(handler, minor):
     (handler.parent / "quorate").write_text("Yes\n")
     program(handler.parent / "crm-fence-peer.sh", "#!/bin/sh\nexit $(nice)\n")
-    assert run(handler, minor=minor).returncode >= 5
+    assert run(handler, minor=minor).returncode in range(5, 20)
 
 
 def test_a_node_that_has_no_quorum_waits(handler):
