@@ -56,8 +56,8 @@ def present(site: Site) -> State:
     """
     cib = prepared(site)
     if has_state(site):
-        return _settle(site, cib)
-    state = _settle(site, re.sub(rb' name="(?=(maintenance(-mode)?|is-managed)")', LATER, cib))
+        return settle(site, cib)
+    state = settle(site, re.sub(rb' name="(?=(maintenance(-mode)?|is-managed)")', LATER, cib))
     state.cib = state.cib.replace(LATER, b' name="')
     return state
 
@@ -83,10 +83,10 @@ def after(
             node.findall(".//nvpair[@name='standby']") if node.get("uname") in standby else ()
         ):
             pair.set("value", "on")
-    return _settle(site, etree.tostring(root))
+    return settle(site, etree.tostring(root))
 
 
-def _settle(site: Site, cib: bytes) -> State:
+def settle(site: Site, cib: bytes) -> State:
     """Let Pacemaker work until all runs that should, or until nothing changes."""
     state, root = State(cib), etree.fromstring(cib)
     wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}

@@ -11,7 +11,7 @@ from quorate.site.site import Site
 
 from suites.checks.selftest.site.example import EXAMPLE, edited, found
 
-TABLE = Path(__file__).with_name("mistakes.txt").read_text()
+TABLE = "".join(one.read_text() for one in sorted(Path(__file__).parent.glob("mistakes*.txt")))
 MISTAKES = re.findall(r"^([\w-]+) (\S+)\n((?: .*\n)+)", TABLE, re.MULTILINE)
 
 
