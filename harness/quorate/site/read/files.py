@@ -47,6 +47,30 @@ class Files:
         """Return the files of some kinds."""
         return [source for source in self.sources if source.kind in kinds]
 
+    def on_node(self, node: str) -> list[Source] | None:
+        """Return the files of a node, or None if `quorate collect` has made no folder for it."""
+        folder = self._folder_of(node)
+        if folder is None:
+            return None
+        return [source for source in self.sources if source.name.startswith(folder)]
+
+    def has(self, node: str, path: str) -> bool | None:
+        """Return whether a node has a file that `quorate collect` fetches; None if unknown."""
+        folder = self._folder_of(node)
+        if folder is None:
+            return None
+        name = folder + os.path.normpath(path).lstrip("/")
+        read = any(source.name == name for source in self.sources)
+        return read or any(name in names for names in self.skipped.values())
+
+    def _folder_of(self, node: str) -> str | None:
+        """Only `collect` writes the list of missing handlers. Other folders may lack any file."""
+        folders = [one.name.rpartition("/")[0] for one in self.of("missing")]
+        named = {folder.rpartition("/")[2].lower(): f"{folder}/" for folder in folders}
+        wanted = node.lower()
+        alike = [n for n in named if n.partition(".")[0] == wanted or n == wanted.partition(".")[0]]
+        return named.get(wanted) or (named[alike[0]] if len(alike) == 1 else None)
+
     def skip(self, name: str, why: str = FOREIGN) -> None:
         """Note a file that is not read."""
         self.skipped.setdefault(why, []).append(name)

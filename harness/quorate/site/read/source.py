@@ -6,6 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
+PACEMAKER = ("cib", "crm", "pcs", "pcs-script")
+CONFIGURATIONS = (*PACEMAKER, "corosync", "drbd", "guest")
+"""The kinds of files that are worth a check on their own."""
 PROMPT = re.compile(
     r"^(?:crm\([^)\n]*\)\w*#|\[\S+@[^]\n]*\][#$]|[\w.@-]+:[~/]\S* ?[#$]|\$ )"
     r" ?(?:sudo )?",
