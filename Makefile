@@ -20,6 +20,7 @@ tools: ready ## install Quorate, and the programs that `quorate check` uses
 	@flock --close Makefile sh harness/quorate/host/install.sh check-packages.txt
 
 test: lint tools ## lint, then the harness's own tests (no lab needed)
+	@flock --close Makefile sh harness/quorate/host/install.sh suites/checks/packages.txt
 	$(BIN)/pytest suites/checks/selftest --numprocesses=auto --timeout=90 $(ARGS)
 
 lint: ready-dev ## style, types and the direction of imports
@@ -49,7 +50,7 @@ installed: ready ## install Quorate with pip, and run a suite outside this check
 	$(BIN)/pytest suites/checks/installed -m slow -s $(ARGS)
 
 kvm-proof: ready ## run suites/smoke under KVM, in an emulated hypervisor (10 minutes or more)
-	$(BIN)/python -m suites.checks.kvm_proof
+	$(BIN)/python -m suites.checks.kvm_proof $(ARGS)
 
 mutants: ready-dev ## check that self-tests detect one in ten mutations of the judge (minutes)
 	$(BIN)/python -m suites.checks.mutants
