@@ -103,6 +103,12 @@ class Judgement(Part):
     """Known gaps of the stack under test. They do not fail the test."""
     causes: tuple[Finding, ...] = ()
     """Known causes of what went wrong."""
+    new_lines: tuple[Finding, ...] = ()
+    """Error lines that are neither alarms nor known, each text once."""
+    known_lines: dict[str, int] = {}
+    """By reason: the number of error lines that are known, or that a fault or the test expects."""
+    clock_rate: float | None = None
+    """The rate of the lab's clocks, if the record states it."""
     invariants: dict[str, str] = {}
     """By number: `held`, `broken` or `not tested`."""
     reads: dict[str, Service] = {}

@@ -48,6 +48,7 @@ def judge(record: Record) -> Judgement:
         untested=tuple(_untested(record)),
         gaps=tuple(Gap(finding=f, why=gap.why, remedy=gap.remedy) for f, gap in gaps),
         causes=() if verdict is Verdict.PASS else tuple(causes(record)),
+        clock_rate=record.opened.clock_rate,
         invariants=_invariants(record, found),
         reads={guest: _service(record, outage.reads(record, guest), guest) for guest in guests},
         connections={g: _plain(outage.connections(record, g)) for g in guests},

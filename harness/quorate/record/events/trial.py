@@ -43,6 +43,10 @@ class Opened(Event):
     excuses nothing."""
     restored: bool = True
     """Whether the test began from a checkpoint. If not, the stores hold writes of earlier tests."""
+    clock_rate: float | None = Field(default=None, gt=0)
+    """The rate of the lab's clocks in this test. Records up to version 0.2.0 do not state it."""
+    fail_on_new_lines: bool = True
+    """Whether each new error line fails the test, as it did in all records up to version 0.2.0."""
 
     profile = former.renamed("profile", "acceleration")
 
