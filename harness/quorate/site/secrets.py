@@ -1,0 +1,134 @@
+"""Passwords and keys in the files of a cluster, and how they stay out of every output.
+
+There are two guards. A message quotes an arbitrary setting only through `shown`. And `Secrets` finds
+the secrets in the raw text of the files, and hides them wherever a damaged line has put them.
+"""
+
+import html
+import re
+from collections.abc import Iterable, Iterator
+
+MASK = "****"
+SECRET = (
+    r"(?:pass(?!ive|through)|pwd|pw\b|secret|community|token|credential|psk|webhook"
+    r"|(?<!transition-)(?<!operation_)key(?![_-]?(?:file|path|map)))[\w-]{0,40}"
+)
+"""The end of the name of a parameter whose value is a secret."""
+QUOTED = r"""(?:"[^"]*"|'[^']*')"""
+IN_LINE = r"""(?:"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|&quot;.*?&quot;|\\".*?\\")"""
+VALUE = rf"""(?P<secret>{IN_LINE}|["']?(?:[^\s"'<\\]|\\[^"\n])+)"""
+PAIR = re.compile(rf"<nvpair\b(?:[^<>\"']|{QUOTED})*+>")
+SHARED_SECRET = rf"shared[-_]secret\s+(?P<secret>{IN_LINE}|[^\s;]+)"
+PATTERNS = [
+    re.compile(pattern, re.IGNORECASE | re.MULTILINE)
+    for pattern in (
+        SHARED_SECRET,
+        r"^[ \t#]*key *: *(?P<secret>.+)",  # Corosync's
+        rf"(?!token\w*=\d{{1,6}}\b){SECRET}=(?![\"']\s*/?>){VALUE}",
+        rf"(?:--[\w-]{{0,20}}{SECRET}|\s-p|\s-u|--user|\bbearer|authorization: basic) +{VALUE}",
+        r"://[^\s/:@\"']*:(?P<secret>[^\s\"']{1,200})@",
+        r"://(?P<secret>[^\s/:@\"']+)@",
+        # The address of a webhook is its key.
+        r"https://[^\s/\"']+/(?P<secret>[^\s\"'<;\\]+)",
+        rf"<recipient\b[^<>]*\svalue=(?P<secret>{QUOTED})",
+    )
+]
+"""Each has the secret as a group."""
+DAMAGED = re.compile(
+    rf"shared[-_ ]?secret\s*(\S[^\n}}]*?)(?:;\s|;?$|}})|\bkey *:(.+)|^\s*key (.+)"
+    rf"|(?:passw(?:or)?d|secret|community)(?: *: *| += *|= +| +){VALUE}"
+    rf"|{SECRET}[\"']?\s*value=?[\"']?([^\n\"]+)",
+    re.IGNORECASE | re.MULTILINE,
+)
+"""Secrets in lines that have lost a quote, a space or an equals sign."""
+HARMLESS = re.compile(
+    r"[+-]?(\d{1,6}(\.\d+)?(m?s|min|[hkmg])?|inf(inity)?)|true|false|yes|no|on|off"
+)
+PIECE = re.compile(r"""[^\s"'\\;#{}:=,`<>]+""")
+"""What no parser splits."""
+SHORTEST = 4
+"""A shorter piece is hidden only after the name of its setting: alone, it is any word or number."""
+
+
+def shown(name: str, value: str) -> str:
+    """Return a value as far as it is known to be harmless. Of a command, that is the program."""
+    if re.search(SECRET, name.removeprefix("token"), re.IGNORECASE):
+        return MASK
+    if not value or HARMLESS.fullmatch(value.lower()):
+        return value
+    program, _, arguments = value.partition(" ")
+    if not re.fullmatch(r"(/[\w.+-]+)+", program):
+        return MASK
+    return f"{program} {MASK}" if arguments else program
+
+
+def masked(text: str) -> str:
+    """Return a file without its secrets. Its syntax and its line numbers stay."""
+    text = PAIR.sub(_masked_pair, text)
+    # A digest of the parameters can be cracked.
+    text = re.sub(rf"(\sop-(?:restart-)?digest=){QUOTED}", rf'\1"{MASK}"', text)
+    for pattern in PATTERNS:
+        text = pattern.sub(_without_secret, text)
+    return text
+
+
+class Secrets:
+    """The secrets of some files.
+
+    A password may be a word that is printed anyway, such as the name of a node. To hide that word
+    everywhere would give the password away. So a `public` word is hidden only as a setting's value.
+    """
+
+    def __init__(self, texts: Iterable[str], public: str = "") -> None:
+        values = {value.lower() for text in {*texts} for value in _values(text)}
+        self._pieces = {piece for value in values for piece in PIECE.findall(value)}
+        known = {*PIECE.findall(public.lower()), *re.findall(r"[^\W_]+", public.lower())}
+        rare = [
+            one
+            for one in {*values, *self._pieces} - known
+            if len(one) >= SHORTEST and not one.startswith(MASK)
+        ]
+        any_one = "|".join(map(re.escape, sorted(rare, key=len, reverse=True))) or "(?!)"
+        self._anywhere = re.compile(rf"(?<![^\W_])(?:{any_one})(?![^\W_])", re.IGNORECASE)
+
+    def hide(self, line: str) -> str:
+        """Return a line of output without them."""
+        line = self._anywhere.sub(MASK, line)
+        for pattern in PATTERNS if self._pieces else ():
+            line = pattern.sub(self._without_known, line)
+        return line
+
+    def _without_known(self, found: re.Match[str]) -> str:
+        is_known = self._pieces.intersection(PIECE.findall(found["secret"].lower()))
+        return _without_secret(found) if is_known else found[0]
+
+
+def _values(text: str) -> Iterator[str]:
+    text = re.sub(r"<lrm_rsc_op [^<>]*>", "", text)  # most of a CIB, and no message quotes it
+    pairs = filter(None, map(_secret_of_pair, PAIR.findall(text)))
+    matches = (found for pattern in PATTERNS for found in pattern.finditer(text))
+    values = [found["secret"] for found in (*pairs, *matches)]
+    without_comments = re.sub(r"(^|\s)#.*", "", text)
+    values += map("".join, DAMAGED.findall(without_comments))
+    for value in values:
+        yield from (one.strip("\"' ") for one in (value, html.unescape(value)))
+
+
+def _secret_of_pair(pair: str) -> re.Match[str] | None:
+    # The name of a node's score or failure ends with the id of a resource.
+    name = rf"\sname=.(?!(master|fail-count|last-failure)-)([\w-]*{SECRET}|#digests-all)[\"']"
+    if not re.search(name, pair, re.IGNORECASE):
+        return None
+    return re.fullmatch(rf".*?\svalue=(?P<secret>{QUOTED}).*", pair, re.DOTALL)
+
+
+def _masked_pair(pair: re.Match[str]) -> str:
+    found = _secret_of_pair(pair[0])
+    return _without_secret(found) if found else pair[0]
+
+
+def _without_secret(found: re.Match[str]) -> str:
+    secret, (begin, end) = found["secret"], found.span("secret")
+    first, last = (one if one in "\"'" else "" for one in (secret[0], secret[-1]))
+    text = found.string
+    return f"{text[found.start() : begin]}{first}{MASK}{last}{text[end : found.end()]}"
