@@ -1,21 +1,18 @@
 """A site: all that its files say, and how they fit together."""
 
-from collections.abc import Callable, Iterator
 from functools import cached_property
 from pathlib import PurePosixPath
-from typing import TypeVar
 
 from lxml import etree
 
-from quorate.site import tools
-from quorate.site.read import crm_text, drbd, sections, xml
+from quorate.site.read import drbd, sections, xml
 from quorate.site.read.cib import Cib, Resource, Values, score
+from quorate.site.read.configuration import Configuration
 from quorate.site.read.constraints import Constraints
 from quorate.site.read.corosync import Corosync, name_of
 from quorate.site.read.files import Files
-from quorate.site.read.source import Place, Remark, Source, Unreadable
+from quorate.site.read.source import Place
 
-T = TypeVar("T")
 MEMORY = ("hv_memory", "host_memory", "memory")
 """Names of a utilization in MiB."""
 ON_DISKS = ("Filesystem", "LVM", "LVM-activate", "iSCSILogicalUnit", "VirtualDomain", "Xen")
@@ -26,34 +23,39 @@ class Site:
 
     def __init__(self, files: Files) -> None:
         self.files = files
-        self.unread: list[Remark] = []
-        self.unchecked: list[str] = []
+        self.read = Configuration(files)
+        self.unread, self.failed = self.read.unread, self.read.failed
+        self.unchecked: list[str] = [*self.failed]
         """What could not be done, each with the way out."""
-        self.cibs = sorted(self._each("cib", _cib), key=_age, reverse=True)
-        self.cibs += self._each("crm", lambda source: crm_text.read(source, self.unread))
+        self.cibs = self.read.cibs
         self.cib = self.cibs[0] if self.cibs else Cib(etree.Element("cib"), files.name, whole=False)
         self.options, self.resources = self.cib.options, [*self.cib.resources.values()]
         self.constraints = Constraints(self.cib)
-        self.corosyncs = [*map(Corosync, self._each("corosync", self._sections))]
+        self.corosyncs = self.read.corosyncs
         self.corosync = [*self.corosyncs, Corosync(sections.Entry("", Place(files.name)))][0]
-        self.drbd_copies = [*drbd.resources([*self._each("drbd", self._sections)])]
+        self.drbd_copies = [*drbd.resources(self.read.drbd_files)]
         self._drbd = {one.name: one for one in reversed(self.drbd_copies)}
         self.drbds = [*reversed(self._drbd.values())]
-        self.definitions = [*self._each("guest", xml.Guest)]
+        self.definitions = self.read.definitions
         self.guests = [one for one in self.resources if one.is_guest]
         self.replicas = [one for one in self.cib.of_type("drbd") if one.standard == "ocf"]
 
-    def _each(self, kind: str, read: Callable[[Source], T]) -> Iterator[T]:
-        for source in self.files.of(kind):
-            try:
-                yield read(source)
-            except Unreadable as error:
-                self.unread.append(Remark(Place(source.name), str(error)))
-            except tools.Failed as error:
-                self.unchecked.append(f"{source.name}: {error}")
+    def lacks(self, node: str, path: str) -> bool:
+        """Return whether a node's files were collected, and one that is fetched is not there."""
+        return self.files.has(node, path) is False
 
-    def _sections(self, source: Source) -> sections.Entry:
-        return sections.parse(source, self.unread)
+    def nodes_with(self, path: str) -> list[str]:
+        """Return the nodes that are known to have a file."""
+        return [node for node in self.nodes if self.files.has(node, path)]
+
+    def lacks_drbd(self, node: str, name: str) -> bool:
+        """Return whether another node's files have a DRBD resource, and this node's do not."""
+        sources = self.files.on_node(node)
+        if sources is None or any("/drbd." in path for path in self.files.unreadable_on(node)):
+            return False
+        having = {one.place.file for one in self.drbd_copies if one.name == name}
+        collected = {one.name for other in self.nodes for one in self.files.on_node(other) or ()}
+        return bool(having & collected) and having.isdisjoint(one.name for one in sources)
 
     @cached_property
     def nodes(self) -> list[str]:
@@ -136,19 +138,3 @@ def short(name: str) -> str:
 
 def _memory_mib(utilization: Values) -> int:
     return next((utilization[name].number for name in MEMORY if utilization[name]), 0)
-
-
-def _cib(source: Source) -> Cib:
-    root = xml.parse(source)
-    if root.tag == "configuration":
-        root, configuration = etree.Element("cib"), root
-        root.append(configuration)
-    if root.find("configuration") is None:
-        raise Unreadable("it has no configuration; save the output of `cibadmin -Q`")
-    before_1_0 = root.find("configuration//attributes") is not None
-    return Cib(root, source.name, whole=not before_1_0)
-
-
-def _age(cib: Cib) -> tuple[int, ...]:
-    version = (score(cib.root.get(name)) for name in ("admin_epoch", "epoch", "num_updates"))
-    return (*version, len(cib.root.findall("status/*")))

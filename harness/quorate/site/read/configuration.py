@@ -22,8 +22,8 @@ class Configuration:
         self._files = files
         self.unread: list[Remark] = []
         """Lines and files that make no sense."""
-        self.missed: list[Remark] = []
-        """Files that may be right, but could not be read."""
+        self.failed: list[str] = []
+        """Files that may be right, but whose program is missing or gave no result."""
         self.cibs = sorted(self._each("cib", _cib), key=_age, reverse=True)
         """Each copy of Pacemaker's configuration, the best first."""
         self.cibs += self._each("crm", lambda source: crm_text.read(source, self.unread))
@@ -38,7 +38,7 @@ class Configuration:
             except Unreadable as error:
                 self.unread.append(Remark(Place(source.name), str(error)))
             except tools.Failed as error:
-                self.missed.append(Remark(Place(source.name), str(error)))
+                self.failed.append(f"{source.name}: {error}")
 
     def _sections(self, source: Source) -> sections.Entry:
         return sections.parse(source, self.unread)

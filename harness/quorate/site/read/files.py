@@ -57,11 +57,16 @@ class Files:
     def has(self, node: str, path: str) -> bool | None:
         """Return whether a node has a file that `quorate collect` fetches; None if unknown."""
         folder = self._folder_of(node)
-        if folder is None:
+        if folder is None or any(map(Path(path).is_relative_to, self.unreadable_on(node))):
             return None
         name = folder + os.path.normpath(path).lstrip("/")
         read = any(source.name == name for source in self.sources)
         return read or any(name in names for names in self.skipped.values())
+
+    def unreadable_on(self, node: str) -> list[str]:
+        """Return the paths that a node has, but `quorate collect` could not read."""
+        lists = (one for one in self.on_node(node) or () if one.kind == "unreadable")
+        return [line for one in lists for line in one.text.splitlines() if line]
 
     def _folder_of(self, node: str) -> str | None:
         """Only `collect` writes the list of missing handlers. Other folders may lack any file."""

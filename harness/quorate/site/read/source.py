@@ -25,6 +25,7 @@ BY_NAME = {
     "meminfo": r"proc/meminfo",
     "min_ttl": r"min_ttl_ms",
     "missing": r"missing-handlers\.txt",
+    "unreadable": r"unreadable\.txt",
     "ignore": r"\.quorate-ignore",
 }
 BY_CONTENT = {

@@ -13,7 +13,7 @@ from quorate.site.rules.rule import Hits, rule
 from quorate.site.scheduler_input import prepared
 from quorate.site.site import Site, short
 
-NOT_READ = ("not-read", "not-understood", "drbd-syntax-error", "corosync-syntax-error")
+NOT_READ = ("not-understood", "drbd-syntax-error", "corosync-syntax-error")
 """The rules which say that a part of the cluster was not checked, or is refused by its program."""
 Facts = dict[str, Place]
 """What a copy says, each with its line."""
