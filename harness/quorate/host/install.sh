@@ -3,7 +3,11 @@
 # Prints nothing if none is missing.
 set -eu
 
-list=$(dirname "$0")/${1:-packages.txt}
+case ${1:-} in
+    */*) list=$1 ;;
+    *) list=$(dirname "$0")/${1:-packages.txt} ;;
+esac
+vagrant_home=${VAGRANT_HOME:-${HOME:-/root}/.vagrant.d}
 log=/var/log/quorate-host-packages.log
 policy=/usr/sbin/policy-rc.d
 PATH=$PATH:/usr/sbin:/sbin # some commands of the packages are here, outside a user's PATH
@@ -19,6 +23,8 @@ present() {
 missing() {
     while read -r proof package; do
         case $proof in '' | '#'*) continue ;; esac
+        # The user may have it from `vagrant plugin install`.
+        grep -qs "\"$package\":" "$vagrant_home/plugins.json" && continue
         present "$proof" || printf ' %s' "$package"
     done <"$list"
 }
@@ -31,7 +37,7 @@ fail() {
 # Runs this script again with sudo, if sudo needs no password or can ask for it on a terminal.
 become_root() {
     if sudo -n true 2>/dev/null || { [ -t 0 ] && command -v sudo >/dev/null; }; then
-        exec sudo sh "$0" "${list##*/}"
+        exec sudo env "VAGRANT_HOME=$vagrant_home" sh "$0" "$list"
     fi
     fail "missing on this machine:$packages; type: su -c 'apt-get install$packages'"
 }
@@ -51,6 +57,27 @@ apt() {
     DEBIAN_FRONTEND=noninteractive apt-get -q -y "$@" >>"$log" 2>&1 </dev/null
 }
 
+# Ubuntu 24.04 has no Vagrant, and Debian's plugin works only with Debian's Vagrant.
+check_vagrant() {
+    case $packages in *vagrant*) ;; *) return ;; esac
+    plugin='type: sudo apt-get install gcc make libvirt-dev && vagrant plugin install vagrant-libvirt'
+    [ ! -d /opt/vagrant ] || fail "your Vagrant lacks its plugin for libvirt; $plugin"
+    apt --simulate install vagrant vagrant-libvirt ||
+        fail "apt has no Vagrant; get it from https://developer.hashicorp.com/vagrant, then $plugin"
+}
+
+# Lists the units that start at each boot, but for those of the init system itself.
+enabled() {
+    systemctl list-unit-files --state=enabled --type=service,socket --no-legend 2>>"$log" |
+        awk '$1 !~ /^(systemd-|dbus|getty)/ { print $1 }'
+}
+
+# Debian enables each daemon that it installs: libvirtd, fence_virtd, Corosync. We need none of them.
+disable_new_units() {
+    new=$(enabled | grep -vxF "$enabled_before") || return 0
+    systemctl disable $new >>"$log" 2>&1 || fail "cannot disable" $new "(see $log)"
+}
+
 packages=$(missing)
 [ -n "$packages" ] || exit 0
 command -v apt-get >/dev/null || fail "not a Debian machine, and missing:$packages"
@@ -60,12 +87,12 @@ echo "quorate: installing$packages (log: $log)"
 : >"$log"
 forbid_services
 apt update || fail "apt-get update failed: does the package mirror answer? See $log"
-had_corosync=$(command -v corosync) || :
+check_vagrant
+enabled_before=$(enabled)
+status=0
 # Unquoted, because it is a list of names.
-apt install --no-install-recommends $packages || fail "apt-get install failed, see $log"
-# Debian's tools of Pacemaker depend on its daemons, which would start at the next boot.
-if [ -z "$had_corosync" ] && present corosync && present systemctl; then
-    systemctl disable corosync pacemaker >>"$log" 2>&1 || fail "cannot disable Corosync, see $log"
-fi
+apt install --no-install-recommends $packages || status=$?
+disable_new_units
+[ $status = 0 ] || fail "apt-get install failed, see $log"
 packages=$(missing)
 [ -z "$packages" ] || fail "installed, but the proof in $list is missing:$packages"
