@@ -10,7 +10,7 @@ from quorate import lab_time
 from quorate.cluster.cluster import Broken, Cluster
 from quorate.cluster.conditions import no_guest_stops, nothing_failed, settled
 from quorate.errors import ClusterError, Invalid, LabError, first_line
-from quorate.judge.doubts.load import MOST_STRANGERS_BEFORE, WINDOW_S, too_busy
+from quorate.judge.doubts.load import busy_now
 from quorate.judge.doubts.slowness import slowness
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import judge
@@ -20,7 +20,6 @@ from quorate.progress import log, reporter
 from quorate.record.events import (
     Blame,
     Failure,
-    HostLoad,
     Kept,
     ObservationEnds,
     Opened,
@@ -238,14 +237,7 @@ class Trial:
         )
 
     def _unfit(self) -> list[str]:
-        """Return why the lab was unfit in the last `WINDOW_S` seconds, or as far as observed."""
-        since_s = lab_time.now_s() - WINDOW_S - 1
-        recent = [load for load in self._timeline.of(HostLoad) if load.at_s >= since_s]
-        # Slightly less than the sum, because a sum in another order may be rounded differently.
-        window_s = min(WINDOW_S, 0.999 * sum(load.seconds for load in recent))
-        token_s, most = self._cluster.target.plan.corosync.token_ms / 1000, MOST_STRANGERS_BEFORE
-        doubts = too_busy(recent, token_s, window_s=window_s, most_strangers=most)
-        return [*map(sentence, doubts)]
+        return [*map(sentence, busy_now(self._timeline.record(), lab_time.now_s()))]
 
     def _verify(self) -> None:
         healthy = settled(self._cluster.target.plan) & nothing_failed()

@@ -173,12 +173,14 @@ def load_between(last: Reading, now: Reading, *, processors: int) -> events.Host
     stolen_s = now.stolen_s - last.stolen_s
     both = now.waited_s.keys() & last.waited_s.keys()
     waited = {of[0]: (now.waited_s[of] - last.waited_s[of]) / seconds for of in both}
+    # Where CPUs are free, or other programs yield, no node waits and the lab misses nothing.
+    strangers = min(strangers_s / seconds / processors, max(waited.values(), default=1.0))
     return events.HostLoad(
         at_s=now.at_s,
         seconds=round(seconds, 3),
         waited={node: round(max(0.0, share), 3) for node, share in waited.items()},
         stalled_s={of[0]: round(now.stalled_s[of], 3) for of in both},
-        strangers=round(max(0.0, strangers_s / seconds / processors), 3),
+        strangers=round(max(0.0, strangers), 3),
         stolen=round(stolen_s / seconds / processors, 3),
         neighbours=round(neighbours_s / seconds / processors, 3),
     )

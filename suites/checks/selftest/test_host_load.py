@@ -52,6 +52,17 @@ def test_strangers_have_what_is_busy_and_not_our_own_as_a_share_of_all_processor
     assert load_between(last, now, processors=2).strangers == strangers
 
 
+@pytest.mark.parametrize(
+    ("processors", "busy", "waited", "strangers"),
+    [(32, 4, 0.0, 0.0), (32, 24, 0.01, 0.01), (32, 30, 0.6, 0.6), (2, 0.2, 0.6, 0.1)],
+    ids=["a few CPUs", "most CPUs", "too many CPUs", "nodes wait for each other"],
+)
+def test_other_programs_count_only_as_far_as_a_node_waited(processors, busy, waited, strangers):
+    last = waits({ALPHA: 0.0, BRAVO: 0.0})
+    now = replace(waits({ALPHA: 0.0, BRAVO: waited}), at_s=11.0, busy_s=busy)
+    assert load_between(last, now, processors=processors).strangers == strangers
+
+
 def test_another_lab_has_a_share_of_its_own_and_is_no_stranger():
     last = replace(waits({}), neighbours_s=7.0)
     now = replace(last, at_s=12.0, busy_s=4.0, own_s=1.0, neighbours_s=9.0)

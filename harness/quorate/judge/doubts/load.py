@@ -43,6 +43,19 @@ def lab_load(record: Record) -> Iterator[Doubt]:
     yield from corosync_not_scheduled(record)
 
 
+def busy_now(record: Record, now_s: float) -> Iterator[Doubt]:
+    """Yield why no test should begin, by the last `WINDOW_S` seconds or as far as observed.
+
+    A lab with slow clocks needs only a part of the CPU time, and can leave the rest to others.
+    """
+    since_s = now_s - WINDOW_S - 1
+    recent = [load for load in record.of(HostLoad) if load.at_s >= since_s]
+    # Slightly less than the sum, because a sum in another order may be rounded differently.
+    window_s = min(WINDOW_S, 0.999 * sum(load.seconds for load in recent))
+    most = max(MOST_STRANGERS_BEFORE, 1 - needed(record, since_s, now_s))
+    return too_busy(recent, record.opened.token_s, window_s=window_s, most_strangers=most)
+
+
 def too_busy(
     loads: Sequence[HostLoad],
     token_s: float,
