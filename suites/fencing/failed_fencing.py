@@ -1,12 +1,27 @@
 """What Pacemaker logs when the fence device does not do what it asks."""
 
 from datetime import timedelta
+from math import ceil
 
 from quorate import Cluster
 from quorate.faults.operations import FAILED_FENCING
+from quorate.judge.timers import Timers
 
 FAILOVER = timedelta(seconds=45)
-"""An emulated guest starts within 28 s after its host has lost power, if nothing prevents it."""
+"""`failover_time` of the reference plan in emulation, where a guest starts within 28 s."""
+AGENTS_S = 8
+"""Time for the agents to promote a replica and start its guest, before `agent_scale`."""
+
+
+def timers(cluster: Cluster) -> Timers:
+    """Return the timers of the cluster under test."""
+    return Timers(cluster.target.plan, cluster.target.timings)
+
+
+def failover_time(cluster: Cluster) -> timedelta:
+    """Return by when a guest starts after its host has lost power, if nothing prevents it."""
+    agents_s = AGENTS_S * cluster.target.timings.agent_scale
+    return timedelta(seconds=ceil(timers(cluster).held_writes_s + agents_s))
 
 
 def expect_failed_fencing(cluster: Cluster) -> None:

@@ -16,15 +16,10 @@ from quorate import (
     runs_on,
     stopped_on,
 )
-from quorate.suites.fencing.failed_fencing import FAILOVER, expect_failed_fencing
+from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time, timers
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.minutes]
 
-DELAY_S = 30
-CONFIRMATION_S = 120
-FREEZE_S = 15.0
-"""The other nodes have then requested the fencing: they lose the node after 7 s in emulation."""
-RETURN = timedelta(seconds=90)
 MOST_S = 200.0
 """Longest outage of a guest that was stopped and started again; 89 s were seen."""
 NO_ANSWER = r"^kernel: (block drbd\d+|drbd \S+( drbd\d+)?): fence-peer helper broken, returned 1$"
@@ -47,9 +42,10 @@ def test_guest_waits_for_a_slow_fence_device(
     others = tuple(node for node in cluster.nodes if node != host)
     probe.require(objectives.fence_retry.hit)
     bystander.require(objectives.fence_retry.bystander)
+    delay_s = timers(cluster).slow_fencing_s
 
-    with inject(FaultyFenceAgent(others, how, delay_s=DELAY_S)), inject(PowerOff(host)):
-        cluster.holds(not_fenced(host), throughout=timedelta(seconds=DELAY_S))
+    with inject(FaultyFenceAgent(others, how, delay_s=delay_s)), inject(PowerOff(host)):
+        cluster.holds(not_fenced(host), throughout=timedelta(seconds=delay_s))
         cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
         probe.wait_until_answered()
 
@@ -76,10 +72,12 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         subject=rf"fence_retry\.\S+ \S+|(?!{guest}$)\w+",
         most=MOST_S,
     )
+    delay_s = timers(cluster).slow_fencing_s
 
-    with inject(FaultyFenceAgent(others, "slow", delay_s=DELAY_S)):
+    with inject(FaultyFenceAgent(others, "slow", delay_s=delay_s)):
         with inject(FrozenNode(host)):
-            lab_time.sleep(FREEZE_S)  # the length of the freeze is the fault
+            # The freeze lasts until the other nodes have requested the fencing.
+            lab_time.sleep(timers(cluster).membership_s + 0.3 * delay_s)
         cluster.holds(not_fenced(host), throughout=timedelta())
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
@@ -100,7 +98,8 @@ def test_fencing_is_tried_again_until_the_device_accepts_it(
     with ExitStack() as refusing:
         refusing.enter_context(inject(FaultyFenceAgent(others, "refusing")))
         with inject(PowerOff(host)):
-            cluster.holds(stopped_on(guest, peer) & not_fenced(host), throughout=FAILOVER)
+            waits = stopped_on(guest, peer) & not_fenced(host)
+            cluster.holds(waits, throughout=failover_time(cluster))
             refusing.close()
             cluster.wait_until(fenced(host) & runs_on(guest, peer))
             probe.wait_until_answered()
@@ -110,7 +109,7 @@ def test_fencing_is_tried_again_until_the_device_accepts_it(
 def test_fenced_node_that_returns_before_the_confirmation_joins(
     cluster, guest, probe, bystander, inject, objectives
 ):
-    """Given a fence device that confirms each request two minutes late,
+    """Given a fence device that confirms each request after two thirds of the STONITH timeout,
     when the host of a guest loses power, and has it again before its fencing is confirmed,
     then it should join when the guest has failed over (f11). Its Pacemaker stays stopped: when the
     confirmation comes, the node takes it for a fencing of this boot.
@@ -118,6 +117,8 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     others = tuple(node for node in cluster.nodes if node != host)
     bystander.require(objectives.fence_retry.bystander)
+    timings = cluster.target.timings
+    confirmation_s = timings.stonith_timeout_s * 2 // 3
     expect_failed_fencing(cluster)
     cluster.expects(STOPS, "a fenced node stops Pacemaker and Corosync")
     cluster.known_gap(
@@ -127,18 +128,19 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
         "a fence agent that confirms as soon as the power is off; systemctl start pacemaker",
         subject=rf"not in \d+ s: {host} is online.*",
     )
-    cluster.known_gap(
-        "limit.writes",
-        "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, or "
-        "the peer is back",
-        "a fence agent that confirms as soon as the power is off",
-        subject=r"fence_retry\.bystander \S+",
-        most=CONFIRMATION_S,
-    )
+    if confirmation_s > objectives.fence_retry.bystander.limits.writes.longest_s:
+        cluster.known_gap(
+            "limit.writes",
+            "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, "
+            "or the peer is back",
+            "a fence agent that confirms as soon as the power is off",
+            subject=r"fence_retry\.bystander \S+",
+            most=confirmation_s,
+        )
 
-    with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=CONFIRMATION_S)):
+    with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=confirmation_s)):
         with inject(PowerOff(host)):
             cluster.wait_until(offline(host))
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
-        cluster.wait_until(online([host]), within=RETURN)
+        cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)

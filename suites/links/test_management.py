@@ -1,5 +1,7 @@
 """The management network of a node is lost: the cluster needs it only for fencing."""
 
+from datetime import timedelta
+
 import pytest
 from quorate import CarrierLoss, nobody_fenced_but
 
@@ -10,12 +12,23 @@ def test_nothing_moves_when_a_node_loses_the_management_network(
     cluster, node, clients, inject, objectives
 ):
     """Given guests on the lan, and Corosync on the backplane and the lan,
-    when a node loses its carrier on the management network for 20 s, which is shorter than the
-    interval at which Pacemaker monitors its fence devices,
+    when a node loses its carrier on the management network for up to 20 s, between two monitors of
+    the fence devices,
     then nobody is fenced, and no guest moves or is disturbed.
     """
     for client in clients.values():
         client.require(objectives.unaffected)
+    plan, timings = cluster.target.plan, cluster.target.timings
+    interval_s = plan.operations.fence_monitor_s * timings.monitor_scale
+    restart_fence_monitors(cluster)
 
     with inject(CarrierLoss(node, ("mgmt",))):
-        cluster.holds(nobody_fenced_but())
+        cluster.holds(nobody_fenced_but(), throughout=timedelta(seconds=min(20, interval_s / 3)))
+
+
+def restart_fence_monitors(cluster):
+    """Let Pacemaker probe the fence devices, so that their next monitors are an interval away."""
+    for node in cluster.nodes:
+        refresh = f"crm_resource --refresh --resource fence-{node}"
+        cluster.target.shell.check(cluster.arbitrator, refresh)
+    cluster.wait_for_pacemaker(within=cluster.target.timings.patience)

@@ -22,7 +22,8 @@ from pydantic import Field, PrivateAttr, field_validator
 from quorate.errors import InputError, OldName
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.paths import FIXTURES
-from quorate.plan.load import parse_setting
+from quorate.plan.load import merge, parse_setting
+from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import StrictModel, read
 
 BROKEN = FIXTURES / "changes" / "broken"
@@ -30,6 +31,8 @@ BROKEN = FIXTURES / "changes" / "broken"
 SCRIPTS = ("nodes", "data_nodes", "arbitrator")
 PACKAGES = "packages, as [libvirt-daemon-system, qemu-system-x86/backports]"
 Package = Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9+.-]+(/[a-z-]+)?|\?upgradable)$")]
+Share = Annotated[float, Field(gt=0, le=1, description="a factor above 0, at most 1")]
+LEAST_WAIT_S = 10
 
 
 class Change(StrictModel):
@@ -55,6 +58,10 @@ class Change(StrictModel):
     """Deprecated: a regular expression for the sentence of a finding, instead of `shows`."""
     test: list[str] = Field(default=[], description="arguments of pytest")
     """The tests that must find this."""
+    patience_scale: Share = 1.0
+    """Factor of `timings.*.patience_s`: a test that must fail need not wait for all of it."""
+    rejoin_patience_scale: Share = 1.0
+    """The same for `timings.*.rejoin_patience_s`."""
 
     @field_validator("because")
     @classmethod
@@ -73,6 +80,22 @@ class Change(StrictModel):
     def acts(self) -> bool:
         """Whether it upgrades packages, or runs a script on some nodes."""
         return any(getattr(self, name) for name in ("upgrade", *SCRIPTS))
+
+    def overlay(self, unchanged: Plan) -> dict[str, Any]:
+        """Return the keys of a plan that the change sets, with its shorter waits."""
+        scales = {
+            "patience_s": self.patience_scale,
+            "rejoin_patience_s": self.rejoin_patience_scale,
+        }
+        waits = {
+            accel.value: {
+                key: max(LEAST_WAIT_S, round(getattr(timings, key) * scale))
+                for key, scale in scales.items()
+                if scale < 1
+            }
+            for accel, timings in unchanged.timings.items()
+        }
+        return merge({"timings": waits}, self.plan)
 
 
 def load_change(name: str) -> Change:

@@ -1,0 +1,65 @@
+"""How long the timers of a plan let a healthy cluster wait, on a machine of any speed."""
+
+from dataclasses import dataclass
+
+from quorate.plan.plan import Plan
+from quorate.plan.settings import Timings
+
+CONSENSUS = 1.2
+"""Corosync's consensus timeout as a multiple of the token (corosync.conf(5))."""
+HANDLER_POLL_S = 5.6
+"""crm-fence-peer.sh reads the CIB again after this time while the lost peer is listed as online:
+it waits 3.6 s for the peer's controller, and sleeps for 2 s."""
+
+
+@dataclass(frozen=True)
+class Timers:
+    """Seconds from a fault to each reaction, if the fault comes at the worst moment.
+
+    Example:
+        Timers(cluster.target.plan, cluster.target.timings).membership_s
+    """
+
+    plan: Plan
+    timings: Timings
+
+    @property
+    def membership_s(self) -> float:
+        """Until Corosync has dropped a silent node."""
+        corosync, further_nodes = self.plan.corosync, len(self.plan.nodes) - 2
+        token_ms = corosync.token_ms + further_nodes * corosync.token_coefficient_ms
+        return (1 + CONSENSUS) * token_ms / 1000
+
+    @property
+    def disconnect_s(self) -> float:
+        """Until DRBD has dropped a silent peer."""
+        return 2 * self.plan.drbd.ping_int_s + self.timings.drbd_ping_timeout_ds / 10
+
+    @property
+    def held_writes_s(self) -> float:
+        """Until a DRBD primary writes again after the loss of the other data node."""
+        if self.plan.drbd.fencing != "resource-and-stonith":
+            return self.disconnect_s
+        return max(self.disconnect_s, self.membership_s + HANDLER_POLL_S)
+
+    @property
+    def stalled_peer_s(self) -> float:
+        """Until DRBD has dropped a peer whose disk hangs."""
+        return self.plan.drbd.ko_count * self.timings.drbd_timeout_ds / 10
+
+    @property
+    def guest_monitor_s(self) -> float:
+        """Until Pacemaker has noticed that a guest has ended."""
+        return self.plan.operations.guest_monitor_s * self.timings.monitor_scale
+
+    @property
+    def lan_loss_s(self) -> float:
+        """Until Pacemaker acts on the loss of the ping target."""
+        interval_s = self.plan.operations.ping_monitor_s * self.timings.monitor_scale
+        attempts_s = self.plan.ping.attempts * self.plan.ping.timeout_s
+        return interval_s + attempts_s + self.timings.ping_dampen_s
+
+    @property
+    def slow_fencing_s(self) -> int:
+        """The delay of a slow fence device in the tests: well within the STONITH timeout."""
+        return max(1, min(30, self.timings.stonith_timeout_s // 2))
