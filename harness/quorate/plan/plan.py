@@ -49,6 +49,8 @@ Network = Annotated[
     Field(description="an IPv4 network, as 10.77.9.0/24"),
     BeforeValidator(_no_number),
 ]
+ServiceName = Annotated[str, Field(pattern=r"^[a-z][a-z0-9-]{0,30}$")]
+ServiceNames = Annotated[tuple[ServiceName, ...], _Lax]
 
 
 class Role(StrEnum):
@@ -96,11 +98,15 @@ class NodePlan(_Part):
 
 
 class GuestPlan(_Part):
-    """A guest: its preferred data node, its address on `lan` and its memory."""
+    """A guest: its preferred data node, its address on `lan`, its memory and its services."""
 
     prefers: str = Field(description="the name of a data node")
     address: Address
     memory_mib: int = Field(ge=96, le=2**20, description="MiB from 96 to 1048576")
+    services: ServiceNames = Field(
+        default=("redis", "file"), min_length=1, description="names of services, as [dns, mail]"
+    )
+    """What it serves beside its page over HTTP."""
     _minor: int = PrivateAttr(0)
 
     @property
@@ -136,9 +142,12 @@ class Plan(StrictModel):
     guest_disk_mib: int = Field(ge=256, le=2**16, description="MiB from 256 to 65536")
     """`METADATA_MIB` in fixtures/stack/lvm.py is enough for DRBD's bitmap of almost 128 GiB."""
     data_disk_mib: int = Field(ge=1024, le=2**24, description="MiB from 1024 to 16777216")
-    clock_rate: float = Field(ge=0.1, le=1, description="a factor from 0.1 to 1")
+    clock_rate: float = Field(default=1.0, ge=0.1, le=1, description="a factor from 0.1 to 1")
     """Rate of the emulated nodes' clocks. With less than 1 the lab takes longer, and misses no
-    time-out on a slow machine (`lab_time.py`)."""
+    time-out on a slow machine (`lab_time.py`). If nothing states it, the lab measures this machine
+    and chooses (`build/clock_rate.py`)."""
+    hardware_timers: bool = Field(default=False, description="true or false")
+    """Use the timings and the limits of `kvm` in emulation too. It needs slow clocks."""
     system_disks: int = Field(ge=1, le=2, description="1, or 2 for a RAID1")
     """Disks of each node with its operating system. Two are the legs of md arrays."""
     stack: list[str] = Field(min_length=1, description="names of components, in their order")
@@ -179,6 +188,10 @@ class Plan(StrictModel):
     def node_id(self) -> dict[str, int]:
         """Corosync's node id by the node's name, in the order of the plan."""
         return {name: number for number, name in enumerate(self.nodes, start=1)}
+
+    def timers(self, accel: Acceleration) -> Acceleration:
+        """Return whose timings and limits hold for a lab with this acceleration."""
+        return Acceleration.KVM if self.hardware_timers else accel
 
     def gateway(self, network: str) -> IPv4Address:
         """Return the hypervisor's address on a network. On `lan` it is the ping target."""

@@ -134,6 +134,8 @@ class GuestDisk(StrictModel):
     error_policy: Literal["report", "stop", "ignore", "enospace"]
     """A full or failing disk must cause an error in the guest, not a silent pause: VirtualDomain
     reports a paused guest as running."""
+    servers_sync: Switch = True
+    """With false, the guests' servers acknowledge a write before it is on the disk."""
 
 
 class Operations(StrictModel):
@@ -194,6 +196,8 @@ class Timings(StrictModel):
     """Limit for the time in which a guest still runs on a node that has lost quorum."""
     patience_s: int = Field(ge=10, le=3600, description=_seconds(10, 3600))
     """Limit of a test's waits: until a node is fenced, a guest runs, or a client is answered."""
+    boot_delay_s: int = Field(default=0, ge=0, le=600, description=_seconds(0, 600))
+    """Time from power-on until a node's kernel starts, as a server's firmware takes."""
     rejoin_patience_s: int = Field(ge=10, le=3600, description=_seconds(10, 3600))
     """Limit for a node to boot, rejoin and resynchronize, until the cluster is settled."""
 

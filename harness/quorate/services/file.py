@@ -16,7 +16,7 @@ READING = timedelta(seconds=2)
 class File(Store):
     """Appends each entry to the file as a line."""
 
-    kind, port, part = "file", 7007, "sbin/init"
+    kind, port, part = "file", 7007, "etc/services.d/file.1"
 
     def write(self, entry: str) -> None:
         """Append a line. The answer does not tell how many there are."""

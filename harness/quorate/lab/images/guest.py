@@ -24,6 +24,7 @@ CRC_START = 0xF597A6CF
 # The text metadata lies between the label's first sectors and the first extent.
 METADATA_START = 4096
 FIRST_EXTENT = MIB
+BYTES_PER_INODE = 32 * 1024
 RECORDS = "/var/lib/file-store/records"
 EXTENTS, SYNC = 0x80000, 0x8
 """Flags of a file (linux/fs.h): mapped by extents, as ext4 does by default; synchronous writes."""
@@ -115,10 +116,11 @@ def _write_filesystem(raw: Path, rootfs: Path, geometry: Geometry) -> None:
 
     Everything is initialised here, so that no kernel thread of the guest does it later.
     """
+    inodes = geometry.disk // BYTES_PER_INODE
     options = f"offset={FIRST_EXTENT},lazy_itable_init=0,lazy_journal_init=0"
     run(
         [
-            *("mke2fs", "-q", "-F", "-t", "ext4", "-b", "4096", "-m", "0", "-N", "8192"),
+            *("mke2fs", "-q", "-F", "-t", "ext4", "-b", "4096", "-m", "0", "-N", str(inodes)),
             *("-J", "size=8", "-L", "root", "-E", options, "-d", rootfs),
             *(raw, f"{geometry.root // 1024}k"),
         ],
