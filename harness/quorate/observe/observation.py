@@ -17,6 +17,7 @@ from quorate.observe.power_log import PowerLog
 from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
 from quorate.record.events import Failure, ObservationEnds, Watching
+from quorate.record.events.client import Terms
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability, Needs, Target, require
 
@@ -57,6 +58,11 @@ class Observation:
     def clients(self) -> dict[str, GuestClient]:
         """The client of each guest."""
         return self._reads.of
+
+    @property
+    def services(self) -> dict[str, Terms]:
+        """The terms of each service that has a reader of its own."""
+        return {}
 
     @property
     def watching(self) -> dict[str, Watching]:

@@ -11,6 +11,7 @@ from datetime import timedelta
 
 from quorate import lab_time
 from quorate.errors import LabError, first_line
+from quorate.observe.burst import Burst
 from quorate.observe.observer import observer_thread, wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD, REST, next_due_s
 from quorate.plan.plan import GuestPlan
@@ -57,6 +58,8 @@ class WriteWorkload:
         self._end = threading.Event()
         self._stores = [store for guest in guests for store in stores_of(guest)]
         self._latest: dict[str, tuple[Write, ...]] = {store.name: () for store in self._stores}
+        self._burst = Burst(self._latest, timeline)
+        self._wakers = {store.name: threading.Event() for store in self._stores}
         self._threads = [self._writer(store) for store in self._stores]
 
     def start(self) -> None:
@@ -72,20 +75,24 @@ class WriteWorkload:
     def before_fault(self) -> None:
         """See `Observer.before_fault`.
 
-        Returns when each store has recently acknowledged two consecutive writes, so that it
-        certainly accepts writes when the fault comes. After the first fault there is nothing to
-        prepare: the judge looks at the writes before the first fault only.
+        Begins the burst. Returns when enough is at stake, and each store has just acknowledged two
+        consecutive writes. A later fault waits for nothing: its moment is part of the test, and a
+        store may be down by then.
 
         Raises:
             Timeout: a store acknowledged too few writes.
         """
         if not self._timeline.knows(FaultInjecting):
             self._prepared = True
+            self._burst.begin()
+            self._wake()
             self._await_writes(IN_A_ROW, within_last=RECENT)
+            self._burst.fault_comes()
 
     def stop(self) -> None:
         """See `Observer.stop`. Returns within the time-out of one write."""
         self._end.set()
+        self._wake()
         for thread in filter(threading.Thread.is_alive, self._threads):
             thread.join()
 
@@ -95,19 +102,25 @@ class WriteWorkload:
             for event in readers.map(_found, self._stores):
                 self._timeline.note(event)
 
+    def _wake(self) -> None:
+        for waker in self._wakers.values():
+            waker.set()
+
     def _writer(self, store: Store) -> threading.Thread:
         name = f"{self.name} of {store.name}"
         return observer_thread(name, lambda: self._write(store), self._timeline)
 
     def _write(self, store: Store) -> None:
         """Send entries until `stop`. A number that was not acknowledged is never sent again."""
-        number = 0
+        number, waker = 0, self._wakers[store.name]
         try:
             while not self._end.is_set():
                 number += 1
                 write = self._timeline.note(_push(store, self._run, number))
                 self._latest[store.name] = (*self._latest[store.name], write)[-IN_A_ROW:]
-                self._end.wait(lab_time.machine_s(self._pause_s(write)))
+                self._burst.count(write)
+                waker.wait(lab_time.machine_s(self._pause_s(write)))
+                waker.clear()
         finally:
             store.close()
 
@@ -122,14 +135,18 @@ class WriteWorkload:
         due_s = next_due_s(since_s, period)
         if write.problem:
             due_s = min(due_s, now_s + RETRY.total_seconds())
-        return max(due_s, write.at_s + SHORTEST_PERIOD.total_seconds()) - now_s
+        due_s = max(due_s, write.at_s + SHORTEST_PERIOD.total_seconds())
+        return min(due_s, self._burst.due_s(write)) - now_s
 
     def _await_writes(self, count: int, *, within_last: timedelta) -> None:
         """Wait until that many of the latest writes to each store are acknowledged."""
         wait_while_observed(
             f"each store acknowledges {count} in a row",
             self._state,
-            lambda _: all(_good(of, count, within_last) for of in self._latest.values()),
+            lambda _: (
+                self._burst.is_enough
+                and all(_good(of, count, within_last) for of in self._latest.values())
+            ),
             timeline=self._timeline,
             within=FIRST_WRITES,
             every=SHORTEST_PERIOD,

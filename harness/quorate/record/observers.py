@@ -15,6 +15,7 @@ from quorate.record.events import (
     Watching,
     Write,
 )
+from quorate.record.events.client import ServiceRead, Terms
 from quorate.record.journal_lines import joins, memberships
 from quorate.record.power import STARTED, Stretch, away, losses_of_power, off, suspended
 from quorate.record.timeline import Record
@@ -39,6 +40,8 @@ class Watched:
     exempt: Sequence[Stretch] = ()
     held_s: Sequence[float] = ()
     """Moments at which the observer held a request back. They count for its rate."""
+    limits: Watching | None = None
+    """Those of a part with a pace of its own, instead of the observer's."""
 
 
 @dataclass(frozen=True)
@@ -54,11 +57,30 @@ class Scope:
     """Of what it would miss an outage in a gap."""
 
 
+def services(record: Record) -> dict[str, Terms]:
+    """Return the services that have a reader of their own, as `office.dns`, with their terms."""
+    return getattr(record.opened, "services", {})
+
+
+def terms_of(record: Record, service: str) -> Terms:
+    """Return the terms of a service or a store."""
+    return services(record).get(service) or Terms()
+
+
+def _own_limits(record: Record, service: str) -> Watching | None:
+    """Return the limits of a client that waits for each answer: its timeout, then a pause."""
+    terms = services(record).get(service)
+    return Watching(longest_hole_s=WRITES.limits.longest_hole_s * terms.patience) if terms else None
+
+
 def _reads(record: Record) -> Iterator[Watched]:
     for guest in record.opened.guests:
         held_s = [e.at_s for e in record.of(ReadHeld) if e.guest == guest]
         asked_s = [e.at_s for e in record.of(Read) if e.guest == guest]
         yield Watched(guest, asked_s, held_s=held_s)
+    for service in services(record):
+        asked_s = [e.at_s for e in record.of(ServiceRead) if e.service == service]
+        yield Watched(service, asked_s, limits=_own_limits(record, service))
 
 
 def _echoes(record: Record) -> Iterator[Watched]:
@@ -68,7 +90,8 @@ def _echoes(record: Record) -> Iterator[Watched]:
 
 def _writes(record: Record) -> Iterator[Watched]:
     for store in record.opened.stores:
-        yield Watched(store, [e.at_s for e in record.of(Write) if e.store == store])
+        sent_s = [e.at_s for e in record.of(Write) if e.store == store]
+        yield Watched(store, sent_s, limits=_own_limits(record, store))
 
 
 def _loads(record: Record) -> Iterator[Watched]:

@@ -10,6 +10,8 @@ from statistics import median_low
 from quorate import former
 from quorate.judge.doubts.slowness import allowance
 from quorate.record.events import IcmpSample, Read, Write
+from quorate.record.events.client import ServiceRead
+from quorate.record.observers import services, terms_of
 from quorate.record.timeline import Record, once
 
 SLOW_WRITE = timedelta(seconds=1.5)
@@ -56,11 +58,28 @@ class Outage:
         return timedelta(seconds=self.ended_s - self.began_s)
 
 
+def read_subjects(record: Record, guest: str | None = None) -> list[str]:
+    """Return what was read of one guest or of all: `office` for its page, then `office.dns`."""
+    return [
+        subject
+        for name in ([guest] if guest else record.opened.guests)
+        for subject in (name, *(one for one in services(record) if one.startswith(f"{name}.")))
+    ]
+
+
+@once
+def read_samples(record: Record, subject: str) -> list[Sample]:
+    """Return the reads of one of the `read_subjects`."""
+    if subject not in services(record):
+        return [Sample(e.at_s, e.answered_s) for e in record.of(Read) if e.guest == subject]
+    own = (e for e in record.of(ServiceRead) if e.service == subject)
+    return [Sample(e.at_s, None if e.problem else e.ended_s, e.ended_s) for e in own]
+
+
 @once
 def reads(record: Record, guest: str) -> list[Outage]:
-    """Return the outages of the guest's page."""
-    samples = [Sample(e.at_s, e.answered_s) for e in record.of(Read) if e.guest == guest]
-    return _of(record, samples)
+    """Return the outages of a guest's page, or of another of the `read_subjects`."""
+    return _of(record, read_samples(record, guest))
 
 
 @once
@@ -88,12 +107,13 @@ def echoes(record: Record, guest: str) -> list[Outage]:
 def writes(record: Record, store: str, *, slow: bool = False) -> list[Outage]:
     """Return the outages of a store's writes. A write slower than `SLOW_WRITE` counts as failed.
 
-    With `slow`, that time is longer on a slow machine.
+    With `slow`, that time is longer on a slow machine. It grows with a service's timeout.
     """
     samples = [
         Sample(e.at_s, e.acknowledged_s, e.ended_s) for e in record.of(Write) if e.store == store
     ]
-    return _of(record, samples, slowest=SLOW_WRITE * (allowance(record) if slow else 1))
+    slowest = SLOW_WRITE * terms_of(record, store).patience
+    return _of(record, samples, slowest=slowest * (allowance(record) if slow else 1))
 
 
 def reboots(record: Record, guest: str) -> list[tuple[float, str]]:

@@ -7,6 +7,7 @@ duplicated by the store. A write that was not acknowledged may be in the store o
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
+from functools import partial
 from itertools import pairwise, takewhile
 
 from pydantic import BaseModel, ConfigDict
@@ -14,6 +15,7 @@ from pydantic import BaseModel, ConfigDict
 from quorate.record.boots import Life, life_of
 from quorate.record.events import NodeSample, PowerChange, ReplicaChange, StoreRead, Write
 from quorate.record.events.client import entry
+from quorate.record.observers import terms_of
 from quorate.record.power import POWER_LOST
 from quorate.record.timeline import Record
 from quorate.storage import storage
@@ -44,14 +46,20 @@ class Losses(BaseModel):
 def losses(record: Record, store: str) -> Losses:
     """Compare the acknowledged writes with the content of the store at the end.
 
-    A store that is not among `stores_read` yields no losses.
+    A store that is not among `stores_read` yields no losses. Order and duplicates count as its
+    terms say: mail may arrive twice, and in any order.
     """
     reads = [event for event in record.of(StoreRead) if event.store == store]
     if not reads:
         return Losses()
-    found = reads[-1].found
+    found, terms = reads[-1].found, terms_of(record, store)
+    if not terms.keeps_order:  # entries of earlier trials may be anywhere
+        found = tuple(sorted(found, key=lambda text: not _is_earlier(record, store, text)))
     before = _of_earlier_trials(record, store, found)
-    return _compared(record.opened.run, store, writes_to(record, store), found, before)
+    if terms.may_duplicate:  # only the first copy of an entry has a place in the order
+        found = (*found[:before], *dict.fromkeys(found[before:]))
+    seen = _compared(record.opened.run, store, writes_to(record, store), found, before)
+    return seen if terms.keeps_order else seen.model_copy(update={"reordered": ()})
 
 
 def stores_read(record: Record) -> list[str]:
@@ -136,13 +144,14 @@ def _of_earlier_trials(record: Record, store: str, found: Sequence[str]) -> int:
     Without a checkpoint, a store keeps them. A record that does not state how its test began
     shows that, if a store reported more entries than this trial had sent.
     """
-
-    def is_earlier(text: str) -> bool:
-        trial = text.partition(" ")[0]
-        return trial != record.opened.run and _number(trial, store, text) is not None
-
+    is_earlier = partial(_is_earlier, record, store)
     used = any((write.held or 0) > write.number for write in record.of(Write))
     return len([*takewhile(is_earlier, found)]) if used or not record.opened.restored else 0
+
+
+def _is_earlier(record: Record, store: str, text: str) -> bool:
+    trial = text.partition(" ")[0]
+    return trial != record.opened.run and _number(trial, store, text) is not None
 
 
 def _number(run: str, store: str, text: str) -> int | None:

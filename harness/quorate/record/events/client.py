@@ -5,7 +5,25 @@ from typing import Literal
 
 from pydantic import Field
 
-from quorate.record.events.base import Event
+from quorate.record.events.base import Event, Part
+
+TIMEOUT_S = 2.0
+"""The usual timeout of a write."""
+
+
+class Terms(Part):
+    """What a service promises, and how its clients use it. The defaults are those of a ledger."""
+
+    timeout_s: float = Field(default=TIMEOUT_S, gt=0)
+    period_s: float = Field(default=0.0, ge=0)
+    """Time between two requests of a client; 0 if the plan's timings say it."""
+    keeps_order: bool = True
+    may_duplicate: bool = False
+
+    @property
+    def patience(self) -> float:
+        """How many times longer than usual its clients wait, for an answer or between requests."""
+        return max(TIMEOUT_S, self.timeout_s, self.period_s) / TIMEOUT_S
 
 
 class Read(Event):
@@ -27,6 +45,25 @@ class ReadHeld(Event):
 
     kind: Literal["http_held"] = "http_held"
     guest: str
+
+
+class ServiceRead(Event):
+    """One read of a service other than the guest's page, sent at `at_s`."""
+
+    kind: Literal["service_read"] = "service_read"
+    service: str
+    """As `guest.kind`, for example `office.dns`."""
+    ended_s: float
+    problem: str | None = None
+    """None if the right answer came."""
+
+
+class ServiceRemark(Event):
+    """What else a service's client found at the end, such as the state of a file that was open."""
+
+    kind: Literal["service_remark"] = "service_remark"
+    service: str
+    text: str
 
 
 class IcmpSample(Event):
@@ -68,7 +105,9 @@ class StoreUnread(Event):
     problem: str
 
 
-ClientEvent = Read | ReadHeld | IcmpSample | Write | StoreRead | StoreUnread
+ClientEvent = (
+    Read | ReadHeld | ServiceRead | ServiceRemark | IcmpSample | Write | StoreRead | StoreUnread
+)
 
 
 def entry(run: str, store: str, number: int) -> str:
