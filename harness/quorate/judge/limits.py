@@ -1,14 +1,16 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from pydantic import Field
 
 from quorate.paths import FIXTURES
+from quorate.plan.load import merge
 from quorate.plan.plan import Acceleration
-from quorate.plan.strict_yaml import StrictModel, read
+from quorate.plan.strict_yaml import StrictModel, checked, content
 from quorate.record.events import (
     Access,
     Event,
@@ -23,6 +25,12 @@ LONGEST_S = 1000
 """A larger limit for an outage was meant in milliseconds. No cluster could miss it."""
 LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
 COUNT = "a whole number from 0 to 1000"
+COMPLETE = {
+    *("unaffected", "power_cut", "isolation", "full_disk", "planned_move", "guest_crash"),
+    *("short_freeze", "replication_loss", "fence_retry", "lan_loss", "flapping_node"),
+    *("unsteady_link", "lossy_link", "starved_node", "lost_daemon", "stalled_disk"),
+}
+"""What a complete file has for both accelerations. Up to 0.2.0 each file had to."""
 
 
 class OutageLimits(StrictModel):
@@ -94,6 +102,11 @@ class AccelerationLimits(StrictModel):
     starved_node: FaultLimits
     lost_daemon: FaultLimits
     stalled_disk: FaultLimits
+    live_migration: FaultLimits
+    precopied_migration: FaultLimits
+    stopped_migration: FaultLimits
+    converted_migration: FaultLimits
+    own: dict[str, FaultLimits] = Field(default={}, description="your own classes of fault by name")
 
 
 class FileLimits(StrictModel):
@@ -178,6 +191,12 @@ class Objectives:
     starved_node: FaultObjectives
     lost_daemon: FaultObjectives
     stalled_disk: FaultObjectives
+    live_migration: FaultObjectives
+    precopied_migration: FaultObjectives
+    stopped_migration: FaultObjectives
+    converted_migration: FaultObjectives
+    own: Mapping[str, FaultObjectives]
+    """The classes that your file of objectives has under `own`."""
 
 
 def check(file: Path) -> None:
@@ -186,25 +205,50 @@ def check(file: Path) -> None:
     Raises:
         InputError: names the file and all mistakes in it, in one line.
     """
-    read(file, FileLimits)
+    _read(file)
 
 
 def load(accel: Acceleration, file: Path = DEFAULT) -> Objectives:
-    """Read the objectives of an acceleration.
+    """Read the objectives of an acceleration. The file states what differs from the shipped one.
 
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
     """
-    limits: AccelerationLimits = getattr(read(file, FileLimits), accel)
+    limits: AccelerationLimits = getattr(_read(file), accel)
     unaffected = GuestObjective("unaffected", limits.unaffected)
     return Objectives(
         unaffected=unaffected,
+        own={fault: _objectives_of(fault, of, unaffected) for fault, of in limits.own.items()},
         **{
-            fault: _objectives_of(fault, getattr(limits, fault), unaffected)
-            for fault in AccelerationLimits.model_fields
-            if fault != "unaffected"
+            fault: _objectives_of(fault, of, unaffected)
+            for fault, of in limits
+            if isinstance(of, FaultLimits)
         },
     )
+
+
+def _read(file: Path) -> FileLimits:
+    """Read a file over the shipped limits.
+
+    A complete file stands as it is written: a phase that it leaves out has no limit.
+    """
+    own = content(file, FileLimits)
+    shipped = own if file == DEFAULT else content(DEFAULT, FileLimits)
+    stated = {accel: own[accel] for accel in shipped if isinstance(own.get(accel), dict)}
+    if all(stated.get(accel, {}).keys() >= COMPLETE for accel in shipped):
+        raw = own | {accel: shipped[accel] | stated[accel] for accel in shipped}
+    else:
+        raw = merge(shipped, own)
+        for accel in stated:
+            _complete_bystanders(raw[accel])
+    return checked(raw, FileLimits, source=str(file))
+
+
+def _complete_bystanders(classes: dict[str, Any]) -> None:
+    """Take what the limits of a bystander leave out from those of an unaffected guest."""
+    for of in classes.values():
+        if isinstance(of, dict) and "bystander" in of:
+            of.update(merge({"bystander": classes["unaffected"]}, of))
 
 
 def _objectives_of(fault: str, of: FaultLimits, unaffected: GuestObjective) -> FaultObjectives:

@@ -5,7 +5,7 @@ from copy import deepcopy
 
 import pytest
 from quorate.errors import InputError
-from quorate.judge.limits import AccelerationLimits, load
+from quorate.judge.limits import load
 from quorate.plan.plan import Acceleration
 
 from suites.checks.selftest.judge.limits.limits_file import SHIPPED, changed, refusal
@@ -93,7 +93,6 @@ def test_all_mistakes_are_named_at_once(file):
     raw["hvm"] = {}
     assert refusal(file, as_yaml(raw)).split("; ") == [
         f"kvm.isolation.hit.reads.longest_s: found 'soon', write {LENGTH}",
-        "tcg.full_disk: missing, write a mapping with the keys hit, bystander",
         "tcg.full_disc: unknown key, write full_disk",
         "hvm: unknown key, write kvm",
     ]
@@ -110,14 +109,6 @@ def test_values_are_written_not_referred_to(file):
     text = as_yaml(SHIPPED | {"kvm": SHIPPED["tcg"]}, aliases=True)
     assert "*id" in text
     assert re.fullmatch(r"line \d+: has an alias \(`\*`\), write plain values", refusal(file, text))
-
-
-@pytest.mark.parametrize("accel", Acceleration)
-def test_a_missing_acceleration_is_refused(file, accel):
-    rest = {name: of for name, of in SHIPPED.items() if name != accel}
-    keys = ", ".join(AccelerationLimits.model_fields)
-    expected = f"missing, write a mapping with the keys {keys}"
-    assert refusal(file, as_yaml(rest)) == f"{accel}: {expected}"
 
 
 @pytest.mark.parametrize(

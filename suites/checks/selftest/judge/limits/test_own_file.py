@@ -1,0 +1,59 @@
+"""A file of objectives states only what differs."""
+
+from copy import deepcopy
+
+import pytest
+from quorate.judge.limits import COMPLETE, load
+from quorate.plan.plan import Acceleration
+
+from suites.checks.selftest.judge.limits.limits_file import SHIPPED, refusal
+from suites.checks.selftest.plans import as_yaml
+
+KVM, TCG = Acceleration
+
+
+def test_one_limit_is_enough(file):
+    file.write_text("tcg: {power_cut: {hit: {reads: {longest_s: 33}}}}")
+    own, shipped = load(TCG, file), load(TCG)
+    expected = shipped.power_cut.hit.limits.model_dump()
+    expected["reads"]["longest_s"] = 33
+    assert own.power_cut.hit.limits.model_dump() == expected
+    assert own.power_cut.bystander == shipped.power_cut.bystander
+    assert load(KVM, file) == load(KVM)
+
+
+def test_a_new_limit_for_a_bystander_lies_over_those_of_an_unaffected_guest(file):
+    file.write_text("tcg: {planned_move: {bystander: {writes: {longest_s: 9}}}}")
+    own = load(TCG, file)
+    assert own.planned_move.bystander.limits.writes.longest_s == 9
+    assert own.planned_move.bystander.limits.reads == own.unaffected.limits.reads
+
+
+def test_a_complete_file_of_an_earlier_release_gets_only_the_new_classes(file):
+    raw = {accel: {key: deepcopy(of[key]) for key in COMPLETE} for accel, of in SHIPPED.items()}
+    del raw["kvm"]["power_cut"]["hit"]["phases"], raw["kvm"]["power_cut"]["bystander"]
+    file.write_text(as_yaml(raw))
+    own = load(KVM, file)
+    assert own.power_cut.hit.limits.phases is None
+    assert own.power_cut.bystander == own.unaffected
+    assert own.live_migration == load(KVM).live_migration
+
+
+def test_a_user_adds_a_class(file):
+    file.write_text(as_yaml({"tcg": {"own": {"backup": SHIPPED["tcg"]["guest_crash"]}}}))
+    own = load(TCG, file)
+    assert own.own["backup"].hit.name == "backup.hit"
+    assert own.own["backup"].hit.limits == own.guest_crash.hit.limits
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("tcg: {power_cot: {}}", "tcg.power_cot: unknown key, write power_cut"),
+        ("tcg: {unaffected: 3}", "tcg.unaffected: found 3"),
+        ("tcg: {own: {backup: {}}}", "tcg.own.backup.hit: missing"),
+        ("tcg:", "tcg: found no value"),
+    ],
+)
+def test_a_mistake_in_a_short_file_is_named(file, text, expected):
+    assert refusal(file, text).startswith(expected)

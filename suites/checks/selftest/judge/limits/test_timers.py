@@ -1,0 +1,99 @@
+"""Limits, tests and broken clusters fit the timers of both accelerations."""
+
+from dataclasses import fields
+from functools import cache
+
+import pytest
+from quorate.changes.change import BROKEN, load_change
+from quorate.judge import limits
+from quorate.judge.least_limits import too_low
+from quorate.judge.timers import Timers
+from quorate.plan.load import load
+from quorate.plan.plan import Acceleration
+
+from suites.failover.test_slow_replication import delay_ms
+
+KVM, TCG = Acceleration
+both = pytest.mark.parametrize("accel", Acceleration)
+shipped = cache(limits.load)
+
+
+def timers(plan, accel):
+    return Timers(plan, plan.timings[accel])
+
+
+@both
+def test_each_shipped_limit_is_above_its_timers(plan, accel):
+    assert too_low(shipped(accel), timers(plan, accel)) == []
+
+
+@both
+def test_a_test_waits_for_longer_than_its_limit(plan, accel):
+    for name in limits.COMPLETE - {"unaffected"}:
+        hit = getattr(shipped(accel), name).hit.limits
+        assert hit.writes.longest_s < plan.timings[accel].patience_s
+        assert (hit.redundant_again_s or 0) < plan.timings[accel].rejoin_patience_s
+
+
+def test_a_bystander_cannot_be_sure_to_write_within_ten_seconds(plan, file):
+    file.write_text("kvm: {isolation: {bystander: {writes: {longest_s: 10}}}}")
+    assert too_low(limits.load(KVM, file), timers(plan, KVM)) == [
+        "isolation.bystander.writes.longest_s is 10 s, but the plan's timers alone can take 12.2 s"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("setting", "key"),
+    [
+        ("corosync.token_ms=5000", "power_cut.hit.phases.membership_s"),
+        ("corosync.token_coefficient_ms=2000", "power_cut.bystander.writes"),
+        ("drbd.ping_int_s=10", "replication_loss.hit.writes"),
+        ("operations.guest_monitor_s=60", "guest_crash.hit.reads"),
+        ("timings.kvm.ping_dampen_s=90", "lan_loss.hit.reads"),
+        ("timings.kvm.boot_delay_s=200", "power_cut.hit.redundant_again_s"),
+    ],
+)
+def test_a_longer_timer_needs_a_higher_limit(setting, key):
+    found = too_low(shipped(KVM), timers(load(settings=[setting]), KVM))
+    assert any(line.startswith(key) for line in found)
+
+
+@both
+def test_slow_replication_keeps_a_write_in_flight_and_the_replicas_connected(plan, accel):
+    timings = plan.timings[accel]
+    assert timings.write_period_ms < delay_ms(timings) < 100 * timings.drbd_ping_timeout_ds
+
+
+def test_both_accelerations_limit_the_same_things():
+    for field in fields(limits.Objectives):
+        kvm, tcg = (getattr(shipped(accel), field.name) for accel in Acceleration)
+        if isinstance(kvm, limits.FaultObjectives):
+            assert kvm.hit.limits.model_fields_set == tcg.hit.limits.model_fields_set, field.name
+
+
+@both
+def test_broken_clusters_that_are_only_slow_miss_a_limit_before_the_wait_ends(plan, accel):
+    hit, timings = shipped(accel).power_cut.hit.limits, plan.timings[accel]
+    stp_s, resync_s = 60, 20 * 1024 / 250 + timings.boot_delay_s
+    assert hit.phases.answer_s < stp_s < timings.patience_s - hit.reads.longest_s
+    if accel is KVM:  # in emulation, the node's boot adds another 100 s
+        assert hit.redundant_again_s < resync_s < timings.rejoin_patience_s
+    slow = load(changes={"": load_change("ko-count-7").plan})
+    [line] = too_low(shipped(accel), timers(slow, accel))
+    assert line.startswith("stalled_disk.hit.writes")
+
+
+def test_each_broken_cluster_changes_the_timings_of_both_accelerations(plan):
+    for file in BROKEN.glob("*.yml"):
+        changed = load_change(file.stem).overlay(plan)["timings"]
+        assert changed["kvm"].keys() == changed["tcg"].keys(), file.name
+
+
+def test_a_broken_cluster_waits_for_a_share_of_the_plans_time(plan):
+    changed = load_change("fencing-off").overlay(plan)["timings"]
+    assert changed == {"kvm": {"patience_s": 36}, "tcg": {"patience_s": 108}}
+
+
+def test_the_profile_gives_an_emulated_lab_the_timers_of_hardware(plan):
+    assert plan.timers(TCG) is TCG
+    assert load(profiles=["hardware-timers"]).timers(TCG) is KVM
