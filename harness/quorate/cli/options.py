@@ -1,6 +1,6 @@
 """Options and arguments of the commands."""
 
-import importlib.metadata
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
 
@@ -17,7 +17,7 @@ LITERAL = {"allow_interspersed_args": False}
 that look like options."""
 
 
-def _new_file(text: str) -> Path:
+def new_file(option: str, text: str) -> Path:
     """Return the absolute path of a file to write. Its folder must be there.
 
     Raises:
@@ -25,9 +25,9 @@ def _new_file(text: str) -> Path:
     """
     file = given_path(text)
     if file.is_dir():
-        raise InputError(f"--page {file}: is a folder; name a file")
+        raise InputError(f"{option} {file}: is a folder; name a file")
     if not file.parent.is_dir():
-        raise InputError(f"--page {file}: there is no folder {file.parent}; make it first")
+        raise InputError(f"{option} {file}: there is no folder {file.parent}; make it first")
     return file
 
 
@@ -55,7 +55,9 @@ _DISCARD = typer.Option("--discard", help="Delete the checkpoints too. The next 
 _MOMENT = typer.Argument(help="RUN/TEST, as printed by the run.", show_default=False)
 _RUN = typer.Argument(help="Folder of a run.", show_default="reports/latest")
 _RUNS = typer.Argument(metavar="RUN", help="Folders of runs.", show_default=False)
-_PAGE = typer.Option("--page", parser=_new_file, metavar="FILE", help="HTML file to write.")
+_PAGE = typer.Option(
+    "--page", parser=partial(new_file, "--page"), metavar="FILE", help="HTML file to write."
+)
 _BEFORE = typer.Argument(help="Folder of a run before the change.", show_default=False)
 _AFTER = typer.Argument(help="Folder of a run after it.", show_default=False)
 _CHANGE = typer.Argument(help="KEY=VALUE of the plan, or a file.", show_default=False)
@@ -96,6 +98,8 @@ app = typer.Typer(
 def quorate(context: typer.Context, version: Version = False) -> None:
     """Check a cluster's files, or control a lab. Suites run with pytest: pytest suites/failover"""
     if version:
+        import importlib.metadata  # no other call needs it
+
         print(f"quorate {importlib.metadata.version('quorate-ha')}")
         raise typer.Exit
     if context.invoked_subcommand is None:

@@ -21,7 +21,7 @@ MODULES = (
     "status_command",
 )
 """Each adds its commands to `app` when it is imported."""
-OF_SITE = {"check", "collect", "rules"}
+OF_SITE = {"check", "collect", "fence-peer", "rules"}
 """Commands that need only the first module. To import the others takes longer than a check."""
 
 

@@ -3,34 +3,52 @@
 import json
 import shlex
 import sys
+from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
 
 import typer
 
-from quorate.cli.options import Json, Page, app
+from quorate.cli.options import Json, Page, app, new_file
 from quorate.cli.output import print_json, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.files import write_text
-from quorate.report import site_check as report
-from quorate.site.check import Checked, check, clusters
-from quorate.site.collect import fetch
+from quorate.report import site_check as report, site_data
+from quorate.site.against import Difference, compare, completed
+from quorate.site.check import STDIN, Checked, check, clusters
+from quorate.site.collect import UNREADABLE, fetch
+from quorate.site.read.files import ARCHIVE, Files
 from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
+from quorate.site.unchecked import named
 
 Level = Literal["error", "warning", "note", "upgrade", "never"]
-_PATHS = typer.Argument(metavar="PATH...", help="Files, folders or archives.")
+_PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives. - is standard input.")
+_AGAINST = typer.Option(
+    metavar="OLD", help="The files before a change: say what it will do. Only new findings count."
+)
 _FAIL_ON = typer.Option(help="Exit with 1 for a finding of this severity, or a worse one.")
-_SARIF = typer.Option(metavar="FILE", dir_okay=False, help="SARIF file to write, for a code host.")
+_SARIF = typer.Option(
+    parser=partial(new_file, "--sarif"),
+    metavar="FILE",
+    help="SARIF file to write, for a code host.",
+)
 _FORECAST = typer.Option(help="Say what each loss of a node will do.")
-_HOSTS = typer.Argument(metavar="HOST...", help="Nodes, as for ssh: root@alpha.")
+_HOSTS = typer.Argument(metavar="HOST", help="Nodes, as for ssh: root@alpha.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder for the files.")
 _SSH = typer.Option(metavar="COMMAND", help="The program that logs in, with its options.")
 _SUDO = typer.Option("--sudo", help="Read with sudo, which must need no password.")
+_TIMEOUT = typer.Option(
+    min=1,
+    metavar="SECONDS",
+    help="How long a promotion may wait: more than stonith-timeout, less than its own timeout.",
+)
 
 
 @app.command(name="check", no_args_is_help=True)
 def check_files(
     paths: Annotated[list[Path], _PATHS],
+    against: Annotated[list[Path] | None, _AGAINST] = None,
     fail_on: Annotated[Level, _FAIL_ON] = "error",
     forecast: Annotated[bool, _FORECAST] = True,
     page: Page = None,
@@ -39,26 +57,51 @@ def check_files(
 ) -> None:
     """Find mistakes in the files of a cluster, and forecast its failovers.
 
-    It reads the output of `cibadmin -Q` or `crm configure show`, corosync.conf, DRBD's files and
-    `virsh dumpxml`, also from a folder or an archive of `crm report` or `sos report`.
+    It reads the output of `cibadmin -Q`, `crm configure show` or `pcs config`, corosync.conf,
+    DRBD's files and `virsh dumpxml`, also from a folder or an archive of `crm report` or
+    `sos report`.
     """
+    _progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
+    difference = _compared(paths, against, forecast=forecast) if against else None
     sites = []
-    _progress("reading the files")
-    for files in clusters(paths):
-        _progress(f"checking {len(files.sources)} files of {files.name}")
-        sites.append(check(files, forecast=forecast))
+    for checked in [difference.new] if difference else _checked(paths, forecast=forecast):
+        sites.append(checked)
         if not as_json:
-            write("\n".join(map(one_line, report.text(sites[-1]))))
+            write("\n".join(map(one_line, report.text(checked, difference))))
     if as_json:
-        print_json({"clusters": [*map(report.plain, sites)]})
+        print_json({"clusters": [site_data.plain(one, difference) for one in sites]})
     else:
         for *numbers, name in report.counts(sites):
             write(" ".join(f"{number:>7}" for number in numbers) + f"  {one_line(name)}")
     if page:
-        report.write_check(sites, page)
+        report.write_check(sites, page, difference)
     if sarif:
-        write_text(sarif, json.dumps(report.sarif(sites), indent=1) + "\n")
+        write_text(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
     _exit(sites, fail_on)
+
+
+def _checked(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
+    for files in clusters(paths):
+        _progress(f"checking {len(files.sources)} files of {files.name}")
+        yield check(files, forecast=forecast)
+
+
+def _compared(paths: list[Path], against: list[Path], *, forecast: bool) -> Difference:
+    if STDIN in paths and STDIN in against:
+        raise InputError("standard input can be only one side of --against; save the other one")
+    new, old = _one_cluster(paths), _one_cluster(against)
+    if not any(path.is_dir() or ARCHIVE.search(path.name) for path in paths):
+        new = completed(new, old)
+    _progress(f"checking {new.name} against {old.name}")
+    return compare(new, old, forecast=forecast)
+
+
+def _one_cluster(paths: list[Path]) -> Files:
+    first, *others = clusters(paths)
+    if others:
+        both = f"{first.name} and {others[0].name}"
+        raise InputError(f"--against: {both} are two clusters; name one folder on each side")
+    return first
 
 
 def _progress(step: str) -> None:
@@ -67,12 +110,24 @@ def _progress(step: str) -> None:
 
 
 def _exit(sites: list[Checked], fail_on: Level) -> None:
-    failing = () if fail_on == "never" else SEVERITIES[: SEVERITIES.index(fail_on) + 1]
-    if any(one.of(*failing) for one in sites):
+    if fail_on == "never":
+        return
+    if any(one.of(*SEVERITIES[: SEVERITIES.index(fail_on) + 1]) for one in sites):
         raise typer.Exit(Exit.FAILED)
-    for site in (one.site for one in sites if failing):
-        if site.files.of("crm") and not site.cibs:  # a guard must not pass what it has not read
-            raise LabError(site.unchecked[0])
+    if failed := [line for one in sites for line in one.failed]:
+        raise LabError(failed[0])
+
+
+@app.command()
+def fence_peer(timeout: Annotated[int, _TIMEOUT] = 80) -> None:
+    """Print a wrapper for the fence-peer handler of DRBD 8.4.
+
+    It is the one that the lab's cluster runs. Install it on each node as /usr/local/sbin/fence-peer
+    with mode 755, and write `fence-peer "/usr/local/sbin/fence-peer";` in DRBD's `handlers`.
+    """
+    from quorate.site.fence_peer import wrapper  # a check starts sooner without Jinja
+
+    write(wrapper(timeout))
 
 
 @app.command()
@@ -91,14 +146,14 @@ def collect(
 ) -> None:
     """Fetch the files for `quorate check` from the nodes, without their secrets.
 
-    It only reads. If a node cannot be reached, it fetches from the others, and exits with 11.
+    It only reads. If a node or a file cannot be read, it fetches the others, and exits with 11.
     """
-    command, errors = _login(ssh, hosts), []
+    command, errors, shared = _login(ssh, hosts), [], list[str]()
     if into.exists() and any(into.iterdir()):
         raise InputError(f"{into}: is not empty; remove it, or name another folder with --into")
     for host in hosts:
         try:
-            node, files = fetch(host, command, sudo=sudo)
+            node, files = fetch(host, command, shared, sudo=sudo)
         except LabError as error:
             errors.append(str(error))
             continue
@@ -107,6 +162,8 @@ def collect(
             (into / node / name).parent.mkdir(parents=True, exist_ok=True)
             write_text(into / node / name, text)
         write(f"{host}: {len(files)} files in {into / node}", *map(one_line, files))
+        if paths := files.get(UNREADABLE, "").splitlines():
+            errors.append(f"{host}: cannot read {named(paths)}; log in as root, or add --sudo")
     if errors:
         raise LabError("; ".join(errors))
     write(f"Known kinds of secrets are masked. Now type: quorate check {shlex.quote(str(into))}")

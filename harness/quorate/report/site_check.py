@@ -1,73 +1,89 @@
-"""The result of `quorate check` as text, as a page, as JSON and as SARIF."""
+"""The result of `quorate check` for people: as text, and as a page."""
 
-import os
+import re
 import textwrap
-from collections.abc import Iterator, Sequence
-from dataclasses import asdict
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import datetime
 from pathlib import Path
-from urllib.parse import quote
 
+from quorate.report import site_words as words
 from quorate.report.manual import FILE, Section, sections
-from quorate.report.site_words import event, outcome, overview
-from quorate.site.check import Checked, Finding
+from quorate.site.against import Difference
+from quorate.site.check import Checked
 from quorate.site.read.source import Remark
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.site.rules.rule import Rule
 
 PLACES = 6
 """Places of a finding on the terminal. The other forms have all."""
-PARTS = {"Findings": ("error", "warning", "note"), "The next release": ("upgrade",)}
+OF_TODAY = ("error", "warning", "note")
+WIDTH = 100
 
 
-def text(checked: Checked) -> Iterator[str]:
+def text(checked: Checked, difference: Difference | None = None) -> Iterator[str]:
     """Yield the lines for a terminal."""
-    yield f"The cluster in {checked.site.files.name}"
-    for title, line in overview(checked).items():
-        yield from _wrapped(f"{title}: {line}", 2)
-    yield from ["", "Forecast"] * bool(checked.forecasts)
+    yield f"{words.name(checked, difference)}: {words.result([checked], difference)}"
+    yield from _first([f"Not read: {line}" for line in words.not_read(checked, difference)], 2)
+    yield from _change(difference) if difference else _cluster(checked)
+    yield from _findings(checked, "New findings" if difference else "Findings", OF_TODAY)
+    yield from _findings(checked, "The next release", ("upgrade",))
+    if difference and (lines := [*words.old_findings(difference)]):
+        yield from ("", "Old findings", *_wrapped(lines, 2))
+    yield from ("", "Not checked", *_wrapped(words.unchecked(checked), 2), "")
+
+
+def _cluster(checked: Checked) -> Iterator[str]:
+    yield from _wrapped((f"{title}: {line}" for title, line in words.overview(checked).items()), 2)
+    if checked.forecasts:
+        yield from ("", "Forecast")
     for forecast in checked.forecasts:
-        yield f"  {event(forecast)}"
-        yield from (part for line in outcome(forecast) for part in _wrapped(line, 4))
-    for title, severities in PARTS.items():
-        yield from ("", title if checked.of(*severities) else f"{title}: nothing found")
-        for finding in checked.of(*severities):
-            yield from explained(finding.rule, finding.remarks)
-    yield from ("", "Not checked")
-    yield from (part for line in unchecked(checked) for part in _wrapped(line, 2))
-    yield ""
+        yield from (f"  {words.event(forecast)}", *_wrapped(words.outcome(forecast), 4))
+
+
+def _change(difference: Difference) -> Iterator[str]:
+    if difference.actions is None:
+        return
+    yield from ("", "When it is applied", *_wrapped(words.actions(difference.actions), 2))
+    yield from ("", "Forecasts that get worse" if difference.worse else "No forecast gets worse")
+    for worse in difference.worse:
+        yield from (f"  {words.event(worse.after)}", *_wrapped(words.worsening(worse), 4))
+
+
+def _findings(checked: Checked, title: str, severities: Sequence[str]) -> Iterator[str]:
+    findings = checked.of(*severities)
+    yield from ("", title if findings else f"{title}: {words.nothing(checked)}")
+    for finding in findings:
+        yield from explained(finding.rule, finding.remarks)
 
 
 def explained(rule: Rule, remarks: Sequence[Remark] = ()) -> Iterator[str]:
     """Yield a rule, with the places that break it."""
-    yield from _wrapped(f"{rule.severity}: {rule.title} [{rule.name}]", 2)
-    yield from (f"    {remark.place}: {remark.text}" for remark in remarks[:PLACES])
-    if remarks[PLACES:]:
-        yield f"    and {len(remarks) - PLACES} more; --page and --json have all"
-    yield from _wrapped(rule.consequence, 4)
-    yield from _wrapped(f"Instead: {rule.instead}", 4)
+    yield from _wrapped([f"{rule.severity}: {rule.title} [{rule.name}]"], 2)
+    yield from _first([f"{remark.place}: {remark.text}" for remark in remarks], 4)
+    yield from _wrapped([rule.consequence, f"Instead: {rule.instead}"], 4)
     for section in measured(rule):
         yield f"    Measured: {FILE.resolve()}#{section.anchor}"
 
 
-def _wrapped(line: str, indent: int) -> list[str]:
-    return textwrap.wrap(
-        " " * indent + line,
-        100,
-        subsequent_indent=" " * (indent + 2),
-        break_long_words=False,
-        break_on_hyphens=False,
+def _first(lines: Sequence[str], indent: int) -> Iterator[str]:
+    yield from (" " * indent + line for line in lines[:PLACES])
+    if lines[PLACES:]:
+        yield " " * indent + f"and {len(lines) - PLACES} more; --page and --json have all"
+
+
+def _wrapped(lines: Iterable[str], indent: int) -> Iterator[str]:
+    """Yield lines that fit. What is in backticks stays on one line, so that it can be copied."""
+    wrapper = textwrap.TextWrapper(
+        WIDTH, " " * indent, " " * (indent + 2), break_long_words=False, break_on_hyphens=False
     )
+    for line in lines:
+        glued = re.sub("`.+?`", lambda code: code[0].replace(" ", "\xa0"), line)
+        yield from (part.replace("\xa0", " ") for part in wrapper.wrap(glued))
 
 
 def measured(rule: Rule) -> list[Section]:
     """Return the manual's finding behind a rule, if there is one."""
     return [one for one in sections() if rule.manual and one.title.startswith(rule.manual)]
-
-
-def unchecked(checked: Checked) -> list[str]:
-    """Return what was not checked, with the rules that the user has switched off."""
-    off = (f"Switched off: {f.rule.name}: {f.ignored}" for f in checked.findings if f.ignored)
-    return [*off, *checked.site.unchecked]
 
 
 def counts(sites: Sequence[Checked]) -> list[list[str]]:
@@ -78,72 +94,23 @@ def counts(sites: Sequence[Checked]) -> list[list[str]]:
     return [[*SEVERITIES, "cluster"], *rows]
 
 
-def write_check(sites: Sequence[Checked], page: Path) -> None:
+def write_check(sites: Sequence[Checked], page: Path, difference: Difference | None = None) -> None:
     """Write the page.
 
     Raises:
         LabError: it cannot be written.
     """
-    from quorate.report.page import write_page  # its imports take longer than a check
-    from quorate.runs.run_folder import now, this_machine
+    from importlib.metadata import version  # a check without a page starts sooner without these
 
-    words = {one.__name__: one for one in (overview, event, outcome, measured, unchecked, counts)}
+    from quorate.report.rendering import write_html
+
     rules = (finding.rule for one in sites for finding in one.of(*SEVERITIES))
-    cited = [section for rule in rules for section in measured(rule)]
-    made = f"{now()}, by Quorate {this_machine()['quorate']}"
-    write_page("check", page, sites=sites, parts=PARTS, cited=cited, made=made, **words)
-
-
-def plain(checked: Checked) -> dict[str, object]:
-    """Return the JSON form of a site."""
-    return {
-        "name": checked.site.files.name,
-        "files": {source.name: source.kind for source in checked.site.files.sources},
-        "cluster": overview(checked),
-        "forecast": [*map(asdict, checked.forecasts)],
-        "findings": [
-            {
-                "rule": finding.rule.name,
-                "severity": finding.rule.severity,
-                **remark.place._asdict(),
-                "detail": remark.text,
-                "title": finding.rule.title,
-                "consequence": finding.rule.consequence,
-                "instead": finding.rule.instead,
-            }
-            for finding in checked.of(*SEVERITIES)
-            for remark in finding.remarks
-        ],
-        "not_checked": unchecked(checked),
-        "skipped": checked.site.files.skipped,
+    now = datetime.now().astimezone().isoformat(sep=" ", timespec="minutes")
+    values = {
+        "sites": sites,
+        "difference": difference,
+        "words": words,
+        "cited": [section for rule in rules for section in measured(rule)],
+        "made": f"{now}, by Quorate {version('quorate-ha')}",
     }
-
-
-def sarif(sites: Sequence[Checked]) -> dict[str, object]:
-    """Return the findings as SARIF 2.1.0."""
-    findings = [finding for one in sites for finding in one.findings]
-    rules = [
-        {
-            "id": rule.name,
-            "shortDescription": {"text": rule.title},
-            "fullDescription": {"text": rule.consequence},
-            "help": {"text": rule.instead},
-        }
-        for rule in dict.fromkeys(finding.rule for finding in findings)
-    ]
-    results = [_result(finding, remark) for finding in findings for remark in finding.remarks]
-    run = {"tool": {"driver": {"name": "Quorate", "rules": rules}}, "results": results}
-    return {"version": "2.1.0", "runs": [run]}
-
-
-def _result(finding: Finding, remark: Remark) -> dict[str, object]:
-    file = {"uri": quote(os.fsencode(os.path.relpath(remark.place.file)))}
-    where = {"artifactLocation": file, "region": {"startLine": remark.place.line}}
-    reasons = [finding.ignored] if finding.ignored else []
-    return {
-        "ruleId": finding.rule.name,
-        "level": finding.rule.severity.replace("upgrade", "note"),
-        "message": {"text": f"{finding.rule.title} {remark.text}"},
-        "locations": [{"physicalLocation": where}],
-        "suppressions": [{"kind": "inSource", "justification": why} for why in reasons],
-    }
+    write_html("check", page, (measured, counts), values)

@@ -1,12 +1,15 @@
 """A site and its forecast in words, for the terminal and the page."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from quorate.site import fencing
-from quorate.site.check import Checked, named
+from quorate.site.against import Difference, Worse
+from quorate.site.check import Checked
 from quorate.site.forecast import Forecast
 from quorate.site.scheduler_input import has_state
 from quorate.site.site import Site
+from quorate.site.transition import Action
+from quorate.site.unchecked import named
 
 MOST = 12
 """Names in a line. The JSON form has all."""
@@ -26,6 +29,70 @@ FENCING = {
     "maintenance": "Nobody fences it: the cluster is in maintenance mode",
     "unknown": "The files do not show its fencing; the rest supposes that it succeeds",
 }
+NOTHING_RUNS = "Nothing runs, before or after"
+ACTIONS = {
+    "stops": "Stops on {left}",
+    "demoted": "Demoted on {left}",
+    "restarts": "Restarts on {after}",
+    "moves": "Stops on {left}, and starts on {reached}",
+    "migrates": "Migrates live from {left} to {reached}",
+    "reloads": "Reloads on {after}",
+    "promoted": "Promoted on {reached}",
+    "starts": "Starts on {reached}",
+}
+ALARMS = ("Down", "Nobody", "Stops", "Demoted", "Restarts", "If that controller")
+"""The first words of the lines that a page marks."""
+
+
+def short_name(checked: Checked) -> str:
+    """Return the name that the cluster gives itself, or else that of its files."""
+    site = checked.site
+    own = site.corosync.totem["cluster_name"].value or site.options["cluster-name"].text
+    return f"Cluster {checked.secrets.hide(own)}" if own else site.files.name
+
+
+def name(checked: Checked, difference: Difference | None = None) -> str:
+    """Return the name of the cluster, with that of its files."""
+    own, files = short_name(checked), checked.site.files.name
+    against = f" against {difference.old.site.files.name}" if difference else ""
+    return f"{files}{against}" if own == files else f"{own} ({files}{against})"
+
+
+def result(sites: Sequence[Checked], difference: Difference | None = None) -> str:
+    """Return the result in a few words."""
+    found = ", ".join(
+        _counted(sum(len(one.of(kind)) for one in sites), f"new {kind}" if difference else kind)
+        for kind in ("error", "warning")
+    )
+    return f"not fully checked; {found}" if any(one.not_read for one in sites) else found
+
+
+def tone(sites: Sequence[Checked]) -> str:
+    """Return the class of a page's head."""
+    if any(one.of("error") or one.not_read for one in sites):
+        return "fail"
+    return "invalid" if any(one.of("warning") for one in sites) else "pass"
+
+
+def not_read(checked: Checked, difference: Difference | None = None) -> list[str]:
+    """Return the parts that were not read, on both sides of a change."""
+    of_old = difference.old.not_read if difference else []
+    return [*dict.fromkeys(checked.not_read + of_old)]
+
+
+def nothing(checked: Checked) -> str:
+    """Return the words for no finding."""
+    return "none in the parts that were read" if checked.not_read else "nothing found"
+
+
+def unchecked(checked: Checked) -> list[str]:
+    """Return what was not checked, with the rules that the user has switched off."""
+    off = (f"Switched off: {f.rule.name}: {f.ignored}" for f in checked.findings if f.ignored)
+    return [*off, *checked.unchecked]
+
+
+def _counted(number: int, noun: str) -> str:
+    return f"1 {noun}" if number == 1 else f"{number} {noun}s"
 
 
 def overview(checked: Checked) -> dict[str, str]:
@@ -37,6 +104,7 @@ def overview(checked: Checked) -> dict[str, str]:
     lines = {
         "Nodes": [_node(checked, node) for node in site.nodes],
         "Votes": [*_votes(site)],
+        "Rings": [str(site.corosync.rings)] if site.corosyncs else [],
         "Fencing": [*_devices(site)],
         "Storage": [f"DRBD {n}" for n in dict.fromkeys(replicas + [d.name for d in site.drbds])]
         + [f"{one.params['fstype'].text} on {one.params['device'].text}" for one in mounts],
@@ -49,7 +117,8 @@ def overview(checked: Checked) -> dict[str, str]:
         for node in site.nodes:
             lines[f"{runs} on {node}"] = [one for one, at in now.running.items() if node in at]
         lines[f"{runs} nowhere"] = [one.id for one in site.resources if one.id not in now.running]
-    return {title: named(names, MOST) for title, names in lines.items() if names}
+    hide = checked.secrets.hide
+    return {title: hide(named(names, MOST)) for title, names in lines.items() if names}
 
 
 def _node(checked: Checked, name: str) -> str:
@@ -62,9 +131,9 @@ def _node(checked: Checked, name: str) -> str:
 def _votes(site: Site) -> Iterator[str]:
     corosync = site.corosync
     if site.corosyncs:
-        yield f"{site.votes}{' with two_node' * corosync.two_node}"
-        yield from [f"{corosync.device_votes} of a quorum device"] * bool(corosync.device)
-        yield f"{corosync.rings} ring{'s' * (corosync.rings > 1)}"
+        yield f"{site.votes} with two_node" if corosync.two_node else f"{site.votes} in all"
+        if corosync.device:
+            yield f"{corosync.device_votes} of a quorum device"
     if site.cib.whole:
         yield f"without quorum: {site.options['no-quorum-policy'].text or 'stop'}"
 
@@ -72,7 +141,7 @@ def _votes(site: Site) -> Iterator[str]:
 def _devices(site: Site) -> Iterator[str]:
     for one in fencing.devices(site):
         nodes = " and ".join(fencing.targets(site, one)) or "no node"
-        yield f"{one.type} for {nodes}{' (stopped)' * one.is_stopped}"
+        yield f"{one.type} for {nodes}{' (stopped)' if one.is_stopped else ''}"
     if not fencing.is_on(site):
         yield "off"
     elif fencing.by_watchdog(site):
@@ -100,7 +169,7 @@ def outcome(forecast: Forecast) -> Iterator[str]:
         groups.setdefault(f"{FATES[fate.what]} {where}", []).append(fate.resource)
     yield from (f"{title}: {named(names, MOST)}" for title, names in groups.items())
     if not groups:
-        yield "Nothing runs, before or after"
+        yield NOTHING_RUNS
     for node, (needed, room) in forecast.memory_mib.items():
         enough = f" of {room} MiB: {'enough' if needed <= room else 'too little'}"
         yield f"Guests on {node} need {needed} MiB{enough if room else '; its memory is not known'}"
@@ -115,3 +184,37 @@ def _fencing(forecast: Forecast) -> Iterator[str]:
         yield "If that controller has lost its power too, the fencing fails, and nothing moves"
     if forecast.held:
         yield f"Writes wait until it is fenced: {named(forecast.held, MOST)}"
+
+
+def is_alarm(line: str) -> bool:
+    """Return whether a line of a forecast or of a change means an outage."""
+    return line.startswith(ALARMS) or line.endswith("too little")
+
+
+def actions(done: Sequence[Action]) -> Iterator[str]:
+    """Yield what happens when a change is applied, the worst first."""
+    groups: dict[str, list[str]] = {}
+    for one in sorted(done, key=lambda one: [*ACTIONS].index(one.what)):
+        title = ACTIONS[one.what].format(
+            left=" and ".join(node for node in one.before if node not in one.after),
+            reached=" and ".join(node for node in one.after if node not in one.before),
+            after=" and ".join(one.after) or "its nodes",
+        )
+        groups.setdefault(title, []).append(one.resource)
+    yield from (f"{title}: {', '.join(names)}" for title, names in groups.items())
+    if not groups:
+        yield "Nothing stops, restarts or moves"
+
+
+def worsening(worse: Worse) -> Iterator[str]:
+    """Yield the lines of a forecast that a change brings, then those that it takes away."""
+    before, after = [*outcome(worse.before)] if worse.before else [], [*outcome(worse.after)]
+    yield from (line for line in after if line not in (*before, NOTHING_RUNS))
+    yield from (f"Before: {line}" for line in before if line not in (*after, NOTHING_RUNS))
+
+
+def old_findings(difference: Difference) -> Iterator[str]:
+    """Yield the rules that the cluster broke before a change."""
+    for title, findings in (("Gone", difference.gone), ("Still there", difference.unchanged)):
+        if names := [f"{f.rule.name} ({f.rule.severity})" for f in findings if not f.ignored]:
+            yield f"{title}: {', '.join(names)}"

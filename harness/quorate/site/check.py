@@ -1,28 +1,31 @@
 """`quorate check`: from paths to the findings and the forecast of each site."""
 
 import re
+import sys
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from quorate.errors import InputError
 from quorate.site import tools
 from quorate.site.forecast import Forecast, forecasts
 from quorate.site.read.files import ARCHIVE, FOREIGN, Files, find
-from quorate.site.read.source import Remark
+from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Remark
 from quorate.site.rules.catalogue import RULES, rule_named
+from quorate.site.rules.files import NOT_READ
 from quorate.site.rules.rule import Rule
-from quorate.site.scheduler_input import has_state
+from quorate.site.secrets import Secrets, masked
 from quorate.site.simulation import State, present
 from quorate.site.site import Site
+from quorate.site.unchecked import named, not_in_files
 
 IGNORE = re.compile(r"(?:#|<!--)\s*quorate:\s*ignore\b(.*)", re.IGNORECASE)
-CONFIGURATIONS = ("cib", "crm", "corosync", "drbd", "guest")
+STDIN = Path("-")
 
 
 @dataclass(frozen=True)
-class Finding:
-    """All places of a site that break one rule."""
+class BrokenRule:
+    """A rule, with all places of a site that break it."""
 
     rule: Rule
     remarks: tuple[Remark, ...]
@@ -32,17 +35,45 @@ class Finding:
 
 @dataclass
 class Checked:
-    """What the files of a site say."""
+    """What the files of a site say. Only `site` and `now` have its secrets."""
 
     site: Site
-    findings: list[Finding]
+    secrets: Secrets
+    findings: list[BrokenRule] = field(default_factory=list)
     """The worst first."""
     now: State | None = None
     forecasts: list[Forecast] = field(default_factory=list)
+    failed: list[str] = field(default_factory=list)
+    """Programs that are missing or gave no result, each with the way out."""
+    unchecked: list[str] = field(default_factory=list)
+    """What the files do not show."""
 
-    def of(self, *severities: str) -> list[Finding]:
+    def of(self, *severities: str) -> list[BrokenRule]:
         """Return the findings of some severities, but not those that are switched off."""
         return [one for one in self.findings if one.rule.severity in severities and not one.ignored]
+
+    @property
+    def not_read(self) -> list[str]:
+        """The parts that were given, and not checked. With one of them, there is no pass."""
+        refused = (one for one in self.of("error") if one.rule.name in NOT_READ)
+        return [*self.failed, *(f"{at}: {text}" for one in refused for at, text in one.remarks)]
+
+    def note_failure(self, error: object) -> None:
+        """Note once that a program gave no result."""
+        if (line := self.secrets.hide(str(error))) not in self.failed:
+            self.failed.append(line)
+
+    def forecast_from(self, now: State) -> None:
+        """Set the present state, and the forecasts that start from it.
+
+        Raises:
+            tools.Failed: the scheduler gives no result.
+        """
+        self.now, hide = now, self.secrets.hide
+        self.forecasts = [
+            replace(one, fates=[replace(f, why=hide(f.why)) if f.why else f for f in one.fates])
+            for one in forecasts(self.site, now)
+        ]
 
 
 def clusters(paths: Sequence[Path]) -> list[Files]:
@@ -51,19 +82,29 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
     Raises:
         InputError: a path cannot be read, or none has a configuration.
     """
-    found = {path: find(path) for path in paths}
+    found = {path: _stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)}
     whole = [path for path in found if path.is_dir() or ARCHIVE.search(path.name)]
-    several = sum(bool(found[path].of("cib", "crm")) for path in whole) > 1
+    several = sum(bool(found[path].of(*PACEMAKER)) for path in whole) > 1
     apart = [found.pop(path) for path in whole if several]
-    rest = Files(named([*map(str, found)]))
+    rest = Files(named([files.name for files in found.values()]))
     for files in found.values():
         rest.join(files)
     together = [*apart, rest] if found else apart
     if not any(files.of(*CONFIGURATIONS) for files in together):
         told = [f"{names[0]}: {why}" for why, names in rest.skipped.items() if why != FOREIGN]
-        wanted = "name the output of `cibadmin -Q`, corosync.conf or DRBD's files"
+        wanted = "name the output of `cibadmin -Q` or `pcs config`, corosync.conf or DRBD's files"
         raise InputError([*rest.damaged, *told, f"{rest.name}: {FOREIGN}; {wanted}"][0])
     return together
+
+
+def _stdin() -> Files:
+    if sys.stdin is None:
+        raise InputError("standard input is closed; name a file instead of -")
+    files = Files("stdin")
+    files.read("stdin", sys.stdin.buffer)
+    if not (files.sources or files.damaged):  # as after `cibadmin -Q |` on a stopped node
+        files.damaged.append("stdin: no configuration; did the command before the pipe fail?")
+    return files
 
 
 def check(files: Files, *, forecast: bool = True) -> Checked:
@@ -72,41 +113,45 @@ def check(files: Files, *, forecast: bool = True) -> Checked:
     Raises:
         InputError: a rule is switched off without a reason, or there is no such rule.
     """
-    site, ignored = Site(files), dict(_ignored(files))
-    checked = Checked(site, [])
+    ignored, site = dict(_ignored(files)), Site(files)
+    checked = Checked(site, _secrets(site))
+    hide = checked.secrets.hide
+    for line in (*site.failed, *_not_collected(files)):
+        checked.note_failure(line)
     for rule in RULES.values():
         try:
-            if remarks := rule.remarks(site):
-                checked.findings.append(Finding(rule, remarks, ignored.get(rule.name, "")))
+            if remarks := tuple(Remark(place, hide(text)) for place, text in rule.remarks(site)):
+                checked.findings.append(BrokenRule(rule, remarks, hide(ignored.get(rule.name, ""))))
         except tools.Failed as error:
-            site.unchecked.append(f"{rule.name}: {error}")
+            checked.note_failure(error)
     if forecast and site.cibs:
         _forecast(checked)
-    site.unchecked += _lacking(site)
+    checked.unchecked += map(hide, not_in_files(site, forecast=checked.now is not None))
     return checked
 
 
-def named(names: Sequence[str], most: int = 5) -> str:
-    """Return the first names, and how many others there are."""
-    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if names[most:] else "")
+def _not_collected(files: Files) -> Iterator[str]:
+    for source in files.of("unreadable"):
+        if paths := source.text.strip().splitlines():
+            yield f"{source.name}: could not read {named(paths)}; collect as root, or with --sudo"
+
+
+def _secrets(site: Site) -> Secrets:
+    sources = site.files.sources
+    public = [*site.nodes, *site.cib.resources, *(source.name for source in sources)]
+    public += [f"{rule.title} {rule.consequence} {rule.instead}" for rule in RULES.values()]
+    return Secrets((source.text for source in sources), " ".join(public))
 
 
 def _forecast(checked: Checked) -> None:
     site = checked.site
     if not site.nodes or not (site.cib.whole or site.constraints.colocations.all):
-        site.unchecked.append("The forecast: it needs nodes and constraints; add `cibadmin -Q`")
+        checked.unchecked.append("The forecast: it needs nodes and constraints; add `cibadmin -Q`")
         return
     try:
-        checked.now = present(site)
-        checked.forecasts = forecasts(site, checked.now)
+        checked.forecast_from(present(site))
     except tools.Failed as error:
-        site.unchecked.append(f"The forecast: {error}")
-        return
-    if not has_state(site):
-        site.unchecked.append(
-            "The present state: the forecast starts from nodes that have just booted, with good "
-            "replicas; add the output of `cibadmin -Q`"
-        )
+        checked.note_failure(error)
 
 
 def _ignored(files: Files) -> Iterator[tuple[str, str]]:
@@ -114,35 +159,8 @@ def _ignored(files: Files) -> Iterator[tuple[str, str]]:
         lines = [line.partition("-->")[0] for line in IGNORE.findall(source.text)]
         if source.kind == "ignore":
             lines = re.findall(r"^ *(\w.*)", source.text, re.MULTILINE)
-        for name, _, reason in (line.partition(":") for line in lines):
-            if not reason.strip():
-                raise InputError(f"{source.name}: ignore {name.strip()}: write `RULE: your reason`")
-            yield rule_named(name.strip(), f"{source.name}: ").name, reason.strip()
-
-
-def _lacking(site: Site) -> Iterator[str]:
-    cib, files = site.cib, site.files
-    replicas = [one.id for one in site.replicas if not site.drbd_of(one)]
-    guests = [one.id for one in cib.of_type("VirtualDomain") if not site.definition_of(one)]
-    guessed = " (the forecast supposes `two_node: 1`)" if len(site.nodes) == 2 else ""
-    guessed *= "openais" not in site.options["cluster-infrastructure"].text
-    lacks = {
-        "Pacemaker: add the output of `cibadmin -Q`": not site.cibs,
-        f"What {cib.file} lacks, such as fencing: only a part of the configuration is known; add "
-        "the output of `cibadmin -Q`": site.cibs and not cib.whole,
-        f"Votes and rings{guessed}: add /etc/corosync/corosync.conf": not site.corosyncs,
-        f"DRBD's side of {named(replicas)}: add /etc/drbd.d": replicas,
-        f"The disks of {named(guests)}: add the output of `virsh dumpxml`": guests,
-        "Settings that hold only under a rule: the forecast uses them, the findings do not": (
-            cib.find("/rule/../nvpair")
-        ),
-        "Bundles: the forecast leaves out their containers": cib.find("resources/bundle"),
-        "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings": (
-            not files.of("units")
-        ),
-    }
-    yield from (text for text, holds in lacks.items() if holds)
-    yield "Whether fence devices, agents and handlers work: only a test shows that"
-    for why, names in files.skipped.items():
-        below = [name.removeprefix(f"{files.name}/") for name in names]
-        yield f"Skipped {named(below)}: {why}"
+        for words, _, reason in (masked(line).partition(":") for line in lines):
+            name, *more = words.split() or [""]
+            if more or not reason.strip():
+                raise InputError(f"{source.name}: ignore {name}: write `RULE: your reason`")
+            yield rule_named(name, f"{source.name}: ").name, reason.strip()

@@ -6,25 +6,19 @@ from collections.abc import Sequence
 from pathlib import Path, PurePosixPath
 
 from quorate.errors import LabError
+from quorate.site.secrets import MASK, SECRET as SECRET, SHARED_SECRET, masked
 
-SECRET = r"[\w-]*(?:pass|pwd|secret|community|token|credential|key(?![_-]?(?:file|path)))[\w-]*"
-"""The name of a parameter whose value is a secret."""
-QUOTED = r"""(?:"[^"]*"|'[^']*')"""
-MASK = '"****"'
-PAIR = re.compile(rf"<nvpair\b(?:[^<>\"']|{QUOTED})*>")
-SECRETS = (
-    (rf"(shared-secret\s+)(?:{QUOTED}|[^\s;]+)", rf"\1{MASK}"),
-    (r"(^[ \t#]*key *:).*", r"\1 ****"),
-    (rf"(\s(?:passwd|op-(?:restart-)?digest)=){QUOTED}", rf"\1{MASK}"),  # a digest can be cracked
-    (r"((?:pass\w*|secret|token)=)(?:&quot;.*?&quot;|[^\s,\"'<]+)", r"\1****"),
-    (r"(://[^\s/:@\"']+:)[^\s/\"']+@", r"\1****@"),
-    (rf"(<recipient\b[^>]*\svalue=){QUOTED}", rf"\1{MASK}"),  # a web hook's address is its key
-)
+UNREADABLE = "unreadable.txt"
+"""Lists the paths that a node has, and the user may not read."""
 DEADLINE_S = 180
 
 
-def fetch(host: str, ssh: Sequence[str], *, sudo: bool) -> tuple[str, dict[str, str]]:
+def fetch(
+    host: str, ssh: Sequence[str], shared: list[str], *, sudo: bool
+) -> tuple[str, dict[str, str]]:
     """Return a node's own name, and its files by their relative paths.
+
+    `shared` has DRBD's secrets of the nodes before it, and gets those of this one.
 
     Raises:
         LabError: it cannot be reached, or has no file of a cluster.
@@ -41,26 +35,24 @@ def fetch(host: str, ssh: Sequence[str], *, sudo: bool) -> tuple[str, dict[str, 
         said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
         raise LabError(f"{host}: {said or 'ssh failed'}; try `ssh {host}`")
     parts = done.stdout.decode(errors="replace").split("\0")[1:]
-    pairs = zip(parts[::2], parts[1::2], strict=False)
-    files = {name: masked(text) for name, text in pairs if _stays_inside(name)}
+    pairs = [*zip(parts[::2], parts[1::2], strict=False)]
+    files = {name: _masked(text, shared) for name, text in pairs if _stays_inside(name)}
+    if unreadable := sorted({path for name, path in pairs if name == UNREADABLE}):
+        files[UNREADABLE] = "".join(unreadable)
     node = files.pop("node", "").strip()
     if not re.fullmatch(r"\w[\w.-]*", node) or "cib.xml" not in files:
         raise LabError(f"{host}: no CIB can be read there; log in as root, or add --sudo")
     return node, files
 
 
-def masked(text: str) -> str:
-    """Return a file without its secrets."""
-    text = PAIR.sub(lambda found: _masked_pair(found[0]), text)
-    for pattern, replacement in SECRETS:
-        text = re.sub(pattern, replacement, text, flags=re.MULTILINE | re.IGNORECASE)
-    return text
-
-
-def _masked_pair(pair: str) -> str:
-    secret = re.search(rf"\sname=[\"'](?:{SECRET}|#digests-all)[\"']", pair, re.IGNORECASE)
-    of_state = re.search(r"\sname=.(master|fail-count|last-failure)-", pair)  # and a resource's id
-    return re.sub(rf"(\svalue=){QUOTED}", rf"\1{MASK}", pair) if secret and not of_state else pair
+def _masked(text: str, shared: list[str]) -> str:
+    """Number DRBD's secrets, so that a check still sees whether two nodes have the same one."""
+    secrets = [found["secret"].strip('"') for found in SHARED_SECRET.finditer(text)]
+    shared += [one for one in dict.fromkeys(secrets) if one not in shared]
+    numbers = (shared.index(one) + 1 for one in secrets)
+    return SHARED_SECRET.sub(
+        lambda found: found[0].replace(MASK, f"{MASK}{next(numbers, '')}"), masked(text)
+    )
 
 
 def _stays_inside(name: str) -> bool:

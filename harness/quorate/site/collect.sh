@@ -8,10 +8,28 @@ output() {
     text=$("$@" 2>/dev/null </dev/null) && printf '\0%s\0%s\n' "$name" "$text"
 }
 
+# Succeeds for a file that can be read. Names one that cannot, or the folder that hides it.
+readable() {
+    [ -f "$1" ] && [ -r "$1" ] && return
+    path=$1
+    until [ -e "${path:-/}" ]; do path=${path%/*}; done
+    if [ ! -r "${path:-/}" ] || { [ -d "$path" ] && [ ! -x "$path" ]; }; then
+        output unreadable.txt printf %s "$path"
+    fi
+    return 1
+}
+
 files() {
     for file; do
-        [ -f "$file" ] && output "${file#/}" cat "$file"
+        readable "$file" || continue
+        output "${file#/}" cat "$file" || output unreadable.txt printf %s "$file"
     done
+}
+
+# The kernel knows each bridge, whatever has made it. Its delay is in hundredths of a second.
+bridge() {
+    [ "$(cat "$1/stp_state")" = 1 ] && echo STP=on || echo STP=off
+    echo "DELAY=$(($(cat "$1/forward_delay") / 100))"
 }
 
 missing_handlers() {
@@ -24,7 +42,7 @@ output node uname -n
 # Pacemaker may be stopped.
 output cib.xml timeout 30 cibadmin --query || output cib.xml cat /var/lib/pacemaker/cib/cib.xml
 printf '%s\n' "$text" | grep 'name="config"' | sed -n 's/.* value="\(\/[^"]*\)".*/\1/p' |
-    while read -r file; do [ -f "$file" ] && grep -q '<domain' "$file" && files "$file"; done
+    while read -r file; do readable "$file" && grep -q '<domain' "$file" && files "$file"; done
 files /etc/corosync/corosync.conf /etc/drbd.conf /etc/drbd.d/*.conf /etc/drbd.d/*.res \
     /etc/libvirt/qemu/*.xml /etc/libvirt/qemu/autostart/*.xml /etc/hosts \
     /etc/default/sbd /etc/sysconfig/sbd /etc/lvm/lvm.conf /etc/lvm/lvmlocal.conf \
@@ -33,6 +51,10 @@ files /etc/corosync/corosync.conf /etc/drbd.conf /etc/drbd.d/*.conf /etc/drbd.d/
 for file in /etc/network/interfaces /etc/network/interfaces.d/* /etc/systemd/network/*.netdev; do
     grep -qsi stp "$file" &&
         output "${file#/}" sed -E '/^\s*(bridge[-_]|STP=|ForwardDelay)/!s/.*//' "$file"
+done
+for folder in /sys/class/net/*/bridge; do
+    device=${folder%/bridge}
+    [ -d "$folder" ] && output "bridges/ifcfg-${device##*/}" bridge "$folder"
 done
 output missing-handlers.txt missing_handlers
 output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \

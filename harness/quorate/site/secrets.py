@@ -1,7 +1,7 @@
 """Passwords and keys in the files of a cluster, and how they stay out of every output.
 
-There are two guards. A message quotes an arbitrary setting only through `shown`. And `Secrets` finds
-the secrets in the raw text of the files, and hides them wherever a damaged line has put them.
+There are two guards. A message quotes an arbitrary setting only through `shown`. And `Secrets`
+finds the secrets in the raw text of the files, and hides them wherever a damaged line puts them.
 """
 
 import html
@@ -18,11 +18,11 @@ QUOTED = r"""(?:"[^"]*"|'[^']*')"""
 IN_LINE = r"""(?:"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|&quot;.*?&quot;|\\".*?\\")"""
 VALUE = rf"""(?P<secret>{IN_LINE}|["']?(?:[^\s"'<\\]|\\[^"\n])+)"""
 PAIR = re.compile(rf"<nvpair\b(?:[^<>\"']|{QUOTED})*+>")
-SHARED_SECRET = rf"shared[-_]secret\s+(?P<secret>{IN_LINE}|[^\s;]+)"
+SHARED_SECRET = re.compile(rf"shared[-_]secret\s+(?P<secret>{IN_LINE}|[^\s;]+)")
 PATTERNS = [
     re.compile(pattern, re.IGNORECASE | re.MULTILINE)
     for pattern in (
-        SHARED_SECRET,
+        SHARED_SECRET.pattern,
         r"^[ \t#]*key *: *(?P<secret>.+)",  # Corosync's
         rf"(?!token\w*=\d{{1,6}}\b){SECRET}=(?![\"']\s*/?>){VALUE}",
         rf"(?:--[\w-]{{0,20}}{SECRET}|\s-p|\s-u|--user|\bbearer|authorization: basic) +{VALUE}",

@@ -122,7 +122,6 @@ def test_a_rule_is_switched_off_with_a_reason(tmp_path, quorate, edit):
 @pytest.mark.parametrize(
     ("text", "way_out"),
     [
-        ("Cluster Name: one\nCorosync Nodes:", "pcs cluster cib"),
         ("milk, eggs", "cibadmin -Q"),
         ("totem {}\n# quorate: ignore one-ring", "your reason"),
         ("totem {}\n# quorate: ignore one-rings: a bond", "did you mean one-ring?"),
@@ -141,7 +140,7 @@ def test_all_forms_have_each_cluster_and_keep_text_as_text(tmp_path, quorate, mo
     assert (first["findings"][0]["line"], len(second["forecast"])) == (7, 5)
     page = html.parse("page.html")
     assert (page.findtext(".//h1"), page.find(".//i")) == (
-        "The files show 1 error and 0 warnings",
+        "2 clusters: 1 error, 0 warnings",
         None,
     )
     result = json.loads((tmp_path / "found.sarif").read_text())["runs"][0]["results"][0]

@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.errors import Exit
-from quorate.site.collect import masked
+from quorate.site.secrets import masked
 
 SSH = r"""[ "$1" = east ] || { echo "no route" >&2; exit 255; }
 printf 'motd\0node\0east\n\0cib.xml\0<a passwd="hunter2"/>\0../../out\0x\0%s/out\0x' "$PWD"

@@ -1,0 +1,88 @@
+"""The result of `quorate check` for programs: JSON and SARIF."""
+
+import os
+from collections.abc import Iterable, Sequence
+from dataclasses import asdict
+from urllib.parse import quote
+
+from quorate.report.site_words import overview, unchecked
+from quorate.site.against import Difference
+from quorate.site.check import BrokenRule, Checked
+from quorate.site.read.source import Remark
+
+
+def plain(checked: Checked, difference: Difference | None = None) -> dict[str, object]:
+    """Return the JSON form of a site."""
+    form: dict[str, object] = {
+        "name": checked.site.files.name,
+        "not_read": checked.not_read,
+        "files": {source.name: source.kind for source in checked.site.files.sources},
+        "cluster": overview(checked),
+        "forecast": [*map(asdict, checked.forecasts)],
+        "findings": _findings(checked.findings),
+        "not_checked": [*checked.failed, *unchecked(checked)],
+        "skipped": checked.site.files.skipped,
+    }
+    if difference:
+        actions = difference.actions
+        form["against"] = {
+            "name": difference.old.site.files.name,
+            "not_read": difference.old.not_read,
+            "actions": None if actions is None else [*map(asdict, actions)],
+            "worse": [*map(asdict, difference.worse)],
+            "unchanged": _findings(difference.unchanged),
+            "gone": _findings(difference.gone),
+        }
+    return form
+
+
+def _findings(findings: Iterable[BrokenRule]) -> list[dict[str, object]]:
+    return [
+        {
+            "rule": finding.rule.name,
+            "severity": finding.rule.severity,
+            **remark.place._asdict(),
+            "detail": remark.text,
+            "title": finding.rule.title,
+            "consequence": finding.rule.consequence,
+            "instead": finding.rule.instead,
+        }
+        for finding in findings
+        if not finding.ignored
+        for remark in finding.remarks
+    ]
+
+
+def sarif(sites: Sequence[Checked]) -> dict[str, object]:
+    """Return the findings as SARIF 2.1.0."""
+    findings = [finding for one in sites for finding in one.findings]
+    rules = [
+        {
+            "id": rule.name,
+            "shortDescription": {"text": rule.title},
+            "fullDescription": {"text": rule.consequence},
+            "help": {"text": rule.instead},
+        }
+        for rule in {finding.rule.name: finding.rule for finding in findings}.values()
+    ]
+    results = [_result(finding, remark) for finding in findings for remark in finding.remarks]
+    failed = [{"level": "error", "message": {"text": line}} for one in sites for line in one.failed]
+    run = {
+        "tool": {"driver": {"name": "Quorate", "rules": rules}},
+        "invocations": [{"executionSuccessful": not failed, "toolExecutionNotifications": failed}],
+        "results": results,
+    }
+    return {"version": "2.1.0", "runs": [run]}
+
+
+def _result(finding: BrokenRule, remark: Remark) -> dict[str, object]:
+    file = {"uri": quote(os.fsencode(os.path.relpath(remark.place.file)))}
+    where = {"artifactLocation": file, "region": {"startLine": remark.place.line}}
+    reasons = [finding.ignored] if finding.ignored else []
+    return {
+        "ruleId": finding.rule.name,
+        "level": finding.rule.severity.replace("upgrade", "note"),
+        "message": {"text": f"{finding.rule.title} {remark.text}"},
+        "locations": [{"physicalLocation": where}],
+        "suppressions": [{"kind": "inSource", "justification": why} for why in reasons],
+    }

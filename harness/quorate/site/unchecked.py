@@ -1,0 +1,58 @@
+"""What the files of a site do not show, each with the way to add it."""
+
+from collections.abc import Iterator, Sequence
+
+from quorate.site.scheduler_input import has_state
+from quorate.site.site import Site
+
+ADD_CIB = "add the output of `cibadmin -Q`"
+
+
+def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
+    """Yield what was not checked, although all files were read."""
+    yield from (line for line in site.unchecked if line not in site.failed)
+    if forecast and not has_state(site):
+        yield (
+            "The present state: the forecast starts from nodes that have just booted, with good "
+            f"replicas; {ADD_CIB}"
+        )
+    yield from _of_pacemaker(site)
+    yield from _of_nodes(site)
+    yield "Whether fence devices, agents and handlers work: only a test shows that"
+    for why, names in site.files.skipped.items():
+        below = [name.removeprefix(f"{site.files.name}/") for name in names]
+        yield f"Skipped {named(below)}: {why}"
+
+
+def named(names: Sequence[str], most: int = 5) -> str:
+    """Return the first names, and how many others there are."""
+    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if names[most:] else "")
+
+
+def _of_pacemaker(site: Site) -> Iterator[str]:
+    if not site.cibs:
+        yield f"Pacemaker: {ADD_CIB}"
+    elif not site.cib.whole:
+        yield (
+            f"What {site.cib.file} lacks, such as fencing: only a part of the configuration is "
+            f"known; {ADD_CIB}"
+        )
+    if site.cib.find("/rule/../nvpair"):
+        yield "Settings that hold only under a rule: the forecast uses them, the findings do not"
+    if site.cib.find("resources/bundle"):
+        yield "Bundles: the forecast leaves out their containers"
+
+
+def _of_nodes(site: Site) -> Iterator[str]:
+    if not site.corosyncs:
+        guess = ""
+        if len(site.nodes) == 2 and "openais" not in site.options["cluster-infrastructure"].text:
+            guess = " (the forecast supposes `two_node: 1`)"
+        yield f"Votes and rings{guess}: add /etc/corosync/corosync.conf"
+    if replicas := [one.id for one in site.replicas if not site.drbd_of(one)]:
+        yield f"DRBD's side of {named(replicas)}: add /etc/drbd.d"
+    domains = site.cib.of_type("VirtualDomain")
+    if guests := [one.id for one in domains if not site.definition_of(one)]:
+        yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"
+    if not site.files.of("units"):
+        yield "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings"
