@@ -25,7 +25,7 @@ class Site:
         self.files = files
         self.read = Configuration(files)
         self.unread, self.failed = self.read.unread, self.read.failed
-        self.unchecked: list[str] = [*self.failed]
+        self.unchecked: list[str] = []
         """What could not be done, each with the way out."""
         self.cibs = self.read.cibs
         self.cib = self.cibs[0] if self.cibs else Cib(etree.Element("cib"), files.name, whole=False)
@@ -37,6 +37,8 @@ class Site:
         self._drbd = {one.name: one for one in reversed(self.drbd_copies)}
         self.drbds = [*reversed(self._drbd.values())]
         self.definitions = self.read.definitions
+        self._filed = {PurePosixPath(one.file).name: one for one in reversed(self.definitions)}
+        self._named = {one.name: one for one in reversed(self.definitions)}
         self.guests = [one for one in self.resources if one.is_guest]
         self.replicas = [one for one in self.cib.of_type("drbd") if one.standard == "ocf"]
 
@@ -50,12 +52,19 @@ class Site:
 
     def lacks_drbd(self, node: str, name: str) -> bool:
         """Return whether another node's files have a DRBD resource, and this node's do not."""
-        sources = self.files.on_node(node)
-        if sources is None or any("/drbd." in path for path in self.files.unreadable_on(node)):
-            return False
-        having = {one.place.file for one in self.drbd_copies if one.name == name}
-        collected = {one.name for other in self.nodes for one in self.files.on_node(other) or ()}
-        return bool(having & collected) and having.isdisjoint(one.name for one in sources)
+        known = self._drbd_names
+        elsewhere = any(name in names for names in known.values())
+        return elsewhere and node in known and name not in known[node]
+
+    @cached_property
+    def _drbd_names(self) -> dict[str, set[str]]:
+        """The DRBD resources of each node whose files were collected."""
+        found = {}
+        for node in self.nodes:
+            own = {source.name for source in self.files.on_node(node) or ()}
+            if own and not any("/drbd." in path for path in self.files.unreadable_on(node)):
+                found[node] = {one.name for one in self.drbd_copies if one.place.file in own}
+        return found
 
     @cached_property
     def nodes(self) -> list[str]:
@@ -63,7 +72,8 @@ class Site:
         members = [name for name, node in self.cib.nodes.items() if not node.is_remote]
         hosts = [*dict.fromkeys(host for one in self.drbds for host in one.hosts)]
         listed = [*map(name_of, self.corosync.nodes)]
-        return members or (hosts if len(hosts) >= len(listed) else listed)
+        are_named = listed and all(node["name"] for node in self.corosync.nodes)
+        return members or (listed if are_named or len(listed) > len(hosts) else hosts)
 
     @property
     def votes(self) -> int:
@@ -82,9 +92,7 @@ class Site:
     def definition_of(self, guest: Resource) -> xml.Guest | None:
         """Return libvirt's side of a guest."""
         stem = PurePosixPath(guest.params["config"].text).stem
-        named = (one for one in self.definitions if one.name in (stem, guest.id))
-        filed = (one for one in self.definitions if one.file.endswith(f"/{stem}.xml"))
-        return next(filed, None) or next(named, None)
+        return self._filed.get(f"{stem}.xml") or self._named.get(stem) or self._named.get(guest.id)
 
     def memory_mib(self, guest: Resource) -> int:
         """Return a guest's memory; 0 if no file says."""

@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -31,14 +32,17 @@ def crmsh(statements: Sequence[str]) -> list[str]:
     """Return the XML of each statement, or "" for one that crmsh does not understand."""
     python = Path(find("crm")).read_text(errors="replace").partition("\n")[0].lstrip("#!").split()
     parser = Path(__file__).parent / "read" / "crmsh_parser.py"
-    done, _ = _run([*python, "-I", str(parser)], json.dumps(statements).encode())
+    # crmsh 4 imports distutils. With the one of setuptools, it takes twice as long to start.
+    given = json.dumps(statements).encode()
+    distutils = "stdlib" if sys.version_info < (3, 12) else "local"
+    done, _ = _run([*python, "-I", str(parser)], given, SETUPTOOLS_USE_DISTUTILS=distutils)
     return [*json.loads(_output("crmsh", done).splitlines()[-1])]
 
 
-def schedule(cib: bytes) -> tuple[bytes, bytes]:
+def schedule(cib: bytes, *options: str) -> tuple[bytes, bytes]:
     """Return the report of crm_simulate on the next transition, and its graph."""
     files = ("--xml-file=input", "--save-graph=output", "--output-as=xml")
-    done, graph = _run([find("crm_simulate"), "--run", *files], cib)
+    done, graph = _run([find("crm_simulate"), "--run", *files, *options], cib)
     report = _output("crm_simulate", done)
     return report[report.find(b"<pacemaker-result") :], graph
 

@@ -10,6 +10,7 @@ import zipfile
 import zlib
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 from typing import IO, Any
 
@@ -59,19 +60,27 @@ class Files:
         folder = self._folder_of(node)
         if folder is None or any(map(Path(path).is_relative_to, self.unreadable_on(node))):
             return None
-        name = folder + os.path.normpath(path).lstrip("/")
-        read = any(source.name == name for source in self.sources)
-        return read or any(name in names for names in self.skipped.values())
+        return folder + os.path.normpath(path).lstrip("/") in self._texts
 
     def unreadable_on(self, node: str) -> list[str]:
         """Return the paths that a node has, but `quorate collect` could not read."""
-        lists = (one for one in self.on_node(node) or () if one.kind == "unreadable")
-        return [line for one in lists for line in one.text.splitlines() if line]
+        text = self._texts.get(f"{self._folder_of(node)}unreadable.txt", "")
+        return [line for line in text.splitlines() if line]
 
-    def _folder_of(self, node: str) -> str | None:
+    @cached_property
+    def _texts(self) -> dict[str, str]:
+        """All files by their names. Ask only when all have been found."""
+        skipped = {name: "" for names in self.skipped.values() for name in names}
+        return skipped | {source.name: source.text for source in self.sources}
+
+    @cached_property
+    def _folders(self) -> dict[str, str]:
         """Only `collect` writes the list of missing handlers. Other folders may lack any file."""
         folders = [one.name.rpartition("/")[0] for one in self.of("missing")]
-        named = {folder.rpartition("/")[2].lower(): f"{folder}/" for folder in folders}
+        return {folder.rpartition("/")[2].lower(): f"{folder}/" for folder in folders}
+
+    def _folder_of(self, node: str) -> str | None:
+        named = self._folders
         wanted = node.lower()
         alike = [n for n in named if n.partition(".")[0] == wanted or n == wanted.partition(".")[0]]
         return named.get(wanted) or (named[alike[0]] if len(alike) == 1 else None)
