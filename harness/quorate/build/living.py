@@ -79,7 +79,7 @@ def plan_with(changes: Sequence[Change], read: ReadPlan) -> Plan:
     if len({*names}) < len(names):
         raise InputError(f"--change: two of {', '.join(names)} have one name; rename a file")
     check_keys(changes, [key for component in stack for key in component.reads])
-    overlays = {f"--change {change.name}": change.plan for change in changes}
+    overlays = {f"--change {change.name}": change.overlay(unchanged) for change in changes}
     for change, (name, overlay) in zip(changes, overlays.items(), strict=True):
         if not change.acts and read({name: overlay}) == unchanged:
             why = "the plan, or a --set over it, has the same values"

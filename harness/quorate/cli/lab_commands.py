@@ -123,7 +123,7 @@ def ssh(
     options = [word for option in (known_hosts, *SSH_OPTIONS) for word in ("-o", option)]
     target = f"root@{nodes[node].addresses['mgmt']}"
     key = str(state.keys / "ssh")
-    os.execvp("ssh", ["ssh", "-i", key, *options, target, *(command or [])])
+    os.execvp("ssh", ["ssh", "-i", key, "-F", "none", *options, target, *(command or [])])
 
 
 @app.command()

@@ -16,6 +16,7 @@ import psutil
 
 from quorate.command import run
 from quorate.errors import InputError, LabError
+from quorate.lab.vagrant_plugin import PLUGIN, users_plugin
 from quorate.plan.load import check_memory, load
 
 
@@ -49,7 +50,8 @@ def packages(listed: str) -> Finding:
     """Check the host packages. `listed` has the form of packages.txt."""
     lines = [line.split() for line in listed.splitlines()]
     needed = [words for words in lines if len(words) == 2 and not words[0].startswith("#")]
-    missing = " ".join(package for proof, package in needed if not _present(proof))
+    own = () if users_plugin() is None else (PLUGIN,)
+    missing = " ".join(name for proof, name in needed if name not in own and not _present(proof))
     if not missing:
         return Finding("host packages", Verdict.OK, f"all {len(needed)} are there")
     detail = f"missing: {missing}; run `apt-get install {missing}`"

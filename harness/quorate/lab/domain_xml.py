@@ -7,8 +7,8 @@ from lxml import etree
 from quorate.plan.plan import Plan
 
 POOL = """<pool type='dir'><name>lab</name><target><path>{}</path></target></pool>"""
-NETWORK = """<network><name>{}</name><bridge stp='off' delay='0'/>
-<ip address='{}' netmask='{}'>{}</ip></network>"""
+NETWORK = """<network><name>{0}</name><bridge name='lab-{0}' stp='off' delay='0'/>
+<ip address='{1}' netmask='{2}'>{3}</ip></network>"""
 LEASES = "<dhcp><range start='{}' end='{}'/>{}</dhcp>"
 
 
@@ -17,6 +17,11 @@ def leases_of(plan: Plan) -> str:
     cards = [(plan.mac(node, "mgmt"), node.addresses["mgmt"]) for node in plan.nodes.values()]
     hosts = "".join(f"<host mac='{mac}' ip='{address}'/>" for mac, address in cards)
     return LEASES.format(plan.networks["mgmt"][2], plan.networks["mgmt"][-2], hosts)
+
+
+def uses_kvm(domain_xml: str) -> bool:
+    """Return whether a machine runs under KVM."""
+    return etree.fromstring(domain_xml.encode()).get("type") == "kvm"
 
 
 def card_of(domain_xml: str, mac: str) -> etree._Element:

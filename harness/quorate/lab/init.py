@@ -14,6 +14,8 @@ import sys
 import time
 from pathlib import Path
 
+from quorate.lab.emulator import EMULATOR, write_emulator
+
 QEMU_CONF = """
 user = "root"
 group = "root"
@@ -23,6 +25,7 @@ namespaces = []
 stdio_handler = "file"
 remember_owner = 0
 """
+"""The whole file. In libvirt the first entry of a setting wins, so nothing is the host's."""
 SOCKET = Path("/run/libvirt/libvirt-sock")
 START_DEADLINE_S = 30
 
@@ -32,6 +35,8 @@ def main() -> None:
     folder, keep = Path(sys.argv[1]), "--keep" in sys.argv
     _raise_priority()
     _hide_host_libvirt(folder)
+    _hide_host_network()
+    _provide_emulator(folder)
     _command("ip", "link", "set", "lo", "up")
     libvirtd = _start_libvirtd(folder)
     _await_socket(libvirtd)
@@ -61,16 +66,35 @@ def _hide_host_libvirt(folder: Path) -> None:
     _command("mount", "--make-rprivate", "/")
     for place in ("/run", "/etc/libvirt", "/var/lib/libvirt", "/var/log/libvirt"):
         Path(place).mkdir(parents=True, exist_ok=True)
-    original = Path("/etc/libvirt/qemu.conf").read_text()
-    for place in ("/run", "/etc/libvirt", "/var/lib/libvirt", "/var/log/libvirt"):
         _command("mount", "-t", "tmpfs", "-o", "mode=0755", "tmpfs", place)
     cache = folder / "libvirt-cache"
     cache.mkdir(exist_ok=True)
     Path("/var/cache/libvirt").mkdir(parents=True, exist_ok=True)
     _command("mount", "--bind", str(cache), "/var/cache/libvirt")
     Path("/run/lock").mkdir()
-    Path("/etc/libvirt/qemu.conf").write_text(original + QEMU_CONF)
+    Path("/etc/libvirt/qemu.conf").write_text(QEMU_CONF)
     Path("/etc/libvirt/libvirtd.conf").write_text('auth_unix_rw = "none"\n')
+
+
+def _hide_host_network() -> None:
+    """Show the lab's network devices in /sys. libvirt sets a bridge's STP there, by its name.
+
+    The rest of /sys stays, because a new one would lack the mounts of the control groups.
+    """
+    Path("/run/sys").mkdir()
+    _command("mount", "-t", "sysfs", "sysfs", "/run/sys")
+    for place in ("/sys/class/net", "/sys/devices/virtual/net"):
+        _command("mount", "--bind", f"/run{place}", place)
+
+
+def _provide_emulator(folder: Path) -> None:
+    """Put the emulator's script in place, and keep libfaketime's files out of the host's memory."""
+    write_emulator(EMULATOR.parent)
+    lasting = write_emulator(folder / "emulator")
+    if os.access(lasting, os.X_OK):  # not on a file system with `noexec`
+        _command("mount", "--bind", str(lasting), str(EMULATOR))
+    if not any(path.resolve().is_relative_to("/dev/shm") for path in (folder, Path(__file__))):
+        _command("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
 
 
 def _start_libvirtd(folder: Path) -> "subprocess.Popen[bytes]":

@@ -12,7 +12,7 @@ from typing import IO
 
 from quorate import former, lab_time
 from quorate.errors import LabError
-from quorate.lab import accel
+from quorate.lab import accel, this_machine
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.checkpoint import Checkpoint, derived, discard_all, prune, unrestorable
 from quorate.lab.fence_device import start_fence_device
@@ -52,7 +52,7 @@ class Lab:
         self.state = state
         self.capsule = Capsule(state)
         self.checkpoint = Checkpoint(state.checkpoint, state.disks)
-        self.shell = SshShell(state.keys / "ssh")
+        self.shell = SshShell(state.keys / "ssh", reads_ssh_config=False)
         self._wanted_accel = wanted_accel
         self._lock: IO[str] | None = None
         self._hypervisor: Hypervisor | None = None
@@ -74,7 +74,9 @@ class Lab:
         resolve(self.plan, self.state.plan)
         make_keys(self.state.keys)
         self.node_image, self.guest_image = image.both(self.state, self.plan, bare=bare)
-        self.accel: Acceleration = accel.choose(self._wanted_accel, self.state, self.node_image)
+        slow_clocks = self._wanted_accel == "auto" and self.plan.clock_rate != 1
+        wanted = Acceleration.TCG if slow_clocks else self._wanted_accel
+        self.accel: Acceleration = accel.choose(wanted, self.state, self.node_image)
         if self.accel is Acceleration.KVM and self.plan.clock_rate != 1:
             raise LabError("clock_rate: a lab with KVM runs in real time; write 1 or --accel tcg")
 
@@ -87,7 +89,7 @@ class Lab:
     @property
     def timings(self) -> Timings:
         """The plan's timings for this lab's acceleration."""
-        return self.plan.timings[self.accel]
+        return self.plan.timings[self.plan.timers(self.accel)]
 
     @property
     def hypervisor(self) -> Hypervisor:
@@ -123,10 +125,12 @@ class Lab:
     def digest(self, stack: str) -> str:
         """Return a digest of a checkpoint's inputs.
 
-        They are the plan, the images, the machines' definition, the acceleration and the stack.
+        They are the plan, the images, the machines' definition, this machine, the acceleration and
+        the stack.
         """
         images = (self.node_image.folder.name, self.guest_image.folder.name)
-        return "-".join((self.plan.digest, *images, definition_digest(), self.accel, stack))
+        machines = (definition_digest(), this_machine.digest())
+        return "-".join((self.plan.digest, *images, *machines, self.accel, stack))
 
     def boot(self, *, keep: bool) -> None:
         """Build and boot the machines in a new capsule, until every node answers over SSH."""

@@ -15,10 +15,12 @@ import vagrant
 
 from quorate.errors import LabError
 from quorate.lab.capsule import Capsule
+from quorate.lab.emulator import EMULATOR
 from quorate.lab.images.disk import overlay
 from quorate.lab.images.image import Image
 from quorate.lab.keys import public_key
 from quorate.lab.state import State
+from quorate.lab.vagrant_plugin import lend_plugin
 from quorate.plan.plan import NETWORKS, Acceleration, NodePlan, Plan, Role
 from quorate.progress import log
 
@@ -91,6 +93,7 @@ class Machines:
         """Write the disks and settings that `up` needs."""
         self._remove_old_machines()
         self._seed_box(node)
+        lend_plugin(self.state.folder / "vagrant")
         self._seed_media(guest)
         self._seed_second_system_disks(node)
         self._write_values(capsule, node, accel)
@@ -158,11 +161,12 @@ class Machines:
             "box_version": BOX_VERSION,
             "boot_timeout_s": BOOT_TIMEOUT_S,
             "accel": accel,
+            "emulator": str(EMULATOR),
             "libvirt_uri": capsule.libvirt_uri,
             "private_key": str(self.state.keys / "ssh"),
             "kernel": str(node.kernel),
             "initrd": str(node.initrd),
-            "cmd_line": {n.name: self._command_line(n) for n in nodes},
+            "cmd_line": {n.name: self._command_line(n, accel) for n in nodes},
             "consoles": {n.name: str(self.state.consoles / f"{n.name}.log") for n in nodes},
             "guest_consoles": {n.name: self._guest_consoles(n) for n in nodes},
             "macs": {n.name: {k: self.plan.mac(n, k) for k in NETWORKS} for n in nodes},
@@ -174,7 +178,7 @@ class Machines:
         consoles = self.state.consoles
         return {guest: str(consoles / f"{node.name}-{guest}.log") for guest in self.plan.guests}
 
-    def _command_line(self, node: NodePlan) -> str:
+    def _command_line(self, node: NodePlan, accel: Acceleration) -> str:
         """Return the kernel command line with the node's name and the lab's public SSH key.
 
         tmpfiles writes the credential `ssh.authorized_keys.root` to root's authorized_keys at every
@@ -184,6 +188,7 @@ class Machines:
         unused = [] if node.role is Role.DATA else UNUSED_BY_ARBITRATOR
         words = [
             KERNEL,
+            f"quorate.boot_delay_s={self.plan.timings[self.plan.timers(accel)].boot_delay_s}",
             *(f"systemd.mask={unit}" for unit in unused),
             f"systemd.hostname={node.name}",
             f'"systemd.set_credential=ssh.authorized_keys.root:{key}"',

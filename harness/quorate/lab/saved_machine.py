@@ -7,6 +7,10 @@ VM templating (docs/system/vm-templating.rst).
 
 QEMU can leave memory that is shared with a file out of a save. So a machine is saved whole, made
 again from that with a file as its memory, and saved once more.
+
+A machine under KVM is saved only once, with its memory in its state. QEMU keeps kvmclock only if
+the same process has stopped the machine (kvmclock_pre_save() in hw/i386/kvm/clock.c). After a
+second save, the restored machine's clock would hang for as long as it had been up.
 """
 
 import os
@@ -18,7 +22,7 @@ from pathlib import Path
 from lxml import etree
 
 from quorate.errors import LabError
-from quorate.lab.domain_xml import without_backing
+from quorate.lab.domain_xml import uses_kvm, without_backing
 
 with suppress(ImportError):  # tests can be listed where libvirt is not installed
     import libvirt
@@ -41,7 +45,10 @@ def save(connection: "libvirt.virConnect", name: str, memory: Path) -> None:
     try:
         _save(connection, name, state, ignore="off")
         memory.touch(mode=0o600)  # QEMU would let anyone read it
-        shared = with_memory(_definition(connection, state), memory, shared=True)
+        definition = _definition(connection, state)
+        if uses_kvm(definition):
+            return
+        shared = with_memory(definition, memory, shared=True)
         connection.restoreFlags(state, shared, libvirt.VIR_DOMAIN_SAVE_PAUSED)
         _save(connection, name, state, ignore="on")
     except (libvirt.libvirtError, LookupError) as error:
@@ -68,6 +75,9 @@ def restore(
     memory.stat()  # QEMU would make an empty file
     state = _state(memory)
     definition = without_backing(here(_definition(connection, state)))
+    if uses_kvm(definition):
+        connection.restoreFlags(state, definition, libvirt.VIR_DOMAIN_SAVE_PAUSED)
+        return
     private = with_memory(definition, memory, shared=False)
     with _first_command(memory, f"{IGNORE_SHARED} on"):
         connection.restoreFlags(state, private, libvirt.VIR_DOMAIN_SAVE_PAUSED)

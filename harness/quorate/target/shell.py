@@ -73,8 +73,18 @@ RUNNERS = {"runners": {"remote": _NodeCommand}}
 class SshShell:
     """Runs commands on all nodes, over one connection to each that is renewed when it broke."""
 
-    def __init__(self, key: Path, addresses: Mapping[str, str] | None = None) -> None:
-        """`addresses` override the plan's management addresses, by the node's name."""
+    def __init__(
+        self,
+        key: Path,
+        addresses: Mapping[str, str] | None = None,
+        *,
+        reads_ssh_config: bool = True,
+    ) -> None:
+        """`addresses` override the plan's management addresses, by the node's name.
+
+        A lab reads no ssh_config: the user's `ProxyJump` or `Port` would lead away from its nodes.
+        """
+        self._overrides = {**RUNNERS, "load_ssh_configs": reads_ssh_config}
         self._key = key
         self._addresses = addresses or {}
         self._connections: dict[str, Connection] = {}
@@ -224,7 +234,7 @@ class SshShell:
         connection = Connection(
             self._addresses.get(node.name, str(node.addresses["mgmt"])),
             user="root",
-            config=Config(overrides=RUNNERS),
+            config=Config(overrides=self._overrides),
             connect_timeout=int(limit),
             connect_kwargs={
                 "key_filename": str(self._key),

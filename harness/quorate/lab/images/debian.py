@@ -27,6 +27,15 @@ UNSAFE_IO = "force-unsafe-io"
 recipe of the nodes removes it from the image: a node may lose its power."""
 
 
+KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
+TRUSTED = Path("/etc/apt/trusted.gpg.d")
+
+
+def keyrings() -> list[Path]:
+    """Return the file of Debian's keys if this machine's apt does not know them, as on Ubuntu."""
+    return [KEYRING] if KEYRING.exists() and not any(TRUSTED.glob("debian-archive-*")) else []
+
+
 def _package_names(file: Path) -> list[str]:
     lines = (line.partition("#")[0].strip() for line in file.read_text().splitlines())
     return [line for line in lines if line]
@@ -58,6 +67,7 @@ def unpack(
             *NO_INITRD,
             "mmdebstrap",
             f"--variant={variant}",
+            *(f"--keyring={file}" for file in keyrings()),
             '--aptopt=APT::Install-Recommends "false"',
             '--aptopt=Acquire::Retries "2"',
             '--aptopt=Acquire::http::Timeout "20"',

@@ -155,7 +155,7 @@ def digest_of(recipe: Path, builders: tuple[ModuleType, ...], *inputs: str) -> s
     for module in (debian, disk, *builders):
         total.update(Path(str(module.__file__)).read_bytes())
     for file in files:
-        total.update(f"{file.relative_to(recipe)} {file.stat().st_mode & 0o111:o}\n".encode())
+        total.update(f"{file.relative_to(recipe)} {file.stat().st_mode & 0o100:o}\n".encode())
         total.update(file.read_bytes())
     total.update("\n".join(inputs).encode())
     return total.hexdigest()[:12]

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from quorate.command import run
 from quorate.lab.images import debian
+from quorate.lab.images.debian import TRUSTED, keyrings
 
 INSTALLED = re.compile(r"^Inst (\S+) .*?\((\S+)", re.MULTILINE)
 """A package in the output of a simulation, as `Inst lvm2 [2.03.31-1] (2.03.31-2 Debian …)`."""
@@ -60,7 +61,8 @@ def _own_folder(folder: Path) -> list[str]:
     return [
         *(f"--option=Dir::{name}={folder}" for name in ("Etc", "State", "Cache")),
         f"--option=Dir::State::status={folder}/status",
-        "--option=Dir::Etc::trustedparts=/etc/apt/trusted.gpg.d",
+        f"--option=Dir::Etc::trustedparts={TRUSTED}",
+        *(f"--option=Dir::Etc::trusted={file}" for file in keyrings()),
     ]
 
 

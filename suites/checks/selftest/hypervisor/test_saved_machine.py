@@ -81,6 +81,14 @@ def test_a_machine_is_saved_whole_and_then_without_its_memory(qemu):
     ]
 
 
+def test_a_machine_under_kvm_is_saved_once_and_restored_whole(qemu):
+    qemu.definition = VAGRANT.replace("<domain ", "<domain type='kvm' ")
+    saved_machine.save(qemu, "alpha", qemu.memory)
+    saved_machine.restore(qemu, qemu.memory)
+    assert qemu.done[1:] == ["save alpha.state", "restore alpha.state, private"]
+    assert arguments(qemu.definition) == arguments(VAGRANT)
+
+
 def test_a_restored_machine_reads_its_command_at_its_start(qemu):
     saved_machine.save(qemu, "alpha", qemu.memory)
     for _ in range(2):

@@ -4,7 +4,7 @@ import json
 
 import pytest
 from quorate.errors import LabError
-from quorate.lab import lab as module
+from quorate.lab import lab as module, this_machine
 from quorate.lab.images.image import Image
 from quorate.lab.machines import definition_digest
 from quorate.lab.suspension import PAUSE, RESUME
@@ -59,7 +59,8 @@ def test_a_restore_drops_connections_into_the_earlier_life(opened, done):
 def test_a_checkpoint_is_named_after_all_that_made_it(lab, tmp_path):
     lab.open()
     first = lab.digest(STACK)
-    assert first == f"{lab.plan.digest}-node-1-guest-1-{definition_digest()}-tcg-stack"
+    machines = f"{definition_digest()}-{this_machine.digest()}"
+    assert first == f"{lab.plan.digest}-node-1-guest-1-{machines}-tcg-stack"
     changes: list[tuple[str, object]] = [
         ("plan", lab.plan.model_copy(update={"release": "bookworm"})),
         ("node_image", Image(tmp_path / "node-2")),

@@ -44,6 +44,14 @@ def test_only_emulated_clocks_can_run_slower(lab, monkeypatch):
     lab.close()
 
 
+def test_slower_clocks_choose_emulation(lab, monkeypatch):
+    monkeypatch.setattr("quorate.lab.accel.choose", lambda wanted, *_: wanted)
+    lab.plan = lab.plan.model_copy(update={"clock_rate": 0.5})
+    lab.open()
+    lab.close()
+    assert lab.accel is Acceleration.TCG
+
+
 def test_an_open_lab_is_held_until_it_is_closed(lab):
     lab.open()
     with pytest.raises(LabBusy):

@@ -1,0 +1,41 @@
+"""Facts about the machine that runs the lab."""
+
+import hashlib
+import platform
+import shutil
+from pathlib import Path
+
+CPUINFO = Path("/proc/cpuinfo")
+QEMU = "qemu-system-x86_64"
+
+
+def cpu() -> dict[str, str]:
+    """Return the fields of the first CPU in /proc/cpuinfo."""
+    lines = CPUINFO.read_text().partition("\n\n")[0].splitlines()
+    return {name.strip(): value.strip() for name, _, value in (x.partition(":") for x in lines)}
+
+
+def cpu_flags() -> set[str]:
+    """Return the features of the CPU."""
+    return {*cpu().get("flags", "").split()}
+
+
+def is_virtual() -> bool:
+    """Return whether this machine is a VM itself."""
+    return "hypervisor" in cpu_flags()
+
+
+def qemu_build() -> str:
+    """Return a text that changes with each upgrade of QEMU, without starting it."""
+    if program := shutil.which(QEMU):
+        found = Path(program).stat()
+        return f"{found.st_size} {found.st_mtime:.0f}"
+    return "none"
+
+
+def digest() -> str:
+    """Return a digest of CPU, QEMU and kernel. A saved machine depends on all three."""
+    fields = cpu()
+    model = (fields.get(name, "") for name in ("model name", "cpu family", "model", "flags"))
+    facts = "\n".join([*model, qemu_build(), platform.release()])
+    return hashlib.sha256(facts.encode()).hexdigest()[:8]

@@ -1,0 +1,33 @@
+"""vagrant-libvirt from `vagrant plugin install`, which the lab's own VAGRANT_HOME would hide."""
+
+import json
+import os
+from pathlib import Path
+
+PLUGIN = "vagrant-libvirt"
+PACKAGED = Path("/usr/share/rubygems-integration/all/specifications")
+
+
+def users_plugin() -> object | None:
+    """Return the plugin's entry in the user's `plugins.json`, or None."""
+    try:
+        entry: object = json.loads((_home() / "plugins.json").read_text())["installed"][PLUGIN]
+    except (OSError, ValueError, LookupError, TypeError):
+        return None
+    return entry
+
+
+def lend_plugin(home: Path) -> None:
+    """Make it known in a lab's VAGRANT_HOME, unless Vagrant and its plugin are Debian's.
+
+    The user's other plugins stay out: some of them edit this machine's /etc/hosts.
+    """
+    packaged = all(any(PACKAGED.glob(f"{gem}-[0-9]*")) for gem in ("vagrant", PLUGIN))
+    if not packaged and (entry := users_plugin()) is not None:
+        plugins = {"version": "1", "installed": {PLUGIN: entry}}
+        (home / "plugins.json").write_text(json.dumps(plugins))
+        (home / "gems").symlink_to(_home() / "gems")
+
+
+def _home() -> Path:
+    return Path(os.environ.get("VAGRANT_HOME") or Path.home() / ".vagrant.d").absolute()

@@ -1,0 +1,84 @@
+"""What a user's machine has, and a bare Debian has not."""
+
+import json
+import os
+import subprocess
+
+import pytest
+from quorate.lab import this_machine, vagrant_plugin
+from quorate.lab.emulator import write_emulator
+from quorate.lab.images import debian
+from quorate.lab.lab import Lab
+from quorate.target.shell import SshShell
+
+
+@pytest.fixture
+def qemu(tmp_path, monkeypatch):
+    program = tmp_path / this_machine.QEMU
+    program.write_text('#!/bin/sh\necho "$LD_PRELOAD|$1"\n')
+    program.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    return program
+
+
+@pytest.mark.usefixtures("qemu")
+@pytest.mark.parametrize("rate", ["", "+0 x0.5"])
+def test_the_emulator_loads_libfaketime_only_for_a_rate(tmp_path, rate):
+    script = write_emulator(tmp_path / "lab")
+    script.write_text(script.read_text().replace("MT.so", "MT.absent"))  # it leaves files behind
+    said = subprocess.check_output([script, "a b"], env={"FAKETIME": rate}, text=True)
+    assert said.endswith("|a b\n")
+    assert ("/usr/$LIB/faketime/" in said) is bool(rate)
+
+
+def test_the_emulator_changes_only_with_qemu(qemu, tmp_path):
+    os.utime(write_emulator(tmp_path / "lab"), (1, 1))
+    assert write_emulator(tmp_path / "lab").stat().st_mtime == 1
+    os.utime(qemu, (5, 5))
+    assert write_emulator(tmp_path / "lab").stat().st_mtime > 1
+
+
+def test_the_digest_follows_cpu_qemu_and_kernel(qemu, tmp_path, monkeypatch):
+    def digest(model, mhz=2000):
+        this_machine.CPUINFO.write_text(f"model name\t: {model}\ncpu MHz\t: {mhz}\n\n")
+        return this_machine.digest()
+
+    monkeypatch.setattr(this_machine, "CPUINFO", tmp_path / "cpuinfo")
+    assert digest("EPYC") == digest("EPYC", mhz=3100)
+    seen = {digest("EPYC"), digest("Xeon")}
+    os.utime(qemu, (5, 5))
+    seen.add(digest("Xeon"))
+    monkeypatch.setattr("platform.release", lambda: "another")
+    assert len({*seen, digest("Xeon")}) == 4
+
+
+def test_a_lab_ignores_the_users_ssh_config(plan, state, tmp_path, monkeypatch):
+    def stop(connection):
+        raise InterruptedError(f"port {connection.port}.")
+
+    (tmp_path / ".ssh").mkdir()
+    (tmp_path / ".ssh" / "config").write_text("Host *\n  Port 2222\n")
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr("fabric.Connection.open", stop)
+    shells = {22: Lab(plan, state, wanted_accel="tcg").shell, 2222: SshShell(tmp_path / "key")}
+    for port, shell in shells.items():
+        with pytest.raises(InterruptedError, match=rf"port {port}\."):
+            shell._connect(plan.arbitrator)
+
+
+def test_of_the_users_plugins_the_lab_gets_only_that_for_libvirt(state, tmp_path, monkeypatch):
+    plugins = {"vagrant-libvirt": {"ruby_version": "3.3.8"}, "vagrant-hostmanager": {}}
+    (tmp_path / "plugins.json").write_text(json.dumps({"installed": plugins}))
+    monkeypatch.setenv("VAGRANT_HOME", str(tmp_path))
+    monkeypatch.setattr(vagrant_plugin, "PACKAGED", tmp_path)
+    vagrant_plugin.lend_plugin(state.folder)
+    lent = json.loads((state.folder / "plugins.json").read_text())["installed"]
+    assert lent == {"vagrant-libvirt": plugins["vagrant-libvirt"]}
+    assert (state.folder / "gems").readlink() == tmp_path / "gems"
+
+
+def test_debians_keys_are_named_where_apt_lacks_them(tmp_path, monkeypatch):
+    monkeypatch.setattr(debian, "TRUSTED", tmp_path)
+    assert debian.keyrings() == [debian.KEYRING]
+    (tmp_path / "debian-archive-trixie-stable.asc").touch()
+    assert debian.keyrings() == []
