@@ -1,9 +1,12 @@
 # The commands of a user. Each first installs what is missing on this machine.
-# ARGS is passed to pytest: make failover ARGS='-k power --keep-lab'
+# ARGS is passed to the command: make failover ARGS='-k power --keep-lab'
 
 PYTHON ?= python3
 ARGS ?=
+FILES ?=
 BIN := .venv/bin
+# What `quorate check` imports, and what installs Quorate. All of it comes as wheels.
+LIGHT := jinja2 lxml markdown-it-py typer editables hatchling
 # Python compiles a module at its first import, and keeps the result. Compiling all of them takes a
 # third of pip's time. Images of containers often forbid keeping it; each process would then compile
 # all that it imports, for 2 s.
@@ -13,10 +16,15 @@ PIP := $(BIN)/python -m pip install -qq --disable-pip-version-check --no-compile
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
 
+check: ## check the files of your own cluster, without the lab: make check FILES=cluster/
+	$(if $(FILES),,$(error name the files, as in: make check FILES=examples/cluster-with-mistakes))
+	@flock --close Makefile $(MAKE) --no-print-directory --silent .venv/.check >&2
+	@$(BIN)/quorate check $(FILES) $(ARGS)
+
 failover: ready ## run the quick failover tests on the real lab: power cuts and planned moves
 	$(BIN)/pytest suites/failover -m quick $(ARGS)
 
-tools: ready ## install Quorate, and the programs that `quorate check` uses
+tools: ready ## install all of Quorate: the lab, and the programs that `quorate check` uses
 	@flock --close Makefile sh harness/quorate/host/install.sh check-packages.txt
 
 test: lint tools ## lint, then the harness's own tests (no lab needed)
@@ -42,6 +50,9 @@ kills: ready ## kill runs and labs at 40 random moments, and look for what is le
 forecast: tools ## hold the forecast of `quorate check` against ten faults on the real lab
 	$(BIN)/pytest suites/checks/forecast -m slow $(ARGS)
 
+servers: ready ## each service's client against its real server on loopback (root, no lab)
+	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
+
 pages: tools ## open each kind of page in Chromium, which must be installed
 	@$(PIP) --no-build-isolation --editable '.[pages]'
 	$(BIN)/pytest suites/checks/pages -m slow $(ARGS)
@@ -64,10 +75,11 @@ up: ready ## build the lab and leave it running
 down: ready ## take the lab down
 	$(BIN)/quorate down
 
-clean: ## take the lab down; remove it, the reports and the installed tools
+clean: ## take the lab down; remove it, the installed tools, and all runs but the accepted ones
 	-@test ! -x $(BIN)/quorate || $(BIN)/quorate down
 	rm -rf .lab .venv build mutants
-	find reports -mindepth 1 ! -name .gitkeep -delete
+	find reports -mindepth 1 -maxdepth 1 ! -name .gitkeep \
+		! -exec test -e {}/accepted.json \; -exec rm -rf {} +
 
 # Only one call of make installs at a time; another one waits. It locks this file.
 ready:
@@ -80,6 +92,18 @@ ready-dev:
 
 host:
 	@sh harness/quorate/host/install.sh
+
+check-host:
+	@sh harness/quorate/host/install.sh check-packages.txt
+
+# A part of the lock, with its versions and hashes. It adds nothing to a whole installation.
+.venv/.check: requirements.lock pyproject.toml | check-host
+	@echo "quorate: installing the Python libraries of the check into .venv"
+	@test -x $(BIN)/pip || $(PYTHON) -m venv .venv
+	@$(PIP) --require-hashes --constraint requirements.lock \
+		$$(grep -o $(LIGHT:%=-e '^%==[^ ]*') requirements.lock)
+	@$(PIP) --no-deps --no-build-isolation --editable .
+	@touch $@
 
 # Each stamp is written last, so an interrupted installation starts again from nothing.
 # The lock lists all dependencies, so pip resolves none (--no-deps). If it did, it would choose the
@@ -99,4 +123,4 @@ host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help failover tools test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help check check-host servers failover tools test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
