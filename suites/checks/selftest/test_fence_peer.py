@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 from quorate.fixtures.stack.templating import render
+from quorate.site import tools
 
 LOST = "cs:WFConnection ro:{}/Unknown ds:UpToDate/DUnknown C r-----"
 
@@ -154,3 +155,24 @@ def test_a_peer_whose_pacemaker_was_stopped_in_order_has_left(handler, expected,
     alpha, *others = (folder / "read").read_text().splitlines()
     assert f'in_ccm="{"false" if left else "true"}" crmd="offline"' in alpha
     assert others[:-2] == states.splitlines()[1:-2]
+
+
+def test_the_copy_for_other_clusters_finds_its_resource_with_the_real_cibadmin(handler, quorate):
+    folder, inner = handler.parent, handler.parent / "crm-fence-peer.sh"
+    states = LEFT.format(ccm=1795645401, expected="down", did="stop", code=0)
+    (folder / "cib.xml").write_text(
+        f"""<cib validate-with="none"><configuration><resources><primitive id="p_disk" type="drbd">
+<instance_attributes id="a"><nvpair id="b" name="drbd_resource" value="web"/></instance_attributes>
+</primitive></resources></configuration>
+<status>{states.replace("drbd-web", "p_disk")}</status></cib>"""
+    )
+    (folder / "quorate").write_text("Yes\n")
+    real = f'#!/bin/sh\nCIB_file={folder}/cib.xml exec {tools.find("cibadmin")} "$@"\n'
+    program(folder / "cibadmin", real)
+    program(inner, f"#!/bin/bash\ncibadmin -Q > {folder}/read\n")
+    text = quorate("fence-peer", "--timeout=40").out
+    assert "exec timeout 10.0 " in text
+    text = text.replace("/usr/lib/drbd/crm-fence-peer.sh", str(inner))
+    program(handler, text.replace("/proc/drbd", f"{folder}/drbd"))
+    assert run(handler, minor="1 2").returncode == 0
+    assert 'uname="alpha" in_ccm="false"' in (folder / "read").read_text()

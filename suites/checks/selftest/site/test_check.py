@@ -1,7 +1,11 @@
 """`quorate check` with files as people have them."""
 
+import io
 import json
+import re
 import shutil
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -146,3 +150,52 @@ def test_all_forms_have_each_cluster_and_keep_text_as_text(tmp_path, quorate, mo
     result = json.loads((tmp_path / "found.sarif").read_text())["runs"][0]["results"][0]
     where = result["locations"][0]["physicalLocation"]
     assert where["artifactLocation"]["uri"] == "%3Ci%3E%20a/mail.xml"
+
+
+def test_what_was_not_read_comes_first(tmp_path, quorate):
+    done = quorate("check", "--no-forecast", edited(tmp_path, "drbd.res | | }"))
+    first, second, *_ = done.out.splitlines()
+    assert "not fully checked" in first
+    assert second.startswith(f"  Not read: {tmp_path}/drbd.res:")
+    assert (done.code, "nothing found" in done.out) == (Exit.FAILED, False)
+
+
+@pytest.mark.parametrize("program", ["drbdadm", "crm_simulate"])
+def test_a_missing_program_is_told_once_and_is_no_pass(quorate, monkeypatch, program):
+    real = shutil.which
+    monkeypatch.setattr(
+        "shutil.which", lambda n, **where: None if n == program else real(n, **where)
+    )
+    done = quorate("check", EXAMPLE)
+    done.refuses(f"{program} is not installed", Exit.LAB)
+    assert done.out.count("is not installed") == 1
+
+
+def test_standard_input_is_read_and_may_not_be_empty(quorate, monkeypatch):
+    drbd = (EXAMPLE / "drbd.res").read_bytes().replace(b"protocol C", b"protocol A")
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(drbd)))
+    assert "stdin:11: " in quorate("check", "-").out
+    assert quorate("check", "-", EXAMPLE / "corosync.conf").code == Exit.FAILED
+
+
+@pytest.mark.parametrize("option", ["--page", "--sarif"])
+def test_a_file_that_cannot_be_written_is_refused_before_the_work(tmp_path, quorate, option):
+    done = quorate("check", EXAMPLE, option, tmp_path / "typo" / "file")
+    done.refuses(f"{option} {tmp_path}/typo/file: there is no folder")
+    assert not done.out
+
+
+def test_the_page_begins_with_the_errors_and_needs_no_library_of_the_lab(tmp_path):
+    """`make check` installs only the libraries that the Makefile lists."""
+    file, mistakes = tmp_path / "page.html", EXAMPLE.with_name("cluster-with-mistakes")
+    command = [sys.executable, "-v", "-m", "quorate.cli", "check", mistakes, "--page", file]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    imported = {*re.findall(r"^import '(\w+)'", done.stderr, re.MULTILINE)}
+    assert "lxml" in imported
+    assert not imported & {"libvirt", "psutil", "pytest", "ruamel", "scipy", "vl_convert", "fabric"}
+    page = html.parse(file).find(".//main")
+    assert page.findtext(".//h1").startswith("Cluster example: 1 error")
+    assert page.find(".//h3").text_content().startswith("Error")
+    assert any(one.text.startswith("Down") for one in page.iterfind(".//b[@class='fail']"))
+    assert "cibadmin -Q" in [one.text for one in page.iter("code")]
+    assert not re.search("`|<code>", page.text_content())

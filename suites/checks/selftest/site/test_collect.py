@@ -1,5 +1,8 @@
 """`quorate collect` with a program in place of ssh. `make forecast` runs it on real nodes."""
 
+import os
+from itertools import product
+
 import pytest
 from quorate.errors import Exit
 from quorate.site.secrets import masked
@@ -49,3 +52,45 @@ def test_it_fetches_from_the_nodes_that_answer_and_only_into_its_folder(
     assert (tmp_path / "cluster/east/cib.xml").read_text() == '<a passwd="****"/>'
     assert not [*tmp_path.rglob("out")]
     quorate("collect", "east", "--ssh=sh ssh").refuses("is not empty")
+
+
+@pytest.fixture
+def nodes(tmp_path, monkeypatch):
+    """Two folders as nodes. The real script reads them, without root's right to read everything."""
+    monkeypatch.chdir(tmp_path)
+    user = "setpriv --bounding-set=-all --inh-caps=-all" if os.geteuid() == 0 else ""
+    (tmp_path / "ssh").write_text(
+        f"""cd "$1"
+{{ echo "uname() {{ echo $1; }}; timeout() {{ false; }}; systemctl() {{ false; }}"
+  sed -E 's, /(etc|sys|proc|var)/, ./\\1/,g'; }} | {user} sh"""
+    )
+    files = {
+        "var/lib/pacemaker/cib/cib.xml": "<cib><configuration/></cib>",
+        "etc/drbd.d/a.res": 'shared-secret "same-secret";\nshared-secret "NODE-secret";',
+        "etc/hosts": "192.0.2.1 east",
+        "etc/libvirt/qemu/mail.xml": "<domain type='kvm'/>",
+        "sys/class/net/br0/bridge/stp_state": "1",
+        "sys/class/net/br0/bridge/forward_delay": "1500",
+    }
+    for node, (name, text) in product(("east", "west"), files.items()):
+        (tmp_path / node / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / node / name).write_text(text.replace("NODE", node))
+    yield tmp_path
+    (tmp_path / "east/etc/libvirt/qemu").chmod(0o700)
+
+
+def test_what_cannot_be_read_is_named_and_is_no_pass(nodes, quorate):
+    for path in ("east/etc/hosts", "east/etc/libvirt/qemu"):
+        (nodes / path).chmod(0)
+    hidden = "./etc/hosts, ./etc/libvirt/qemu;"
+    quorate("collect", "east", "--ssh=sh ssh").refuses(f"east: cannot read {hidden}", Exit.LAB)
+    done = quorate("check", "cluster")
+    assert hidden in done.out.splitlines()[1]
+    assert done.code != Exit.OK
+
+
+def test_it_has_the_bridges_of_the_kernel_and_tells_equal_secrets_from_others(nodes, quorate):
+    assert quorate("collect", "east", "west", "--ssh=sh ssh").code == Exit.OK
+    assert (nodes / "cluster/west/bridges/ifcfg-br0").read_text() == "STP=on\nDELAY=15\n"
+    drbd = (nodes / "cluster/west/etc/drbd.d/a.res").read_text()
+    assert drbd == 'shared-secret "****1";\nshared-secret "****3";\n'
