@@ -68,7 +68,12 @@ def test_guest_moves_though_libvirt_is_gone(cluster, guest, probe, bystander, in
     peer = cluster.peer_of(host)
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.lost_daemon.bystander)
-    cluster.expects(STOP_FAILED, "the agent cannot stop a guest without libvirt")
+    cluster.expects(
+        STOP_FAILED,
+        "the agent cannot stop a guest without libvirt",
+        alarms="failed_agent",
+        on=[host],
+    )
     cluster.allow_fencing(host, "a stop that fails ends with the fencing of the node")
 
     with inject(StoppedService(host, "libvirtd")), inject(Move(guest, peer, source=host)):

@@ -26,4 +26,8 @@ def failover_time(cluster: Cluster) -> timedelta:
 
 def expect_failed_fencing(cluster: Cluster) -> None:
     """Declare the log lines of fencing that fails."""
-    cluster.expects(FAILED_FENCING, "Pacemaker reports each fencing that failed")
+    cluster.expects(
+        FAILED_FENCING,
+        "Pacemaker reports each fencing that failed",
+        alarms="failed_fencing failed_agent",
+    )

@@ -64,7 +64,12 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
     others = tuple(node for node in cluster.nodes if node != host)
     probe.require(objectives.fence_retry.hit)
     bystander.require(objectives.fence_retry.bystander)
-    cluster.expects(NO_ANSWER, "the host asks for a fencing while it is being fenced")
+    cluster.expects(
+        NO_ANSWER,
+        "the host asks for a fencing while it is being fenced",
+        alarms="failed_handler",
+        on=[host],
+    )
     cluster.known_gap(
         "limit.reads limit.writes I11.stopped",
         "a node that goes on after a freeze deletes the transient attributes of all others",
@@ -120,7 +125,9 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     timings = cluster.target.timings
     confirmation_s = timings.stonith_timeout_s * 2 // 3
     expect_failed_fencing(cluster)
-    cluster.expects(STOPS, "a fenced node stops Pacemaker and Corosync")
+    cluster.expects(
+        STOPS, "a fenced node stops Pacemaker and Corosync", alarms="crit crashed_daemon", on=[host]
+    )
     cluster.known_gap(
         "expected",
         "a node that is told of its own fencing after it has booted stops Pacemaker for good "

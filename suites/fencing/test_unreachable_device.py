@@ -4,7 +4,7 @@ from contextlib import ExitStack
 
 import pytest
 from quorate import DroppedTraffic, PowerOff, fenced, not_fenced, runs_on, stopped_on
-from quorate.suites.fencing.failed_fencing import FAILOVER, expect_failed_fencing
+from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.fencing]
 
@@ -60,7 +60,9 @@ def test_guest_stays_down_until_the_fence_device_can_be_reached(cluster, guest, 
         for node in (peer, cluster.arbitrator):
             unreachable.enter_context(inject(DroppedTraffic(node, ("mgmt",), "out", ports=(PORT,))))
         with inject(PowerOff(host)):
-            cluster.holds(stopped_on(guest, peer) & not_fenced(host), throughout=FAILOVER)
+            cluster.holds(
+                stopped_on(guest, peer) & not_fenced(host), throughout=failover_time(cluster)
+            )
             unreachable.close()
             cluster.wait_until(fenced(host) & runs_on(guest, peer))
             probe.wait_until_answered()

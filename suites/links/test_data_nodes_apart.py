@@ -9,7 +9,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
 LONGEST_S = 240
 """In four runs, writes were out for 74 to 219 s. See docs/findings.md."""
-WAITS_LONG = r"^kernel: (INFO: task drbd_async_h:\d+ blocked|\s*Not tainted|\"echo 0 > .*hung_task)"
+WAITS_LONG = r"^kernel: INFO: task drbd_async_h:\d+ blocked"
 
 
 @pytest.mark.parametrize("ways", [2, 1], ids=["both ways", "one way"])
@@ -41,7 +41,13 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
         most=LONGEST_S,
         strict=False,
     )
-    cluster.expects(WAITS_LONG, "DRBD's handler waits for the fencing, for more than 120 s")
+    cluster.expects(
+        WAITS_LONG,
+        "DRBD's handler waits for the fencing, for more than 120 s",
+        alarms="hung_task",
+        on=[one, other],
+        during_faults=True,
+    )
 
     with ExitStack() as deaf:
         for node, peer in [(one, other), (other, one)][:ways]:

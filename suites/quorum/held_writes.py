@@ -1,16 +1,17 @@
 """What follows when a guest must stop whose writes DRBD holds."""
 
 from datetime import timedelta
+from functools import partial
 
 from quorate import Cluster, NodePlan
 
 BLOCKED = (
-    r"^(kernel: (INFO: task \S+ blocked|\s*Not tainted|\"echo 0 > .*hung_task)"
+    r"^(kernel: INFO: task (?!corosync|pacemaker|jbd2/)\S+ blocked"
     r"|libvirtd: (Failed to terminate process \d+ with SIGKILL|End of file while reading data)"
-    r"|pacemaker-controld:  error: Result of stop operation for \S+ on \S+: Timed out"
-    r"|pacemaker-fenced:  error: (Operation 'reboot' targeting .*: Error occurred \(No fence device"
-    r"|No (modify|move) match for /cib|Moved lrm_rsc_op\.))"
+    r"|pacemaker-controld:  error: Result of stop operation for \S+ on \S+: Timed out)"
 )
+"""The cluster's daemons and the node's own file systems do not wait for DRBD."""
+NO_DEVICE = r"^pacemaker-fenced: .* 'reboot' targeting .*: Error occurred \(No fence device"
 LOST = timedelta(seconds=60)
 """A cluster with quorum would have fenced a lost node and started its guest by then."""
 WHY = "a QEMU process whose writes DRBD holds cannot be killed, so its stop fails"
@@ -23,7 +24,11 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
     and does not even die by SIGKILL ("Failed to terminate process", seen with libvirt 11.3). After
     two minutes, the kernels of the node and of the guest name each task that waits.
     """
-    cluster.expects(BLOCKED, WHY)
+    consoles = [f"{node}-{guest}" for node in nodes for guest in cluster.target.plan.guests]
+    expect = partial(cluster.expects, why=WHY, during_faults=True)
+    expect(BLOCKED, alarms="hung_task failed_agent", on=nodes)
+    expect("", alarms="hung_task", on=consoles)
+    expect(NO_DEVICE, alarms="failed_fencing")
     for node in nodes:
         cluster.allow_fencing(node, WHY)
     cluster.known_gap(

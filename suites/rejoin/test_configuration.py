@@ -9,7 +9,8 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.returns, pytest.mark.operations
 
 JOINED = timedelta(seconds=75)
 """A node needs 40 s to boot and join."""
-REFUSED = r"^(corosync|kernel): .*(?i:crypt|authenticate|incompatible|conn\()"
+NO_MEMBER = r"^corosync: .*(?i:crypt|authenticate)"
+NO_PEER = r"^kernel: drbd {guest}: (incompatible |conn\( Disconnecting -> StandAlone )"
 WHY = "both sides refuse to connect with different settings"
 
 
@@ -24,7 +25,7 @@ def test_node_with_other_settings_of_corosync_stays_out(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     probe.require(objectives.power_cut.hit)
     bystander.require(objectives.power_cut.bystander)
-    cluster.expects(REFUSED, WHY)
+    cluster.expects(NO_MEMBER, WHY, alarms="")
     altered = AlteredFile(
         host,
         "/etc/corosync/corosync.conf",
@@ -50,7 +51,7 @@ def test_replica_with_other_settings_stays_disconnected(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     probe.require(objectives.power_cut.hit)
     bystander.require(objectives.power_cut.bystander)
-    cluster.expects(REFUSED, WHY)
+    cluster.expects(NO_PEER.format(guest=guest), WHY, alarms="")
     altered = AlteredFile(
         host,
         f"/etc/drbd.d/{guest}.res",

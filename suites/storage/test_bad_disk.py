@@ -48,7 +48,7 @@ def test_writes_that_a_disk_has_forgotten_are_found_and_repaired(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     for client in clients.values():
         client.require(objectives.unaffected)
-    cluster.expects(FOUND, "the test lets a disk forget writes")
+    cluster.expects(FOUND, "the test lets a disk forget writes", alarms="out_of_sync")
 
     with inject(BadReplica(peer, guest, "forgetful")):
         cluster.holds(runs_on(guest, host), throughout=FORGOTTEN)

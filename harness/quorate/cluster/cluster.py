@@ -2,6 +2,7 @@
 
 import re
 import warnings
+from collections.abc import Iterable
 from datetime import timedelta
 
 from quorate import lab_time
@@ -19,6 +20,7 @@ from quorate.record.events import (
     FencingAllowed,
     KnownGap,
 )
+from quorate.record.expected_lines import Alarm
 from quorate.record.timeline import Timeline
 from quorate.target.target import Target
 from quorate.waiting import Timeout, missing, observations, wait_for
@@ -169,20 +171,42 @@ class Cluster:
         if not condition.holds(status):
             self.wait_until(condition)
 
-    def expects(self, pattern: str, why: str) -> None:
+    def expects(
+        self,
+        pattern: str,
+        why: str,
+        *,
+        alarms: str | None = None,
+        on: Iterable[NodePlan | str] | None = None,
+        during_faults: bool = False,
+    ) -> None:
         """Expect log lines that match a regular expression, from now on in this test.
 
-        The expression is searched in `who: text`, for example `kernel: drbd web: ...`. `why` states
-        the reason for the reader of the test.
+        The expression is searched in `who: text`, for example `kernel: drbd web: ...`. The verdict
+        counts these lines as known, with the reason `why`.
+
+        `alarms` names the only alarms that may be among them, separated by spaces. `on` names the
+        only machines: nodes, or a guest's console as `alpha-web`. With `during_faults`, they are
+        expected only from the first fault until 120 s after the last lift.
 
         Example:
-            cluster.expects(r"^kernel: EXT4-fs error", "the test breaks a disk")
+            cluster.expects("EXT4-fs error", "the test breaks a disk", alarms="io_error", on=[host])
 
         Raises:
             re.error: the expression is not valid.
+            ValueError: there is no such alarm.
         """
         re.compile(pattern)
-        self.timeline.note(ExpectedError(pattern=pattern, why=why))
+        if unknown := sorted({*(alarms or "").split()} - {*Alarm}):
+            raise ValueError(f"expects: no alarm {unknown[0]}, write some of {' '.join(Alarm)}")
+        expected = ExpectedError(
+            pattern=pattern,
+            why=why,
+            alarms=None if alarms is None else tuple(map(Alarm, alarms.split())),
+            machines=None if on is None else tuple(map(str, on)),
+            during_faults=during_faults,
+        )
+        self.timeline.note(expected)
 
     def known_gap(
         self,

@@ -10,6 +10,7 @@ from quorate.faults.fault import NodeFault
 from quorate.plan.plan import GuestPlan, Plan
 from quorate.plan.references import Guest, Name
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 
 SUSPEND = "dmsetup suspend --noflush --nolockfs $device"
 """Does not wait for a file system, nor for I/O that cannot end."""
@@ -101,8 +102,9 @@ rm {KEPT}"""
         yield ExpectedError(
             pattern=rf"^kernel: {drbd(self.guest)}: .*{failed}",
             why="DRBD reports the failed disk under its replica",
+            alarms=(Alarm.IO_ERROR,),
         )
-        yield self.logs(reader, "udev reads each device whose table has changed")
+        yield self.logs(reader, "udev reads each device whose table has changed", Alarm.IO_ERROR)
 
 
 @dataclass(frozen=True)

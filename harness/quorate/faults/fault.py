@@ -11,6 +11,7 @@ from pydantic.dataclasses import dataclass
 from quorate.plan.plan import NodePlan, Plan
 from quorate.plan.references import Node
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 from quorate.target.shell import DEFAULT_DEADLINE, Unreachable
 from quorate.target.target import Needs, Target
 from quorate.waiting import wait_until
@@ -152,9 +153,10 @@ class NodeFault(ShellFault):
     def place(self, plan: Plan) -> NodePlan:
         return self.node
 
-    def logs(self, pattern: str, why: str) -> ExpectedError:
-        """Return error lines of `expects` that only this node logs."""
-        return ExpectedError(pattern=pattern, why=why, machines=(self.node.name,))
+    def logs(self, pattern: str, why: str, *alarms: Alarm) -> ExpectedError:
+        """Return error lines of `expects` that only this node logs, and the alarms among them."""
+        here = (self.node.name,)
+        return ExpectedError(pattern=pattern, why=why, machines=here, alarms=alarms or None)
 
 
 def succeeds(

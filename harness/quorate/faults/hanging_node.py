@@ -19,6 +19,7 @@ from quorate.faults.process import refused_promotion
 from quorate.faults.stress import BUSY
 from quorate.plan.plan import Plan
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 from quorate.target.target import Capability, Needs, Target
 from quorate.waiting import Timeout
 
@@ -84,7 +85,7 @@ nohup sh -c 'sleep 0.5; echo $key > /proc/sysrq-trigger' > /dev/null 2>&1 &
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         if self.how == "panic":
-            yield self.logs(PANIC, "the fault causes this panic")
+            yield self.logs(PANIC, "the fault causes this panic", Alarm.KERNEL_PANIC)
 
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"key": KEYS[self.how]}
@@ -119,4 +120,4 @@ class RealTimeLoad(HangingNode):
     """An arbitrator without guests has so little to do that it still answers."""
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        return refused_promotion(self.node)
+        return refused_promotion(self.node, plan)

@@ -12,6 +12,7 @@ from quorate.faults.fault import NodeFault, ShellFault, run_when_reachable, succ
 from quorate.plan.plan import NodePlan, Plan
 from quorate.plan.references import AbsolutePath, Guest, Node
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
 CONSTRAINT = "grep -q 'id=\"cli-prefer-$guest\"'"
@@ -219,7 +220,7 @@ class FaultyFenceAgent(ShellFault):
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         if self.how == "refusing":
             why = "Pacemaker reports each fencing that failed"
-            yield ExpectedError(pattern=FAILED_FENCING, why=why)
+            yield ExpectedError(pattern=FAILED_FENCING, why=why, alarms=(Alarm.FAILED_FENCING,))
 
     def inject(self, target: Target) -> None:
         """Cover the agent on each of the nodes."""

@@ -11,6 +11,7 @@ from quorate.faults.fault import NodeFault
 from quorate.plan.plan import NodePlan, Plan, Role
 from quorate.plan.references import Name
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 
 MARK = "/run/quorate.pid"
 """Holds the process id until the node boots anew."""
@@ -25,10 +26,11 @@ ENDS_CONTROLLER = ("corosync", "pacemaker-based", "pacemaker-execd", "pacemaker-
 """Programs without which Pacemaker's controller ends, so that its node may be fenced."""
 ENDS_ATTRIBUTES = ("corosync", "pacemaker-based", "pacemaker-attrd")
 """Programs without which no agent can set an attribute of its node."""
-DAEMONS = (
-    r"^((pacemaker|corosync)\S*: +(error|crit|warning): "
+ENDED = (
+    r"^(pacemakerd: .*(terminated with signal|exited with status|is unresponsive)"
     r"|systemd: (pacemaker|corosync)\.service: Failed with result 'signal')"
 )
+DISCONNECTED = r"^pacemaker\S*: +error: (.*(?i:connect)|Result of \S+ operation )"
 LIBVIRT = (
     r"^((libvirtd|pacemaker\S*|VirtualDomain\S*): "
     r".*(?i:libvirt|monitor|timed out|time-?out|cannot find start time)"
@@ -57,16 +59,18 @@ class ProcessFault(NodeFault):
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
         """What the other programs report, and a promotion that fails if the node is fenced."""
-        if self.program.startswith("pacemaker"):
-            yield ExpectedError(pattern=DAEMONS, why="the daemons report the one that is lost")
-        if self.program == "corosync":  # the other nodes see the same as after a power cut
-            yield self.logs(DAEMONS, "Pacemaker ends without Corosync")
+        if self.program.startswith(("pacemaker", "corosync")):
+            why = "Pacemaker's daemons report the one that is lost, and some end without it"
+            yield self.logs(ENDED, why, Alarm.CRASHED_DAEMON)
+            yield self.logs(DISCONNECTED, why, Alarm.FAILED_AGENT)
+            yield self.logs("", why, Alarm.CRIT)
         if self.program in ENDS_CONTROLLER:
-            yield from refused_promotion(self.node)
+            yield from refused_promotion(self.node, plan)
         if self.program in ENDS_ATTRIBUTES:
-            yield self.logs(NO_SCORE, "a monitor of DRBD in that moment cannot set its score")
+            why = "a monitor of DRBD in that moment cannot set its score"
+            yield self.logs(NO_SCORE, why, Alarm.FAILED_AGENT)
         if self.program == "libvirtd":
-            yield self.logs(LIBVIRT, MISSED)
+            yield self.logs(LIBVIRT, MISSED, Alarm.FAILED_AGENT, Alarm.CRASHED_DAEMON)
 
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"pattern": pattern_of(self.program)}
@@ -124,7 +128,7 @@ class ServiceFault(NodeFault):
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
         """An orderly stop is no error but for those who need the service all the time."""
         if self.service == "libvirtd":
-            yield self.logs(LIBVIRT, MISSED)
+            yield self.logs(LIBVIRT, MISSED, Alarm.FAILED_AGENT)
 
 
 @dataclass(frozen=True)
@@ -177,11 +181,12 @@ def pattern_of(program: str) -> str:
     return shlex.quote(rf"^(/\S+/)?{program}( |$)")
 
 
-def refused_promotion(fenced: NodePlan) -> Iterator[ExpectedError]:
+def refused_promotion(fenced: NodePlan, plan: Plan) -> Iterator[ExpectedError]:
     """Yield what DRBD's agent reports after the fencing of a data node whose kernel worked.
 
     Its peer does not yet know that it is lost, so the first promotion fails. The agent tries again.
     """
     if fenced.role is Role.DATA:
         why = "DRBD does not yet know that its peer is lost when the agent first promotes it"
-        yield ExpectedError(pattern=REFUSED, why=why)
+        peers = tuple(node.name for node in plan.data_nodes if node != fenced)
+        yield ExpectedError(pattern=REFUSED, why=why, machines=peers, alarms=(Alarm.FAILED_AGENT,))

@@ -14,6 +14,7 @@ from quorate.faults.fault import NodeFault, run_when_reachable, succeeds
 from quorate.plan.plan import NodePlan, Plan
 from quorate.plan.references import Guest, Node
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
 SLOWED = "/run/quorate.resync-$guest"
@@ -106,8 +107,10 @@ class SplitBrain(NodeFault):
         return (self.node, self.loser)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        pattern = rf"^kernel: {drbd(self.guest)}: .*(?i:split.brain|error|meta conn)"
-        yield ExpectedError(pattern=pattern, why="DRBD reports the split brain")
+        pattern = rf"^kernel: {drbd(self.guest)}: .*(?i:split.brain|error receiving|meta conn)"
+        yield ExpectedError(
+            pattern=pattern, why="DRBD reports the split brain", alarms=(Alarm.SPLIT_BRAIN,)
+        )
 
     def inject(self, target: Target) -> None:
         """Stop the guest, write to each replica on its own, and connect them."""

@@ -11,6 +11,7 @@ from quorate.faults.fault import NodeFault
 from quorate.plan.plan import Plan
 from quorate.plan.references import AbsolutePath, Name
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 
 UNWRITTEN = (
     r"^(pacemaker\S*|systemd\S*|corosync): .*"
@@ -32,7 +33,7 @@ class FullDisk(NodeFault):
             "Pacemaker cannot store its configuration, keeps it in memory, and does not write it "
             "again before its next start"
         )
-        yield self.logs(UNWRITTEN, why)
+        yield self.logs(UNWRITTEN, why, Alarm.CRIT)
 
 
 @dataclass(frozen=True)
@@ -156,7 +157,7 @@ done"""
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         pattern = r"^kernel: md/raid1:md[01]: (Disk failure on |Operation continuing on )"
         why = "md reports the failed disk, and goes on with the other one"
-        yield self.logs(pattern, why)
+        yield self.logs(pattern, why, Alarm.IO_ERROR)
 
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"legs": LEGS[self.disk]}

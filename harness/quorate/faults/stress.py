@@ -9,6 +9,7 @@ from pydantic.dataclasses import dataclass
 from quorate.faults.fault import EXPIRY, NodeFault
 from quorate.plan.plan import Plan
 from quorate.record.events import ExpectedError
+from quorate.record.expected_lines import Alarm
 
 Resource = Literal[
     "memory",
@@ -145,7 +146,9 @@ class LoadFault(NodeFault):
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         if killed := self._load.killed:
             pattern = rf"^kernel: Out of memory: Killed process \d+ \({killed}"
-            yield self.logs(pattern, "the kernel frees the memory that the fault takes")
+            yield self.logs(
+                pattern, "the kernel frees the memory that the fault takes", Alarm.OUT_OF_MEMORY
+            )
 
     def words(self, plan: Plan) -> dict[str, Any]:
         properties = "".join(f' --property="{one}"' for one in self._load.properties)

@@ -14,7 +14,16 @@ from quorate.record.finding import Doubt, Finding, Witness
 from quorate.record.power import losses_of_power
 from quorate.record.timeline import Record
 
-SURE = ("I1", "I2", "I5", "I7.copies", "I7.changed", "I7.unequal", "limit.lost_writes")
+SURE = (
+    "I1",
+    "I2",
+    "I5",
+    "I7.copies",
+    "I7.changed",
+    "I7.unequal",
+    "I9.line.data",
+    "limit.lost_writes",
+)
 """No lack of processors creates a second copy, loses a write or changes a file."""
 DELIBERATE = (
     "I3.early",

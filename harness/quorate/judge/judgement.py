@@ -109,6 +109,8 @@ class Judgement(Part):
     """By reason: the number of error lines that are known, or that a fault or the test expects."""
     clock_rate: float | None = None
     """The rate of the lab's clocks, if the record states it."""
+    fault_s: float | None = None
+    """The time of the first fault, else that of the settled cluster."""
     invariants: dict[str, str] = {}
     """By number: `held`, `broken` or `not tested`."""
     reads: dict[str, Service] = {}

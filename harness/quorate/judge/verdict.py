@@ -11,6 +11,7 @@ from quorate.judge.doubts.evidence import stores_unread
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.explanation import explained, forbids_pass
 from quorate.judge.invariants.catalogue import CATALOGUE, violations
+from quorate.judge.invariants.log_errors import known_lines, new_lines
 from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Verdict
 from quorate.judge.known_gaps import closed, gap_of
 from quorate.judge.measures import outage
@@ -48,7 +49,10 @@ def judge(record: Record) -> Judgement:
         untested=tuple(_untested(record)),
         gaps=tuple(Gap(finding=f, why=gap.why, remedy=gap.remedy) for f, gap in gaps),
         causes=() if verdict is Verdict.PASS else tuple(causes(record)),
+        new_lines=tuple(new_lines(record)),
+        known_lines=known_lines(record),
         clock_rate=record.opened.clock_rate,
+        fault_s=record.faults[0].at_s if record.faults else record.settled_s,
         invariants=_invariants(record, found),
         reads={guest: _service(record, outage.reads(record, guest), guest) for guest in guests},
         connections={g: _plain(outage.connections(record, g)) for g in guests},

@@ -1,5 +1,6 @@
 """The observer of the nodes' journals. It reads them once, at the end of a test."""
 
+import re
 import shlex
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
@@ -12,7 +13,7 @@ from quorate.observe.clock import Clock, Measured, clock_of, halts_of, measure
 from quorate.observe.journal_entries import FIELDS, Entry, parse, when_sent
 from quorate.plan.plan import NodePlan
 from quorate.record.boots import Life, life_of
-from quorate.record.events import Blind, ClockReading, JournalLine, JournalRead
+from quorate.record.events import Blind, ClockReading, FirstBoot, JournalLine, JournalRead
 from quorate.record.observers import JOURNALS
 from quorate.record.power import SILENT_S, away, losses_of_power
 from quorate.record.timeline import Timeline
@@ -36,6 +37,11 @@ for boot in $boots; do lines _BOOT_ID=$boot; done"""
 """Reads each boot separately, because each has its own clock: a restored node shows the time of its
 checkpoint until it reboots. That clock is late, so all new lines are newer than its time. Boots
 that ended before the test have no such line."""
+KERNEL_LOG = "dmesg --decode --notime --level=emerg,alert,crit,err,warn"
+KERNEL_ERROR = re.compile(
+    r"^kern *:(?:(?!warn)\w+ *: |warn *: (?=WARNING: CPU:))(.+)", re.MULTILINE
+)
+MOST_ERRORS = 100
 LOST = "the mark of the beginning is not in the journal: it was rotated or lost"
 DEADLINE = timedelta(seconds=60)
 BOOTING = timedelta(seconds=90)
@@ -97,6 +103,9 @@ class Journals:
         measured = measure(self._target.shell, node, first=first)
         self._begun[node.name] = Begin(measured.boot, float(measured.output))
         self._note_clock(node, measured)
+        logged = self._clean(self._target.shell.run(node, KERNEL_LOG).stdout.encode())
+        if errors := tuple(dict.fromkeys(KERNEL_ERROR.findall(logged.decode(errors="replace")))):
+            self._timeline.note(FirstBoot(node=node.name, errors=errors[:MOST_ERRORS]))
 
     def _read_after_boot(self, node: NodePlan) -> None:
         if self._can_be_left(node):

@@ -1,10 +1,10 @@
-"""Error lines of the stack, as data: the words that mark one, and those to expect when all is well.
+"""Error lines of the stack, as data: alarms, and lines that are known to be harmless.
 
 Each part of the stack states its own. `judge/invariants/periods.py` finds the periods in a record.
 """
 
 from dataclasses import dataclass
-from enum import Enum, auto
+from enum import Enum, StrEnum, auto
 
 from quorate import former
 
@@ -13,6 +13,36 @@ ERROR_WORDS = (
     r"|timed out|assert\w*|corrupt\w*|mismatch)\b)"
 )
 """Some programs log errors as a notice. These words identify them."""
+
+
+class Alarm(StrEnum):
+    """A kind of log line that fails a test, unless a fault or the test expects it by this name.
+
+    A line that fits several kinds is of the first one.
+    """
+
+    SPLIT_BRAIN = auto()
+    OUT_OF_SYNC = auto()
+    IO_ERROR = auto()
+    ACTIVE_TWICE = auto()
+    FOREIGN_START = auto()
+    """Something other than Pacemaker starts a guest."""
+    KERNEL_PANIC = auto()
+    HUNG_TASK = auto()
+    OUT_OF_MEMORY = auto()
+    CRASHED_DAEMON = auto()
+    KERNEL_BUG = auto()
+    FAILED_FENCING = auto()
+    FAILED_HANDLER = auto()
+    FAILED_AGENT = auto()
+    CRIT = auto()
+
+
+ABOUT_DATA = (
+    *(Alarm.SPLIT_BRAIN, Alarm.OUT_OF_SYNC, Alarm.IO_ERROR),
+    *(Alarm.ACTIVE_TWICE, Alarm.FOREIGN_START),
+)
+"""Alarms about damaged data, or about a second writer. No load explains them."""
 
 
 class Period(Enum):

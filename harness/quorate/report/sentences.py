@@ -23,7 +23,7 @@ def sentence(finding: Finding) -> str:
     return f"{number}: {text}" if number in INVARIANTS else text
 
 
-WITH_TEXT = ("I9.line", "unseen.lines")
+WITH_TEXT = ("I9.line", "I9.line.data", "log.new", "unseen.lines")
 """Rules whose findings quote a line of a log."""
 INVARIANTS = tuple(f"I{number}" for number in range(1, 14))
 
@@ -284,6 +284,8 @@ SENTENCES: Mapping[str, str | Callable[[Finding], str]] = {
     "I8.fail_count": "left behind on {node}: {subject}",
     "I8.trace": "left behind on {node}: {subject}",
     "I9.line": _log_line,
+    "I9.line.data": _log_line,
+    "log.new": _log_line,
     "I9.more": "and {value:.0f} more",
     "I10.secondary": "{subject} ran on {node} at {from_s:.1f} s, its replica there not primary",
     "I10.early": "Pacemaker began to start {subject} on {node} at {from_s:.1f} s, its replica "

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 
 from quorate.record.boots import Life
 from quorate.record.events import JournalLine, ReplicaChange
-from quorate.record.expected_lines import ERROR_WORDS, Expected, Period
+from quorate.record.expected_lines import ERROR_WORDS, Alarm, Expected, Period
 from quorate.record.status import Replica
 from quorate.record.timeline import Record
 
@@ -121,12 +121,28 @@ def disks(change: ReplicaChange) -> dict[str, bool | None]:
 
 SPLIT = re.compile(r"(?:drbd (?P<guest>[^/ :]+)\S* )?.*Split-Brain detected but unresolved")
 """The kernel of Debian 12 names the device (`block drbd1`), that of Debian 13 the resource too."""
+_KERNEL = r"^(?:block )?drbd.*"
+_HANDLER = r"crm-(un)?fence-peer\.sh"
+_REFUSED = "Refusing to be Primary while peer is not outdated"
+ALARMS = (
+    (Alarm.SPLIT_BRAIN, "kernel", rf"{_KERNEL}(Split-Brain detected|Unrelated data, aborting)"),
+    (Alarm.OUT_OF_SYNC, "kernel", rf"{_KERNEL}Online verify found \d+ 4k block"),
+    (Alarm.OUT_OF_SYNC, "kernel", rf"{_KERNEL}Digest (integrity check FAILED|mismatch)"),
+    (Alarm.IO_ERROR, "kernel", rf"{_KERNEL}(IO (?i:error|failed)|(disk|pdsk)\( \w+ -> Failed )"),
+    (Alarm.KERNEL_BUG, "kernel", rf"{_KERNEL}(ASSERT|LOGIC BUG)"),
+    (Alarm.FAILED_AGENT, "kernel", rf"{_KERNEL}State change failed: {_REFUSED}"),
+    (Alarm.FAILED_HANDLER, "kernel", rf"{_KERNEL}fence-peer helper broken"),
+    # Its fence scripts call nothing worse than a warning, and log all with priority info.
+    (
+        Alarm.FAILED_HANDLER,
+        _HANDLER,
+        r"^WARNING\b.*(DATA INTEGRITY|: did not place the constraint)",
+    ),
+)
+"""Its lines that fail a test: an alarm, a program and a text."""
 ERRORS = (
     ("kernel", rf"^(block )?drbd(?!.*disk\( Failed -> ).*{ERROR_WORDS}"),  # the rest adds nothing
-    ("kernel", r"^(block )?drbd.*(Split-Brain detected|-> StandAlone \)|fence-peer helper broken)"),
-    ("kernel", r"^(block )?drbd.*(Unrelated data, aborting|Online verify found \d+ 4k block)"),
-    # Its fence scripts call nothing worse than a warning, and log all with priority info.
-    (r"crm-(un)?fence-peer\.sh", r"^WARNING\b.*(DATA INTEGRITY|: did not place the constraint)"),
+    ("kernel", rf"{_KERNEL}-> StandAlone \)"),
 )
 """Pairs of a program and a text: errors that it logs with a lower severity."""
 AMBIGUOUS = re.compile(
@@ -138,7 +154,6 @@ show which of both it was."""
 _DEVICE = r"(?:block drbd\d+|drbd \S+(?: drbd\d+)?)"
 """Linux 6.1 names only a device, Linux 6.12 its resource and volume as well."""
 _GONE = "DRBD 8.4 logs this when it drops a peer that no longer answers or has lost its kernel"
-_REFUSED = "Refusing to be Primary while peer is not outdated"
 _LEAVING = (
     "DRBD 8.4 with fencing refuses when a secondary that is taken down leaves its primary, and "
     "lets it leave as outdated"

@@ -18,10 +18,18 @@ Change = Callable[[Event], Event | None]
 
 
 @cache
-def honest():
+def captured():
     """Return the record as the harness wrote it. Its verdict is `pass`."""
     lines = lzma.decompress(CAPTURED.read_bytes()).splitlines()
     return Record(EVENT.validate_json(line) for line in lines)
+
+
+@cache
+def honest():
+    """Return that record with the options of a run of today."""
+    first = captured().opened
+    today = first.model_copy(update={"fail_on_new_lines": False})
+    return Record(today if event is first else event for event in captured().events)
 
 
 def at(after_s):

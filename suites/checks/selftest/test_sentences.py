@@ -8,7 +8,7 @@ from quorate.record.finding import Finding
 from quorate.report.sentences import INVARIANTS, SENTENCES, sentence
 
 JUDGE = PACKAGE / "judge"
-RULE = re.compile(r'"((?:I\d+|limit|load|unseen|unended|fault|cause|gave|untested)(?:\.\w+)+)"')
+RULE = re.compile(r'"((?:I\d+|limit|load|log|unseen|unended|fault|cause|gave|untested)(?:\.\w+)+)"')
 
 
 def test_each_rule_of_the_judge_has_a_sentence_and_each_sentence_a_rule():

@@ -92,7 +92,7 @@ CATALOGUE: tuple[Invariant, ...] = (
     Invariant("I7", "all replicas are connected and up to date", replicas_healthy),
     Invariant("I7", "both copies of each disk are equal", copies_equal),
     Invariant("I8", "nothing is left behind", nothing_left_behind),
-    Invariant("I9", "no journal or console holds an unexpected error", nothing_unexpected),
+    Invariant("I9", "no journal or console holds an alarm", nothing_unexpected),
     Invariant("I10", "a guest runs only where its replica is primary", only_on_its_primary),
     Invariant("I10", "no guest is started before the promotion", only_after_promotion),
     Invariant("I10", "no guest runs on the arbitrator", never_on_arbitrator),

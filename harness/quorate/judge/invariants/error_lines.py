@@ -3,38 +3,31 @@
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import cache
 from itertools import islice, takewhile
 
+from quorate.judge.invariants.alarms import ALARMS, DAEMON, ON_CONSOLES
 from quorate.record.boots import clock_uncertainty_s, life_of
 from quorate.record.events import ConsoleLine, JournalLine
-from quorate.record.expected_lines import ERROR_WORDS
+from quorate.record.expected_lines import ERROR_WORDS, Alarm
 from quorate.record.timeline import Record, once
 from quorate.storage import storage
 
-ERROR = 3
-"""LOG_ERR of syslog(3). A smaller number is more severe."""
+CRITICAL, ERROR = 2, 3
+"""LOG_CRIT and LOG_ERR of syslog(3). A smaller number is more severe."""
 TRACE_END = "---[ end trace"
 LONGEST_TRACE = 100
-KERNEL = (
-    r"^BUG:|^watchdog: BUG:|kernel BUG at|^Oops\b|^Kernel panic",
-    r"blocked for more than \d+ seconds|soft lockup|hard LOCKUP|detected stall",
-    r"general protection fault|segfault at|^traps: |ut of memory: Killed process",
-    r"I/O error|EXT4-fs error|Remounting filesystem read-only|: Disk failure on ",
+ERRORS = (
+    (r"pacemaker\S*", r"^ *error:"),
+    (r"corosync|libvirtd|virt\w+", ERROR_WORDS),
+    (r"systemd.*", r"Failed with result|Failed to start|code=dumped|dumped core"),
+    *storage.ERRORS,
+    *((who, text) for _, who, text in ALARMS),
 )
-PATTERNS = [
-    (re.compile(who), re.compile(text))
-    for who, text in (
-        *(("kernel", text) for text in (*KERNEL, r"^WARNING: CPU:")),
-        (r"pacemaker\S*", r"^ *(error|crit|alert|emerg):"),
-        (r"pacemakerd", r"terminated with signal"),  # a warning if the signal was SIGKILL
-        (r"corosync|libvirtd|virt\w+", ERROR_WORDS),
-        (r"\w+\(.*\)", r"^(ERROR|CRIT)\b"),
-        (r"systemd.*", r"Failed with result|Failed to start|code=dumped|dumped core"),
-        *storage.ERRORS,
-    )
-]
-"""Pairs of a program and a text: errors that programs log with a lower severity."""
-CONSOLE = re.compile("|".join(KERNEL))
+"""Pairs of a program and a text: errors, also if they are logged with a lower severity."""
+CONSOLE = re.compile("|".join(text for _, _, text in ON_CONSOLES))
+CHANGING = re.compile(r"0x[0-9a-f]+|\b[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}\b|\d+")
+"""Numbers and ids, which differ each time that a line is logged."""
 STAMP = re.compile(r"^\[ *\d+\.\d+\] ")
 """The kernel's time stamp, at the start of each of its lines on a console."""
 
@@ -54,6 +47,12 @@ class ErrorLine:
     """`who: text`, followed by the lines that belong to it."""
     uncertainty_s: float = 0.0
     """Uncertainty of the clock behind `at_s`."""
+    alarm: Alarm | None = None
+
+
+def key_of(who: str, text: str) -> str:
+    """Return what stays the same each time that a program logs this line."""
+    return f"{who}: {CHANGING.sub('#', text.strip())}"
 
 
 @once
@@ -65,20 +64,33 @@ def error_lines(record: Record) -> Sequence[ErrorLine]:
 def _of_journals(record: Record) -> Iterator[ErrorLine]:
     lines = record.of(JournalLine)
     for number, line in enumerate(lines):
-        if line.priority <= ERROR or any(
-            w.fullmatch(line.who) and t.search(line.text) for w, t in PATTERNS
-        ):
+        if line.priority <= ERROR or any(one.search(line.text) for one in _errors_of(line.who)):
             off_s = clock_uncertainty_s(record, life_of(line), "journals")
             full_text = " ".join([f"{line.who}: {line.text}", *_trace(lines, number)])
-            yield ErrorLine(line.at_s, line.node, line.boot, line.who, line.text, full_text, off_s)
+            alarm = _alarm(line.who, line.text, line.priority)
+            yield ErrorLine(line.at_s, *life_of(line), line.who, line.text, full_text, off_s, alarm)
 
 
 def _of_consoles(record: Record) -> Iterator[ErrorLine]:
     for shown in record.of(ConsoleLine):
         text = STAMP.sub("", shown.text)
         if CONSOLE.search(text):
-            full_text = f"kernel: {text}"
-            yield ErrorLine(shown.at_s, shown.machine, "", "kernel", text, full_text)
+            full_text, alarm = f"kernel: {text}", _alarm("kernel", text)
+            yield ErrorLine(shown.at_s, shown.machine, "", "kernel", text, full_text, alarm=alarm)
+
+
+@cache
+def _errors_of(program: str) -> list[re.Pattern[str]]:
+    return [re.compile(text) for who, text in ERRORS if re.fullmatch(who, program)]
+
+
+def _alarm(program: str, text: str, priority: int = ERROR) -> Alarm | None:
+    found = {
+        one for one, who, sign in ALARMS if re.fullmatch(who, program) and re.search(sign, text)
+    }
+    if priority <= CRITICAL and re.fullmatch(DAEMON, program):
+        found.add(Alarm.CRIT)
+    return next((alarm for alarm in Alarm if alarm in found), None)
 
 
 def _trace(lines: Sequence[JournalLine], number: int) -> Iterator[str]:

@@ -1,117 +1,99 @@
-"""I9: no journal and no console holds an unexpected error."""
+"""I9: no journal and no console holds an alarm.
+
+Each error line is known (`known_lines.py`, or a fault or the test expects it), an alarm
+(`alarms.py`), or new. A new line is shown beside the verdict, and does not decide it.
+"""
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from quorate.judge.invariants.error_lines import ErrorLine, error_lines
-from quorate.judge.invariants.periods import PERIODS, is_over
-from quorate.record.events import ExpectedError, JournalLine
-from quorate.record.expected_lines import Expected, Period
+from quorate.judge.invariants.error_lines import ErrorLine, error_lines, key_of
+from quorate.judge.invariants.known_lines import EXPECTED
+from quorate.judge.invariants.periods import PERIODS, at_boot, at_guest_start, in_fault, is_over
+from quorate.record.events import ExpectedError, FirstBoot, JournalLine
+from quorate.record.expected_lines import ABOUT_DATA, Expected
 from quorate.record.finding import Finding
-from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.record.timeline import Record, once
 
 MOST_SHOWN = 5
 LONGEST = 200
 """Longest text shown, in characters. libvirt quotes whole command lines."""
 BESIDE_S = 5.0
 """Longest time between two lines about one event. A handler ended 0.3 s after its last line."""
-_EARLY = (
-    "the controller of Pacemaker 2.1 publishes its feature set when it has joined, and does not "
-    "wait for the attribute manager, which was 0.04 s late; pacemakerd reports one that crashes"
-)
-EXPECTED = (
-    *storage.EXPECTED,
-    Expected(
-        r"^corosync: +\[TOTEM \] A processor failed, forming new configuration: token timed out",
-        "Corosync 3.1 logs this when it forms a membership without a node that lost the token",
-        (Period.IN_PLACE, Period.AFTER_CHANGE),
-    ),
-    Expected(
-        r"^corosync: +\[TOTEM \] Failed to receive the leave message\. failed:[ \d]+$",
-        "Corosync 3.1 lists the members that are gone and sent no leave message",
-        (Period.IN_PLACE, Period.AFTER_CHANGE),
-    ),
-    Expected(
-        r"^kernel: (?:kvm: )?kvm \[\d+\]: vcpu\d+, guest rIP: \w+ "
-        r"Unhandled WRMSR\(0xc001000[4-7]\) = 0xffff$",
-        "a guest's kernel probes AMD's performance counters when it starts, and the processor that "
-        "QEMU emulates for the node has none",
-        (Period.AT_GUEST_START,),
-    ),
-    Expected(
-        r"^VirtualDomain\(\S+\): ERROR: Virtual domain \S+ has unknown status "
-        r"\"error: domain not found: ",
-        "virsh looks for a domain, then asks for its state; if the domain ends in between, "
-        "VirtualDomain does not know the answer, and destroys what has already stopped",
-        (Period.AT_GUEST_STOP,),
-    ),
-    Expected(
-        r"^libvirtd: Unable to find 'dnsmasq' binary in \$PATH: No such file or directory$",
-        "libvirt 9 looks for dnsmasq at each start; the guests use a bridge of the node, and no "
-        "libvirt network needs it",
-        (Period.IN_FAULT, Period.AT_BOOT),
-    ),
-    Expected(
-        r"^pacemaker-controld: +error: Could not connect to attrd: Connection refused$",
-        _EARLY,
-        (Period.AT_BOOT,),
-    ),
-    Expected(
-        r"^pacemaker-controld: +error: Could not update attribute #feature-set=\S+ "
-        r"for cluster node \S+: Connection refused$",
-        _EARLY,
-        (Period.AT_BOOT,),
-    ),
-    Expected(
-        r"^pacemaker-\w+: +error: Error in connection setup \(/dev/shm/qb-\S+\): Broken pipe ",
-        "pacemakerd 3.0 checks its daemons, and gives up the connection to one that is busy; it "
-        "reports a daemon that stays unresponsive",
-    ),
-    Expected(
-        r"^pacemaker-fenced: +error: (No (create|modify|move) match for /cib/status/"
-        r"|Moved (node_state|lrm\w*)\.\S+ to position )",
-        "the fencer of a node that joins may get a change of a status that it does not have yet; "
-        "it drops its copy of the CIB, and asks for a new one",
-        (Period.AFTER_CHANGE,),
-        beside=r"^pacemaker-fenced: .*Patch aborted: Application of update diff failed",
-    ),
-    Expected(
-        r"^pacemakerd: +error: Could not get executable for PID \d+: No such file or directory$",
-        "pacemakerd 3.0 goes on checking its daemons while it stops them",
-        (Period.IN_FAULT,),
-        beside=r"^pacemakerd: +notice: Stopping subdaemon ",
-    ),
-    Expected(
-        r"^sshd(-session)?: (error: kex_exchange_identification|fatal: Timeout before auth)",
-        "sshd logs this when the harness gave up a connection to a node that did not answer",
-    ),
-)
-"""Expected in every test. A test declares its own expected errors by `cluster.expects`."""
+AS_AT_FIRST = "the kernel also logged this when the healthy node first booted and started its guest"
 
 
 def nothing_unexpected(record: Record) -> Iterator[Finding]:
-    """I9: no journal and no console holds an unexpected error. Yields each text once."""
-    alike: dict[tuple[str, str], list[ErrorLine]] = {}
-    for line in error_lines(record):
-        if not _expected(record, line):
-            key = line.who, re.sub(r"0x[0-9a-f]+|\d+", "#", line.text.strip())
-            alike.setdefault(key, []).append(line)
-    found = [_finding(same) for same in alike.values()]
-    yield from found[:MOST_SHOWN]
+    """I9: no journal and no console holds an alarm. Yields each text once, the worst first."""
+    found = [same for same in _unknown(record) if same[0].alarm or record.opened.fail_on_new_lines]
+    found.sort(key=lambda same: (same[0].alarm not in ABOUT_DATA, same[0].alarm is None))
+    for same in found[:MOST_SHOWN]:
+        alarm = same[0].alarm
+        yield _finding(
+            "I9.line.data" if alarm in ABOUT_DATA else "I9.line", same, alarm=alarm and alarm.value
+        )
     if found[MOST_SHOWN:]:
         yield Finding(rule="I9.more", value=len(found) - MOST_SHOWN)
 
 
-def _expected(record: Record, line: ErrorLine) -> bool:
-    """Return whether every test expects the line, or this test or a fault does at its time."""
-    latest_s = line.at_s + line.uncertainty_s
-    declared = (e for e in record.of(ExpectedError) if e.at_s <= latest_s)
-    here = (e for e in declared if e.machines is None or line.machine in e.machines)
-    patterns = (e.pattern for e in here if not is_over(record, line, e.fault))
-    if any(re.search(pattern, line.full_text) for pattern in patterns):
-        return True
-    return any(covers(expected, record, line) for expected in EXPECTED)
+def new_lines(record: Record) -> Iterator[Finding]:
+    """Yield each error that is neither known nor an alarm, each text once."""
+    for same in _unknown(record):
+        if same[0].alarm is None:
+            yield _finding("log.new", same, key=key_of(same[0].who, same[0].text)[:LONGEST])
+
+
+def known_lines(record: Record) -> dict[str, int]:
+    """Return the number of known lines by their reason."""
+    return dict(Counter(why for _, why in _with_reasons(record) if why is not None))
+
+
+@once
+def _with_reasons(record: Record) -> list[tuple[ErrorLine, str | None]]:
+    return [(line, next(_reasons(record, line), None)) for line in error_lines(record)]
+
+
+def _unknown(record: Record) -> list[list[ErrorLine]]:
+    """Return the lines without a reason, those with the same text together."""
+    alike: dict[tuple[str, str | None], list[ErrorLine]] = {}
+    for line, why in _with_reasons(record):
+        if why is None:
+            alike.setdefault((key_of(line.who, line.text), line.alarm), []).append(line)
+    return [*alike.values()]
+
+
+def _reasons(record: Record, line: ErrorLine) -> Iterator[str]:
+    """Yield why the line is known: to every test, to this one or its faults, or from the boot."""
+    yield from (one.why for one in EXPECTED if covers(one, record, line))
+    yield from (one.why for one in record.of(ExpectedError) if _declares(one, record, line))
+    if _as_at_first_boot(record, line):
+        yield AS_AT_FIRST
+
+
+def _declares(expected: ExpectedError, record: Record, line: ErrorLine) -> bool:
+    return (
+        expected.at_s <= line.at_s + line.uncertainty_s
+        and (expected.machines is None or line.machine in expected.machines)
+        and (expected.alarms is None or line.alarm in (None, *expected.alarms))
+        and bool(expected.pattern or line.alarm or expected.alarms is None)
+        and re.search(expected.pattern, line.full_text) is not None
+        and not is_over(record, line, expected.fault)
+        and (not expected.during_faults or in_fault(record, line))
+    )
+
+
+def _as_at_first_boot(record: Record, line: ErrorLine) -> bool:
+    """Return whether the kernel repeats what it says about this CPU at each boot or guest start."""
+    if line.alarm and not line.text.startswith("WARNING: CPU:"):
+        return False
+    same = key_of(line.who, line.text) in _of_first_boots(record)
+    return same and (at_boot(record, line) or (not line.alarm and at_guest_start(record, line)))
+
+
+@once
+def _of_first_boots(record: Record) -> set[str]:
+    return {key_of("kernel", text) for boot in record.of(FirstBoot) for text in boot.errors}
 
 
 def covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
@@ -129,10 +111,10 @@ def _logged_beside(record: Record, line: ErrorLine, pattern: str) -> bool:
     return any(re.search(pattern, f"{other.who}: {other.text}") for other in near)
 
 
-def _finding(same: Sequence[ErrorLine]) -> Finding:
+def _finding(rule: str, same: Sequence[ErrorLine], **facts: str | None) -> Finding:
     text, longest = same[0].text.strip(), LONGEST - len(f"{same[0].who}: ")
     return Finding(
-        rule="I9.line",
+        rule=rule,
         subject=same[0].who,
         from_s=same[0].at_s,
         until_s=same[-1].at_s,
@@ -140,5 +122,6 @@ def _finding(same: Sequence[ErrorLine]) -> Finding:
         facts={
             "machines": [*sorted({line.machine for line in same})],
             "text": text if len(text) <= longest else f"{text[:longest]}…",
+            **facts,
         },
     )

@@ -42,7 +42,7 @@ class HostLoad(Event):
     stalled_s: dict[str, float]
     """By node: longest period in which its processor was ready to run and did not run at all."""
     strangers: float
-    """Share of this machine's processors used by neither the lab nor the harness."""
+    """Share of this machine's CPUs that other programs used, as far as a node had to wait."""
     busiest: str = ""
     """Name of the process that took most of `strangers`, if that was looked for."""
     stolen: float

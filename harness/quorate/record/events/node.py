@@ -143,6 +143,14 @@ class JournalRead(Event):
     until_s: float
 
 
+class FirstBoot(Event):
+    """What the kernel of a healthy node had logged before the test. It depends on the CPU."""
+
+    kind: Literal["first_boot"] = "first_boot"
+    node: str
+    errors: tuple[str, ...]
+
+
 NodeEvent = (
     AgentStarted
     | StreamOpened
@@ -154,4 +162,5 @@ NodeEvent = (
     | ClockReading
     | JournalLine
     | JournalRead
+    | FirstBoot
 )

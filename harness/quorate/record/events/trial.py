@@ -6,6 +6,7 @@ from pydantic import AliasChoices, Field, JsonValue
 
 from quorate import former
 from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
+from quorate.record.expected_lines import Alarm
 
 
 class Watching(Part):
@@ -145,13 +146,17 @@ class ExpectedError(Event):
     """A pattern of log lines that this test, or a fault of it, expects from this moment on."""
 
     kind: Literal["expected_error"] = "expected_error"
-    pattern: str
-    """Regular expression, searched in `who: text`."""
+    pattern: str = ""
+    """Regular expression, searched in `who: text`. Without one, only the alarms are expected."""
+    alarms: tuple[Alarm, ...] | None = None
+    """The alarms that may be among the lines; None for any that the pattern finds."""
     why: str
     machines: tuple[str, ...] | None = None
     """The machines that may log them; None for any."""
     fault: str = ""
     """The fault that causes them. They are errors again when the cluster has got over it."""
+    during_faults: bool = False
+    """Whether they are expected only from the first fault until 120 s after the last lift."""
 
 
 class KnownGap(Event):

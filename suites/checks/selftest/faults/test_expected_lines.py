@@ -35,7 +35,9 @@ LINES = {
     "load": ("alpha", "kernel", "Out of memory: Killed process 812 (stress-ng-vm)"),
     "qemu": ("alpha", "kernel", "Out of memory: Killed process 812 (qemu-system-x86)"),
     "corosync": ("alpha", "systemd", "corosync.service: Failed with result 'signal'."),
-    "pacemaker": ("bravo", "pacemaker-controld", "   error: Lost connection to the CIB manager"),
+    "crit": ("alpha", "pacemaker-controld", "    crit: Lost connection to the CIB manager"),
+    "twice": ("alpha", "pacemaker-schedulerd", " error: web might be active on 2 nodes"),
+    "pacemaker": ("alpha", "pacemaker-controld", "   error: Lost connection to the CIB manager"),
     "promotion": (
         *("bravo", "drbd(drbd-web)"),
         "ERROR: web: Called drbdadm -c /etc/drbd.conf primary web",
@@ -90,18 +92,20 @@ HERE: list[tuple[Fault, str]] = [
     (ALL["second system disk of alpha failed"], "leg"),
     (FAILED_DISK, "reader"),
     (StalledReplica(PEER, GUEST), "peer"),
-]
-"""Lines that only this machine may log."""
-ANYWHERE: list[tuple[Fault, str]] = [
     (KilledProcess(HOST, "pacemaker-based"), "pacemaker"),
+    (KilledProcess(HOST, "pacemaker-attrd"), "crit"),
     (KilledProcess(HOST, "pacemaker-based"), "promotion"),
     (StoppedProcess(HOST, "corosync"), "promotion"),
     (RealTimeLoad(HOST), "promotion"),
+]
+"""Lines that only this machine may log."""
+ANYWHERE: list[tuple[Fault, str]] = [
     (FAILED_DISK, "replica"),
     (ALL["split brain of web"], "split brain"),
     (FaultyFenceAgent((HOST,), "refusing"), "fencing"),
 ]
 NOT_CAUSED: list[tuple[Fault, str]] = [
+    (KilledProcess(HOST, "pacemaker-attrd"), "twice"),
     (KernelCrash(HOST, "reset"), "panic"),
     (GuestStress(HOST, GUEST, "processor"), "guest's memory"),
     (Stress(HOST, "processors"), "load"),

@@ -35,7 +35,7 @@ def journals(
         lambda ask: Clock(float(ask()) - 100.0, 0.25, measured_s=100.0),
     )
     monkeypatch.setattr("quorate.observe.journals.lab_time.now_s", lambda: 90.0)
-    lab.shell.answer("^true$")
+    lab.shell.answer("^(true$|dmesg )")
     lab.shell.answer(TIME, f"{FIRST} {EPOCH_S + 100}\n")
     lab.shell.answer(BEGIN, f"{FIRST} {EPOCH_S + 100} {EPOCH_S + 10.5}\n")
     lab.shell.answer(READ, printed(FIRST, entry(11, **MARK)))

@@ -9,6 +9,7 @@ from quorate.record.boots import Life
 from quorate.record.events import (
     ClockReading,
     Failure,
+    FirstBoot,
     JournalLine,
     Kept,
     ObservationEnds,
@@ -166,3 +167,16 @@ def test_no_secret_gets_into_the_record(journals, lab, timeline):
     lab.shell.answer(READ, printed(FIRST, *entries), on="alpha")
     observe(journals)
     assert [text for _, _, _, text in lines(timeline)] == ["key [fence.key]"] * 2
+
+
+def test_the_errors_of_the_kernel_before_the_test_are_noted(journals, lab, timeline):
+    logged = [
+        "kern  :emerg : RDSEED32 is broken",
+        "kern  :warn  : WARNING: CPU: 0 PID: 1 at x",
+        "kern  :warn  : Call Trace:",
+        "daemon:err   : systemd[1]: not the kernel",
+    ]
+    lab.shell.answer("^dmesg ", "\n".join(2 * logged), on="alpha")
+    journals.start()
+    [noted] = timeline.of(FirstBoot)
+    assert noted.errors == ("RDSEED32 is broken", "WARNING: CPU: 0 PID: 1 at x")

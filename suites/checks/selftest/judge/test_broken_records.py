@@ -161,9 +161,9 @@ FAIL: dict[str, tuple[Case, str]] = {
         ),
         "I9: bravo",
     ),
-    "a severe line of a program nobody knows": (
-        lambda: with_events(journal(50, "bravo", "mydaemon", "it is over", priority=2)),
-        "I9: bravo: mydaemon",
+    "a severe line of Corosync": (
+        lambda: with_events(journal(50, "bravo", "corosync", "it is over", priority=2)),
+        "I9: bravo: corosync",
     ),
     "a guest's kernel died": (lambda: console("bravo-shop", "[  9.1] Kernel panic - dead"), "I9: "),
     "a lost write": (lambda: of_store("web.redis", in_store("web.redis")[:-9]), "lost"),

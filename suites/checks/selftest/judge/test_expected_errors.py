@@ -1,7 +1,7 @@
 """I9: what is expected turns no record red, in its moment."""
 
 import pytest
-from quorate.judge.invariants.log_errors import EXPECTED
+from quorate.judge.invariants.known_lines import EXPECTED
 from quorate.record.events import ClockReading, ConsoleLine, DomainChange, ExpectedError
 from quorate.record.expected_lines import Expected
 

@@ -123,7 +123,7 @@ BREACHES = {
             from_s=3,
             until_s=7,
             value=2,
-            facts={"machines": ["alpha", "bravo"], "text": "bad 3"},
+            facts={"machines": ["alpha", "bravo"], "text": "bad 3", "alarm": None},
         ),
     ),
     "a bystander without an answer": (

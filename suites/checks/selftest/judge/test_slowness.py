@@ -187,7 +187,7 @@ def test_a_write_is_slow_from_a_time_on_that_depends_on_the_machine(slower, outa
 @pytest.mark.parametrize(("slower", "expected"), [(1.7, Verdict.FAIL), (1.9, Verdict.INVALID)])
 def test_a_broken_promise_proves_nothing_on_a_machine_that_is_slower_still(slower, expected):
     """The cluster's own time-outs are fixed."""
-    late = line(at(40), "bravo", "pacemaker-based", "error: timed out", boot=boot_of("bravo"))
+    late = line(at(40), "bravo", "ping(ping)", "ERROR: timed out", boot=boot_of("bravo"))
     assert judge(real(slower, limit_s=55, also=(late,))).verdict is expected
 
 
