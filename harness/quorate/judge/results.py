@@ -5,6 +5,7 @@ from datetime import timedelta
 
 from pydantic import JsonValue
 
+from quorate.judge.measures.migration import in_force
 from quorate.judge.measures.outage import Outage, echoes, reads, writes
 from quorate.judge.measures.phases import phases
 from quorate.judge.measures.write_loss import losses, redundant_again, stores_of, writes_to
@@ -74,12 +75,13 @@ def counted(outages: Sequence[Outage]) -> list[Outage]:
 def _of_outages(
     record: Record, objective: OutageObjective, harmless: Harmless | None
 ) -> Iterator[Measured]:
-    guest = objective.guest
+    guest, (from_s, until_s) = objective.guest, in_force(record, objective)
 
     def against(rule: str, subject: str, outages: Sequence[Outage] | None) -> Measured:
         if outages is None:
             return _result(rule, subject, objective, None)
-        counting = [o for o in outages if harmless is None or not harmless(o)]
+        own = (o for o in outages if from_s < o.ended_s <= until_s)
+        counting = [o for o in own if harmless is None or not harmless(o)]
         return _against(objective, rule, subject, counting)
 
     if objective.service == "reads":

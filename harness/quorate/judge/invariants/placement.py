@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from itertools import pairwise
 
+from quorate.judge.measures.migration import old_host
 from quorate.judge.measures.spans import Process, awake, processes
 from quorate.record.boots import (
     AGENT,
@@ -44,7 +45,8 @@ def only_on_its_primary(record: Record) -> Iterator[Finding]:
     misplaced: dict[tuple[str, str], float] = {}
     for earlier, later in _consecutive(record):
         for guest in _without_primary(earlier) & _without_primary(later):
-            misplaced.setdefault((guest, earlier.node), earlier.at_s)
+            if old_host(record, guest, earlier.at_s) != earlier.node:
+                misplaced.setdefault((guest, earlier.node), earlier.at_s)
     for (guest, node), at_s in misplaced.items():
         yield _misplaced("I10.secondary", guest, node, at_s)
 

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
 from quorate.judge.measures.effects import active, can_disturb, can_stop, fenced_instead
+from quorate.judge.measures.migration import old_host
 from quorate.judge.measures.outage import reads, reboots, writes
 from quorate.judge.measures.spans import Process, processes
 from quorate.judge.measures.write_loss import stores_of
@@ -99,7 +100,7 @@ def _disturbances(record: Record, guest: str, process: Process) -> Iterator[tupl
         before = any(process.started_s <= sample.at_s < moment_s for sample in samples)
         if before and process.alive_at(moment_s):
             yield moment_s, "rebooted"
-    if process.ended_s is not None:
+    if process.ended_s is not None and not old_host(record, guest, process.ended_s):
         yield process.ended_s, "stopped"
 
 

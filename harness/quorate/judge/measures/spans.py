@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
+from quorate.judge.measures.migration import executing
 from quorate.record.boots import (
     AGENT,
     Life,
@@ -19,7 +20,7 @@ from quorate.record.boots import (
     samples_by_boot,
 )
 from quorate.record.events import NodeSample, PowerChange, ReplicaChange
-from quorate.record.power import SUSPENDED, power_loss_s, suspensions
+from quorate.record.power import SUSPENDED, Stretch, power_loss_s, suspensions
 from quorate.record.timeline import Record, once
 from quorate.storage import storage
 
@@ -87,8 +88,9 @@ def running(record: Record, guest: str) -> list[Span]:
             ]
             spans = [*_spans(record, life, signals, what=str(pid))]
             # None if the process was first seen after the report of the power loss.
-            found += [replace(s, first_s=min(started_s, s.first_s)) for s in spans[:1]]
-            found += spans[1:]
+            if spans:
+                spans[0] = replace(spans[0], first_s=min(started_s, spans[0].first_s))
+                found += _executing(record, guest, spans)
     return sorted(found, key=lambda span: span.first_s)
 
 
@@ -146,6 +148,15 @@ def awake(record: Record, span: Span) -> list[Span]:
             begin_s = halt.until_s
     rest = [replace(span, first_s=begin_s)] if begin_s < span.last_s else []
     return [*pieces, *rest] or [span]
+
+
+def _executing(record: Record, guest: str, spans: Sequence[Span]) -> Iterator[Span]:
+    """Yield the spans of one process, without the time that it waited in a live migration."""
+    whole = Stretch(spans[0].first_s, spans[-1].last_s)
+    from_s, until_s = executing(record, guest, spans[0].life, whole)
+    for span in spans:
+        if from_s <= span.last_s and span.first_s <= until_s:
+            yield replace(span, first_s=max(span.first_s, from_s), last_s=min(span.last_s, until_s))
 
 
 def _spans(

@@ -27,6 +27,7 @@ from quorate.record.events.machine import (
     PowerChange,
     PowerState,
 )
+from quorate.record.events.migration import MigrationStep
 from quorate.record.events.node import (
     AgentStarted,
     ClockReading,
@@ -75,7 +76,7 @@ from quorate.record.events.trial import (
 )
 
 AnyEvent = Annotated[
-    TrialEvent | ClientEvent | NodeEvent | MachineEvent | StateEvent,
+    TrialEvent | ClientEvent | NodeEvent | MachineEvent | StateEvent | MigrationStep,
     Field(discriminator="kind"),
 ]
 EVENT: TypeAdapter[Event] = TypeAdapter(AnyEvent)
@@ -112,6 +113,7 @@ __all__ = [
     "Kept",
     "KnownGap",
     "LossObjective",
+    "MigrationStep",
     "Moment",
     "NodeLoad",
     "NodeSample",

@@ -201,6 +201,8 @@ class OutageObjective(Event):
     """Limit for the number of other outages."""
     further_s: float = Field(ge=0)
     """Limit for the sum of the other outages."""
+    from_now: bool = False
+    """Whether it holds only from now until the next such one, and not for the whole test."""
 
 
 class LossObjective(Event):

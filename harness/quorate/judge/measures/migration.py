@@ -1,0 +1,41 @@
+"""Migrations: when a guest is outside the cluster, and which of two QEMU processes runs it."""
+
+from math import inf
+
+from quorate.record.boots import Life, life_of
+from quorate.record.events import DomainChange, MigrationStep, OutageObjective
+from quorate.record.power import Stretch
+from quorate.record.timeline import Record
+
+
+def old_host(record: Record, guest: str, moment_s: float) -> str | None:
+    """Return the node that stands for another host, if the guest was being migrated then."""
+    steps = [e for e in record.of(MigrationStep) if e.guest == guest and e.at_s <= moment_s]
+    return steps[-1].old_host if steps else None
+
+
+def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stretch:
+    """Return the part of a QEMU process's time in which it may have run the guest.
+
+    A live migration has two processes. The new one waits until libvirt resumes it. The old one is
+    paused before that, and stays so unless the migration fails.
+    """
+    from_s, until_s = process
+    own = (e for e in record.of(DomainChange) if e.guest == guest and life_of(e) == life)
+    changes = [e for e in own if from_s <= e.at_s <= until_s]
+    resumed_s = [e.at_s for e in changes if e.detail.startswith("Resumed ")]
+    if resumed_s and any(e.detail == "Started Migrated" for e in changes):
+        from_s = resumed_s[0]
+    paused_s = (e.at_s for e in changes if e.detail == "Suspended Migrated")
+    last_s = max(resumed_s, default=from_s)
+    return Stretch(from_s, next((at_s for at_s in paused_s if at_s >= last_s), until_s))
+
+
+def in_force(record: Record, objective: OutageObjective) -> Stretch:
+    """Return the period whose outages count for an objective, by the moment of their end."""
+    if not objective.from_now:
+        return Stretch(-inf, inf)
+    subject = objective.guest, objective.service
+    same = (e for e in record.of(OutageObjective) if (e.guest, e.service) == subject)
+    later_s = (e.at_s for e in same if e.from_now and e.at_s > objective.at_s)
+    return Stretch(objective.at_s, next(later_s, inf))

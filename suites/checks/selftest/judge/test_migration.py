@@ -1,0 +1,65 @@
+"""A migration breaks no invariant, and excuses nothing else."""
+
+import pytest
+from quorate.judge.invariants.fencing import nothing_before_fencing
+from quorate.judge.invariants.placement import only_on_its_primary
+from quorate.judge.invariants.relocation import bystanders_undisturbed
+from quorate.judge.invariants.single_copy import guest_never_twice
+from quorate.judge.objectives import measured
+from quorate.record.events import DomainChange, MigrationStep, OutageObjective
+
+from suites.checks.selftest.client_events import sample
+from suites.checks.selftest.node_events import node_samples
+from suites.checks.selftest.records import record
+
+CHECKS = (guest_never_twice, nothing_before_fencing, only_on_its_primary, bystanders_undisturbed)
+
+
+def libvirt(at_s, node, detail):
+    return DomainChange(
+        at_s=at_s, node=node, boot="1", guest="web", event="lifecycle", detail=detail
+    )
+
+
+def step(at_s, old_host="bravo", guest="web"):
+    return MigrationStep(at_s=at_s, guest=guest, step="step", old_host=old_host)
+
+
+LEAVES_LIVE = {
+    "step": step(2),
+    "old": [*node_samples(0, 20, "alpha", runs="web"), *node_samples(21, 30, "alpha")],
+    "new": node_samples(5, 30, "bravo", runs="web", primary="", born_s=4),
+    "started": libvirt(6, "bravo", "Started Migrated"),
+    "paused": libvirt(17, "alpha", "Suspended Migrated"),
+    "resumed": libvirt(18, "bravo", "Resumed Migrated"),
+}
+
+
+@pytest.mark.parametrize(
+    ("change", "broken"),
+    [
+        ({}, ""),
+        ({"paused": []}, "I1 I3"),
+        ({"resumed": libvirt(12, "bravo", "Resumed Unpaused")}, "I1 I3"),
+        ({"started": libvirt(6, "bravo", "Started Booted")}, "I1 I3"),
+        ({"again": libvirt(19, "alpha", "Resumed Migrated")}, "I1 I3"),
+        ({"step": step(2, guest="shop")}, "I10 I11"),
+        ({"step": step(2, old_host="alpha")}, "I10"),
+        ({"handed over": step(10, old_host=None)}, "I10 I11"),
+    ],
+)
+def test_only_a_true_migration_breaks_nothing(change, broken):
+    seen = record(*(LEAVES_LIVE | change).values())
+    assert {one.rule.split(".")[0] for check in CHECKS for one in check(seen)} == {*broken.split()}
+
+
+def test_each_stage_is_held_to_its_own_limit():
+    limits = {"guest": "web", "service": "reads", "further": 0, "further_s": 0, "from_now": True}
+    stages = [
+        OutageObjective(at_s=20, name="migration", longest_s=2, **limits),
+        OutageObjective(at_s=30, name="power cut", longest_s=9, **limits),
+    ]
+    silent = {*range(2, 15), 24, 25, *range(31, 38)}
+    reads = [sample(at_s, good=at_s not in silent) for at_s in range(45)]
+    results = measured(record(stages, reads))
+    assert [(round(one.value), one.met) for one in results] == [(3, False), (8, True)]
