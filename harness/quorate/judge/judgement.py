@@ -6,6 +6,7 @@ from pydantic import BaseModel, ConfigDict
 
 from quorate import former
 from quorate.judge.measures import outage, phases
+from quorate.judge.measures.at_stake import AtStake
 from quorate.judge.measures.performance import Performance
 from quorate.judge.measures.write_loss import Losses
 from quorate.judge.results import Measured
@@ -125,6 +126,10 @@ class Judgement(Part):
     """By node that a fault hit: seconds until the other nodes excluded it from the cluster."""
     acknowledged: dict[str, int] = {}
     """By store: number of acknowledged writes."""
+    at_stake: dict[str, AtStake] = {}
+    """By store: the writes that were acknowledged before the fault."""
+    remarks: dict[str, str] = {}
+    """By service: what else its client found at the end."""
     losses: dict[str, Losses | str] = {}
     """By store that was read at the end. A run of an earlier release has a sentence."""
     limits: tuple[Measured, ...] = ()

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from pydantic import JsonValue
 
 from quorate.judge.doubts.slowness import AROUND_S, allowance, slowness
-from quorate.judge.measures.outage import echoes, reads, writes
+from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.results import Harmless, Measured, Timed, counted, result_of_losses, results_of
@@ -16,6 +16,7 @@ from quorate.record.events import (
     RedundancyObjective,
 )
 from quorate.record.finding import Doubt, Finding
+from quorate.record.observers import terms_of
 from quorate.record.timeline import Record
 
 LAST_ASKED_S = 5.0
@@ -65,13 +66,14 @@ def unmeasured(record: Record) -> Iterator[Doubt]:
 
 def unended(record: Record) -> Iterator[Finding]:
     """Yield services that did not answer again by the end, with or without an objective."""
-    services = {(guest, "reads"): reads(record, guest) for guest in record.opened.guests}
+    services = {(one, "reads"): reads(record, one) for one in read_subjects(record)}
     services |= {(guest, "echoes"): echoes(record, guest) for guest in record.opened.guests}
     services |= {(store, "writes"): writes(record, store) for store in record.opened.stores}
     for (subject, service), outages in services.items():
+        asked_s = LAST_ASKED_S * terms_of(record, subject).patience
         for outage in counted(outages):
             # Of a client that died in an outage, nobody knows the end.
-            if not outage.over and record.observed_until_s - outage.ended_s <= LAST_ASKED_S:
+            if not outage.over and record.observed_until_s - outage.ended_s <= asked_s:
                 yield Finding(
                     rule=f"unended.{service}",
                     subject=subject,
@@ -128,7 +130,8 @@ def _period(record: Record, objective: Timed) -> tuple[float, ...]:
     if isinstance(objective, OutageObjective) and objective.service == "writes":
         found = [outage for store in stores_of(record, guest) for outage in writes(record, store)]
     else:
-        found = [*reads(record, guest), *echoes(record, guest)]
+        found = [outage for one in read_subjects(record, guest) for outage in reads(record, one)]
+        found += echoes(record, guest)
     if not found:
         return ()
     longest = max(found, key=lambda outage: outage.length)

@@ -6,14 +6,13 @@ from datetime import timedelta
 from pydantic import JsonValue
 
 from quorate.judge.measures.migration import in_force
-from quorate.judge.measures.outage import Outage, echoes, reads, writes
+from quorate.judge.measures.outage import Outage, echoes, read_samples, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
 from quorate.judge.measures.write_loss import losses, redundant_again, stores_of, writes_to
 from quorate.record.events import (
     LossObjective,
     OutageObjective,
     PhaseObjective,
-    Read,
     RedundancyObjective,
 )
 from quorate.record.finding import Finding
@@ -85,13 +84,15 @@ def _of_outages(
         return _against(objective, rule, subject, counting)
 
     if objective.service == "reads":
-        asked = any(sample.guest == guest for sample in record.of(Read))
-        result = against("limit.reads", guest, reads(record, guest) if asked else None)
-        yield result
+        results = [
+            against("limit.reads", one, reads(record, one) if read_samples(record, one) else None)
+            for one in read_subjects(record, guest)
+        ]
+        yield from results
         # Single echoes are lost without harm.
         long = [outage for outage in echoes(record, guest) if outage.length > LAST_REQUEST]
         by_echoes = against("limit.echoes", guest, long)
-        if result.met and not by_echoes.met:
+        if results[0].met and not by_echoes.met:
             yield by_echoes
         return
     stores = stores_of(record, guest)

@@ -15,10 +15,12 @@ from quorate.judge.invariants.log_errors import known_lines, new_lines
 from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Verdict
 from quorate.judge.known_gaps import closed, gap_of
 from quorate.judge.measures import outage
+from quorate.judge.measures.at_stake import at_stake
 from quorate.judge.measures.performance import performance
 from quorate.judge.measures.phases import detections_s, phases
 from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses, stores_read
 from quorate.record.events import Failure, Recovered, StoreRead, StoreUnread, Write
+from quorate.record.events.client import ServiceRemark
 from quorate.record.finding import Doubt, Finding
 from quorate.record.power import away
 from quorate.record.timeline import Damaged, Record, read
@@ -54,7 +56,10 @@ def judge(record: Record) -> Judgement:
         clock_rate=record.opened.clock_rate,
         fault_s=record.faults[0].at_s if record.faults else record.settled_s,
         invariants=_invariants(record, found),
-        reads={guest: _service(record, outage.reads(record, guest), guest) for guest in guests},
+        reads={
+            s: _service(record, outage.reads(record, s), guest_of(s))
+            for s in outage.read_subjects(record)
+        },
         connections={g: _plain(outage.connections(record, g)) for g in guests},
         echoes={g: _plain(outage.echoes(record, g)) for g in guests},
         writes={
@@ -63,6 +68,8 @@ def judge(record: Record) -> Judgement:
         },
         detections_s={node: round(time_s, 3) for node, time_s in detections_s(record).items()},
         acknowledged=_acknowledged(record, stores),
+        at_stake=at_stake(record),
+        remarks={e.service: e.text for e in record.of(ServiceRemark)},
         losses={e.store: losses(record, e.store) for e in record.of(StoreRead)},
         limits=tuple(objectives.measured(record)),
         performance=tuple(performance(record)),

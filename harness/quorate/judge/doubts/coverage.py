@@ -26,7 +26,7 @@ def holes(record: Record) -> Iterator[Doubt]:
             yield Doubt(rule="unseen.observer", subject=scope.name, blinds=(scope.name,))
     for scope in (scope for scope in OBSERVERS if scope.name in limits):
         for part in scope.parts(record):
-            yield from _of_part(record, scope, part, limits[scope.name])
+            yield from _of_part(record, scope, part, part.limits or limits[scope.name])
 
 
 def blind(event: Blind) -> Doubt:

@@ -22,6 +22,7 @@ from quorate.record.events import (
     Traces,
 )
 from quorate.record.finding import Doubt
+from quorate.record.observers import terms_of
 from quorate.record.timeline import Record
 
 LEAST_HZ = 0.5
@@ -67,20 +68,27 @@ def writes_at_stake(record: Record) -> Iterator[Doubt]:
 def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
     """Yield why too little was at stake in a store when the first fault came."""
     taken = acknowledgements(record, store, fault_s)
-    if (rate := rate_hz(record, store, fault_s)) < LEAST_HZ:
-        yield _of_store("unseen.few_writes", store, value=rate, limit=LEAST_HZ)
+    patience = terms_of(record, store).patience
+    least_hz, latest_s, slowest_s = (
+        LEAST_HZ / patience,
+        LATEST_WRITE_S * patience,
+        SLOWEST_S * patience,
+    )
+    if (rate := rate_hz(record, store, fault_s)) < least_hz:
+        yield _of_store("unseen.few_writes", store, value=rate, limit=least_hz)
         return
-    if (age_s := fault_s - max(at_s for at_s, _ in taken)) > LATEST_WRITE_S:
-        yield _of_store("unseen.old_write", store, value=age_s, limit=LATEST_WRITE_S)
-    if (usual_s := median(took_s for _, took_s in taken)) > SLOWEST_S:
-        yield _of_store("unseen.slow_writes", store, value=usual_s, limit=SLOWEST_S)
+    if (age_s := fault_s - max(at_s for at_s, _ in taken)) > latest_s:
+        yield _of_store("unseen.old_write", store, value=age_s, limit=latest_s)
+    if (usual_s := median(took_s for _, took_s in taken)) > slowest_s:
+        yield _of_store("unseen.slow_writes", store, value=usual_s, limit=slowest_s)
 
 
 def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
     """Yield if a store that worked got no write before a later fault. It may be out by then."""
     before = [write.acknowledged_s for write in writes_to(record, store) if write.at_s <= fault_s]
-    if before and before[-1] is not None and (age_s := fault_s - before[-1]) > IDLE_S:
-        yield _of_store("unseen.old_write", store, value=age_s, limit=IDLE_S)
+    idle_s = IDLE_S * terms_of(record, store).patience
+    if before and before[-1] is not None and (age_s := fault_s - before[-1]) > idle_s:
+        yield _of_store("unseen.old_write", store, value=age_s, limit=idle_s)
 
 
 def _of_store(rule: str, store: str, *, value: float, limit: float | None = None) -> Doubt:

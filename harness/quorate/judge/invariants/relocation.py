@@ -5,7 +5,7 @@ from functools import partial
 
 from quorate.judge.measures.effects import active, can_disturb, can_stop, fenced_instead
 from quorate.judge.measures.migration import old_host
-from quorate.judge.measures.outage import reads, reboots, writes
+from quorate.judge.measures.outage import read_subjects, reads, reboots, writes
 from quorate.judge.measures.spans import Process, processes
 from quorate.judge.measures.write_loss import stores_of
 from quorate.record.events import FaultInjecting, OutageObjective, Read
@@ -55,10 +55,10 @@ def no_failback(record: Record) -> Iterator[Finding]:
 def _unserved(record: Record, guest: str) -> Iterator[Finding]:
     """Yield long outages of a guest that runs on, if the test states no limit for the service."""
     limited = {(e.guest, e.service) for e in record.of(OutageObjective)}
-    services = {guest: ("reads", reads(record, guest))}
-    services |= {s: ("writes", writes(record, s)) for s in stores_of(record, guest)}
+    services = [(one, "reads", reads(record, one)) for one in read_subjects(record, guest)]
+    services += [(one, "writes", writes(record, one)) for one in stores_of(record, guest)]
     can = partial(can_disturb, guest=guest)
-    for subject, (service, outages) in services.items():
+    for subject, service, outages in services:
         if (guest, service) in limited:
             continue
         for outage in outages:

@@ -143,7 +143,7 @@ def _outages(record: Record, begin_s: float, end_s: float) -> Iterator[Finding]:
 
     A request that was sent just before a fault may be the first one without an answer.
     """
-    of = {(guest, "reads"): outage.reads(record, guest) for guest in record.opened.guests}
+    of = {(one, "reads"): outage.reads(record, one) for one in outage.read_subjects(record)}
     of |= {(store, "writes"): outage.writes(record, store) for store in record.opened.stores}
     for (subject, service), outages in of.items():
         lengths_s = [

@@ -6,6 +6,7 @@ from pydantic import AliasChoices, Field, JsonValue
 
 from quorate import former
 from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
+from quorate.record.events.client import Terms
 from quorate.record.expected_lines import Alarm
 
 
@@ -44,6 +45,8 @@ class Opened(Event):
     excuses nothing."""
     restored: bool = True
     """Whether the test began from a checkpoint. If not, the stores hold writes of earlier tests."""
+    services: dict[str, Terms] = Field(default_factory=dict)
+    """The stores that have a reader of their own, as `office.dns`, with their terms."""
     clock_rate: float | None = Field(default=None, gt=0)
     """The rate of the lab's clocks in this test. Records up to version 0.2.0 do not state it."""
     fail_on_new_lines: bool = True
