@@ -5,7 +5,7 @@ from math import ceil
 
 from quorate import Cluster
 from quorate.faults.operations import FAILED_FENCING
-from quorate.judge.timers import Timers
+from quorate.plan.timers import Timers
 
 FAILOVER = timedelta(seconds=45)
 """`failover_time` of the reference plan in emulation, where a guest starts within 28 s."""

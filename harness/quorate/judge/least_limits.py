@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from quorate.judge.limits import GuestObjective, HitLimits, Objectives
-from quorate.judge.timers import Timers
+from quorate.plan.timers import Timers
 
 Floor = tuple[str, float | None, float]
 """The key of a limit, its seconds, and the seconds that the timers alone can take."""

@@ -1,5 +1,6 @@
 """Tests of the verdict on the real lab: broken clusters and observers must be detected."""
 
+import os
 import subprocess
 import sys
 import threading
@@ -16,16 +17,18 @@ from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge_file
 
 STALL = timedelta(seconds=60)
-BUSY = "while True: pass"
+BUSY = f"import os\nwhile os.getppid() == {os.getpid()}: pass"
+LOOPS_PER_CPU = 6
 BUSY_FOR = timedelta(seconds=30)
 
 
 @contextmanager
-def busy_loops(number):
-    """Load this machine's processors until the stack is closed."""
+def busy_loops():
+    """Load this machine's CPUs until the stack is closed, so that the nodes have to wait."""
     with ExitStack() as loops:
-        for _ in range(number):
-            loop = subprocess.Popen([sys.executable, "-c", BUSY])
+        for _ in range(LOOPS_PER_CPU * os.cpu_count()):
+            # The scheduler shares the CPUs by session (sched(7)).
+            loop = subprocess.Popen([sys.executable, "-c", BUSY], start_new_session=True)
             loops.callback(loop.wait)
             loops.callback(loop.kill)
         yield loops
@@ -76,19 +79,19 @@ def test_a_killed_agent_and_a_cut_record_are_invalid(proof):
 
 
 def test_a_busy_machine_is_waited_for_before_and_named_during_a_fault(proof):
-    """Given a machine with four busy loops,
+    """Given a machine with many more busy loops than CPUs,
     when a test begins, then it waits until they end;
     when they run again during the fault, then the verdict names them and blames no cluster.
     """
     cluster = proof.cluster
-    with busy_loops(4) as loops:
+    with busy_loops() as loops:
         ending = threading.Timer(BUSY_FOR.total_seconds(), loops.close)
         ending.start()
         began_s = time.monotonic()
         proof.trial.begin()
         waited_s = time.monotonic() - began_s
     assert waited_s >= BUSY_FOR.total_seconds()
-    with proof.inject(PowerOff(cluster.arbitrator)), busy_loops(4):
+    with proof.inject(PowerOff(cluster.arbitrator)), busy_loops():
         cluster.wait_until(fenced(cluster.arbitrator))
         proof.trial.clients[proof.guest.name].wait_while_asking(timedelta(seconds=10))
     judgement = proof.judge_recovered()

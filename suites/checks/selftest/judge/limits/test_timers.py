@@ -7,9 +7,9 @@ import pytest
 from quorate.changes.change import BROKEN, load_change
 from quorate.judge import limits
 from quorate.judge.least_limits import too_low
-from quorate.judge.timers import Timers
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
+from quorate.plan.timers import Timers
 
 from suites.failover.test_slow_replication import delay_ms
 

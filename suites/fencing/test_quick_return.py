@@ -1,0 +1,28 @@
+"""A fenced node boots without the delay of a server's firmware, as a virtual one does."""
+
+import pytest
+from quorate import Fencing, fenced, nobody_fenced_but
+
+pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.returns]
+
+BOOT_AT_ONCE = "rm /etc/quorate-booted && sync"
+"""A node of the lab waits for `boot_delay_s` only if it has this file."""
+
+
+def test_guest_serves_again_when_its_fenced_node_returns_at_once(
+    cluster, guest, probe, bystander, inject, objectives
+):
+    """Given a data node that boots within seconds,
+    when it is fenced, so that it may be back before its guest has failed over,
+    then the guest serves again in time on either node, no acknowledged write is lost, and no other
+    node is fenced.
+    """
+    victim = cluster.host_of(guest)
+    probe.require(objectives.planned_move.hit)
+    bystander.require(objectives.power_cut.bystander)
+    cluster.target.shell.check(victim, BOOT_AT_ONCE)
+
+    with inject(Fencing(victim)):
+        cluster.wait_until(fenced(victim))
+        probe.wait_until_answered()
+        cluster.wait_until(nobody_fenced_but(victim))
