@@ -1,56 +1,53 @@
 """Commands for faults by hand: list, inject, lift."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import MISSING, Field, fields
-from typing import TYPE_CHECKING, Annotated, Any, get_args, get_origin
+from typing import TYPE_CHECKING, Annotated
 
 import typer
-from pydantic import ValidationError
 
+from quorate.cli.fault_words import KINDS, fault_of, meaning, usage, values
+from quorate.cli.help import App, Group
 from quorate.cli.lab_commands import load_plan
 from quorate.cli.options import LAB_DIR, LabDir, LabName, app
 from quorate.cli.output import write
 from quorate.errors import ClusterError, InputError, LabError, first_line
-from quorate.faults.catalogue import AnyFault, read_fault
 from quorate.faults.fault import Fault
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.state import State
-from quorate.plan.plan import Plan
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from quorate.faults.fault import Fault
     from quorate.lab.lab import Lab
 
-faults = typer.Typer(
-    help="Inject faults by hand into a lab that is up, and lift them.", no_args_is_help=True
+faults = App(
+    cls=Group,
+    help="Inject faults by hand into a lab that is up, and revert them.",
+    no_args_is_help=True,
 )
 app.add_typer(faults, name="fault")
 Words = Annotated[
     list[str], typer.Argument(help="A fault and its values, as in `fault list`. - is the default.")
 ]
-All = Annotated[bool, typer.Option("--all", help="Lift every fault in place.")]
+All = Annotated[bool, typer.Option("--all", help="Revert every fault in place.")]
 Name = Annotated[str | None, typer.Argument(help="A fault in place, as `quorate status` names it.")]
 
 
 @faults.command(name="list")
 def list_faults() -> None:
     """List all faults, with their values."""
-    from quorate.cli.fault_commands import KINDS, meaning, usage
 
     for kind in KINDS:
-        write(usage(kind), meaning(kind))
+        write(usage(kind), *meaning(kind).replace("\n\n", "\n").splitlines(), *values(kind))
 
 
 @faults.command()
 def inject(words: Words, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) -> None:
-    """Inject a fault, and prove that it bites.
+    """Inject a fault, and prove that it takes effect.
 
     It stays until `quorate fault lift`, for at most 30 minutes.
     """
-    from quorate.cli.fault_commands import fault_of
     from quorate.faults.expiry import Expiry
     from quorate.faults.inject import BITE
     from quorate.target.target import require
@@ -74,9 +71,9 @@ def lift(
     lab: LabName = "default",
     lab_dir: LabDir = LAB_DIR,
 ) -> None:
-    """Lift one fault in place, or all, the last one first.
+    """Revert one fault in place, or all, the last one first.
 
-    A killed test leaves its faults in place; this lifts them too.
+    A killed test leaves its faults in place; this reverts them too.
     """
     from quorate.faults.expiry import in_place
 
@@ -126,60 +123,3 @@ def _attached(state: State) -> Iterator["Lab"]:
             raise LabError(f"{error}; `quorate fault lift --all` lifts what is in place") from None
         finally:
             attached.close()
-
-
-WORDS = {"Value error, ": "", "Field required": "missing", "Input should be": "write"}
-KINDS: dict[str, type] = {kind.kind.replace("_", "-"): kind for kind in get_args(AnyFault)}
-
-
-def usage(name: str) -> str:
-    """Return the words of a kind of fault. Those in brackets may be left out."""
-    words = (
-        field.name.upper() if field.default is MISSING else f"[{field.name.upper()}]"
-        for field in _fields(name)
-    )
-    return " ".join([name, *words])
-
-
-def meaning(name: str) -> str:
-    """Return the first line of a fault's docstring."""
-    return (KINDS[name].__doc__ or "").partition("\n")[0]
-
-
-def fault_of(words: Sequence[str], plan: Plan) -> Fault:
-    """Return the fault of a kind and the values of its fields, in order.
-
-    A list has commas. A field with the word `-` has its default.
-
-    Raises:
-        InputError: the words are no fault of that plan; the message has the usage.
-    """
-    name, *values = words
-    if name not in KINDS:
-        raise InputError(f"no fault {name!r}; type `quorate fault list`")
-    known = _fields(name)
-    if len(values) > len(known):
-        raise InputError(f"too many words; write: quorate fault inject {usage(name)}")
-    given = [pair for pair in zip(known, values, strict=False) if pair[1] != "-"]
-    form = {field.name: _value(field, word) for field, word in given}
-    try:
-        return read_fault({"kind": name.replace("-", "_"), **form}, plan)
-    except ValidationError as error:
-        first = error.errors(include_url=False, include_context=False)[0]
-        reason = f"{first['loc'][1]}: {_plain(first['msg'])}"
-        raise InputError(f"{reason}; write: quorate fault inject {usage(name)}") from None
-
-
-def _plain(message: str) -> str:
-    """Return a message of pydantic in the words of this command line."""
-    for words, plain in WORDS.items():
-        message = message.replace(words, plain)
-    return message
-
-
-def _fields(name: str) -> list[Field[Any]]:
-    return [field for field in fields(KINDS[name]) if field.name != "kind"]
-
-
-def _value(field: Field[Any], word: str) -> Any:
-    return word.split(",") if get_origin(field.type) is tuple else word

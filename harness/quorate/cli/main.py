@@ -1,5 +1,6 @@
 """The entry point of `quorate`."""
 
+import gc
 import signal
 import sys
 from typing import NoReturn
@@ -11,8 +12,10 @@ def main() -> NoReturn:
     The imports take about a second. An interrupt ends the process silently meanwhile.
     """
     handler = signal.signal(signal.SIGINT, signal.SIG_DFL)
-    from quorate.cli.run import load, run
+    gc.disable()  # imports leave no garbage, and to search for it takes time
+    from quorate.cli.run import load_installed, run
 
-    load()
+    status = load_installed()
+    gc.enable()
     signal.signal(signal.SIGINT, handler or signal.default_int_handler)
-    sys.exit(run())
+    sys.exit(status or run())

@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 import typer
 
+from quorate.cli.help import App, Group
 from quorate.errors import Exit, InputError
 from quorate.paths import HOME, given_path
 
@@ -31,7 +32,7 @@ def new_file(option: str, text: str) -> Path:
     return file
 
 
-_NAME = typer.Option("--lab", envvar="QUORATE_LAB", help="Name of the lab.")
+_NAME = typer.Option("--lab", metavar="NAME", envvar="QUORATE_LAB", help="Name of the lab.")
 _LAB_DIR = typer.Option(
     envvar="QUORATE_LAB_DIR",
     parser=given_path,
@@ -46,12 +47,15 @@ _PLAN = typer.Option(
     show_default="fixtures/lab.yml",
     help="Plan of the lab.",
 )
-_PROFILE = typer.Option(help="Overlay the plan with a profile: a name, or a file.")
+_PROFILE = typer.Option(metavar="NAME", help="Overlay the plan with a profile: a name, or a file.")
 _SET = typer.Option("--set", metavar="KEY=VALUE", help="Override one setting of the plan.")
 _ACCEL = typer.Option(envvar="QUORATE_ACCEL", help="Acceleration of the nodes.")
 _NODE = typer.Argument(help="A node of the plan.", show_default=False)
 _COMMAND = typer.Argument(help="Command to run on the node. Default: a login shell.")
-_DISCARD = typer.Option("--discard", help="Delete the checkpoints too. The next start builds anew.")
+_DISCARD = typer.Option(
+    "--discard",
+    help="Delete the checkpoints too. The next start measures this machine and builds anew.",
+)
 _MOMENT = typer.Argument(help="RUN/TEST, as printed by the run.", show_default=False)
 _RUN = typer.Argument(help="Folder of a run.", show_default="reports/latest")
 _RUNS = typer.Argument(metavar="RUN", help="Folders of runs.", show_default=False)
@@ -87,8 +91,9 @@ Json = Annotated[bool, _JSON]
 Version = Annotated[bool, _VERSION]
 
 
-app = typer.Typer(
-    context_settings={"help_option_names": ["-h", "--help"]},
+app = App(
+    cls=Group,
+    context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
     pretty_exceptions_enable=False,
     rich_markup_mode=None,
 )
@@ -96,7 +101,10 @@ app = typer.Typer(
 
 @app.callback(invoke_without_command=True)
 def quorate(context: typer.Context, version: Version = False) -> None:
-    """Check a cluster's files, or control a lab. Suites run with pytest: pytest suites/failover"""
+    """Failover tests for small clusters with Pacemaker, DRBD and KVM.
+
+    `quorate COMMAND -h` has the options of a command, and an example.
+    """
     if version:
         import importlib.metadata  # no other call needs it
 

@@ -13,22 +13,34 @@ from quorate.errors import Exit, InputError, LabError, one_line
 
 MODULES = (
     "site_commands",
+    "rules_command",
     "change_commands",
     "fault_commands",
     "lab_commands",
     "night_commands",
+    "project_commands",
     "run_commands",
     "status_command",
 )
 """Each adds its commands to `app` when it is imported."""
 OF_SITE = {"check", "collect", "fence-peer", "rules"}
-"""Commands that need only the first module. To import the others takes longer than a check."""
+"""Commands that need only the first two modules. The others take longer than a check."""
 
 
 def load() -> None:
     """Import the commands."""
-    for name in MODULES[:1] if OF_SITE & {*sys.argv[1:2]} else MODULES:
+    for name in MODULES[:2] if OF_SITE & {*sys.argv[1:2]} else MODULES:
         import_module(f"quorate.cli.{name}")
+
+
+def load_installed() -> Exit:
+    """Import the commands. After `make check`, the help has only those that are installed."""
+    try:
+        load()
+    except ModuleNotFoundError as error:
+        if any(not word.startswith("-") for word in sys.argv[1:]):
+            return _explain(error)
+    return Exit.OK
 
 
 def run() -> int:
@@ -55,6 +67,9 @@ def _explain(error: Exception) -> Exit:
             return _print_error(Exit.USAGE, str(error))
         case LabError():
             return _print_error(Exit.LAB, str(error))
+        case ModuleNotFoundError(name=str(name)) if not name.startswith("quorate"):
+            way_out = "type `make tools`, or install Quorate with pip"
+            return _print_error(Exit.LAB, f"the Python library {name} is missing; {way_out}")
         case OSError():
             file = f"{error.filename}: " if error.filename else ""
             return _print_error(Exit.LAB, f"{file}{error.strerror or error}")

@@ -19,7 +19,7 @@ from quorate.site.against import Difference, compare, completed
 from quorate.site.check import STDIN, Checked, check, clusters
 from quorate.site.collect import UNREADABLE, fetch
 from quorate.site.read.files import ARCHIVE, Files
-from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
+from quorate.site.rules.catalogue import SEVERITIES
 from quorate.site.unchecked import named
 
 Level = Literal["error", "warning", "note", "upgrade", "never"]
@@ -128,13 +128,6 @@ def fence_peer(timeout: Annotated[int, _TIMEOUT] = 80) -> None:
     from quorate.site.fence_peer import wrapper  # a check starts sooner without Jinja
 
     write(wrapper(timeout))
-
-
-@app.command()
-def rules(names: Annotated[list[str] | None, typer.Argument(metavar="[RULE]...")] = None) -> None:
-    """Explain the rules of `quorate check`: these, or all."""
-    for rule in [*map(rule_named, names or RULES)]:
-        write("\n".join(line[2:] for line in report.explained(rule)))
 
 
 @app.command(no_args_is_help=True)

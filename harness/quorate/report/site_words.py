@@ -208,9 +208,14 @@ def actions(done: Sequence[Action]) -> Iterator[str]:
 
 def worsening(worse: Worse) -> Iterator[str]:
     """Yield the lines of a forecast that a change brings, then those that it takes away."""
-    before, after = [*outcome(worse.before)] if worse.before else [], [*outcome(worse.after)]
-    yield from (line for line in after if line not in (*before, NOTHING_RUNS))
-    yield from (f"Before: {line}" for line in before if line not in (*after, NOTHING_RUNS))
+    before, after = _telling(worse.before), _telling(worse.after)
+    yield from (line for line in after if line not in before)
+    yield from (f"Before: {line}" for line in before if line not in after)
+
+
+def _telling(forecast: Forecast | None) -> list[str]:
+    lines = outcome(forecast) if forecast else ()
+    return [line for line in lines if line != NOTHING_RUNS and not line.endswith(": enough")]
 
 
 def old_findings(difference: Difference) -> Iterator[str]:

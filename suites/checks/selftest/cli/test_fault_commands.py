@@ -1,7 +1,7 @@
 """Faults by hand: words become a fault, it stays in place after its process, and is lifted."""
 
 import pytest
-from quorate.cli.fault_commands import KINDS, fault_of, meaning, usage
+from quorate.cli.fault_words import KINDS, fault_of, meaning, usage
 from quorate.errors import Exit, InputError
 from quorate.faults.expiry import in_place
 from quorate.faults.links import CarrierLoss

@@ -1,0 +1,105 @@
+"""A fault as words of the command line: its usage, its values, and how they are read."""
+
+import inspect
+from collections.abc import Iterator, Sequence
+from dataclasses import MISSING, Field, fields
+from typing import Annotated, Any, Literal, get_args, get_origin
+
+from pydantic import TypeAdapter, ValidationError
+
+from quorate.errors import InputError
+from quorate.faults.catalogue import AnyFault, read_fault
+from quorate.faults.fault import Fault
+from quorate.plan import references
+from quorate.plan.plan import NETWORKS, Plan
+
+NAMED: list[tuple[object, str]] = [
+    (references.Node, "a node"),
+    (references.Guest, "a guest"),
+    (references.Network, " | ".join(NETWORKS)),
+    (references.Name, "a name"),
+    (references.AbsolutePath, "an absolute path"),
+]
+WORDS = {"Value error, ": "", "Field required": "missing", "Input should be": "write"}
+KINDS: dict[str, type] = {kind.kind.replace("_", "-"): kind for kind in get_args(AnyFault)}
+
+
+def usage(name: str) -> str:
+    """Return the words of a kind of fault. Those in brackets may be left out."""
+    words = (
+        field.name.upper() if field.default is MISSING else f"[{field.name.upper()}]"
+        for field in _fields(name)
+    )
+    return " ".join([name, *words])
+
+
+def meaning(name: str) -> str:
+    """Return what a fault does."""
+    return (inspect.getdoc(KINDS[name]) or "").partition("\n\nExample:")[0]
+
+
+def values(name: str) -> Iterator[str]:
+    """Yield what each word of a fault may be, unless its name says it."""
+    for field in _fields(name):
+        allowed, default = _allowed(field.type), field.default
+        if isinstance(default, tuple):
+            default = ",".join(map(str, default))
+        if default not in (MISSING, None, ""):
+            allowed += f" (default: {default})"
+        if allowed != f"a {field.name}":
+            yield f"{field.name.upper()}: {allowed}"
+
+
+def _allowed(kind: Any) -> str:
+    if words := next((words for known, words in NAMED if kind == known), ""):
+        return words
+    origin, inner = get_origin(kind), get_args(kind)
+    if origin is Literal:
+        return " | ".join(f'"{one}"' if " " in str(one) else str(one) for one in inner)
+    if origin is tuple:
+        return f"{_allowed(inner[0])}; several with commas"
+    if origin not in (None, Annotated):  # it may be None
+        return _allowed(inner[0])
+    schema = TypeAdapter(kind).json_schema()
+    if {"minimum", "maximum"} <= schema.keys():
+        return f"{schema['minimum']} to {schema['maximum']}"
+    return {"string": "a text", "boolean": "true | false"}.get(schema["type"], "a number")
+
+
+def fault_of(words: Sequence[str], plan: Plan) -> Fault:
+    """Return the fault of a kind and the values of its fields, in order.
+
+    A list has commas. A field with the word `-` has its default.
+
+    Raises:
+        InputError: the words are no fault of that plan; the message has the usage.
+    """
+    name, *rest = words
+    if name not in KINDS:
+        raise InputError(f"no fault {name!r}; type `quorate fault list`")
+    known = _fields(name)
+    if len(rest) > len(known):
+        raise InputError(f"too many words; write: quorate fault inject {usage(name)}")
+    given = [pair for pair in zip(known, rest, strict=False) if pair[1] != "-"]
+    form = {field.name: _value(field, word) for field, word in given}
+    try:
+        return read_fault({"kind": name.replace("-", "_"), **form}, plan)
+    except ValidationError as error:
+        first = error.errors(include_url=False, include_context=False)[0]
+        reason = f"{first['loc'][1]}: {_plain(first['msg'])}"
+        raise InputError(f"{reason}; write: quorate fault inject {usage(name)}") from None
+
+
+def _plain(message: str) -> str:
+    """Return a message of pydantic in the words of this command line."""
+    for words, plain in WORDS.items():
+        message = message.replace(words, plain)
+    return message
+
+
+def _fields(name: str) -> list[Field[Any]]:
+    return [field for field in fields(KINDS[name]) if field.name != "kind"]
+
+
+def _value(field: Field[Any], word: str) -> Any:
+    return word.split(",") if get_origin(field.type) is tuple else word

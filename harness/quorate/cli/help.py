@@ -1,0 +1,111 @@
+"""The help of `quorate`: commands in groups, plain usage, and an example for each."""
+
+import re
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+import typer
+from typer.core import TyperCommand, TyperGroup
+
+Function = TypeVar("Function", bound=Callable[..., Any])
+GROUPS = {
+    "Check your own cluster (no lab, no root)": ("check", "collect", "rules", "fence-peer"),
+    "Run tests in the lab": ("doctor", "init", "test", "gate", "night"),
+    "Read the results": ("list", "report", "compare", "judge", "accept"),
+    "Use the lab by hand": ("up", "status", "ssh", "fault", "thaw", "down"),
+}
+EXAMPLES = (
+    "check cluster/ --page check.html",
+    "check new.xml --against cluster/",
+    "collect root@node1 root@node2",
+    "rules fence-race I5",
+    "fence-peer > fence-peer",
+    "doctor",
+    "init my-cluster",
+    "test failover -m quick",
+    "gate corosync.token_ms=1000 -- -m quick",
+    "night --until 06:00",
+    "list",
+    "report reports/latest --page report.html",
+    "compare reports/BEFORE reports/AFTER",
+    "judge reports/latest",
+    "accept reports/latest",
+    "up --profile debian-12",
+    "status",
+    "ssh alpha crm_mon -1",
+    "fault list",
+    "fault inject power-off alpha",
+    "fault lift --all",
+    "thaw RUN/TEST",
+    "down",
+)
+"""A new command needs one here, and a place in a group."""
+VALUES = {"str": "TEXT", "int": "NUMBER", "float": "NUMBER"}
+
+
+class Command(TyperCommand):
+    """A command whose help names no type of Python."""
+
+    def collect_usage_pieces(self, ctx: Any) -> list[str]:
+        """Return the words after the command's name."""
+        arguments = (one for one in self.get_params(ctx) if one.param_type_name == "argument")
+        return [
+            "[OPTIONS]",
+            *(_name(one) if one.required else f"[{_name(one)}]" for one in arguments),
+        ]
+
+    def format_options(self, ctx: Any, formatter: Any) -> None:
+        """Write the arguments, the options and the examples."""
+        arguments, options = [], []
+        for one in self.get_params(ctx):
+            if (record := one.get_help_record(ctx)) is None:
+                continue
+            text = re.sub(r"default: \((.*?)\)", r"default: \1", record[1])
+            text = re.sub(r"x>=(\d+)", r"at least \1", text.replace("<=x<=", " to "))
+            if one.param_type_name == "argument":
+                arguments.append((_name(one), text.removesuffix("[required]").strip()))
+            else:
+                options.append((re.sub(r"<(?:list\[)?([\w|-]+).*>", _value, record[0]), text))
+        _section(formatter, "Arguments", arguments)
+        _section(formatter, "Options", options)
+        calls = (f"quorate {example}" for example in EXAMPLES)
+        own = [(call, "") for call in calls if f"{call} ".startswith(f"{ctx.command_path} ")]
+        _section(formatter, "Example", own)
+
+
+class Group(TyperGroup):
+    """A list of commands, each with its whole first sentence."""
+
+    def format_commands(self, ctx: Any, formatter: Any) -> None:
+        """Write the commands, by their groups."""
+        left = {
+            name: " ".join((one.help or "").partition("\n\n")[0].split())
+            for name, one in self.commands.items()
+            if not one.hidden
+        }
+        for title, names in () if ctx.parent else GROUPS.items():
+            _section(formatter, title, [(f"{n:10}", left.pop(n)) for n in names if n in left])
+        _section(formatter, "Commands", [*left.items()])
+
+
+class App(typer.Typer):
+    """Commands with this help."""
+
+    def command(self, name: str | None = None, **settings: Any) -> Callable[[Function], Function]:
+        """Return the decorator that adds a command."""
+        return super().command(name, cls=Command, **settings)
+
+
+def _section(formatter: Any, title: str, rows: list[tuple[str, str]]) -> None:
+    if rows:
+        with formatter.section(title):
+            formatter.write_dl(rows)
+
+
+def _name(argument: Any) -> str:
+    name: str = (argument.metavar or argument.name).strip("[].").upper()
+    return name if argument.nargs == 1 else f"{name}..."
+
+
+def _value(found: re.Match[str]) -> str:
+    return found[1] if "|" in found[1] else VALUES.get(found[1], found[1].upper())

@@ -1,0 +1,55 @@
+"""`quorate rules`: the rules of a check, and the invariants of a test."""
+
+import inspect
+import re
+from contextlib import suppress
+from typing import Annotated
+
+import typer
+
+from quorate.cli.options import app
+from quorate.cli.output import write
+from quorate.errors import InputError
+from quorate.report.site_check import explained
+from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
+
+_NAMES = typer.Argument(metavar="RULE", help="A rule, such as fence-race, or an invariant: I5.")
+_ALL = typer.Option("--all", help="Explain all rules of `quorate check`.")
+
+
+@app.command()
+def rules(
+    names: Annotated[list[str] | None, _NAMES] = None, every: Annotated[bool, _ALL] = False
+) -> None:
+    """List the rules of a check and the invariants of a test, or explain some."""
+    if names or every:
+        write("\n\n".join(map(_explanation, names or RULES)))
+        return
+    width = max(map(len, RULES))
+    for severity in SEVERITIES:
+        own = (rule for rule in RULES.values() if rule.severity == severity)
+        write(f"{severity}:", *(f"{rule.name:{width}}  {rule.title}" for rule in own))
+    with suppress(ModuleNotFoundError):  # `make check` installs no judge
+        from quorate.judge.invariants.catalogue import CATALOGUE
+
+        write("invariants of each test:", *(f"{one.number:4} {one.sentence}" for one in CATALOGUE))
+    write("\n`quorate rules NAME` explains one.")
+
+
+def _explanation(name: str) -> str:
+    if invariant := re.fullmatch(r"(I\d+)(\..*)?", name.upper()):
+        return _invariant(invariant[1])
+    return "\n".join(line[2:] for line in explained(rule_named(name)))
+
+
+def _invariant(number: str) -> str:
+    from quorate.judge.invariants.catalogue import CATALOGUE, unknown_numbers
+
+    if unknown := unknown_numbers([number]):
+        raise InputError(unknown)
+    lines = []
+    for one in (one for one in CATALOGUE if one.number == number):
+        text = (inspect.getdoc(one.check) or "").removeprefix(f"{number}: ")
+        lines.append(f"invariant: {one.sentence} [{number}]")
+        lines += [f"  {line}" for line in (text[:1].upper() + text[1:]).splitlines() if line]
+    return "\n".join(lines)
