@@ -53,6 +53,11 @@ forecast: tools ## hold the forecast of `quorate check` against ten faults on th
 servers: ready ## each service's client against its real server on loopback (root, no lab)
 	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
 
+docs: ready ## build the manual as a site with search, in build/docs; a dead link fails
+	@$(PIP) --no-build-isolation --editable '.[docs]'
+	$(BIN)/mkdocs build
+	@echo "To read it, type: $(BIN)/mkdocs serve"
+
 pages: tools ## open each kind of page in Chromium, which must be installed
 	@$(PIP) --no-build-isolation --editable '.[pages]'
 	$(BIN)/pytest suites/checks/pages -m slow $(ARGS)
@@ -60,7 +65,7 @@ pages: tools ## open each kind of page in Chromium, which must be installed
 installed: ready ## install Quorate with pip, and run a suite outside this checkout
 	$(BIN)/pytest suites/checks/installed -m slow -s $(ARGS)
 
-kvm-proof: ready ## run suites/smoke under KVM, in an emulated hypervisor (10 minutes or more)
+kvm-proof: ready ## check the lab on an emulated host with KVM and AppArmor (minutes; ARGS=--whole-lab)
 	$(BIN)/python -m suites.checks.kvm_proof $(ARGS)
 
 mutants: ready-dev ## check that self-tests detect one in ten mutations of the judge (minutes)
@@ -123,4 +128,4 @@ check-host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help check check-host servers failover tools test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help check check-host servers docs failover tools test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

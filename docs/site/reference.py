@@ -1,0 +1,149 @@
+"""The reference pages of the manual, as Markdown, from the source."""
+
+import ast
+import inspect
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+import quorate
+import typer
+from quorate.cli import fault_words
+from quorate.cli.help import GROUPS
+from quorate.cli.options import app
+from quorate.cli.run import load
+from quorate.judge.invariants.catalogue import CATALOGUE
+from quorate.paths import FIXTURES
+from quorate.pytest_plugin.options import MARKS
+from quorate.report.site_check import measured
+from quorate.site.rules.catalogue import RULES, SEVERITIES
+from ruamel.yaml import YAML
+
+Schema = dict[str, Any]
+
+
+def commands() -> Iterator[str]:
+    """Commands"""
+    load()
+    top = typer.main.get_command(app)
+    context = typer.Context(top, info_name="quorate", terminal_width=88, **top.context_settings)
+    for title, names in GROUPS.items():
+        yield f"## {title}"
+        for name in names:
+            yield from _help(top.commands[name], context)
+
+
+def _help(command: Any, parent: typer.Context) -> Iterator[str]:
+    context = typer.Context(command, parent, command.name)
+    yield f"### {context.command_path}\n\n```text\n{command.get_help(context)}\n```"
+    for inner in getattr(command, "commands", {}).values():
+        yield from _help(inner, context)
+
+
+def faults() -> Iterator[str]:
+    """Faults"""
+    yield "Import a fault from `quorate`. Its arguments are those of its command, in lower case."
+    for name, kind in sorted(fault_words.KINDS.items()):
+        yield f"## {kind.__name__}"
+        yield _markdown(inspect.getdoc(kind))
+        yield f"By hand: `quorate fault inject {fault_words.usage(name)}`"
+        yield "\n".join(f"- {line}" for line in fault_words.values(name))
+
+
+def conditions() -> Iterator[str]:
+    """Conditions and triggers"""
+    public = {name: getattr(quorate, name) for name in sorted(quorate.__all__)}
+    for kind in (quorate.Condition, quorate.Trigger):
+        yield f"## {kind.__name__}s\n\n{_markdown(inspect.getdoc(kind))}"
+        for name, one in public.items():
+            returns = (
+                inspect.get_annotations(one).get("return") if inspect.isfunction(one) else None
+            )
+            if returns in (kind, kind.__name__):
+                yield _function(name, one)
+
+
+def fixtures() -> Iterator[str]:
+    """Fixtures and marks"""
+    yield "## Fixtures"
+    for file in sorted(FIXTURES.glob("*.py")):
+        for one in ast.parse(file.read_text(encoding="utf-8")).body:
+            if any("fixture" in ast.unparse(mark) for mark in getattr(one, "decorator_list", ())):
+                yield f"### {one.name}\n\n{_markdown(ast.get_docstring(one))}"
+    for fixture, kind in (("cluster", quorate.Cluster), ("probe", quorate.GuestClient)):
+        yield f"## Methods of `{fixture}`"
+        for name, one in vars(kind).items():
+            if inspect.isfunction(one) and one.__doc__ and not name.startswith("_"):
+                yield _function(f"{fixture}.{name}", one)
+    yield "## Marks"
+    yield "\n".join("- `{}`: {}".format(*mark.split(": ", 1)) for mark in MARKS)
+
+
+def rules() -> Iterator[str]:
+    """Rules and invariants"""
+    yield "## Invariants of each test"
+    yield "\n".join(f"- **{one.number}**: {one.sentence}" for one in CATALOGUE)
+    for severity in SEVERITIES:
+        yield f"## Rules of a check: {severity}"
+        for rule in (rule for rule in RULES.values() if rule.severity == severity):
+            yield f"### {rule.name}\n\n**{rule.title}** {rule.consequence}"
+            yield f"Instead: {rule.instead}"
+            yield from (f"Measured: [{s.title}](../findings.md#{s.anchor})" for s in measured(rule))
+
+
+def plan() -> Iterator[str]:
+    """Keys of a plan"""
+    schema = json.loads((FIXTURES / "lab.schema.json").read_text(encoding="utf-8"))
+    text = (FIXTURES / "lab.yml").read_text(encoding="utf-8")
+    rows = _keys(schema, schema["$defs"], (), YAML(typ="safe").load(text))
+    yield "Set a key in [a plan or a profile](../plans.md), or with `--set KEY=VALUE`."
+    yield "\n".join(("| key | values | in the reference plan |", "|---|---|---|", *rows))
+    yield f"## The reference plan\n\nIts comments give the reasons.\n\n```yaml\n{text}```"
+
+
+def _keys(schema: Schema, known: Schema, path: tuple[str, ...], value: Any) -> Iterator[str]:
+    schema = _resolved(schema, known)
+    inner = dict(schema.get("properties", {}))
+    for each in (schema.get("additionalProperties"), *schema.get("patternProperties", {}).values()):
+        if isinstance(each, dict):
+            inner["NAME"] = each
+    for name, one in inner.items():
+        yield from _keys(one, known, (*path, name), (value or {}).get(name))
+    if not inner:
+        shown = "" if value is None else f"`{json.dumps(value)}`".replace('"', "")
+        yield f"| `{'.'.join(path)}` | {_values(schema, known)} | {shown} |"
+
+
+def _resolved(schema: Schema, known: Schema) -> Schema:
+    schema = schema.get("anyOf", [{}])[0] | schema
+    return known.get(schema.get("$ref", "").rpartition("/")[2], {}) | schema
+
+
+def _values(schema: Schema, known: Schema) -> str:
+    if "enum" in schema:
+        return ", ".join(f"`{one}`" for one in schema["enum"])
+    if "items" in schema and "description" not in schema:
+        return f"a list: {_values(_resolved(schema['items'], known), known)}"
+    return " ".join(schema.get("description", schema.get("type", "")).split())
+
+
+def _function(name: str, function: Any) -> str:
+    given = inspect.signature(function).parameters.values()
+    plain = [one.replace(annotation=one.empty) for one in given if one.name != "self"]
+    return (
+        f"### {name}\n\n`{name}{inspect.Signature(plain)}`\n\n{_markdown(inspect.getdoc(function))}"
+    )
+
+
+def _markdown(docstring: str | None) -> str:
+    """Return a docstring whose indented sections are blocks of code."""
+    return re.sub(r"(?m)^\w+:\n", "\\g<0>\n", docstring or "")
+
+
+def pages() -> dict[str, str]:
+    """Return each page by its path. Its title is the docstring of its function."""
+    return {
+        f"reference/{page.__name__}.md": "\n\n".join((f"# {page.__doc__}", *page())) + "\n"
+        for page in (commands, faults, conditions, fixtures, rules, plan)
+    }

@@ -1,0 +1,69 @@
+"""What `quorate` says about itself: its help, its rules, its faults, and the reference pages."""
+
+import re
+import runpy
+import shlex
+
+import pytest
+import quorate as q
+import typer
+from quorate.cli import run
+from quorate.cli.fault_words import values
+from quorate.cli.help import EXAMPLES, GROUPS
+from quorate.cli.options import app
+from quorate.errors import Exit
+from quorate.paths import CHECKOUT
+from quorate.site.rules.catalogue import RULES
+
+
+@pytest.fixture(scope="module")
+def reference():
+    return runpy.run_path(str(CHECKOUT / "docs/site/reference.py"))["pages"]()
+
+
+def test_each_command_has_a_group_a_whole_line_and_an_example_that_it_accepts(quorate):
+    assert "..." not in quorate("--help").out.partition("\n")[2]
+    commands = typer.main.get_command(app).commands
+    visible = {name for name, one in commands.items() if not one.hidden}
+    assert {name for names in GROUPS.values() for name in names} == visible
+    assert {example.split()[0] for example in EXAMPLES} == visible
+    for name, *words in (shlex.split(example.partition(">")[0]) for example in EXAMPLES):
+        command = commands[name].commands[words.pop(0)] if name == "fault" else commands[name]
+        command.make_context(name, words)
+
+
+def test_no_help_names_a_type_of_python(reference):
+    helps = reference["reference/commands.md"]
+    assert "Usage: quorate check [OPTIONS] PATH...\n" in helps
+    assert "Example:\n  quorate fault lift --all\n" in helps
+    assert re.findall(r"<\w.*>|\{.*\}|\[\[.*", helps) == []
+
+
+def test_the_reference_has_each_public_function_and_fault(reference):
+    headings = {*re.findall(r"(?m)^##+ (.*)", "\n".join(reference.values()))}
+    functions = {name for name in q.__all__ if name.islower()}
+    assert {*functions, *RULES, "PowerOff", "inject", "cluster.wait_until"} - headings == set()
+    assert "| `drbd.protocol` | `A`, `B`, `C` | `C` |" in reference["reference/plan.md"]
+
+
+def test_rules_are_listed_by_lines_and_invariants_are_explained(quorate):
+    assert {*RULES, "I5"} <= {*re.findall(r"(?m)^  (\S+) ", quorate("rules").out)}
+    assert quorate("rules", "--all").out.count("Instead:") == len(RULES)
+    assert "acknowledged write" in quorate("rules", "i5").out
+    quorate("rules", "I99").refuses("no invariant I99")
+
+
+def test_a_fault_lists_its_values():
+    assert [*values("dropped-traffic")] == [
+        "NETWORKS: mgmt | backplane | lan; several with commas (default: backplane,lan)",
+        "WAY: both | in | out (default: both)",
+        "PEER: a node",
+        "PORTS: 1 to 65535; several with commas",
+        "PERCENT: 1 to 100 (default: 100)",
+    ]
+
+
+def test_without_the_libraries_of_the_lab_there_is_help_and_a_way_out(quorate, monkeypatch):
+    monkeypatch.setattr(run, "load", lambda: __import__("a_library_of_the_lab"))
+    assert quorate("--help").code == Exit.OK
+    quorate("list").refuses("type `make tools`", Exit.LAB)
