@@ -25,7 +25,7 @@ class Site:
         self.files = files
         self.read = Configuration(files)
         self.unread, self.failed = self.read.unread, self.read.failed
-        self.unchecked: list[str] = []
+        self.unchecked = self.read.unchecked
         """What could not be done, each with the way out."""
         self.cibs = self.read.cibs
         self.cib = self.cibs[0] if self.cibs else Cib(etree.Element("cib"), files.name, whole=False)

@@ -7,13 +7,14 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 PACKAGES = {"crm": "crmsh", "drbdadm": "drbd-utils"}
 """All others are in pacemaker-cli-utils."""
 DEADLINE_S = 120
 DRBD_VERSIONS = ("8.4.11", "9.0.0", "8.3.16")
+NO_REFUSAL = re.compile(r"^WARNING|deprecated|first used here|missing section 'on|no host section")
 
 
 class Failed(Exception):
@@ -53,18 +54,15 @@ def verify(cib: bytes) -> list[str]:
     return re.findall(r"\berror: +(.+)", done.stderr.decode(errors="replace"))
 
 
-def drbd_refusal(text: str, host: str) -> tuple[int, str] | None:
-    """Return the line and the words of a syntax error, if no version of drbdadm reads a text."""
-    errors = []
+def drbd_complaints(text: str, host: str) -> Iterator[list[tuple[int, str]]]:
+    """Yield what each version of drbdadm refuses in a text, by line. It may quote secrets."""
     for version in DRBD_VERSIONS:
-        command = [find("drbdadm"), "-c", "input", "dump-xml"]
+        command = [find("drbdadm"), "-c", "input", "dump"]
         given = f"global {{ usage-count no; disable-ip-verification; }} {text}".encode()
         done, _ = _run(command, given, __DRBD_NODE__=host, DRBD_DRIVER_VERSION_OVERRIDE=version)
-        found = re.search(r"input:(\d+): (Parse error|.*out of range)", str(done.stderr))
-        if not found:
-            return None
-        errors.append((int(found[1]), "range" if "range" in found[2] else "syntax"))
-    return max(errors)
+        said = done.stderr.decode(errors="replace") if done.returncode else ""
+        found = re.findall(r"^\S*input:(\d+): (.*(?:\n(?!\S*input:).*)?)", said, re.MULTILINE)
+        yield [(int(line), words) for line, words in found if not NO_REFUSAL.search(words)]
 
 
 def _run(

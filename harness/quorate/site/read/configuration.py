@@ -1,58 +1,155 @@
 """The files of a site, each read by the reader of its kind."""
 
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from copy import deepcopy
+from functools import partial
 from typing import TypeVar
 
 from lxml import etree
 
 from quorate.site import tools
-from quorate.site.read import crm_text, sections, xml
+from quorate.site.read import crm_text, edits, sections, xml
 from quorate.site.read.cib import Cib, score
-from quorate.site.read.corosync import Corosync
+from quorate.site.read.corosync import Corosync, name_of
+from quorate.site.read.draft import Draft, Step
+from quorate.site.read.drbd_files import with_loose_lines
 from quorate.site.read.files import Files
-from quorate.site.read.source import Place, Remark, Source, Unreadable
+from quorate.site.read.joined import Part, finished, join
+from quorate.site.read.membership import Membership
+from quorate.site.read.pcs import text as pcs_text
+from quorate.site.read.script import Script
+from quorate.site.read.source import PACEMAKER, Place, Remark, Source, Unreadable
 
 T = TypeVar("T")
+SHOWN = {"crm_config": {"properties"}, "resources": {"resources", "devices"}}
 
 
 class Configuration:
     """What the files say, and what could not be read."""
 
     def __init__(self, files: Files) -> None:
-        self._files = files
+        self._files, self._sources = files, [*files.sources]
+        self._other_lines = {name: [*lines] for name, lines in files.other_lines.items()}
         self.unread: list[Remark] = []
         """Lines and files that make no sense."""
         self.failed: list[str] = []
         """Files that may be right, but whose program is missing or gave no result."""
-        self.cibs = sorted(self._each("cib", _cib), key=_age, reverse=True)
+        self.unchecked: list[str] = []
+        self.in_vain: list[Remark] = []
+        """Commands of pcs that do not reach the cluster."""
+        self.crmsh = crm_text.Parser()
+        self.cibs: list[Cib] = []
         """Each copy of Pacemaker's configuration, the best first."""
-        self.cibs += self._each("crm", lambda source: crm_text.read(source, self.unread))
-        self.corosyncs = [*map(Corosync, self._each("corosync", self._sections))]
-        self.drbd_files = [*self._each("drbd", self._sections)]
-        self.definitions = [*self._each("guest", xml.Guest)]
+        self.has_all_resources = True
+        parts = self._parts()
+        self.corosyncs = [*map(Corosync, self._each(self._sections, "corosync"))]
+        self.cibs.sort(key=_age, reverse=True)
+        if parts:
+            self._join(parts)
+        self.drbd_files = with_loose_lines([*self._each(self._sections, "drbd")])
+        self.definitions = [*self._each(xml.Guest, "guest")]
+        self.unchecked += [_left_out(*each) for each in self._other_lines.items() if each[1]]
 
-    def _each(self, kind: str, read: Callable[[Source], T]) -> Iterator[T]:
-        for source in self._files.of(kind):
-            try:
-                yield read(source)
-            except Unreadable as error:
-                self.unread.append(Remark(Place(source.name), str(error)))
-            except tools.Failed as error:
-                self.failed.append(f"{source.name}: {error}")
+    @contextmanager
+    def _reading(self, source: Source) -> Iterator[None]:
+        try:
+            yield
+        except Unreadable as error:
+            self.unread.append(Remark(Place(source.name), str(error)))
+        except tools.Failed as error:
+            self.failed.append(f"{source.name}: {error}")
+
+    def _each(self, read: Callable[[Source], T], *kinds: str) -> Iterator[T]:
+        for source in self._sources:  # a script adds those that it writes
+            if source.kind in kinds:
+                with self._reading(source):
+                    yield read(source)
 
     def _sections(self, source: Source) -> sections.Entry:
         return sections.parse(source, self.unread)
 
+    def _parts(self) -> list[Part]:
+        """All steps are collected before the first is followed, so that crmsh starts only once."""
+        parts = []
+        for source, steps in [*self._each(lambda one: (one, self._steps(one)), *PACEMAKER)]:
+            with self._reading(source):
+                parts += [Part.of(source, steps)] if steps else []
+        return parts
 
-def _cib(source: Source) -> Cib:
-    root = xml.parse(source)
+    def _steps(self, source: Source) -> list[Step]:
+        if source.kind == "crm":
+            return self.crmsh.steps(source.name, crm_text.statements(source.text))
+        if source.kind == "pcs":
+            return [Step(Place(source.name), "the text", partial(pcs_text.read, source))]
+        if source.kind == "pcs-script":
+            script = Script(source, self.crmsh)
+            self._sources += script.written
+            self._other_lines.setdefault(source.name, []).extend(script.others)
+            self.in_vain += script.in_vain
+            if not script.steps and len(self._sources) == 1:
+                raise Unreadable("none of its commands configures a cluster; add `pcs cluster cib`")
+            return script.steps
+        tops = xml.parse_all(source)
+        if tops[0].tag in ("cib", "configuration"):
+            self.cibs += [_cib(top, source.name) for top in tops]
+            return []
+        return [Step(xml.place_of(source.name, one), "XML", partial(_insert, one)) for one in tops]
+
+    def _join(self, parts: list[Part]) -> None:
+        """Parts beside a CIB change it. The other nodes' copies of it are then not compared."""
+        base = self.cibs[0] if self.cibs else None
+        before = etree.tostring(base.root) if base else b""
+        drafts = join(parts, base)
+        self._follow(drafts[0].membership)
+        members = [name_of(node) for one in self.corosyncs[:1] for node in one.nodes]
+        self.has_all_resources = "resources" in drafts[0].shown
+        for number, draft in enumerate(drafts):
+            self.unread += draft.problems
+            if base and not number:
+                if etree.tostring(base.root) != before:
+                    self.cibs = [finished(draft, members)]
+            elif draft.root.find("configuration/*/*") is not None:
+                self.cibs.append(finished(draft, members))
+
+    def _follow(self, membership: Membership) -> None:
+        """Take from pcs what no file of Corosync or SBD says."""
+        if membership.sbd and not self._files.of("sbd"):
+            self._files.sources.append(membership.sbd)
+        files = [one.file for one in self.corosyncs]
+        if not files and membership.changes:
+            files = [membership.as_file()]
+            if not files[0]["totem"]:
+                self.unchecked.append("Rings and the token: add /etc/corosync/corosync.conf")
+        elif membership.is_change:
+            for file in files:
+                membership.apply(file)
+        elif membership.changes:
+            file = membership.changes[0][1].place.file
+            self.unchecked.append(f"What {file} says of Corosync: {files[0].place.file} counts")
+        self.corosyncs = [*map(Corosync, files)]
+
+
+def _left_out(file: str, numbers: list[int]) -> str:
+    lines = [*map(str, sorted({*numbers}))]
+    more = f" and {len(lines) - 12} more" if lines[12:] else ""
+    which = f"{'Lines' if lines[1:] else 'Line'} {', '.join(lines[:12])}{more}"
+    return f"{which} of {file}: neither configuration nor a command of pcs or crmsh"
+
+
+def _insert(element: xml.Element, draft: Draft) -> None:
+    edits.insert(draft, deepcopy(element))
+    draft.shown |= SHOWN.get(element.tag, {element.tag})
+
+
+def _cib(root: xml.Element, file: str) -> Cib:
     if root.tag == "configuration":
         root, configuration = etree.Element("cib"), root
         root.append(configuration)
-    if root.find("configuration") is None:
+    if root.find("configuration/*/*") is None:
         raise Unreadable("it has no configuration; save the output of `cibadmin -Q`")
     before_1_0 = root.find("configuration//attributes") is not None
-    return Cib(root, source.name, whole=not before_1_0)
+    return Cib(root, file, whole=not before_1_0)
 
 
 def _age(cib: Cib) -> tuple[int, ...]:

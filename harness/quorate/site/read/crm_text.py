@@ -1,19 +1,25 @@
-"""The text of `crm configure show`, or a script for crm, as a CIB with the text's line numbers."""
+"""The text of `crm configure show`, or a script for crm, as steps with the text's line numbers."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Sequence
+from functools import partial
 from typing import NamedTuple
 
 from lxml import etree
 
 from quorate.site import tools
-from quorate.site.read.cib import CONTAINERS, Cib
-from quorate.site.read.source import Place, Remark, Source
+from quorate.site.read import crm_commands, edits
+from quorate.site.read.draft import LAST_LINE, Draft, NotUnderstood, Step
+from quorate.site.read.source import Place, Remark
 from quorate.site.read.xml import Element
 
-COMMAND = re.compile(r"^(sudo\s+)?(crm(\s+-\w+)*(\s+|$))?(conf(igure)?(\s+|$))?")
+COMMAND = re.compile(r"^(sudo\s+)?(crm(\s+-[\w-]*)*(\s+|$))?(conf(igure)?(\s+|$))*")
 NO_SETTING = re.compile(
-    r"(commit|show|verify|end|up|cd|exit|quit|bye|edit|cib|resource|status|EOF)(\s|$)|<<|$"
+    r"(commit|show|verify|end|up|back|cd|exit|quit|bye|edit|cib|status|help|save|refresh|ptest|ra"
+    r"|simulate|graph|history|options|upgrade|schema|validate.all|get.property|cibstatus|EO[FLT]|END"
+    r"|cluster (start|stop|restart|status|enable|disable)|node (show|status|list|fence|clearstate)"
+    r"|resource (status|show|list|cleanup|refresh|reprobe|restart|failcount|(un)?trace|locate"
+    r"|scores|constraints|operations|secret|promote|demote)|load update -)(\s|$)|<<|$"
 )
 KEYWORD = re.compile(
     r"(commit\s*$|(primitive|group|clone|ms|master|location|coll?ocation|order|property|node"
@@ -21,18 +27,11 @@ KEYWORD = re.compile(
 )
 PART = re.compile(r"(params|meta|op|utilization|attributes|rule)\s|[\w-]+=")
 """Lines that continue a statement, also if a mail or a web page has lost the backslash."""
-SECTIONS = {
-    "cluster_property_set": "crm_config",
-    "node": "nodes",
-    **dict.fromkeys(("primitive", "template", *CONTAINERS), "resources"),
-    **dict.fromkeys(("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"), "constraints"),
-    **dict.fromkeys(("acl_role", "acl_target", "acl_group", "acl_user"), "acls"),
-    "tag": "tags",
-    "alert": "alerts",
-}
-EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration></cib>"
-LAST_LINE = 65534
-"""lxml can set no higher line number."""
+SHOWN = re.compile(
+    r"(primitive|group|clone|ms|master|location|coll?ocation|order|node|modgroup|resource)"
+    r" [\w.-]{1,50}(?= |$)|(property|rsc_\w+|op_defaults|fencing_topology|rename|set|load)\b"
+)
+"""As much of a statement as a message may quote. The rest may be secret."""
 
 
 class Statement(NamedTuple):
@@ -47,11 +46,11 @@ class Statement(NamedTuple):
         return COMMAND.sub("", " ".join(self.lines.values()))
 
 
-def statements(source: Source) -> list[Statement]:
+def statements(text: str, first_line: int = 1) -> list[Statement]:
     """Return the statements as their author meant them."""
     found: list[Statement] = []
     goes_on = False
-    for number, line in enumerate(map(str.strip, source.text.split("\n")), start=1):
+    for number, line in enumerate(map(str.strip, text.split("\n")), start=first_line):
         if line and not line.startswith("#"):
             if not found or KEYWORD.match(line) or not (goes_on or PART.match(line)):
                 found.append(Statement({}, goes_on and number - 1 in found[-1].lines))
@@ -59,25 +58,51 @@ def statements(source: Source) -> list[Statement]:
     return found
 
 
-def read(source: Source, unread: list[Remark]) -> Cib:
-    """Return the CIB. Add to `unread` what crmsh does not understand.
+class Parser:
+    """Collects the statements of all files, and gives them to crmsh when the first is needed."""
 
-    Raises:
-        tools.Failed: crmsh is not installed, for instance.
-    """
-    root, problems = etree.fromstring(EMPTY), []
-    wanted = [one for one in statements(source) if not NO_SETTING.match(one.text)]
-    for statement, xml in zip(wanted, tools.crmsh([one.text for one in wanted]), strict=True):
-        if not (xml and _add(root[0], _numbered(etree.fromstring(xml), statement))):
-            begin = " ".join(statement.text.partition("=")[0].split()[:2])  # the rest may be secret
-            place = Place(source.name, min(statement.lines))
-            problems.append(Remark(place, f"crmsh does not understand `{begin[:60]} …`"))
-    complete = all([*_nest(root)]) and not problems
-    for number, element in enumerate(root.iterfind("configuration/*//*")):
-        if not {"id", "id-ref"} & {*element.attrib}:
-            element.set("id", element.get("uname") or f"{element.tag}-{number}")
-    unread += problems
-    return Cib(root, source.name, whole=complete and root.find(".//crm_config/*") is not None)
+    def __init__(self) -> None:
+        self.swallowed: list[Remark] = []
+        """The lines whose backslash joins the next statement to them."""
+        self._waiting: list[str] = []
+        self._xml: dict[str, str] = {}
+
+    def steps(self, file: str, found: Sequence[Statement]) -> list[Step]:
+        """Return what statements do. A step raises `tools.Failed` if crmsh is not installed."""
+        steps, level = [], ""
+        for one in found:
+            place, text = Place(file, min(one.lines)), one.text
+            if one.swallowed:
+                before = Place(file, place.line - 1)
+                self.swallowed.append(Remark(before, f"it swallows `{text.split()[0]}`"))
+            if text in ("resource", "node", "up", "end", "back", "cd", "cd ..", ""):
+                level = f"{text} " if text in ("resource", "node") else ""
+            elif not (NO_SETTING.match(text) or NO_SETTING.match(level + text)):
+                steps.append(self._step(place, level + text, one))
+        return steps
+
+    def _step(self, place: Place, text: str, statement: Statement) -> Step:
+        label = f"`{shown[0]} …`" if (shown := SHOWN.match(text)) else "this line"
+        if crm_commands.CHANGE.match(text):
+            return Step(place, label, partial(crm_commands.change, text))
+        self._waiting.append(statement.text)
+        return Step(place, label, partial(self._define, statement))
+
+    def _define(self, statement: Statement, draft: Draft) -> None:
+        if self._waiting:
+            self._xml.update(zip(self._waiting, tools.crmsh(self._waiting), strict=True))
+            self._waiting = []
+        if not (xml := self._xml[statement.text]):
+            raise NotUnderstood("is not understood by crmsh")
+        element = _numbered(etree.fromstring(xml), statement)
+        if element.tag == "op":  # the statement `monitor`
+            draft.child(draft.find(element.attrib.pop("rsc", "")), "operations").append(element)
+            draft.mark(element, draft.place.line)
+        else:
+            edits.insert(draft, element)
+        draft.shown |= {"node": {"nodes"}, "cluster_property_set": {"properties"}}.get(
+            element.tag, set()
+        )
 
 
 def _numbered(top: Element, statement: Statement) -> Element:
@@ -95,36 +120,3 @@ def _numbered(top: Element, statement: Statement) -> Element:
         )
         element.sourceline = min(lines[element], LAST_LINE)  # type: ignore[assignment]
     return top
-
-
-def _add(configuration: Element, element: Element) -> bool:
-    """Put an element in its place. A later option comes first, because it overrides."""
-    if element.tag == "op":  # the statement `monitor`
-        name = element.attrib.pop("rsc", "")
-        owners = [one for one in configuration.iter("primitive") if one.get("id") == name]
-        for owner in owners:
-            _child(owner, "operations").append(element)
-        return bool(owners)
-    section = _child(configuration, SECTIONS.get(element.tag, element.tag))
-    overrides = section.tag in ("crm_config", "rsc_defaults", "op_defaults")
-    for one in [element] if element.tag in SECTIONS else [*element]:
-        section.insert(0 if overrides else len(section), one)
-    return True
-
-
-def _child(parent: Element, tag: str) -> Element:
-    found = parent.find(tag)
-    return etree.SubElement(parent, tag) if found is None else found
-
-
-def _nest(root: Element) -> Iterator[bool]:
-    """Move each resource into its group or clone. Yield whether it was there."""
-    free = {one.get("id"): one for one in root.iterfind("configuration/resources/*")}
-    for parent in [*free.values()]:
-        for reference in parent.findall("crmsh-ref"):
-            child = free.pop(reference.get("id"), None)
-            if child is None or child in reference.iterancestors():
-                reference.tag = "resource_ref"
-                yield False
-            else:
-                parent.replace(reference, child)

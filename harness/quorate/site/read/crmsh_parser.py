@@ -18,7 +18,8 @@ OPERATION = "id name interval timeout role on-fail start-delay enabled requires 
 STARTS = ("subprocess.Popen", "os.system", "os.exec", "os.posix_spawn", "os.fork")
 
 
-def _agent(text: str) -> tuple[str, ...] | None:
+def agent_of(text: str) -> tuple[str, ...] | None:
+    """Return the class, provider and type of an agent, whose first two may be left out."""
     *before, name = text.split(":")
     if before in ([], ["ocf"]):
         usual = "linbit" if name == "drbd" else "heartbeat"
@@ -48,7 +49,7 @@ def _parser() -> Any:
         rsc_order_kinds=lambda: ["Optional", "Mandatory", "Serialize"],
         op_attributes=lambda: [*OPERATION.split(), "description", "interval-origin"],
         node_type_optional=lambda: True,
-        class_provider_type=_agent,
+        class_provider_type=agent_of,
     )
     return parse
 

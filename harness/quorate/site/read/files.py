@@ -15,7 +15,8 @@ from pathlib import Path
 from typing import IO, Any
 
 from quorate.errors import InputError
-from quorate.site.read.source import Source, decode, kind_of
+from quorate.site.read import kinds, paste
+from quorate.site.read.source import Source, decode
 
 HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
 """Bytes: those that tell a file's kind, the limit for a file, and for all that are kept. The CIB of
@@ -25,10 +26,11 @@ PACKED: dict[str, Callable[..., Any]] = {".gz": gzip.open, ".bz2": bz2.open, ".x
 ASIDE = re.compile(
     r"(\.(log|raw|sig|last|bak|old|orig|example|sample|dpkg-\w+|rpm\w+|md|rst|html|py|ya?ml|gz|bz2|xz)"
     r"|~)$|\.example\.|(^|/)(var/log|usr|pengine|sos_commands/(?!pacemaker|virsh|systemd)\w+)/"
-    r"|(^|/)drbd_info\.txt$"
+    r"|(^|/)drbd_info\.txt$|(^|/)(README|\.\w+_history)[^/]*$|sos_commands/\w+/pcs_(?!config$)"
 )
 """Logs, earlier versions, documents, and crm_report's mix of DRBD's state and settings. They are
 read only if the user names them."""
+OF_REPORT = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
 FOREIGN = "no part of a cluster's configuration"
 DAMAGE = (OSError, EOFError, RuntimeError, zlib.error, lzma.LZMAError)
 
@@ -42,6 +44,9 @@ class Files:
     skipped: dict[str, list[str]] = field(default_factory=dict)
     """By the reason."""
     damaged: list[str] = field(default_factory=list)
+    other_lines: dict[str, list[int]] = field(default_factory=dict)
+    """The lines of each file that are no configuration, such as the sentences of a mail."""
+    _promised: dict[str, str] = field(default_factory=dict)
     _size: int = 0
 
     def of(self, *kinds: str) -> list[Source]:
@@ -93,25 +98,61 @@ class Files:
         """Add what was found below another path."""
         self.sources += other.sources
         self.damaged += other.damaged
+        self.other_lines |= other.other_lines
         for why, names in other.skipped.items():
             self.skipped.setdefault(why, []).extend(names)
 
     def read(self, name: str, stream: IO[bytes]) -> None:
         """Keep a file if it is part of a cluster."""
         head = stream.read(HEAD)
-        if not (kind := kind_of(name, decode(head))):
-            self.skip(name)
-        elif kind == "pcs":
-            self.skip(name, "no program reads the text of pcs; type `pcs cluster cib > cib.xml`")
-        elif name.endswith((".j2", ".erb")):
-            self.skip(name, "a template; check the file that is made from it")
+        text = decode(head)
+        if name.endswith((".j2", ".erb", ".epp", ".pp")) or kinds.MANIFEST.search(text):
+            self.skip(name, "a template or a manifest; check the files that are made from it")
+        elif "\0" in text or (len(head) == HEAD and not _is_promising(name, text)):
+            self.pass_over(name, text)
         elif len(data := head + stream.read(LARGEST)) > LARGEST:
             self.damaged.append(f"{name}: more than {LARGEST >> 20} MiB; is it a log?")
         else:
-            self.sources.append(Source(name, kind, decode(data)))
-            self._size += len(data)
+            self._keep(name, text if data == head else decode(data))
         if self._size > ALTOGETHER:
             raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
+
+    def _keep(self, name: str, text: str) -> None:
+        kind = kinds.by_name(name, kinds.BY_NAME)
+        found = paste.Split([Source(name, kind, text)], []) if kind else paste.split(name, text)
+        if found.sources:
+            self.sources += found.sources
+            self.other_lines[name] = found.others
+            self._size += len(text)
+        elif found.has_status:
+            self.skip(name, "a status, not the configuration; type `pcs cluster cib > cib.xml`")
+        else:
+            self.pass_over(name, text)
+
+    def pass_over(self, name: str, text: str) -> None:
+        """Note a file without a configuration. That is an error if it was meant to have one."""
+        expected = "cib" if kinds.FAILURE.match(text) else kinds.by_name(name, kinds.EXPECTED)
+        is_empty = not text.strip()
+        is_comment = not is_empty and not re.sub("#.*", "", text).strip()
+        is_meant = is_empty and (name == self.name or name.endswith((".xml", "config.txt")))
+        what = "it is empty" if is_empty else "it has no configuration that can be read"
+        way_out = "save the output of `cibadmin -Q`" if expected == "cib" else "copy it again"
+        self.skip(name)
+        if is_meant or (expected and not (is_comment and expected == "drbd")):
+            self._promised[name] = f"{name}: {what}; {way_out}"
+
+    def finish(self) -> None:
+        """Report the files that lack their content. crm_report leaves such ones beside its CIB."""
+        with_cib = {Path(one.name).parent for one in self.of("cib")}
+        for name, message in self._promised.items():
+            path = Path(name)
+            if not (path.parent in with_cib and re.fullmatch(OF_REPORT, path.name)):
+                self.damaged.append(message)
+
+
+def _is_promising(name: str, head: str) -> bool:
+    named = kinds.by_name(name, kinds.BY_NAME | kinds.EXPECTED)
+    return bool(named or paste.split(name, head).sources)
 
 
 def find(path: Path) -> Files:
@@ -125,16 +166,22 @@ def find(path: Path) -> Files:
     found = Files(str(path))
     if not path.is_dir():
         _file(found, path)
-        return found
+    else:
+        _folder(found, path)
+    found.finish()
+    return found
+
+
+def _folder(found: Files, path: Path) -> None:
     for folder, below, names in os.walk(path, onerror=lambda e: found.damaged.append(str(e))):
         below[:] = sorted(name for name in below if not name.startswith("."))
         for file in (Path(folder, name) for name in sorted(names)):
             aside = ASIDE.search(str(file.relative_to(path))) and not ARCHIVE.search(file.name)
-            if aside or not os.path.isfile(file):  # noqa: PTH113
+            is_lost = not os.path.exists(file) and kinds.by_name(file.name, kinds.EXPECTED)  # noqa: PTH110
+            if aside or not (os.path.isfile(file) or is_lost):  # noqa: PTH113
                 found.skip(str(file))
             else:
                 _file(found, file)
-    return found
 
 
 def _file(found: Files, file: Path) -> None:

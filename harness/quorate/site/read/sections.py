@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from quorate.site.read.source import Place, Remark, Source, Unreadable
 
 DEEPEST = 20
-TOKEN = re.compile(r'#.*|"(?:[^"\\\n]|\\.)*"|[{};]|[^\s{};"#]+')
+TOKEN = re.compile(r'#.*|"(?:[^"\\\n]|\\[\s\S])*"|[{};]|[^\s{};"#]+|"')
 Token = tuple[int, str]
 """Its line and its text."""
 
@@ -26,7 +26,9 @@ class Entry:
     entries: list["Entry"] = field(default_factory=list)
     is_section: bool = False
     written: str = ""
-    """Its name and its value, with their quotes."""
+    """Its name and its value, with their quotes. For Corosync, with a comment in the line."""
+    is_ended: bool = True
+    """Whether DRBD's semicolon follows it."""
 
     def __bool__(self) -> bool:
         return bool(self.name)
@@ -60,13 +62,15 @@ def parse(source: Source, unread: list[Remark]) -> Entry:
         Unreadable: its sections are nested too deeply.
     """
     opened, words, first = [Entry(source.kind, Place(source.name))], list[str](), 1
-    for line, token in _of_corosync(source.text) if source.kind == "corosync" else _of_drbd(source):
+    tokens = _of_corosync(source, unread) if source.kind == "corosync" else _of_drbd(source)
+    for line, token in tokens:
         if token not in ("{", "}", ";"):
             first = first if words else line
             words.append(token)
             continue
-        name, value = "".join(words[:1]), " ".join(word.strip('"') for word in words[1:])
-        entry = Entry(name, Place(source.name, first), value, written=" ".join(words))
+        value = " ".join(word.strip('"') for word in words[1:] if word[0] != "#")
+        entry = Entry("".join(words[:1]), Place(source.name, first), value)
+        entry.written, entry.is_ended = " ".join(words), token != "}"
         opened[-1].entries += [entry] if words else []
         words.clear()
         if token == "{":
@@ -78,20 +82,32 @@ def parse(source: Source, unread: list[Remark]) -> Entry:
             unread.append(Remark(Place(source.name, line), "this brace closes no section"))
         if opened[DEEPEST:]:
             raise Unreadable(f"more than {DEEPEST} sections are open in line {line}; close them")
-    unread += [Remark(entry.place, f"{entry.name} has no closing brace") for entry in opened[1:]]
-    unread += [Remark(Place(source.name, first), f"{word} has no end") for word in words[:1]]
+    unread += [Remark(entry.place, "this section has no closing brace") for entry in opened[1:]]
+    unread += [Remark(Place(source.name, first), "this line has no end") for _ in words[:1]]
     return opened[0]
 
 
 def _of_drbd(source: Source) -> Iterator[Token]:
-    for number, line in enumerate(source.text.split("\n"), start=1):
-        yield from ((number, token) for token in TOKEN.findall(line) if token[0] != "#")
+    """A backslash may continue a string in the next line."""
+    line, at = 1, 0
+    for token in TOKEN.finditer(source.text):
+        line, at = line + source.text.count("\n", at, token.start()), token.start()
+        if token[0][0] != "#":
+            yield line, token[0].replace("\\\n", "")
 
 
-def _of_corosync(text: str) -> Iterator[Token]:
+def _of_corosync(source: Source, unread: list[Remark]) -> Iterator[Token]:
     """Yield the tokens that DRBD's syntax would have. A colon stays in the name of a section."""
-    for number, line in enumerate(text.split("\n"), start=1):
-        for before, brace in re.findall(r"([^{}]*)([{}]?)", line.partition("#")[0]):
-            parts = [before] if brace == "{" else before.split(":", 1)
-            end = brace or (";" if ":" in before else "")
-            yield from ((number, word.strip()) for word in (*parts, end) if word.strip())
+    for number, line in enumerate(source.text.split("\n"), start=1):
+        code, comment, _ = line.partition("#")
+        for before, brace in re.findall(r"([^{}]*)([{}]?)", code):
+            if brace == "{":
+                words = [before, brace]
+            elif ":" in before:
+                words = [*before.split(":", 1), comment, brace or ";"]
+            else:
+                words = [brace]
+                if before.strip():
+                    wanted = "this line is neither `key: value` nor `section {`"
+                    unread.append(Remark(Place(source.name, number), wanted))
+            yield from ((number, word.strip()) for word in words if word.strip())

@@ -1,4 +1,4 @@
-"""A file of a site, and its kind. The content decides, because people name files freely."""
+"""A file of a site, as text."""
 
 import codecs
 import re
@@ -9,34 +9,17 @@ from typing import NamedTuple
 PACEMAKER = ("cib", "crm", "pcs", "pcs-script")
 CONFIGURATIONS = (*PACEMAKER, "corosync", "drbd", "guest")
 """The kinds of files that are worth a check on their own."""
-PROMPT = re.compile(
-    r"^(?:crm\([^)\n]*\)\w*#|\[\S+@[^]\n]*\][#$]|[\w.@-]+:[~/]\S* ?[#$]|\$ )"
-    r" ?(?:sudo )?",
-    re.MULTILINE,
-)
 NUMBER = re.compile(r"^ *\d+(?:[:.|]?[\t ]|[:|]|$)", re.MULTILINE)
-COLOUR = re.compile(r"\x1b(?:\[[\d;]*[mK]|\(B)")
-BY_NAME = {
-    "hosts": r"hosts(\.txt)?",
-    "lvm": r"lvm(local)?\.conf",
-    "network": r"interfaces|interfaces\.d/[^/]+|[^/]+\.netdev|ifcfg-[^/]+",
-    "sbd": r"sbd",
-    "units": r"systemctl_show[^/]*",
-    "meminfo": r"proc/meminfo",
-    "min_ttl": r"min_ttl_ms",
-    "missing": r"missing-handlers\.txt",
-    "unreadable": r"unreadable\.txt",
-    "ignore": r"\.quorate-ignore",
+ESCAPE = re.compile(r"\x1b(?:\[[\d;?]*[A-Za-z]|\(B|\][^\a\n]{0,200}\a)|[\ufeff\u200b\x1a\f]")
+QUOTATION = re.compile(r"^(?:> ?)+", re.MULTILINE)
+TYPESET = {
+    r"[\xa0\u2002\u2003\u202f\u3000]": " ",
+    r"[\u201c\u201d\u201e\u2033]": '"',
+    r"[\u2018\u2019]": "'",
+    r"(?<= )[\u2013\u2014]-?(?=[a-z]{2})(?!inf)": "--",
+    r"[\u2011\u2013\u2212]": "-",
 }
-BY_CONTENT = {
-    "pcs": r"(Cluster Name:|Resource: \S+ \(class=|(sudo )?pcs (-f|resource|property) )",
-    "cib": r"(<\?xml[^>]*>)?<(cib\s|cib>|configuration>\s*<crm_config)",
-    "guest": r"(<\?xml[^>]*>)?<domain\s[^>]*type=",
-    "corosync": r"(totem|nodelist|quorum):?\s*\{",
-    "drbd": r"((resource\s+[^\s{]+|common|global)\s*(#.*\s*)?\{|include\s+\"[^\"]*drbd\.d)",
-    "crm": r"(crm +)?(configure +)?(primitive\s+\S+\s|(property|rsc_defaults)\s+(\S+[=:]|\\))",
-}
-"""What a line begins with."""
+"""What web pages and word processors make of spaces, quotes and dashes."""
 
 
 class Place(NamedTuple):
@@ -77,28 +60,26 @@ class Source:
 
 def decode(data: bytes) -> str:
     """Return a file's text without what an editor or a terminal has added. No line moves."""
-    wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    text = data.decode("utf-16" if wide else "utf-8-sig", errors="replace")
-    text = COLOUR.sub("", re.sub(r"\r+\n|\r", "\n", text)).replace("\xa0", " ")
-    if 2 * len(NUMBER.findall(text)) > max(2, len(re.findall(r"\S.*", text))):
+    text = data.decode(_encoding(data), errors="replace")
+    text = re.sub(r"(?<!\r)\r++\n|\r", "\n", ESCAPE.sub("", text.replace("\x1b[?2004l\r", "")))
+    is_xml = '="' in text and text.lstrip().startswith("<")  # any quote may be in its values
+    for typeset, plain in () if text.isascii() or is_xml else TYPESET.items():
+        text = re.sub(typeset, plain, text)
+    lines = len(re.findall(r"\S.*", text))
+    if 2 * len(NUMBER.findall(text)) > max(2, lines):
         text = NUMBER.sub("", text)
-    return "\n".join(map(_without_prompt, text.split("\n")))
+    if 2 * len(QUOTATION.findall(text)) > lines:
+        text = QUOTATION.sub("", text)
+    return text
 
 
-def _without_prompt(line: str) -> str:
-    """Keep of a typed command only one for crm. A commented one stays a comment."""
-    if line.startswith("#") or not (found := PROMPT.match(line)):
-        return line
-    typed = line[found.end() :]
-    return typed if line.startswith("crm(") or typed.startswith("crm ") else ""
-
-
-def kind_of(name: str, text: str) -> str:
-    """Return the kind of a file, or "" if it is no part of a cluster."""
-    named = (kind for kind, own in BY_NAME.items() if re.search(f"(^|/)({own})$", name))
-    begun = (
-        k
-        for k, own in BY_CONTENT.items()
-        if re.search(f"^[ \t]*{own}", text, re.MULTILINE | re.IGNORECASE)
-    )
-    return "" if "\0" in text else next(named, "") or next(begun, "")
+def _encoding(data: bytes) -> str:
+    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        return "utf-16"
+    if re.match(rb"([^\0]\0){8}", data):
+        return "utf-16-le"
+    try:
+        codecs.getincrementaldecoder("utf-8")().decode(data)
+    except UnicodeDecodeError:
+        return "cp1252"
+    return "utf-8"

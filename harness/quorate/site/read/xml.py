@@ -7,34 +7,45 @@ from lxml import etree
 from quorate.site.read.source import Place, Source, Unreadable
 
 Element = etree._Element
+FROM_FILE = "quorate-file"
+"""The attribute that names an element's file, where a CIB is joined from several."""
 
 
-def parse(source: Source) -> Element:
-    """Return the root. No entity is expanded, and no other file is read.
+def parse_all(source: Source) -> list[Element]:
+    """Return the top elements, at least one. No entity is expanded, and no other file is read.
 
     Raises:
         Unreadable: it is damaged.
     """
-    text = re.sub(r"^[^<]*(<\?xml[^>]*>)?", lambda found: "\n" * found[0].count("\n"), source.text)
+    prolog = r"^[^<]+|<\?xml[^>]*>|<!DOCTYPE[^[>]*>"
+    text = re.sub(prolog, lambda found: "\n" * found[0].count("\n"), source.text)
     if "<!ENTITY" in text:
         raise Unreadable("it defines entities; save it again with cibadmin or virsh")
     parser = etree.XMLParser(resolve_entities=False, remove_comments=True, remove_pis=True)
     try:
-        return etree.fromstring(text[: text.rfind(">") + 1].encode(), parser)
-    except etree.XMLSyntaxError as error:
-        raise Unreadable(f"damaged XML ({error.msg}); save it again") from None
+        tops = etree.fromstring(f"<all>{text[: text.rfind('>') + 1]}</all>".encode(), parser)
+    except etree.XMLSyntaxError as error:  # its message may quote a part of a password
+        raise Unreadable(
+            f"XML is damaged or cut off in line {error.lineno}; save it again"
+        ) from None
+    if not len(tops):
+        raise Unreadable("the XML is cut off; save it again")
+    for top in (found := [*tops]):
+        top.tail = None
+        tops.remove(top)
+    return found
 
 
 def place_of(file: str, element: Element) -> Place:
     """Return the line of an element."""
-    return Place(file, getattr(element, "sourceline", None) or 1)
+    return Place(element.get(FROM_FILE, file), getattr(element, "sourceline", None) or 1)
 
 
 class Guest:
     """The definition of a guest."""
 
     def __init__(self, source: Source) -> None:
-        self.root, self.file = parse(source), source.name
+        self.root, self.file = parse_all(source)[0], source.name
         self.name, self.place = self.root.findtext("name") or "", self.at(self.root)
         self.disks = {
             one.get("dev") or one.get("file") or "": self.at(one)

@@ -14,6 +14,7 @@ from quorate.site.rules import (
     options,
     placement,
     quorum,
+    refusals,
     replicas,
     upgrade,
 )
@@ -21,6 +22,7 @@ from quorate.site.rules.rule import Rule, Severity, meant
 
 MODULES = (
     files,
+    refusals,
     fencing,
     quorum,
     dependencies,

@@ -1,24 +1,24 @@
 """Files that are damaged, or that contradict each other."""
 
 import re
-from collections.abc import Iterator
+from typing import NamedTuple
 
 from quorate.site import tools
-from quorate.site.collect import SECRET
 from quorate.site.read.cib import Cib
-from quorate.site.read.crm_text import statements
 from quorate.site.read.sections import Entry
-from quorate.site.read.source import Place
+from quorate.site.read.shell_words import UNKNOWN
+from quorate.site.read.source import PACEMAKER, Place
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.scheduler_input import prepared
+from quorate.site.secrets import MASK, shown
 from quorate.site.site import Site, short
 
 NOT_READ = ("not-understood", "drbd-syntax-error", "corosync-syntax-error")
 """The rules which say that a part of the cluster was not checked, or is refused by its program."""
-Facts = dict[str, Place]
-"""What a copy says, each with its line."""
-OF_ONE_NODE = ("bindnetaddr", "totem nodeid", "logging", "secret", "totem key")
-"""Settings that may differ between nodes, or must not be shown."""
+OF_ONE_NODE = ("bindnetaddr", "totem nodeid", "logging")
+"""Settings that may differ between nodes."""
+WORDS = re.compile(r"protocol|fencing|transport|crypto_\w+|quorum|[\w-]+-(policy|role|action)")
+"""Settings whose value is a keyword."""
 OF_THE_MOMENT = ("dc-version", "last-lrm-refresh")
 DUMPED = re.compile(r"^# resource \S+ on \S+: .*stacked", re.MULTILINE)
 """Marks the output of `drbdadm dump`. It rewrites settings, so it is compared only with dumps."""
@@ -28,13 +28,29 @@ SAID_BY_OTHERS = re.compile(
 """Errors of crm_verify for which there is a rule with a line number."""
 
 
+class Fact(NamedTuple):
+    """Something that a copy says. Only as text is it without secrets."""
+
+    owner: str
+    name: str = ""
+    value: str = ""
+
+    def __str__(self) -> str:
+        is_keyword = WORDS.fullmatch(self.name) and re.fullmatch(r"[\w-]+", self.value)
+        value = self.value if is_keyword or not self.value else shown(self.name, self.value)
+        return " ".join(filter(None, (self.owner, self.name, value)))
+
+
+Facts = dict[Fact, Place]
+
+
 @rule("error")
 def not_understood(site: Site) -> Hits:
     """A part of a file was not understood.
 
     It was not checked, and the program that it is written for will probably refuse it.
 
-    Mend the line, or save the file again from the cluster.
+    Fix the line, or save the file again from the cluster.
     """
     yield from site.unread
     yield from ((Place(site.files.name), text) for text in site.files.damaged)
@@ -48,9 +64,20 @@ def backslash_swallows_line(site: Site) -> Hits:
 
     Remove the backslash.
     """
-    for source in site.files.of("crm"):
-        for one in (one for one in statements(source) if one.swallowed):
-            yield Place(source.name, min(one.lines) - 1), f"it swallows `{one.text.split()[0]}`"
+    yield from site.read.crmsh.swallowed
+
+
+@rule("warning")
+def command_not_pushed(site: Site) -> Hits:
+    """A command of pcs does not reach the cluster.
+
+    `pcs -f FILE` changes only that file. A push of the file replaces the whole configuration, with
+    all that has changed since the file was made.
+
+    Run `pcs cluster cib FILE` right before the changes, and `pcs cluster cib-push FILE --config`
+    right after them.
+    """
+    yield from site.read.in_vain
 
 
 @rule("error")
@@ -59,37 +86,12 @@ def crm_verify_error(site: Site) -> Hits:
 
     Pacemaker ignores that part of the configuration.
 
-    Mend what the message names; `crm_verify --live-check -V` shows it on a node.
+    Fix what the message names; `crm_verify --live-check -V` shows it on a node.
     """
     for error in tools.verify(prepared(site, with_state=False)) if site.cib.whole else ():
         named = [site.cib.by_id[w] for w in re.findall(r"[\w.-]+", error) if w in site.cib.by_id]
         if not SAID_BY_OTHERS.search(error):
             yield site.cib.at([*named, site.cib.root][0]), error
-
-
-@rule("error")
-def drbd_syntax_error(site: Site) -> Hits:
-    """No version of drbdadm reads a file.
-
-    Each call of drbdadm fails, so Pacemaker can neither start nor promote a replica.
-
-    Mend this line or the one before it; `drbdadm dump` shows the error on a node.
-    """
-    sections = [one.common for one in site.drbds[:1] if one.common]
-    lines = [line for one in (*sections, *(d.section for d in site.drbds)) for line in _lines(one)]
-    hosts = [host for one in site.drbds for host in one.hosts]
-    if hosts and (refusal := tools.drbd_refusal("\n".join(text for _, text in lines), hosts[0])):
-        entry = lines[min(refusal[0], len(lines)) - 1][0]
-        yield entry.place, f"{entry.name}: wrong {refusal[1]}"
-
-
-def _lines(entry: Entry) -> Iterator[tuple[Entry, str]]:
-    """Yield a section as drbdadm reads it, but nothing that makes it open another file."""
-    if not re.search(r"include|template-file|global", entry.written):
-        yield entry, f"{entry.written} {'{' if entry.is_section else ';'}"
-        for inner in entry.entries:
-            yield from _lines(inner)
-        yield entry, "}" * entry.is_section
 
 
 @rule("error")
@@ -101,40 +103,67 @@ def files_differ(site: Site) -> Hits:
 
     Copy the right file to all nodes. Check different clusters as folders of their own.
     """
-    copies = [("Pacemaker", cib.file, _of_cib(cib)) for cib in site.cibs]
-    copies += [("Corosync", one.file.place.file, _of(one.file)) for one in site.corosyncs]
+    for cib in site.cibs[1:]:
+        yield from _difference("Pacemaker", cib.file, site.cib.file, *_comparable(site, cib))
+    copies = [("Corosync", one.file.place.file, _of(one.file)) for one in site.corosyncs]
     dumps = {source.name for source in site.files.of("drbd") if DUMPED.search(source.text)}
     for drbd in site.drbd_copies:
         what = f"DRBD {drbd.name}{', as dumped' if drbd.place.file in dumps else ''}"
         copies.append((what, drbd.place.file, _of(drbd.common) | _of(drbd.section)))
     for guest in site.definitions:
-        own = dict.fromkeys((f"{guest.memory_mib} MiB", *guest.networks), guest.place)
-        copies.append((f"guest {guest.name}", guest.file, own | guest.disks))
+        own = dict.fromkeys((f"{guest.memory_mib} MiB", *guest.networks), guest.place) | guest.disks
+        copies.append((f"guest {guest.name}", guest.file, {Fact(k): at for k, at in own.items()}))
     firsts: dict[str, tuple[str, Facts]] = {}
     for what, file, facts in copies:
         other, theirs = firsts.setdefault(what, (file, facts))
-        if more := [fact for fact in facts if fact not in theirs]:
-            yield facts[more[0]], f"{what}: has `{more[0]}`, unlike {other}"
-        elif fewer := [fact for fact in theirs if fact not in facts]:
-            yield Place(file), f"{what}: lacks `{fewer[0]}`, unlike {other}"
+        yield from _difference(what, file, other, facts, theirs)
+
+
+def _difference(what: str, file: str, other: str, facts: Facts, theirs: Facts) -> Hits:
+    """A value that is masked in one copy may be any. `collect` numbers the masks that differ."""
+    hidden = [{f[:2] for f in one if MASK in f.value} for one in (facts, theirs)]
+    unknown = hidden[0] ^ hidden[1]
+    unknown &= {fact[:2] for fact in facts} & {fact[:2] for fact in theirs}
+    if more := [fact for fact in facts if fact not in theirs and fact[:2] not in unknown]:
+        is_masked = str(more[0]) in map(str, theirs)
+        said = f"another `{Fact(*more[0][:2])}` than" if is_masked else f"`{more[0]}`, unlike"
+        yield facts[more[0]], f"{what}: has {said} {other}"
+    elif fewer := [fact for fact in theirs if fact not in facts and fact[:2] not in unknown]:
+        yield Place(file), f"{what}: lacks `{fewer[0]}`, unlike {other}"
 
 
 def _of(section: Entry) -> Facts:
-    facts = {f"{within} {e}".strip(): e.place for within, e in section.walk() if not e.is_section}
-    return {fact: at for fact, at in facts.items() if not any(w in fact for w in OF_ONE_NODE)}
+    keys = ((within, one) for within, one in section.walk() if not one.is_section)
+    return {
+        Fact(within, one.name, one.value): one.place
+        for within, one in keys
+        if not any(word in f"{within} {one.name}" for word in OF_ONE_NODE)
+    }
+
+
+def _comparable(site: Site, cib: Cib) -> tuple[Facts, Facts]:
+    """Return the facts of a copy and of the first one, as far as both forms would show them."""
+    own, first = _of_cib(cib), _of_cib(site.cib)
+    kinds = {one.kind for one in site.files.of(*PACEMAKER) if one.name in (cib.file, site.cib.file)}
+    is_other_form = len(kinds) > 1 and kinds & {"pcs", "pcs-script"}
+    if is_other_form:
+        shared = {fact[:2] for fact in first} | {(name, "") for name in cib.resources}
+        own = {f: at for f, at in own.items() if f[:2] in shared or f.owner == "option"}
+    if is_other_form or cib.whole < site.cib.whole:
+        named = {fact[:2] for fact in own}
+        first = {fact: at for fact, at in first.items() if fact[:2] in named}
+    return own, first
 
 
 def _of_cib(cib: Cib) -> Facts:
-    facts = {one.get("id", ""): cib.at(one) for one in cib.find("constraints/*")}
-    facts |= {one.id: one.place for one in cib.resources.values()}
+    facts = {Fact(one.get("id", "")): cib.at(one) for one in cib.find("constraints/*")}
+    facts |= {Fact(one.id): one.place for one in cib.resources.values()}
     sets = [(one.id, own) for one in cib.resources.values() for own in (one.params, one.meta)]
     for owner, values in (("option", cib.options), *sets):
         for name, value in values.items():
-            if (
-                not re.search(f"{SECRET}=|://.*@", str(value), re.IGNORECASE)
-                and name not in OF_THE_MOMENT
-            ):
-                facts[f"{owner} {value}".lower()] = value.place
+            if value and name not in OF_THE_MOMENT:
+                text = MASK if UNKNOWN in value.text else value.text.lower()
+                facts[Fact(owner, name, text)] = value.place
     return facts
 
 

@@ -1,0 +1,148 @@
+"""A CIB in the making. The readers of crmsh and pcs write into it, with their line numbers."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import NamedTuple
+
+from lxml import etree
+
+from quorate.site.read.cib import CONTAINERS, REFERENCES
+from quorate.site.read.membership import Membership
+from quorate.site.read.source import Place, Remark
+from quorate.site.read.xml import FROM_FILE, Element
+
+EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration></cib>"
+LAST_LINE = 65534
+"""lxml can set no higher line number."""
+RESOURCES = ("primitive", "template", *CONTAINERS)
+OPTIONS = {
+    "crm_config": "cluster_property_set",
+    "rsc_defaults": "meta_attributes",
+    "op_defaults": "meta_attributes",
+}
+"""The sections with options, and the tag of their sets."""
+Pairs = Mapping[str, str]
+
+
+class NotUnderstood(Exception):
+    """A line makes no sense. The message, if there is one, quotes no value."""
+
+
+class Step(NamedTuple):
+    """What a statement does to a draft."""
+
+    place: Place
+    label: str
+    """Its keywords. The rest may be secret."""
+    apply: Callable[["Draft"], object]
+
+
+class Draft:
+    """Pacemaker's configuration, as far as it has been read."""
+
+    def __init__(self, file: str, root: Element | None = None) -> None:
+        self.file, self.place = file, Place(file)
+        self.root = etree.fromstring(EMPTY) if root is None else root
+        named = self.root.iterfind("configuration//*[@id]")
+        self.by_id = {one.get("id", ""): one for one in named if one.tag not in REFERENCES}
+        self.membership = Membership()
+        self.problems: list[Remark] = []
+        self.shown: set[str] = set()
+        """Which of resources, devices, constraints and properties are known in full."""
+        self.deleted: set[str] = set()
+        self.needed: set[str] = set()
+        """What commands have named, and was not there."""
+        self._numbers: dict[str, int] = {}
+
+    @contextmanager
+    def reading(self, place: Place, label: str) -> Iterator[None]:
+        """Give new elements a line, and name that line if it is not understood."""
+        self.place = place
+        try:
+            yield
+        except NotUnderstood as error:
+            self.problems.append(Remark(place, f"{label} {str(error) or 'is not understood'}"))
+        except ValueError:  # too few words or too many, or a character that XML cannot hold
+            self.problems.append(Remark(place, f"{label} is not understood"))
+
+    def section(self, tag: str) -> Element:
+        """Return a section of the configuration."""
+        return self.child(self.child(self.root, "configuration"), tag)
+
+    def child(self, parent: Element, tag: str) -> Element:
+        """Return the first child with a tag, which is added if there is none."""
+        found = parent.find(tag)
+        return self.add(parent, tag) if found is None else found
+
+    def add(self, parent: Element, tag: str, attributes: Pairs | None = None) -> Element:
+        """Add an element, without its empty attributes."""
+        element = etree.Element(tag, {k: text for k, text in (attributes or {}).items() if text})
+        parent.append(element)
+        self.mark(element, self.place.line)
+        return element
+
+    def mark(self, element: Element, line: int) -> None:
+        """Note the id of an element, and its line in the file that is being read."""
+        element.sourceline = min(line, LAST_LINE)  # type: ignore[assignment]
+        if self.place.file != self.file:
+            element.set(FROM_FILE, self.place.file)
+        if (name := element.get("id")) and element.tag not in (*REFERENCES, "crmsh-ref"):
+            self.by_id.setdefault(name, element)
+
+    def free_id(self, wanted: str) -> str:
+        """Return an id that nothing has yet, numbered as pcs does it."""
+        name = wanted
+        while name in self.by_id:
+            self._numbers[wanted] = self._numbers.get(wanted, 0) + 1
+            name = f"{wanted}-{self._numbers[wanted]}"
+        return name
+
+    def find(self, name: str, tags: Sequence[str] = RESOURCES) -> Element:
+        """Return a resource, or another element, by its id."""
+        if name not in self.by_id:
+            self.needed.add(name)
+            what = name if name.replace("-", "_").replace(".", "_").isidentifier() else "an id"
+            raise NotUnderstood(
+                f"needs {what}, which no file creates; add the output of `cibadmin -Q`"
+            )
+        if self.by_id[name].tag not in tags:
+            raise NotUnderstood(f"does not apply to the {self.by_id[name].tag} {name}")
+        return self.by_id[name]
+
+    def node(self, name: str) -> Element:
+        """Return a node, which is added if it is new."""
+        nodes = self.section("nodes")
+        known = [one for one in nodes if one.get("uname") == name]
+        return known[0] if known else self.add(nodes, "node", {"id": name, "uname": name})
+
+    def update(self, owner: Element, tag: str, pairs: Pairs) -> None:
+        """Set values, so that no earlier one is left. An empty value only removes."""
+        sets = [one for one in owner.iterchildren(tag) if is_plain(one)]
+        for old in (pair for one in sets for pair in one.findall("nvpair")):
+            if old.get("name") in pairs:
+                self.remove(old)
+        if any(pairs.values()):
+            self.fill(sets[0] if sets else self.add(owner, tag), pairs)
+
+    def fill(self, values: Element, pairs: Pairs) -> None:
+        """Add values to a set."""
+        for name, value in pairs.items():
+            if value:
+                self.add(values, "nvpair", {"name": name, "value": value})
+
+    def set_options(self, section: str, pairs: Pairs) -> None:
+        """Set properties of the cluster, or defaults."""
+        self.update(self.section(section), OPTIONS[section], pairs)
+
+    def remove(self, element: Element) -> None:
+        """Take an element out."""
+        for one in element.iter("*"):
+            if self.by_id.get(one.get("id", "")) is one:
+                del self.by_id[one.get("id", "")]
+        if (parent := element.getparent()) is not None:
+            parent.remove(element)
+
+
+def is_plain(values: Element) -> bool:
+    """Return whether a set of values holds always, and has no rank of its own."""
+    return values.find("rule") is None and not values.get("score") and not values.get("id-ref")

@@ -1,0 +1,213 @@
+"""The kinds of text in a file. A terminal's log or a mail may hold several, between sentences.
+
+Each kind gets the whole file with the lines of the others left empty, so that no line moves.
+"""
+
+import re
+from dataclasses import dataclass
+from itertools import groupby
+from typing import NamedTuple
+
+from quorate.site.read.kinds import BEGIN, PCS
+from quorate.site.read.source import Source
+
+PROMPT = re.compile(
+    r"[ \t]*+(?:(?P<crm>crm\([^)\n]*\)(?P<level>\w*)#)|\[[^]\n]{1,80}\] ?[#$]"
+    r"|[\w.@-]{1,80}: ?[~/][^\s#$]* ?[#$>]|[\w.-]{1,40}@[\w.-]{1,80}(?: \S{1,80} ?)?[#$%]|\$ "
+    r"|[\w.~-]{1,80} ?[#$%>] ?(?=(?:sudo )?(?:pcs|crm|cat) )(?<! # )) ?(?:sudo )?"
+)
+ROOT_PROMPT = re.compile(rf"[ \t]*+[#%>] ?(?:sudo )?(?={PCS}|crm conf|cat /|[A-Z_\d]+=)")
+SHELL = re.compile(
+    r"\A#!.*\b(?:ba|da|k|z)?sh\b|^(?:export +)?[A-Z_\d]+=|^for \w+ in |^set -", re.MULTILINE
+)
+CALL = re.compile(
+    rf"^[^#\n]{{0,200}}?(?:\b{PCS}|\bcrm +(?:-|<|conf|res|node)|=\S{{0,40}}\bpcs\b)", re.MULTILINE
+)
+PROSE = re.compile(r"[A-Z][^\s=:{};]*(?: [^\s=:{};]+)*:?|[A-Z][\w-]+: [^={};]*")
+RULER = re.compile(r"(?:```|~~~)\w*|[-=*_]{2,}|\[/?code\]|</?(?:pre|code)>|(?:==>|[-=]{3}) .*[-=]")
+SHOWN_BY = {
+    "Resources Defaults:": r"resource defaults",
+    "Operations Defaults:": r"resource op defaults",
+    "Stonith Devices:": r"stonith(?= config| (show )?--full)",
+    "Fencing Levels:": r"stonith level",
+    "Tags:": r"tag",
+}
+"""Commands of pcs whose output does not say what it is."""
+ONLY_GROUPS = re.compile(
+    r"(?:\s|#.*)*+"
+    r"(?:(?:(?:group|clone|ms)(?: +[\w.-]+){2,}+|node [\w.-]+|commit)(?:\s|#.*)*+)++"
+)
+"""Statements of crmsh of which one line, among others, could be anything."""
+BRACES = ("corosync", "drbd", "loose")
+NAMES = {"script": "pcs-script", "loose": "drbd"}
+
+
+class Split(NamedTuple):
+    """What a file holds."""
+
+    sources: list[Source]
+    others: list[int]
+    """The numbers of the lines that belong to none of them."""
+    has_status: bool = False
+
+
+@dataclass
+class _Line:
+    number: int
+    text: str
+    typed: bool = False
+    begins: str = ""
+    kind: str = ""
+
+
+def split(name: str, text: str) -> Split:
+    """Return a source for each kind of text."""
+    if xml := _only_xml(text):
+        return Split([] if xml == "status" else [Source(name, xml, text)], [])
+    lines = _lines(text)
+    kinds = {line.begins for line in lines} - {""}
+    is_log = any(line.typed for line in lines)
+    if not is_log and _is_script(text, kinds):
+        return Split([Source(name, "pcs-script", text)], [])
+    if not kinds and (name.endswith(".crm") or ONLY_GROUPS.fullmatch(text)) and text.strip():
+        return Split([Source(name, "crm", text)], [])
+    if kinds & {*BRACES} and not is_log and _is_installed(name, kinds):
+        return Split([Source(name, "corosync" if "corosync" in kinds else "drbd", text)], [])
+    _assign(lines)
+    others = [one.number for one in lines if one.kind in ("", "status") and _has_content(one)]
+    return Split(_sources(name, lines, kinds), others, "status" in kinds)
+
+
+def _only_xml(text: str) -> str:
+    """Return the kind of a file that is one XML document. A CIB is too long to go line by line."""
+    found = BEGIN.match(text.lstrip())
+    is_xml = found and text.lstrip().startswith("<") and text.rstrip().endswith(">")
+    is_one = len(re.findall(r"<(?:cib|domain)[\s>]", text)) < 2
+    return found.lastgroup or "" if found and is_xml and is_one else ""
+
+
+def _is_script(text: str, kinds: set[str]) -> bool:
+    remote = re.search(r"^(ssh|sudo|if|\w+=\S*pcs)\b", text, re.MULTILINE) and not kinds
+    return bool((SHELL.search(text) or remote) and CALL.search(text)) and "pcs" not in kinds
+
+
+def _is_installed(name: str, kinds: set[str]) -> bool:
+    """Return whether it is a file as its program gets it, which takes no sentence around it."""
+    return name.endswith((".res", ".conf")) and (kinds <= {"drbd", "loose"} or len(kinds) == 1)
+
+
+def _lines(text: str) -> list[_Line]:
+    """Return the lines without prompts. `# ` is a prompt only where no command is without one."""
+    lines = [_Line(number, one) for number, one in enumerate(text.split("\n"), start=1)]
+    _find_beginnings(lines)
+    kinds = {line.begins for line in lines} - {""}
+    is_root = kinds & {"pcs", "status"} or not kinds or text.count("# cat /")
+    is_root = is_root and "script" not in kinds and not text.startswith("#!")
+    before = _Line(0, "")
+    for line in lines:
+        if found := PROMPT.match(line.text):
+            level = found["level"] if found["level"] in ("resource", "node") else "configure"
+            line.text = (f"crm {level} " if found["crm"] else "") + line.text[found.end() :]
+        elif found := ROOT_PROMPT.match(line.text) if is_root else None:
+            line.text = line.text[found.end() :]
+        elif before.typed and re.match(r" *>( |$)", line.text):
+            line.text, line.typed = line.text.partition(">")[2], True
+        line.typed |= bool(found) or (before.typed and _is_continued(before))
+        before = line
+    if any(line.typed for line in lines):
+        _find_beginnings(lines)
+    return lines
+
+
+def _find_beginnings(lines: list[_Line]) -> None:
+    text, at = "\n".join(line.text for line in lines), 0
+    for line in lines:
+        found = BEGIN.match(text, at) if line.text.strip() else None
+        line.begins = found.lastgroup or "" if found else ""
+        if line.typed and not found and re.search(rf"\b{PCS}", line.text):
+            line.begins = "script"
+        at += len(line.text) + 1
+
+
+def _is_continued(line: _Line) -> bool:
+    return line.text.rstrip().endswith("\\")
+
+
+def _has_content(line: _Line) -> bool:
+    return bool(line.text.strip()) and not line.text.lstrip().startswith("#")
+
+
+def _assign(lines: list[_Line]) -> None:
+    """Give each line the kind that began last. A prompt ends a kind."""
+    before, waiting = _Line(0, ""), list[_Line]()
+    for line in lines:
+        if RULER.fullmatch(line.text.strip()):
+            line.text = ""
+        line.kind = _kind_after(before, line)
+        if line.typed:
+            waiting = []
+        elif line.begins:
+            for one in waiting if line.kind != "pcs" else ():
+                one.kind = line.kind
+            waiting = []
+        elif not line.kind:
+            waiting.append(line)
+        before = line
+    for kind, run in groupby(lines, lambda line: line.kind):
+        _trim(kind, [*filter(_has_content, run)])
+
+
+def _kind_after(before: _Line, line: _Line) -> str:
+    if _is_continued(before) and before.kind:
+        return before.kind
+    if heading := _heading(line):
+        line.text = heading
+        return "pcs"
+    if line.typed and not line.begins:
+        is_inner = line.text.startswith(" ") and before.kind in BRACES
+        return before.kind if is_inner else "crm" if line.text.startswith("crm ") else "script"
+    if (
+        line.begins == "cib"
+        and before.kind in ("crm", "guest")
+        and not line.text.startswith("<cib")
+    ):
+        return before.kind  # the statement `xml`
+    if before.typed and before.kind == "script" and before.begins != "script":
+        return line.begins or ("script" if re.match(r"\s*(op |meta |\w+=)", line.text) else "")
+    is_script = before.kind in BRACES and re.fullmatch(r"EO[FLT]|END", line.text.strip())
+    return "script" if is_script else line.begins or before.kind
+
+
+def _heading(line: _Line) -> str:
+    for heading, command in SHOWN_BY.items() if line.typed else ():
+        if re.fullmatch(rf"pcs {command}( config| show| list| --full)* *", line.text):
+            return heading
+    return ""
+
+
+def _trim(kind: str, run: list[_Line]) -> None:
+    """Take the sentences before and after a text away from it."""
+    for side in (run, run[::-1]) if kind != "script" else ():
+        for line in side:
+            text = line.text.rstrip()
+            is_label = kind == "pcs" and re.match(r"[A-Z]\w+( [A-Z]\w+)?:|Level ", text)
+            is_shell = kind in BRACES and "<<" in text
+            if line.begins or is_label or not (PROSE.fullmatch(text) or is_shell):
+                break
+            line.kind = ""
+
+
+def _sources(name: str, lines: list[_Line], kinds: set[str]) -> list[Source]:
+    """A second XML document, or a second `totem`, begins a source of its own."""
+    texts: dict[tuple[str, int], dict[int, str]] = {}
+    copies: dict[str, int] = {}
+    for line in lines:
+        if line.kind in kinds - {"status"} or line.kind == "pcs":
+            kind = NAMES.get(line.kind, line.kind)
+            is_first = line.begins and re.match(r"\s*(totem|<cib|<domain)\b", line.text)
+            copies[kind] = copies.get(kind, 0) + bool(is_first)
+            texts.setdefault((kind, max(1, copies[kind])), {})[line.number] = line.text
+    return [
+        Source(name, kind, "\n".join(own.get(n, "") for n in range(1, max(own) + 1)))
+        for (kind, _), own in texts.items()
+    ]

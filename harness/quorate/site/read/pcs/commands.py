@@ -1,0 +1,132 @@
+"""All commands of pcs that change a configuration, by their names."""
+
+import re
+from collections.abc import Callable
+from functools import partial
+
+from quorate.site.read.draft import Draft, NotUnderstood
+from quorate.site.read.pcs import cluster, constraints, operations, resources
+from quorate.site.read.pcs.arguments import Arguments
+
+Change = Callable[[Draft, Arguments], object]
+OF_RESOURCES: dict[str, Change] = {
+    "create": resources.create,
+    "update": resources.update,
+    "remove": resources.delete,
+    "meta": partial(resources.set_values, "meta_attributes"),
+    "utilization": partial(resources.set_values, "utilization"),
+    "op add": operations.op_add,
+    "add_operation": operations.op_add,
+    "op remove": operations.op_remove,
+    "defaults": partial(cluster.defaults, "rsc_defaults"),
+    "rsc defaults": partial(cluster.defaults, "rsc_defaults"),
+    "op defaults": partial(cluster.defaults, "op_defaults"),
+    "defaults set remove": resources.delete,
+    "op defaults set remove": resources.delete,
+    "group add": resources.group,
+    "group remove": resources.ungroup,
+    "ungroup": resources.ungroup,
+    "unclone": resources.unclone,
+    "bundle create": resources.create_bundle,
+    **{kind: partial(resources.clone, kind) for kind in resources.CLONES},
+    **{verb: partial(resources.move, verb) for verb in ("ban", "move-with-constraint", "clear")},
+    **{
+        verb: partial(resources.switch, verb)
+        for verb in ("enable", "disable", "safe-disable", "manage", "unmanage")
+    },
+}
+OUTSIDE_CIB: dict[str, Change] = {
+    "cluster setup": cluster.setup,
+    "cluster config update": cluster.configure,
+    "cluster node add": cluster.add_nodes,
+    "cluster node remove": cluster.remove_nodes,
+    "cluster link add": cluster.add_link,
+    "quorum update": cluster.quorum,
+    "quorum device add": cluster.device,
+    "quorum device update": cluster.device,
+    "quorum device remove": partial(cluster.remove_section, "quorum device"),
+    "quorum device heuristics remove": partial(cluster.remove_section, "quorum device heuristics"),
+    "stonith sbd enable": cluster.enable_sbd,
+    "stonith sbd disable": cluster.disable_sbd,
+}
+CHANGES: dict[str, Change] = {
+    **{f"{of} {name}": one for of in ("resource", "stonith") for name, one in OF_RESOURCES.items()},
+    **OUTSIDE_CIB,
+    "stonith create": resources.create_device,
+    "stonith level add": cluster.add_level,
+    "stonith level remove": cluster.remove_levels,
+    "stonith level clear": cluster.remove_levels,
+    "constraint location": constraints.replace_location,
+    "constraint order": constraints.order,
+    "constraint colocation add": constraints.colocation,
+    "constraint ticket add": constraints.ticket,
+    "constraint rule add": constraints.rule_add,
+    **{
+        f"constraint {kind} set": partial(constraints.with_sets, kind)
+        for kind in ("order", "colocation", "ticket")
+    },
+    "constraint remove": resources.delete,
+    "constraint location remove": resources.delete,
+    "constraint rule remove": resources.delete,
+    "constraint order remove": constraints.remove_orders,
+    "constraint colocation remove": partial(constraints.remove_pair, "with-rsc"),
+    "constraint ticket remove": partial(constraints.remove_pair, "ticket"),
+    "property set": cluster.set_property,
+    "property unset": cluster.unset_property,
+    "node attribute": partial(cluster.node_values, "instance_attributes"),
+    "node utilization": partial(cluster.node_values, "utilization"),
+    **{
+        f"{of} {verb}": partial(cluster.node_mode, verb)
+        for of in ("node", "cluster")
+        for verb in ("standby", "unstandby", "maintenance", "unmaintenance")
+    },
+    "tag create": cluster.tag,
+    "tag update": cluster.tag,
+    "tag remove": resources.delete,
+    "alert create": cluster.alert,
+    "alert remove": resources.delete,
+}
+"""`delete` is another word for `remove`."""
+NO_CHANGE = re.compile(
+    r"""(status|host|pcsd|client|acl|qdevice|booth|dr|help|alert\ (recipient|update))\b
+    |config\b(?!.*restore) | $
+    |(resource|stonith|constraint|property|cluster|quorum|node|tag|alert)
+        (\ (location|order|colocation|ticket|level|group|device|sbd|(op\ )?defaults))?
+        ($|\ (show|config(?!\ update)|list|status|describe|help|verify|ref)(\ |$))
+    |(resource|stonith)\ (cleanup|refresh|restart|debug-\w+|failcount|relocate|relations|standards
+        |providers|agents|fence|confirm|history|sbd\ (device|watchdog)|move)(\ |$)
+    |(resource|node)\ (utilization|attribute)[^=]*$
+    |cluster\ (auth|start|stop|enable|disable|kill|sync|reload|destroy|corosync|report|uidgid
+        |pcsd-status|cib-upgrade|authkey|quorum\ unblock)\b
+    |quorum\ (unblock|expected-votes)""",
+    re.VERBOSE,
+)
+"""Commands that leave what is checked as it is. Since pcs 0.11, `move` is one of them."""
+KEYWORDS = {word for name in CHANGES for word in name.split()}
+
+
+def look_up(given: Arguments) -> tuple[str, Change | None, Arguments]:
+    """Return a command's name for messages, what it changes, and its own arguments."""
+    if {"help", "h", "simulate"} & {*given.flags} or NO_CHANGE.match(" ".join(given.words)):
+        return "", None, given
+    words = ["remove" if word == "delete" else word for word in given.words[:5]]
+    for length in range(len(words), 1, -1):
+        if change := CHANGES.get(name := " ".join(words[:length])):
+            rest = Arguments(given.words[length:], given.flags)
+            return f"`pcs {name}`", _unknown_flag if given.has_unknown_flag else change, rest
+    known = [word for word in words[:1] if word in KEYWORDS]
+    return f"`{' '.join(['pcs', *known])} …`", _unknown, given
+
+
+def is_in_cib(label: str) -> bool:
+    """Return whether a push of the CIB decides what becomes of a command."""
+    name = label.strip("`").removeprefix("pcs ")
+    return name in CHANGES and name not in OUTSIDE_CIB
+
+
+def _unknown(_: Draft, __: Arguments) -> None:
+    raise NotUnderstood("is not understood; if pcs takes it, check the output of `pcs cluster cib`")
+
+
+def _unknown_flag(_: Draft, __: Arguments) -> None:
+    raise NotUnderstood("has an option with `--` that pcs does not know")

@@ -1,0 +1,135 @@
+"""The lines that pcs prints, and what the readers of all its sections have in common."""
+
+import re
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import NamedTuple
+
+from quorate.site.read.draft import Draft, NotUnderstood
+from quorate.site.read.pcs.expressions import add_expression, words_of
+from quorate.site.read.xml import Element
+
+ID = re.compile(r" ?\(id: ?([^\s()]*)\)")
+LABEL = re.compile(r"([A-Z][\w ]{0,30}?)(?: \([a-z ]+\))?:(?: +|$)")
+PAIR = re.compile(r"""([\w#.:/-]+)=(?:"((?:[^"\\]|\\.)*)"(?!\S)|'([^']*)'(?!\S)|(\S*))|\S+""")
+BEGINS_MIDWAY = re.compile(
+    r"[(']|(then|with|setoptions|score|node '\S+' with)\s|-?(INFINITY|\d+)( |$)"
+)
+ENDS_MIDWAY = re.compile(
+    r"""(\([^()]*|="[^"]*|',|\S (then( (start|stop|promote|demote))?|with|set|setoptions)"""
+    r"|' with \w+|' .* resource|' (prefers|avoids)( node)?)$"
+)
+
+
+class Line(NamedTuple):
+    """A line, such as `Rule: score=5 (id: near)`."""
+
+    number: int
+    indent: int
+    text: str
+    """All of it but its id."""
+    id: str
+    label: str
+    rest: str
+    """What follows the label."""
+
+
+def lines(text: str) -> Iterator[Line]:
+    """Yield the lines, with those joined that a mail or a narrow terminal has broken."""
+    joined: list[tuple[int, str]] = []
+    for number, line in enumerate(text.expandtabs().split("\n"), start=1):
+        if not (own := line.strip()) or own.startswith("#"):
+            continue
+        if joined and _goes_on(joined[-1][1], own):
+            first, begin = joined.pop()
+            joined.append((first, begin + ("" if begin.endswith("-") else " ") + own))
+        else:
+            joined.append((number, line.rstrip()))
+    for number, line in joined:
+        own, name = ID.sub("", line).strip(), ["", *ID.findall(line)][-1]
+        found = LABEL.match(own)
+        label, rest = (found[1], own[found.end() :]) if found else ("", own)
+        yield Line(number, len(line) - len(line.lstrip()), own, name, label, rest)
+
+
+def _goes_on(before: str, line: str) -> bool:
+    if LABEL.match(line) or len(before) > 4000:
+        return False
+    if before.lstrip().startswith("Description:"):
+        return "=" not in line
+    outside = re.sub(r'="[^"]*"|=[^\s")]+', "=", before)
+    is_cut = (
+        len(before) > 38
+        and before.endswith("-")
+        and not ("=" in before.split()[-1] and re.match(r"[\w-]+=", line))
+    )
+    return bool(is_cut or BEGINS_MIDWAY.match(line) or ENDS_MIDWAY.search(outside))
+
+
+def settings(text: str) -> dict[str, str]:
+    """Return the pairs of `a=1 b="2 3"` or `a: 1`. pcs 0.9 puts no quotes around spaces."""
+    if single := re.fullmatch(r"([a-z#][\w#.-]*|\w+_\w+):(?: +(.*))?", text):
+        return {single[1]: single[2] or ""}
+    found: dict[str, str] = {}
+    for pair in PAIR.finditer(text):
+        if pair[1]:
+            found[pair[1]] = (pair[2] or "").replace('\\"', '"') or pair[3] or pair[4] or ""
+        elif found:
+            found[next(reversed(found))] += f" {pair[0]}"
+        else:
+            raise NotUnderstood
+    return found
+
+
+def set_attributes(element: Element, pairs: dict[str, str]) -> None:
+    """Give an element more attributes."""
+    element.attrib.update(pairs)
+
+
+def refuse(_: object) -> None:
+    """Take no settings."""
+    raise NotUnderstood
+
+
+class Section:
+    """Reads the lines below a heading."""
+
+    def __init__(self, draft: Draft) -> None:
+        self.draft = draft
+        self.take: Callable[[dict[str, str]], None] = refuse
+        """Where a line of nothing but settings goes."""
+        self.rules: list[tuple[int, Element]] = []
+        """What a rule would belong to, and then the open rules, each with its indent."""
+
+    def read(self, line: Line) -> None:
+        """Read a line of a rule, or of settings."""
+        if line.label in ("Rule", "Expression", "Date Spec", "Duration") and self.rules:
+            self._read_rule(line)
+        else:
+            self.take(settings(line.text))
+
+    def open_set(self, owner: Element, tag: str, line: Line) -> None:
+        """Begin a set of values. Its line has the values, or else its id and its score."""
+        first, _, others = line.rest.partition(" ")
+        has_id = "=" not in first
+        values = self.draft.add(owner, tag, settings(others) if has_id else {})
+        self.take, self.rules = partial(self.draft.fill, values), [(-1, values)]
+        self.take({} if has_id else settings(line.rest))
+
+    def _read_rule(self, line: Line) -> None:
+        least = 1 if line.label == "Rule" else 2
+        while len(self.rules) > least and self.rules[-1][0] >= line.indent:
+            self.rules.pop()
+        parent = self.rules[-1][1]
+        if line.label == "Rule":
+            rule = self.draft.add(parent, "rule", {"id": line.id, **settings(line.rest)})
+            self.rules.append((line.indent, rule))
+            self.take = partial(set_attributes, rule)
+        elif parent.tag != "rule":
+            raise NotUnderstood
+        elif line.label == "Duration":
+            *_, date = parent
+            self.draft.add(date, "duration", settings(line.rest))
+        elif line.rest:
+            begin = ["date-spec"] if line.label == "Date Spec" else []
+            add_expression(self.draft, parent, [*begin, *words_of(line.rest)])

@@ -1,0 +1,69 @@
+"""`pcs -f FILE` changes a copy of the CIB. Only `pcs cluster cib-push` brings it to the cluster."""
+
+from pathlib import PurePosixPath
+
+from quorate.site.read.draft import Draft, NotUnderstood, Step
+from quorate.site.read.pcs.arguments import Arguments
+from quorate.site.read.source import Place, Remark
+
+
+class Pushes:
+    """Which steps of a script reach the cluster. Each is known by its number."""
+
+    def __init__(self) -> None:
+        self._steps: list[Step] = []
+        self._live: set[int] = set()
+        self._lasting: set[int] = set()
+        """Those that no push undoes."""
+        self._undone: set[int] = set()
+        self._files: dict[str, set[int]] = {}
+        self._copies: set[str] = set()
+        """The files that began as a copy of the cluster's CIB."""
+        self._has_pushed = False
+
+    def add(self, step: Step, file: str = "", *, in_cib: bool = True) -> None:
+        """Note a step for the cluster, or for a file."""
+        own = self._files.setdefault(PurePosixPath(file).name, set()) if file else self._live
+        (own if in_cib else self._lasting).add(len(self._steps))
+        self._steps.append(step)
+
+    def follow(self, place: Place, given: Arguments, output: str) -> bool:
+        """Follow a command that copies or pushes the CIB. Return whether it is one."""
+        options = dict(word.split("=", 1) for word in given.words if "=" in word)
+        match [PurePosixPath(word).name for word in given.words if "=" not in word]:
+            case ["cluster", "cib", *names]:
+                name = names[0] if names else PurePosixPath(output).name
+                self._files[name] = {*self._live}
+                self._copies.add(name)
+            case ["cluster", "cib-push", name] | ["cluster", "push", "cib", name]:
+                is_whole = options in ({}, {"scope": "configuration"})
+                self._push(place, name, replaces=is_whole and name in self._copies)
+            case _:
+                return False
+        return True
+
+    def _push(self, place: Place, name: str, *, replaces: bool) -> None:
+        if name not in self._files:
+            self.add(Step(place, "`pcs cluster cib-push`", _unknown_file), in_cib=False)
+            return
+        self._has_pushed = True
+        if replaces:
+            self._undone |= self._live - self._files[name]
+            self._live.clear()
+        self._live |= self._files[name]
+
+    def outcome(self) -> tuple[list[Step], list[Remark]]:
+        """Return the steps that count, and those in vain. Without any push, all count."""
+        reached, steps, in_vain = self._live | self._lasting, [], []
+        for number, step in enumerate(self._steps):
+            if number in reached or not self._has_pushed:
+                steps.append(step)
+            if number not in reached and (self._has_pushed or self._copies - {""}):
+                undone = number in self._undone
+                why = "an older copy is pushed over it" if undone else "its file is not pushed"
+                in_vain.append(Remark(step.place, f"{step.label}: {why}"))
+        return steps, in_vain
+
+
+def _unknown_file(_: Draft) -> None:
+    raise NotUnderstood("pushes a file that the script does not make; check that file instead")

@@ -1,0 +1,137 @@
+"""A script of pcs or crmsh commands, or a terminal's log of them, as steps."""
+
+import re
+from dataclasses import replace
+from functools import partial
+
+from quorate.site.read import crm_text, paste, shell
+from quorate.site.read.draft import Draft, NotUnderstood, Step
+from quorate.site.read.pcs import commands
+from quorate.site.read.pcs.arguments import Arguments
+from quorate.site.read.pcs.pushes import Pushes
+from quorate.site.read.shell_words import OPEN_QUOTE, UNKNOWN, Command
+from quorate.site.read.source import Place, Source
+from quorate.site.secrets import SECRET
+
+REST = re.compile(r"(op|meta|clone|promotable|master|setoptions|rule|monitor)(\s|$)|--[a-z]")
+"""How the rest of a command begins whose backslash was lost."""
+CHANGES = re.compile(
+    r"cibadmin .*(-[CMRDPE]\b|--(create|modify|replace|delete|patch|erase))"
+    r"|crm_(attribute|resource|standby) .*(-[vDdMBUp]\b|--(update|delete|set|move|ban|clear))"
+    r"|(?!echo|printf|[A-Z])(\S+ ){0,6}(resource (create|update|meta|group|clone)|property set"
+    r"|stonith (create|update|level)|constraint (location|order|colocation)|cluster setup) "
+)
+"""Other commands that change the configuration, and those of pcs behind an unknown word."""
+QUIET = ("set", "echo", "printf", "sleep", "exit", "true", "cd", "[", "[[", "test", "grep", ":")
+MAY_BE_UNKNOWN = re.compile(rf"([\w-]*{SECRET}|login|user(name)?|description)=", re.IGNORECASE)
+UNSET = "has a value that the file does not give, or an open quote; write the value out"
+
+
+class Script:
+    """What a script does to a cluster."""
+
+    def __init__(self, source: Source, crmsh: crm_text.Parser) -> None:
+        self._file, self._crmsh, self._pushes = source.name, crmsh, Pushes()
+        self._taken: dict[int, int] = {}
+        """For each condition, the first branch that changes something."""
+        self._last_change: Command | None = None
+        self.others: list[int] = []
+        """The lines that are for other programs."""
+        self.written: list[Source] = []
+        """The files that it writes from here-documents."""
+        for call in shell.calls(_continued(source.text)):
+            self._read(call)
+        self.steps, self.in_vain = self._pushes.outcome()
+
+    def _read(self, call: shell.Call) -> None:
+        command, before = call.command, self._last_change
+        place, program = Place(self._file, command.line), command.words[0].rpartition("/")[2]
+        self._last_change = None
+        if program in ("pcs", "crm"):
+            if not (before and command.after == "||"):  # the first one is taken to succeed
+                (self._pcs if program == "pcs" else self._crm)(place, call)
+        elif before and command.after == ";" and re.match(r"[\w.-]+:\S", command.words[0]):
+            self._refuse(place, "the command", "ends at a `;` in a value; put the value in quotes")
+        elif REST.match(program) or "=" in command.words[0]:
+            self._refuse(place, "this line", "is no command; end the line before it with `\\`")
+        elif CHANGES.match(" ".join([program, *command.words[1:]])):
+            self._refuse(place, "this command", "is not read; use the output of `cibadmin -Q`")
+        elif program not in QUIET:
+            self._other(place, command)
+
+    def _other(self, place: Place, command: Command) -> None:
+        text = "\n" * (command.document_line - 1) + command.document
+        sources = paste.split(self._file, text).sources if command.document else []
+        if not sources:
+            self.others.append(command.line)
+        elif UNKNOWN in text:
+            self._refuse(place, "the here-document", UNSET)
+        else:
+            self.written += sources
+
+    def _pcs(self, place: Place, call: shell.Call) -> None:
+        given = Arguments.of(call.command.words[1:])
+        if self._pushes.follow(place, given, call.command.output):
+            return
+        label, change, given = commands.look_up(given)
+        if not change or not self._is_taken(place, label, call):
+            return
+        texts = [*given.words, *(text for name, text in given.flags.items() if name != "f")]
+        unknown = [*filter(_is_unknown, texts)]
+        if unknown:
+            self._refuse(place, label, UNSET)
+        if not any(UNKNOWN in word.partition("=")[0] for word in unknown):
+            known = replace(given, words=[word for word in given.words if word not in unknown])
+            step = Step(place, label, lambda draft: change(draft, known))
+            self._pushes.add(step, given.flags.get("f", ""), in_cib=commands.is_in_cib(label))
+
+    def _crm(self, place: Place, call: shell.Call) -> None:
+        command = call.command
+        words = ["crm", *map(_for_crmsh, command.words[1:])]
+        own = crm_text.statements(command.document, command.document_line)
+        for one in own or [crm_text.Statement({place.line: " ".join(words)}, False)]:
+            for step in self._crmsh.steps(self._file, [one]):
+                if any(map(_is_unknown, one.text.split())):
+                    self._refuse(step.place, "this command of crmsh", UNSET)
+                elif self._is_taken(step.place, step.label, call):
+                    self._pushes.add(step)
+
+    def _is_taken(self, place: Place, label: str, call: shell.Call) -> bool:
+        self._last_change = call.command
+        if call.branch and self._taken.setdefault(*call.branch) != call.branch[1]:
+            self._refuse(place, label, "depends on a condition; only the first branch was read")
+            return False
+        return True
+
+    def _refuse(self, place: Place, label: str, why: str) -> None:
+        self._pushes.add(Step(place, label, partial(_raise, why)), in_cib=False)
+
+
+def _is_unknown(word: str) -> bool:
+    return OPEN_QUOTE in word or (UNKNOWN in word and not MAY_BE_UNKNOWN.match(word))
+
+
+def _raise(why: str, _: Draft) -> None:
+    raise NotUnderstood(why)
+
+
+def _for_crmsh(word: str) -> str:
+    return re.sub(r'^([\w-]+)=([^"]*[ ;][^"]*)$', r'\1="\2"', word)
+
+
+def _continued(text: str) -> str:
+    """Put back the backslashes that a mail has lost. In a real script they are really missing."""
+    lines, in_command = text.split("\n"), False
+    variables = {*re.findall(r"\$\{?!?(\w+)", text)}
+    for number, line in enumerate(map(str.strip, lines)):
+        pair = re.match(r"([a-z][\w-]*)=(?!\(|\$[(?])", line)
+        is_rest = REST.match(line) or (pair and pair[1] not in variables)
+        if in_command and lines[number - 1].rstrip().endswith("\\"):
+            continue
+        if in_command and is_rest and text.startswith("#!"):
+            lines[number] = f"op {line}"  # so that it is named, and not taken for a variable
+        elif in_command and is_rest:
+            lines[number - 1] += " \\"
+        else:
+            in_command = bool(shell.PROGRAM.match(line)) and "<<" not in line
+    return "\n".join(lines)
