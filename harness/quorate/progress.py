@@ -37,6 +37,7 @@ class Reporter:
         self._lock = threading.Lock()
         self._open = 0
         self._live: Progress | None = None
+        self._numbers: Iterator[str] = iter(())
 
     def remember_in(self, file: Path) -> None:
         """Store the steps' lengths in a file, so that the next run can show the usual length."""
@@ -49,6 +50,15 @@ class Reporter:
         self.console.print(self.prefix + text, markup=False, soft_wrap=True)
 
     @contextmanager
+    def counting(self, total: int) -> Iterator[None]:
+        """Number the next steps, as `[3/14]`. A step within another one gets no number."""
+        self._numbers = (f"[{number}/{total}] " for number in range(1, total + 1))
+        try:
+            yield
+        finally:
+            self._numbers = iter(())
+
+    @contextmanager
     def step(self, title: str) -> Iterator[None]:
         """Show `title` while the context's body runs, and its length afterwards.
 
@@ -57,7 +67,7 @@ class Reporter:
         start = time.monotonic()
         log.info("%s: begins", title)
         self.on_new_line()
-        task = self._show(title)
+        task, shown = self._show(title)
         try:
             yield
             self._remember(title, time.monotonic() - start)
@@ -66,9 +76,9 @@ class Reporter:
             seconds = time.monotonic() - start
             log.info("%s: %.1f s", title, seconds)
             self.on_new_line()
-            self.console.print(f"[dim]{escape(self.prefix + title)}: {seconds:.1f} s[/dim]")
+            self.console.print(f"[dim]{escape(self.prefix + shown)}: {seconds:.1f} s[/dim]")
 
-    def _show(self, title: str) -> TaskID:
+    def _show(self, title: str) -> tuple[TaskID, str]:
         with self._lock:
             if self._live is None:
                 columns = (SpinnerColumn(), TextColumn("{task.description}"), _ElapsedColumn())
@@ -77,8 +87,9 @@ class Reporter:
                     *columns, console=self.console, transient=True, disable=silent
                 )
                 self._live.start()
+            shown = title if self._open else next(self._numbers, "") + title
             self._open += 1
-            return self._live.add_task(title, total=self._lengths().get(title))
+            return self._live.add_task(escape(shown), total=self._lengths().get(title)), shown
 
     def _hide(self, task: TaskID) -> None:
         with self._lock:

@@ -1,46 +1,68 @@
-"""The rate of an emulated lab's clocks: that of its plan, or less on a machine that is too slow.
+"""The rate of an emulated lab's clocks: the user's, or else one that fits this machine.
 
-Linux measures its clock when it boots, so another rate needs a new cluster. The folder of all labs
-keeps a lowered rate, so that the next runs of each lab find a checkpoint that fits.
+Linux measures its clock when it boots, so another rate needs a new cluster. Therefore the rate is
+chosen before the first one is built, and all later runs use it.
 """
 
-import time
-from contextlib import suppress
-from datetime import timedelta
-
-from quorate.files import write_text
+from quorate.errors import LabError
+from quorate.host import speed
+from quorate.lab import choices
 from quorate.lab.lab import Lab
 from quorate.plan.plan import Acceleration
+from quorate.progress import reporter
 
 LEAST_SLOWNESS = 1.5
 """Slowness from which a new cluster is worth its minutes. Below it, a test was invalid because of a
 short stutter or for another reason."""
-LOWEST = 0.2
-KEPT = timedelta(hours=2)
-"""How long a lowered rate holds. A virtual machine with busy neighbours is slow for hours, and
-then quick again."""
 
 
 class ClockRate:
-    """The rate that fits this machine, for the plan that the lab has now."""
+    """The rate for the plan that the lab has now."""
 
     def __init__(self, lab: Lab) -> None:
         self.planned = lab.plan.clock_rate
+        self._stated = "clock_rate" in lab.plan.model_fields_set
         self._lab = lab
-        self._file = lab.state.root / f"clock-rate-for-{self.planned:g}"
 
     def fitting(self) -> float:
-        """Return the rate that a cluster should have now."""
-        with suppress(OSError, ValueError):
-            recent = time.time() - self._file.stat().st_mtime < KEPT.total_seconds()
-            rate = float(self._file.read_text())
-            if recent and self._lab.accel is Acceleration.TCG and LOWEST <= rate < self.planned:
-                return rate
-        return self.planned
+        """Return the rate that a cluster should have now. The first call measures this machine.
+
+        Raises:
+            LabError: it cannot be measured.
+        """
+        state = self._lab.state
+        if self._stated or self._lab.accel is Acceleration.KVM:
+            return self.planned
+        if rate := speed.chosen_rate(state):
+            return rate
+        with state.building():  # labs that start together get one rate, and so one checkpoint
+            return speed.chosen_rate(state) or self._measured()
 
     def lower(self, slowness: float) -> None:
-        """Lower the rate, so that a lab of this slowness becomes as quick as its limits expect."""
-        if slowness >= LEAST_SLOWNESS:
-            rate = max(LOWEST, round(self._lab.plan.clock_rate / slowness, 1))
-            rate = min(rate, self.fitting())  # another lab may have lowered it further
-            write_text(self._file, f"{rate}\n")
+        """Lower the rate, so that a lab of this slowness becomes as quick as its limits expect.
+
+        A rate that the user has set stays.
+        """
+        rate = max(speed.LOWEST, round(self._lab.plan.clock_rate / slowness, 1))
+        if self._lab.accel is Acceleration.KVM or slowness < LEAST_SLOWNESS:
+            return
+        if rate >= self.fitting():  # another lab may have lowered it further
+            return
+        why = "this machine was too slow for a test"
+        if self._stated:
+            reporter.say(f"{why} at your clock rate {self.planned:g}; try --set clock_rate={rate}")
+        else:
+            self._choose(rate, why)
+
+    def _measured(self) -> float:
+        try:
+            slowness = speed.measure_slowness(self._lab.node_image)
+        except LabError as error:
+            way_out = "`--set clock_rate=0.4` skips this step"
+            raise LabError(f"this machine cannot be measured ({error}); {way_out}") from None
+        return self._choose(speed.rate_for(slowness), speed.in_words(slowness))
+
+    def _choose(self, rate: float, why: str) -> float:
+        choices.remember(self._lab.state, speed.RATE, f"{rate:g}")
+        reporter.say(f"clock rate {rate:g}: {why}; `--set clock_rate=RATE` chooses another")
+        return rate

@@ -1,7 +1,8 @@
 """The living cluster that tests start from: restored from its checkpoint, or built and saved."""
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from datetime import timedelta
 
 from quorate.build.baseline import LabBaseline
@@ -19,10 +20,9 @@ from quorate.build.upgrade import upgrade, with_versions
 from quorate.changes.change import Change, check_keys
 from quorate.changes.derive import derive
 from quorate.errors import ClusterError, InputError, LabError, first_line
-from quorate.host.checks import Verdict
-from quorate.host.doctor import speed_at
 from quorate.lab.checkpoint import Checkpoint, Unrestorable
 from quorate.lab.lab import Lab
+from quorate.lab.node_health import check_clock, kernel_trouble
 from quorate.observe.agent_control import AgentControl, agent_digest
 from quorate.plan.load import Overlay
 from quorate.plan.plan import Acceleration, Plan
@@ -32,7 +32,8 @@ from quorate.waiting import wait_for
 
 EQUAL = timedelta(seconds=30)
 """A write may be in flight to one copy while both are read."""
-TOO_SLOW = "this machine was too slow for a test; `--set clock_rate=RATE` chooses another"
+OTHER_STEPS = 4
+"""Steps of a build beside its components: boot, verify, settle, compare."""
 ReadPlan = Callable[[Mapping[str, Overlay]], Plan]
 """Reads the plan with the overlays of changes, by their names."""
 
@@ -56,7 +57,8 @@ def living_cluster(
         if baseline.restores:
             _restore_or_build(lab, keep=keep)
         else:
-            _build(lab, keep=keep)
+            with reporter.counting(len(lab.plan.stack) + OTHER_STEPS):
+                _build(lab, keep=keep)
         if changes:
             _change(lab, changes, changed, saves=baseline.restores)
 
@@ -90,8 +92,6 @@ def plan_with(changes: Sequence[Change], read: ReadPlan) -> Plan:
 def _use(lab: Lab, plan: Plan, clock_rate: ClockRate) -> None:
     """Give the lab a plan, with the clock rate that fits this machine."""
     rate = clock_rate.fitting()
-    if rate != plan.clock_rate:
-        reporter.say(f"clock rate {rate:g} instead of {plan.clock_rate:g}: {TOO_SLOW}")
     lab.use(plan.model_copy(update={"clock_rate": rate}))
     milestones.extend("clock_rate", f"{rate:g}")
 
@@ -102,8 +102,9 @@ def _restore_or_build(lab: Lab, *, keep: bool) -> None:
     if not _resumed(lab, keep=keep):
         with lab.state.building():
             if not _taken_over(lab, keep=keep):
-                _build(lab, keep=keep)
-                _save(lab)
+                with reporter.counting(len(lab.plan.stack) + OTHER_STEPS + 1):
+                    _build(lab, keep=keep)
+                    _save(lab)
 
 
 def _resumed(lab: Lab, *, keep: bool) -> bool:
@@ -139,18 +140,20 @@ def _taken_over(lab: Lab, *, keep: bool) -> bool:
 
 
 def _build(lab: Lab, *, keep: bool) -> None:
-    _warn_if_slow(lab)
     lab.boot(keep=keep)
+    _check_rate(lab)
     build(lab, load_stack(lab.plan.stack))
     _settle(lab)
 
 
-def _warn_if_slow(lab: Lab) -> None:
-    """Say before minutes of building that tests may be invalid."""
-    if lab.accel is Acceleration.TCG:
-        found = speed_at(lab.plan.clock_rate)
-        if found.verdict is not Verdict.OK:
-            reporter.say(found.detail)
+def _check_rate(lab: Lab) -> None:
+    """Check that slower clocks took effect. If only the harness slows down, no test is valid."""
+    if lab.plan.clock_rate < 1:
+        try:
+            check_clock(lab.shell, lab.plan.arbitrator)
+        except LabError as error:
+            way_out = "is libfaketime installed? `--set clock_rate=1` needs none"
+            raise LabError(f"{error}; {way_out}") from None
 
 
 def _settle(lab: Lab) -> None:
@@ -177,11 +180,32 @@ def _save(lab: Lab) -> None:
         Unrestorable: it cannot be saved, or the guests do not serve when it is restored.
     """
     lab.shell.each(lab.plan.data_nodes, AgentControl(lab).start)
-    lab.save(_digest())
+    with _unharmed(lab) if lab.accel is Acceleration.KVM else nullcontext():
+        lab.save(_digest())
     try:
         verify_serving(lab, lab.timings.restored_patience)
     except ClusterError as error:
         raise Unrestorable(first_line(error)) from None
+
+
+@contextmanager
+def _unharmed(lab: Lab) -> Iterator[None]:
+    """Check that clocks and kernels survive a save and restore. Under KVM that depends on the CPU.
+
+    Raises:
+        Unrestorable: they do not. The checkpoint is discarded, so that no later run uses it.
+    """
+    nodes = lab.plan.data_nodes
+    before = lab.shell.each(nodes, lambda node: kernel_trouble(lab.shell, node))
+    yield
+    try:
+        lab.shell.each(nodes, lambda node: check_clock(lab.shell, node))
+        for node in nodes:
+            if new := [x for x in kernel_trouble(lab.shell, node) if x not in before[node.name]]:
+                raise LabError(f"the kernel of {node} logs: {new[0]}")
+    except LabError as error:
+        lab.checkpoint.discard()
+        raise Unrestorable(f"after a restore, {error}") from None
 
 
 def _digest() -> str:

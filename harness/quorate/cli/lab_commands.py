@@ -3,6 +3,7 @@
 import os
 from dataclasses import asdict
 from pathlib import Path
+from typing import Annotated
 
 import typer
 from rich.console import Console
@@ -27,15 +28,20 @@ from quorate.cli.options import (
 )
 from quorate.cli.output import print_json
 from quorate.errors import ClusterError, Exit, InputError, LabError
+from quorate.files import write_text
 from quorate.host.checks import Verdict
 from quorate.host.doctor import examine
 from quorate.lab.capsule import Capsule, require_root
+from quorate.lab.choices import forget_unused
 from quorate.lab.state import State
+from quorate.paths import reports_of
 from quorate.plan.load import DEFAULT_PLAN, load
 from quorate.plan.plan import Plan
 from quorate.progress import reporter
 
 STYLES = {Verdict.OK: "green", Verdict.NOTE: "yellow", Verdict.LACKING: "bold red"}
+REPORT = Path("quorate-doctor.txt")
+_REPORT = typer.Option("--report", help=f"Write {REPORT} for a bug report, without secrets.")
 SSH_OPTIONS = ("IdentitiesOnly=yes", "StrictHostKeyChecking=accept-new", "LogLevel=ERROR")
 
 
@@ -45,13 +51,21 @@ def doctor(
     lab_dir: LabDir = LAB_DIR,
     plan: PlanFile = DEFAULT_PLAN,
     as_json: Json = False,
+    report: Annotated[bool, _REPORT] = False,
 ) -> None:
     """Check that this machine can run a lab.
 
     Prints a finding for each need, and the remedy for what is lacking. Changes and builds nothing.
     Exits with 1 if something needed is lacking.
     """
-    findings = examine(State(lab_dir, lab), plan)
+    state = State(lab_dir, lab)
+    findings = examine(state, plan)
+    if report:
+        from quorate.host.bug_report import bug_report
+
+        run_log = reports_of(Path.cwd()) / "latest" / "log.txt"
+        write_text(REPORT, bug_report(state, findings, run_log))
+        reporter.say(f"wrote {REPORT}; it has paths of this machine: read it before you send it")
     lacking = any(found.verdict is Verdict.LACKING for found in findings)
     if as_json:
         print_json([asdict(found) for found in findings])
@@ -150,6 +164,7 @@ def down(
             from quorate.lab.checkpoint import discard_all
 
             discard_all(state)
+            forget_unused(state)
             print(f"lab {lab}: its checkpoints are deleted")
 
 

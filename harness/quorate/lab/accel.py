@@ -1,24 +1,30 @@
-"""Choice of the nodes' acceleration. KVM is used only if a stock kernel boots under it.
+"""Choice of the nodes' acceleration. KVM is used only if a node under it can start a guest.
 
-The existence of `/dev/kvm` is no proof: it may open, create a machine and a processor, and still
-not boot a stock kernel (a paravirtual backend behaves like that). The nodes run KVM guests
-themselves, so the processor must also offer them its virtualization.
+The existence of `/dev/kvm` is no proof: it may open, create a machine and a CPU, and still not boot
+a stock kernel (a paravirtual backend behaves like that).
 """
 
-import json
-import subprocess
-import time
 from pathlib import Path
 
 from quorate.errors import LabError
+from quorate.lab import choices, this_machine
 from quorate.lab.images.image import Image
+from quorate.lab.probe import run_probe
 from quorate.lab.state import State
 from quorate.plan.plan import Acceleration
-from quorate.progress import log
+from quorate.progress import reporter
 
-PROOF_LIMIT_S = 60.0
-"""Limit of the test boot. A kernel boots in about 1 s under working KVM, in about 20 s where the
-hypervisor itself is emulated."""
+DEVICE, MODULES = Path("/dev/kvm"), Path("/sys/module")
+PROOF_LIMIT_S, DEMANDED_LIMIT_S = 30.0, 600.0
+"""Limits of the proof, with `auto` and with `kvm`. A KVM that misses the first is slower than
+emulation."""
+WORKS = "a guest has started"
+START_GUEST = f"""modprobe -q kvm_amd || modprobe -q kvm_intel
+guest='qemu-system-x86_64 -accel kvm -m 16 -nodefaults -display none -no-reboot'
+[ -e /usr/bin/qemu-system-x86_64 ] || guest=true
+[ -c /dev/kvm ] && $guest -boot reboot-timeout=0 && echo {WORKS}"""
+"""The guest's firmware finds no disk and resets, which ends QEMU. A bare image has no QEMU."""
+IN_A_VM = "this machine is a VM, so guests would be nested twice; `--accel kvm` tries that"
 
 
 def choose(wanted: str, state: State, node: Image) -> Acceleration:
@@ -29,64 +35,52 @@ def choose(wanted: str, state: State, node: Image) -> Acceleration:
     """
     if wanted == Acceleration.TCG:
         return Acceleration.TCG
-    reason = why_not_kvm(state, node)
-    if reason is None:
-        return Acceleration.KVM
     if wanted == Acceleration.KVM:
-        raise LabError(f"KVM does not work here ({reason}); use --accel tcg or auto")
-    log.info("acceleration: tcg, since %s", reason)
-    return Acceleration.TCG
+        if reason := _lacking() or _prove(state, node, DEMANDED_LIMIT_S):
+            raise LabError(f"KVM does not work here ({reason}); use --accel tcg or auto")
+    elif reason := why_not_kvm(state, node):
+        reporter.say(f"the nodes are emulated, since {reason}")
+        return Acceleration.TCG
+    return Acceleration.KVM
 
 
 def why_not_kvm(state: State, node: Image) -> str | None:
-    """Return in a few words why KVM does not work, or None if it works.
+    """Return in a few words why `auto` does not choose KVM, or None if it does.
 
-    The result is cached in `accel.json` until this machine reboots.
+    A failed proof is repeated, unless a cluster has been saved since.
     """
-    boot = Path("/proc/sys/kernel/random/boot_id").read_text().strip()
-    cache = state.root / "accel.json"
-    try:
-        cached = json.loads(cache.read_text())
-    except (OSError, ValueError):
-        cached = {}
-    if cached.get("boot") != boot:
-        cached = {"boot": boot, "reason": _probe(node)}
-        cache.write_text(json.dumps(cached))
-    reason: str | None = cached["reason"]
-    return reason
+    if reason := plain_reason():
+        return reason
+    earlier = choices.recall(state, "kvm")
+    if earlier not in (None, WORKS) and choices.in_use(state):
+        return f"{earlier}; `--accel kvm` tries again"
+    return _prove(state, node, PROOF_LIMIT_S)
 
 
-def _probe(node: Image) -> str | None:
-    if not Path("/dev/kvm").exists():
+def plain_reason() -> str | None:
+    """Return a reason against KVM that needs no proof. The limits for KVM are those of hardware."""
+    return _lacking() or (IN_A_VM if this_machine.is_virtual() else None)
+
+
+def _lacking() -> str | None:
+    if not DEVICE.exists():
         return "there is no /dev/kvm"
-    flags = Path("/proc/cpuinfo").read_text().split()
-    if not {"vmx", "svm"} & set(flags):
-        return "the processor offers no virtualization that guests could use"
-    try:
-        log.info("acceleration: a kernel booted under KVM in %.1f s", boot_time_s(node.kernel))
-    except LabError as error:
-        return str(error)
+    if not {"vmx", "svm"} & this_machine.cpu_flags():
+        return "the CPU offers no virtualization (vmx or svm)"
+    for file in MODULES.glob("kvm_*/parameters/nested"):
+        if file.read_text().strip() in ("0", "N"):
+            return f"nested virtualization is off; load {file.parts[-3]} with nested=1"
     return None
 
 
-def boot_time_s(kernel: Path) -> float:
-    """Measure the time in seconds that a kernel takes to boot under KVM.
-
-    The kernel has no root file system, so it panics and resets, which ends QEMU.
-
-    Raises:
-        LabError: the kernel did not boot. The message is the reason in a few words.
-    """
-    command = [
-        *("qemu-system-x86_64", "-accel", "kvm", "-cpu", "host", "-m", "256", "-nodefaults"),
-        *("-display", "none", "-no-reboot", "-kernel", str(kernel), "-append", "panic=-1"),
-    ]
-    start = time.monotonic()
+def _prove(state: State, node: Image, limit_s: float) -> str | None:
+    if choices.recall(state, "kvm") == WORKS:
+        return None
     try:
-        done = subprocess.run(command, capture_output=True, timeout=PROOF_LIMIT_S, check=False)
-    except subprocess.TimeoutExpired:
-        raise LabError(f"a kernel did not boot under it in {PROOF_LIMIT_S:.0f} s") from None
-    if done.returncode:
-        output = done.stderr.decode(errors="replace").strip().splitlines()
-        raise LabError(output[-1] if output else f"qemu ended with {done.returncode}")
-    return time.monotonic() - start
+        with reporter.step("trying KVM"):
+            console = run_probe(node, Acceleration.KVM, START_GUEST, limit_s=limit_s)
+        reason = None if WORKS in console else "a node under KVM cannot start a guest"
+    except LabError as error:
+        reason = f"KVM failed: {error}"
+    choices.remember(state, "kvm", reason or WORKS)
+    return reason

@@ -45,6 +45,7 @@ def run_probe(image: Image, accel: Acceleration, script: str, *, limit_s: float)
                 errors="replace",
                 timeout=limit_s,
                 check=False,
+                start_new_session=True,  # for the share of the CPUs that a node gets (sched(7))
             )
         except subprocess.TimeoutExpired:
             raise LabError(f"a test VM gave no result in {limit_s:.0f} s") from None

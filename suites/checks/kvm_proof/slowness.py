@@ -1,9 +1,10 @@
 """Measures how much slower this machine's KVM is than on hardware. Prints timings as a profile."""
 
 import sys
+import time
 
-from quorate.lab.accel import boot_time_s
 from quorate.lab.images.image import built
+from quorate.lab.probe import run_probe
 from quorate.lab.state import State
 from quorate.paths import HOME
 from quorate.plan.load import load
@@ -25,7 +26,9 @@ def main() -> None:
     """Boot a node's kernel, and scale the timings for hardware by its boot time."""
     node = built(State(HOME / ".lab"), "node")
     assert node is not None
-    slowness = max(1.0, boot_time_s(node.kernel) / HARDWARE_S)
+    began_s = time.monotonic()
+    run_probe(node, Acceleration.KVM, "", limit_s=600)
+    slowness = max(1.0, (time.monotonic() - began_s) / HARDWARE_S)
     hardware = load().timings[Acceleration.KVM]
     scaled = {name: _scaled(name, getattr(hardware, name), slowness) for name in SCALED}
     print(f"# a kernel boots {slowness:.1f} times slower than under KVM on hardware")

@@ -1,14 +1,11 @@
-"""KVM is used when it is proved to work, and the proof is remembered until the next boot."""
+"""KVM is used when a node under it can start a guest."""
 
-import json
 import subprocess
-from collections.abc import Callable
-from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 from quorate.errors import LabError
-from quorate.lab import accel
+from quorate.lab import accel, choices, this_machine
 from quorate.lab.images.image import Image
 from quorate.plan.plan import Acceleration
 
@@ -16,97 +13,73 @@ KVM, TCG = Acceleration.KVM, Acceleration.TCG
 
 
 @pytest.fixture
-def image(tmp_path):
-    return Image(tmp_path / "node-image")
+def boots():
+    return []
 
 
 @pytest.fixture
-def proofs(monkeypatch):
-    """Verdicts that the next proofs give, the last one first."""
-    verdicts: list[str | None] = []
-    monkeypatch.setattr(accel, "_probe", lambda _: verdicts.pop())
-    return verdicts
+def choose(state, tmp_path, boots, monkeypatch):
+    """Choose on a machine whose KVM works, but for what the keywords say."""
+    parameters = tmp_path / "kvm_intel" / "parameters"
+    parameters.mkdir(parents=True)
+    monkeypatch.setattr(accel, "MODULES", tmp_path)
+
+    def on(wanted, *, device=".", flags="vmx", nested="Y", code=0, out=accel.WORKS, err=""):
+        def run(command, **_):
+            boots.append(command)
+            if code is None:
+                raise subprocess.TimeoutExpired(command, 8)
+            return SimpleNamespace(returncode=code, stdout=out, stderr=err)
+
+        (parameters / "nested").write_text(f"{nested}\n")
+        monkeypatch.setattr(accel, "DEVICE", tmp_path / device)
+        monkeypatch.setattr(this_machine, "cpu", lambda: {"flags": flags})
+        monkeypatch.setattr(subprocess, "run", run)
+        return accel.choose(wanted, state, Image(tmp_path))
+
+    return on
 
 
 @pytest.mark.parametrize("wanted", ["auto", "kvm"])
-def test_kvm_is_used_when_it_works(wanted, state, image, proofs):
-    proofs.append(None)
-    assert accel.choose(wanted, state, image) is KVM
+def test_kvm_is_proved_once_for_each_cpu(wanted, choose, boots):
+    assert [choose(wanted, flags=flag) for flag in ("vmx", "vmx", "svm")] == [KVM] * 3
+    assert len(boots) == 2
 
 
-def test_auto_falls_back_to_emulation(state, image, proofs):
-    proofs.append("it is broken")
-    assert accel.choose("auto", state, image) is TCG
-
-
-def test_kvm_by_name_that_does_not_work_is_refused(state, image, proofs):
-    proofs.append("it is broken")
-    with pytest.raises(LabError) as refused:
-        accel.choose("kvm", state, image)
-    assert str(refused.value) == "KVM does not work here (it is broken); use --accel tcg or auto"
-
-
-@pytest.mark.usefixtures("proofs")
-def test_emulation_by_name_needs_no_proof(state, image):
-    assert accel.choose("tcg", state, image) is TCG
-    assert not (state.root / "accel.json").exists()
-
-
-@pytest.mark.parametrize("verdict", [None, "it is broken"])
-def test_a_verdict_is_remembered(verdict, state, image, proofs):
-    proofs.append(verdict)
-    assert [accel.why_not_kvm(state, image) for _ in range(2)] == [verdict, verdict]
-
-
-@pytest.mark.parametrize(
-    "memory", ["", "no json", json.dumps({"boot": "an earlier one", "reason": None})]
-)
-def test_a_verdict_of_another_boot_does_not_count(memory, state, image, proofs):
-    (state.root / "accel.json").write_text(memory)
-    proofs.append("it is broken")
-    assert accel.why_not_kvm(state, image) == "it is broken"
-
-
-@pytest.fixture
-def machine(monkeypatch):
-    """This machine as the proof sees it: a device, the processor's flags, a boot."""
-    fake = SimpleNamespace(device=True, flags="fpu svm sse", said=b"", code=0, commands=[])
-
-    def run(command, **_):
-        fake.commands.append(command)
-        if fake.code is None:
-            raise subprocess.TimeoutExpired(command, 8)
-        return SimpleNamespace(returncode=fake.code, stderr=fake.said)
-
-    real_exists, real_read = Path.exists, Path.read_text
-    patches: dict[str, Callable[[Path], object]] = {
-        "exists": lambda p: fake.device if str(p) == "/dev/kvm" else real_exists(p),
-        "read_text": lambda p: fake.flags if str(p) == "/proc/cpuinfo" else real_read(p),
-    }
-    for name, patch in patches.items():
-        monkeypatch.setattr(Path, name, patch)
-    monkeypatch.setattr(subprocess, "run", run)
-    return fake
-
-
-@pytest.mark.parametrize("flag", ["vmx", "svm"])
-def test_a_kernel_that_boots_under_kvm_is_the_proof(flag, machine, state, image):
-    machine.flags = f"fpu {flag} sse"
-    assert accel.why_not_kvm(state, image) is None
-    assert str(image.kernel) in machine.commands[0]
+def test_emulation_by_name_needs_no_proof(choose, boots):
+    assert (choose("tcg"), boots) == (TCG, [])
 
 
 @pytest.mark.parametrize(
     ("lack", "reason"),
     [
-        ({"device": False}, "there is no /dev/kvm"),
-        ({"flags": "fpu sse"}, "the processor offers no virtualization that guests could use"),
-        ({"code": None}, "a kernel did not boot under it in 60 s"),
-        ({"code": 1, "said": b"qemu: warning\nqemu: no room\n"}, "qemu: no room"),
-        pytest.param({"code": -6}, "qemu ended with -6"),
+        ({"device": "gone"}, "there is no /dev/kvm"),
+        ({"flags": "fpu sse"}, "the CPU offers no virtualization"),
+        ({"nested": "N"}, "load kvm_intel with nested=1"),
+        ({"nested": "0"}, "nested virtualization is off"),
+        ({"out": "failed to initialize kvm"}, "a node under KVM cannot start a guest"),
+        ({"code": None}, "a test VM gave no result in"),
+        ({"code": 1, "err": "qemu: warning\nqemu: no room\n"}, "qemu: no room"),
+        ({"code": -6}, "qemu ended with -6"),
     ],
-    ids=["no device", "no nesting", "no boot", "no machine", "killed"],
 )
-def test_anything_else_is_a_no_with_its_reason(lack, reason, machine, state, image):
-    vars(machine).update(lack)
-    assert accel.why_not_kvm(state, image) == reason
+def test_auto_falls_back_in_one_line_until_the_cause_is_fixed(lack, reason, choose, terminal):
+    assert choose("auto", **lack) is TCG
+    line = terminal.getvalue().splitlines()[-1]
+    assert line.startswith("the nodes are emulated, since ")
+    assert reason in line
+    with pytest.raises(LabError, match=f"KVM does not work here .*{reason}.*; use --accel tcg"):
+        choose("kvm", **lack)
+    assert choose("auto") is KVM
+
+
+def test_in_a_vm_kvm_must_be_asked_for(choose):
+    assert [choose(wanted, flags="svm hypervisor") for wanted in ("kvm", "auto")] == [KVM, TCG]
+
+
+def test_a_saved_cluster_keeps_its_acceleration_until_the_user_asks(choose, state):
+    choose("auto", code=None)
+    state.checkpoint.mkdir()
+    (state.checkpoint / "manifest.json").touch()
+    choices.forget_unused(state)
+    assert [choose(wanted) for wanted in ("auto", "kvm", "auto")] == [TCG, KVM, KVM]

@@ -2,13 +2,13 @@
 
 import os
 from pathlib import Path
-from types import SimpleNamespace
 
-import psutil
 import pytest
 from quorate.errors import LabError
-from quorate.host import checks, doctor
+from quorate.host import checks, doctor, speed
+from quorate.host.bug_report import bug_report
 from quorate.host.checks import Verdict
+from quorate.lab import choices
 from quorate.lab.state import State
 from quorate.plan.load import DEFAULT_PLAN
 
@@ -99,6 +99,8 @@ def test_namespaces_are_tried_by_root_only(monkeypatch):
 
 def test_acceleration_is_tried_with_the_newest_image_and_builds_none(monkeypatch, state):
     """Emulation is no lack."""
+    monkeypatch.setattr("quorate.lab.accel.plain_reason", lambda: None)
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
     assert doctor.acceleration(state).detail == "not tried yet: no image"
     for age, name in ((2, "node-image-old"), (1, "node-image-new")):
         (state.images / name).mkdir(parents=True)
@@ -109,23 +111,22 @@ def test_acceleration_is_tried_with_the_newest_image_and_builds_none(monkeypatch
 
 
 @pytest.mark.parametrize(
-    ("times", "stolen", "verdict", "detail"),
+    ("times", "chosen", "verdict", "detail"),
     [
-        (1.0, 0.0, Verdict.OK, "1.0 times as long as its limits expect"),
-        (1.5, 0.0, Verdict.OK, "1.5 times as long as its limits expect"),
-        (2.0, 0.0, Verdict.NOTE, "expect; for tests, add `--set clock_rate=0.5`"),
-        (2.3, 0.0, Verdict.NOTE, "expect; for tests, add `--set clock_rate=0.4`"),
-        (2.0, 0.2, Verdict.NOTE, "expect; for tests, add `--set clock_rate=0.4`"),
-        (20.0, 1.0, Verdict.NOTE, "expect; for tests, add `--set clock_rate=0.1`"),
+        (2.0, "", Verdict.OK, "limits expect; emulated nodes run at clock rate 0.4"),
+        (2.0, "0.6", Verdict.OK, "clock rate 0.6"),
+        (3.0, "0.6", Verdict.NOTE, "clock rate 0.6; for tests, add `--set clock_rate=0.3`"),
+        (20.0, "", Verdict.NOTE, "clock rate 0.2; for tests, add `--set clock_rate=0.1`"),
     ],
 )
-def test_a_slow_machine_is_noted_with_the_rate_that_suits_it(
-    monkeypatch, times, stolen, verdict, detail
+def test_the_speed_is_told_with_the_rate_of_the_next_run(
+    monkeypatch, state, times, chosen, verdict, detail
 ):
-    monkeypatch.setattr(doctor, "step_ns", lambda: times * doctor.REFERENCE_NS)
-    taken = SimpleNamespace(steal=100 * stolen)
-    monkeypatch.setattr(psutil, "cpu_times_percent", lambda **_: taken)
-    found = doctor.speed_at(1.0)
+    assert doctor.speed(DEFAULT_PLAN, state).detail.startswith("not measured yet")
+    (state.images / "node-image-abc").mkdir(parents=True)
+    choices.remember(state, speed.RATE, chosen)
+    monkeypatch.setattr(speed, "run_probe", lambda *_, **__: f"calculation={times * 1.3:.3f}\n" * 9)
+    found = doctor.speed(DEFAULT_PLAN, state)
     assert found.verdict is verdict
     assert found.detail.endswith(detail)
 
@@ -139,20 +140,23 @@ def test_a_lab_is_seen_with_its_checkpoint_and_left_alone(state):
     assert doctor.lab(state).detail == "default is down; a checkpoint"
 
 
-def test_the_speed_is_measured_while_all_processors_work(monkeypatch):
-    """Two processors that share a core are fast while only one of them works."""
-    workers: list[int] = []
-
-    def step_ns():
-        workers.append(len(psutil.Process().children()))
-        return 1.0
-
-    monkeypatch.setattr(doctor, "BUSY_S", 0.01)
-    monkeypatch.setattr(doctor, "step_ns", step_ns)
-    doctor.speed_at(1.0)
-    assert set(workers) == {psutil.cpu_count()}
-    assert not psutil.Process().children()
-
-
-def test_a_step_takes_some_nanoseconds():
-    assert 10 < doctor.step_ns() < 100_000
+def test_a_report_has_the_ends_of_the_logs_and_no_secret(state, tmp_path, monkeypatch):
+    state.prepare()
+    key = b"0123456789abcdefghij"
+    (state.keys / "fence.key").write_bytes(key)
+    monkeypatch.setenv("ANYTHING", "hunter2")
+    lines = [
+        *["an early line"] + ["filling"] * 9000,
+        f"the key is {key.hex()}",
+        "Err http://me:hunter2@mirror.example/debian",
+        "fence_ipmilan --password hunter2",
+        '<nvpair name="passwd" value="hunter2"/>',
+        "-----BEGIN OPENSSH PRIVATE KEY-----\nhunter2\n-----END OPENSSH PRIVATE KEY-----",
+        "Token has not been received",
+    ]
+    (state.folder / "vagrant.log").write_text("\n".join(lines))
+    text = bug_report(state, [doctor.lab(state)], tmp_path / "gone.txt")
+    for hidden in ("hunter2", key.hex(), "an early line"):
+        assert hidden not in text
+    for shown in ("default is down", "flags: ", "mirror.example", lines[-1], "not read: No such"):
+        assert shown in text

@@ -31,6 +31,18 @@ def test_a_notice_has_a_line_of_its_own_and_names_its_worker(terminal, monkeypat
     assert terminal.getvalue() == "test_one.py \ngw1: frozen: test[web]\n"
 
 
+def test_a_build_numbers_its_steps(terminal):
+    with reporter.counting(3):
+        with reporter.step("one"), reporter.step("within"):
+            pass
+        with reporter.step("two"):
+            pass
+    with reporter.step("later"):
+        pass
+    titles = re.findall(r"^(.+): ", terminal.getvalue(), re.MULTILINE)
+    assert titles == ["within", "[1/3] one", "[2/3] two", "later"]
+
+
 def test_steps_may_overlap(terminal):
     with reporter.step("one"), reporter.step("two"):
         pass

@@ -1,14 +1,14 @@
-"""On a machine that is too slow for a test, the next tests get a cluster with slower clocks."""
+"""The clock rate is chosen once, and lowered only if the machine was too slow for a test."""
 
-import os
-import time
 from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 from quorate import lab_time
 from quorate.build import living as module
-from quorate.build.clock_rate import KEPT, ClockRate
+from quorate.build.clock_rate import ClockRate
+from quorate.host import speed
+from quorate.lab import choices
 from quorate.lab.checkpoint import Unrestorable
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
@@ -64,7 +64,7 @@ def test_the_rate_sinks_from_the_present_one_down_to_the_lowest(lab, plan, termi
         baseline.slow_down(2)
         baseline.begin_test()
     assert lab.done == ["build at 0.5", "save", "build at 0.2", "save", "restore"]
-    assert "clock rate 0.2 instead of 1: this machine was too slow" in terminal.getvalue()
+    assert "clock rate 0.2: this machine was too slow" in terminal.getvalue()
 
 
 def test_the_next_run_begins_with_the_lowered_rate_unless_it_chooses_another(lab, plan):
@@ -99,21 +99,39 @@ def test_no_lab_raises_the_rate_that_another_has_lowered(lab, plan):
     assert rate_of(lab) == 0.4
 
 
-def test_a_lowered_rate_ends_with_the_first_run_after_its_time(lab, plan):
-    begin_run(lab, plan).slow_down(2)
-    baseline = begin_run(lab, plan)
-    (file,) = lab.state.root.glob("clock-rate-*")
-    os.utime(file, (0, time.time() - KEPT.total_seconds() - 1))
-    baseline.begin_test()
-    assert (lab.done[-1], rate_of(lab)) == ("restore", 0.5)
+@pytest.mark.parametrize("stored", ["", "slow", "0", "nan", "7"])
+def test_the_machine_is_measured_once_before_the_first_build(lab, plan, monkeypatch, stored):
+    choices.remember(lab.state, speed.RATE, stored)
+    lab.node_image, measures = None, [2.0, 4.0]
+    monkeypatch.setattr(speed, "measure_slowness", lambda _: measures.pop(0))
     begin_run(lab, plan)
-    assert rate_of(lab) == 1
+    assert lab.done == ["build at 0.4", "save"]
+    begin_run(lab, plan)
+    assert rate_of(lab) == 0.4
+    choices.forget_unused(lab.state)
+    begin_run(lab, plan)
+    assert rate_of(lab) == 0.2
 
 
-@pytest.mark.parametrize("text", ["", "slow", "0", "nan", "7"])
-def test_a_damaged_file_is_ignored(lab, text):
-    (lab.state.root / "clock-rate-for-1").write_text(text)
-    assert ClockRate(lab).fitting() == 1
+@pytest.mark.parametrize(
+    ("slowness", "rates"), [(0.5, [1, 0.6]), (1.2, [0.7, 0.6]), (2.8, [0.3] * 2), (30, [0.2] * 2)]
+)
+def test_the_rate_leaves_a_margin_and_more_of_it_in_a_vm(slowness, rates, monkeypatch):
+    monkeypatch.setattr("quorate.lab.this_machine.is_virtual", [True, False].pop)
+    assert [speed.rate_for(slowness) for _ in rates] == rates
+
+
+@pytest.mark.parametrize("where", ["file", "profiles", "settings"])
+def test_the_users_rate_is_kept_even_if_it_is_1(lab, tmp_path, where, terminal):
+    file = tmp_path / "own.yml"
+    file.write_text("version: 1\nclock_rate: 1\n")
+    ways = {"file": file, "profiles": [str(file)], "settings": ["clock_rate=1"]}
+    choices.remember(lab.state, speed.RATE, "0.4")
+    baseline = begin_run(lab, load(**{where: ways[where]}))
+    baseline.slow_down(2)
+    baseline.begin_test()
+    assert (lab.done, rate_of(lab)) == (["restore"], 1)
+    assert "at your clock rate 1; try --set clock_rate=0.5" in terminal.getvalue()
 
 
 def test_a_lab_with_kvm_keeps_real_time(lab, plan):

@@ -1,14 +1,19 @@
 """A checkpoint is made of a healthy cluster with equal copies."""
 
+import threading
 from collections.abc import Mapping
+from contextlib import nullcontext
+from types import SimpleNamespace
 
 import pytest
 from quorate.build import living as module
 from quorate.changes.change import Change
-from quorate.host.checks import Finding, Verdict
+from quorate.errors import LabError
+from quorate.lab import node_health
 from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab_host import LabHost
 from quorate.observe.agent_control import PORT
+from quorate.plan.plan import Acceleration
 from quorate.waiting import Timeout
 
 Copies = Mapping[str, int | None]
@@ -101,13 +106,47 @@ def test_a_cluster_with_unequal_copies_has_not_settled(making, monkeypatch, cloc
     assert clock.now_s - begin_s >= module.EQUAL.total_seconds()
 
 
-@pytest.mark.parametrize("verdict", [Verdict.OK, Verdict.NOTE])
-def test_a_slow_machine_is_named_before_the_build(lab, monkeypatch, terminal, verdict):
-    def boot(**_):
-        raise InterruptedError
+def clocks_at(rate, lab, monkeypatch):
+    """Let the nodes' clocks run at a rate, while no real time passes."""
+    slept = threading.local()
 
-    monkeypatch.setattr(lab, "boot", boot)
-    monkeypatch.setattr(module, "speed_at", lambda _: Finding("speed", verdict, "a lower rate"))
-    with pytest.raises(InterruptedError):
-        module._build(lab, keep=False)
-    assert ("a lower rate" in terminal.getvalue()) is (verdict is Verdict.NOTE)
+    def now_s():
+        return getattr(slept, "s", 0.0)
+
+    def sleep(seconds):
+        slept.s = now_s() + seconds
+
+    def check(node, command, real=lab.shell.check, **options):
+        if command == node_health.UPTIME:
+            return f"{40 + now_s() * rate}\n"
+        return real(node, command, **options)
+
+    monkeypatch.setattr(node_health, "time", SimpleNamespace(monotonic=now_s, sleep=sleep))
+    monkeypatch.setattr(lab.shell, "check", check)
+
+
+def test_a_rate_that_does_not_apply_ends_the_build(making, monkeypatch):
+    monkeypatch.setattr("quorate.lab_time._rate", 0.5)
+    making.plan = making.plan.model_copy(update={"clock_rate": 0.5})
+    clocks_at(0.5, making, monkeypatch)
+    module._check_rate(making)
+    clocks_at(1, making, monkeypatch)
+    with pytest.raises(LabError, match=r"runs at rate 1\.0 instead of 0\.5; is libfaketime"):
+        module._check_rate(making)
+
+
+@pytest.mark.parametrize(
+    ("rate", "logged", "harm"),
+    [(1, "eth0: up", ""), (0, "", "runs at rate 0.0"), (1, "BUG: soft lockup", "logs: BUG: soft")],
+)
+def test_under_kvm_a_restore_that_harms_a_node_leaves_no_checkpoint(
+    making, monkeypatch, rate, logged, harm
+):
+    making.accel, old = Acceleration.KVM, "WARNING: CPU: 0 at the boot\n"
+    making.state.checkpoint.mkdir()
+    making.shell.answer("^dmesg", old)
+    monkeypatch.setattr(making, "save", lambda _: making.shell.answer("^dmesg", old + logged))
+    clocks_at(rate, making, monkeypatch)
+    with pytest.raises(Unrestorable, match=harm) if harm else nullcontext():
+        module._save(making)
+    assert making.state.checkpoint.exists() is (not harm)

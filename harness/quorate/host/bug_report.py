@@ -1,0 +1,111 @@
+"""`quorate doctor --report`: what a maintainer needs from a machine on which the lab fails.
+
+It reads a fixed list of facts and logs. The environment, the keys and the nodes' memory are not in
+that list, and secrets that a log may quote are replaced.
+"""
+
+import os
+import platform
+import re
+from collections.abc import Iterable, Iterator
+from importlib import metadata
+from pathlib import Path
+
+from quorate.command import run
+from quorate.errors import LabError
+from quorate.host.checks import Finding
+from quorate.host.doctor import HOST_PACKAGES
+from quorate.lab import choices, this_machine
+from quorate.lab.keys import redact
+from quorate.lab.state import State
+
+LINES, BYTES = 80, 32_000
+"""How much of the end of each log is kept."""
+SETTINGS = (
+    "proc/loadavg",
+    "proc/pressure/cpu",
+    "sys/fs/cgroup/cpu.max",
+    "sys/fs/cgroup/memory.max",
+    "sys/module/kvm_*/parameters/nested",
+    "sys/module/apparmor/parameters/enabled",
+    "sys/fs/selinux/enforce",
+    "sys/devices/system/clocksource/clocksource0/current_clocksource",
+    "sys/kernel/mm/transparent_hugepage/enabled",
+)
+DISTRIBUTIONS = ("quorate-ha", "pytest", "libvirt-python", "python-vagrant", "fabric", "paramiko")
+OF_THE_LAB = re.compile(r"kvm|qemu|libvirt|out of memory", re.IGNORECASE)
+SECRETS = (
+    r"(://)[^/\s]+(?=@)",
+    r"(?i)((?:passw(?:or)?d|secret|[_?&-]token|api.?key|authorization)\w*[\"']?\s*[=: ]).*",
+    r"(?s)(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?=-----END|\Z)",
+    r"()[A-Za-z0-9+/]{60,}=*",
+)
+"""A login in a URL, a named secret, a private key, and an encoded one. Each first group stays."""
+
+
+def bug_report(state: State, findings: Iterable[Finding], run_log: Path) -> str:
+    """Return the text of the report. What cannot be read is named, with the reason."""
+    sections = {
+        "doctor": [f"{one.verdict} {one.what}: {one.detail}" for one in findings],
+        "machine": [*_machine()],
+        "versions": [*_versions()],
+        "kernel log": [*filter(OF_THE_LAB.search, _output("dmesg"))][-LINES:],
+    }
+    if state.folder.is_dir() and not os.access(state.folder, os.R_OK | os.X_OK):
+        sections["logs"] = ["only root can read them: type the same with `sudo -E` before it"]
+    else:
+        sections |= {str(file): _end_of(file, state) for file in (*_lab_files(state), run_log)}
+    parts = (_hidden("\n".join([f"== {title}", *lines])) for title, lines in sections.items())
+    return "\n\n".join(parts) + "\n"
+
+
+def _machine() -> Iterator[str]:
+    cpu = this_machine.cpu()
+    yield from _output("grep", "PRETTY_NAME", "/etc/os-release")
+    yield f"Linux {platform.release()} {platform.machine()}, {len(os.sched_getaffinity(0))} CPUs"
+    yield from (f"{name}: {cpu.get(name)}" for name in ("model name", "microcode", "flags"))
+    yield from _output("grep", "-E", "^(Mem|Swap)", "/proc/meminfo")
+    files = [str(file) for pattern in SETTINGS for file in Path("/").glob(pattern)]
+    yield from _output("grep", "--with-filename", "", *files)
+
+
+def _versions() -> Iterator[str]:
+    yield f"Python {platform.python_version()}"
+    for name in DISTRIBUTIONS:
+        yield from (f"{name} {one.version}" for one in metadata.distributions(name=name))
+    listed = re.findall(r"^[^#\s]+ (\S+)$", HOST_PACKAGES.read_text(), re.MULTILINE)
+    installed = _output("dpkg-query", "--show", "--showformat=${Package} ${Version}\n")
+    yield from (line for line in installed if line.partition(" ")[0] in (*listed, "apparmor"))
+
+
+def _lab_files(state: State) -> Iterator[Path]:
+    yield from sorted((state.root / choices.FOLDER).glob("*"))
+    yield from state.root.glob("steps.json")
+    for folder in (state.folder, state.consoles):
+        yield from sorted(folder.glob("*.log"))
+
+
+def _output(*command: str) -> list[str]:
+    try:
+        return run(command, hint="left out", deadline_s=20).splitlines()
+    except LabError as error:
+        return [str(error)]
+
+
+def _end_of(file: Path, state: State) -> list[str]:
+    try:
+        with file.open("rb") as opened:
+            if opened.seek(max(0, file.stat().st_size - BYTES)):
+                opened.readline()  # half a line may hold a secret without its name
+            text = opened.read()
+        for lab in (state, *state.others):
+            text = redact(text, lab.keys) if lab.keys.is_dir() else text
+    except OSError as error:
+        return [f"not read: {error.strerror}"]
+    return _hidden(text.decode(errors="replace")).splitlines()[-LINES:]
+
+
+def _hidden(text: str) -> str:
+    for pattern in SECRETS:
+        text = re.sub(pattern, r"\1[hidden]", text)
+    return re.sub(r"[\x00-\x08\x0b-\x1f]", "", text)

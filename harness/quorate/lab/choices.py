@@ -1,0 +1,44 @@
+"""What the labs of one folder have chosen for this machine: acceleration and clock rate.
+
+Another choice would need another cluster. So each holds as long as a checkpoint can: until CPU,
+QEMU or kernel change, or the last checkpoint is discarded.
+"""
+
+import shutil
+from pathlib import Path
+
+from quorate.files import write_text
+from quorate.lab import this_machine
+from quorate.lab.state import State
+
+FOLDER = ".choices"
+
+
+def recall(state: State, name: str) -> str | None:
+    """Return a choice, or None if there is none for this machine."""
+    try:
+        return _file(state, name).read_text(errors="replace").strip() or None
+    except OSError:
+        return None
+
+
+def remember(state: State, name: str, value: str) -> None:
+    """Store a choice."""
+    file = _file(state, name)
+    file.parent.mkdir(parents=True, exist_ok=True)
+    write_text(file, f"{value}\n")
+
+
+def in_use(state: State) -> bool:
+    """Return whether a lab of this folder has a checkpoint."""
+    return any(state.root.glob(f"*/{state.checkpoint.name}/manifest.json"))
+
+
+def forget_unused(state: State) -> None:
+    """Let the next run choose again, unless a checkpoint needs the choices."""
+    if not in_use(state):
+        shutil.rmtree(state.root / FOLDER, ignore_errors=True)
+
+
+def _file(state: State, name: str) -> Path:
+    return state.root / FOLDER / f"{name}-{this_machine.digest()}"
