@@ -32,6 +32,18 @@ MARKER = re.compile(r" ; [^\\\n]*")
 """A condition on the Python release in the lock file. It is removed, because the two machines may
 have different releases."""
 INSTALL = Path(__file__).with_name("install.sh")
+END = "kvm-proof: exit status "
+
+
+def release_for_python() -> str:
+    """Return the Debian release that has this Python.
+
+    Raises:
+        LabError: there is none.
+    """
+    if release := RELEASES.get(sys.version_info[:2]):
+        return release
+    raise LabError("no Debian release has this Python; make .venv anew with Python 3.11 or 3.13")
 
 
 def build(state: State) -> Image:
@@ -40,11 +52,7 @@ def build(state: State) -> Image:
     Raises:
         LabError: no Debian release has this Python, or its packages cannot be downloaded.
     """
-    release = RELEASES.get(sys.version_info[:2])
-    if release is None:
-        raise LabError(
-            "no Debian release has this Python; make .venv anew with Python 3.11 or 3.13"
-        )
+    release = release_for_python()
     lines = [line.split() for line in HOST_PACKAGES.read_text().splitlines()]
     packages = {words[1] for words in lines if len(words) == 2 and words[0] != "#"}
 

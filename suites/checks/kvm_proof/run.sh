@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs in the emulated hypervisor: tests the smoke suite under its KVM, then shows its nodes.
 cd /srv/quorate || exit
-export HOME=/root TERM=dumb PYTHONPATH=/srv/quorate PYTHONDONTWRITEBYTECODE=1
+export HOME=/root TERM=dumb PYTHONPATH=/srv/quorate:/srv/quorate/harness PYTHONDONTWRITEBYTECODE=1
 python=/srv/venv/bin/python
 quorate="$python -m quorate.cli"
 
