@@ -1,13 +1,16 @@
 """Whether a cluster can still reach what a test waits for."""
 
 from collections.abc import Callable, Collection, Sequence
+from contextlib import suppress
 from functools import partial
 from math import inf
 
 from quorate import lab_time
+from quorate.cluster import scheduler
 from quorate.cluster.condition import Awaited
 from quorate.cluster.conditions import idle
 from quorate.cluster.status import ClusterStatus
+from quorate.judge.scheduling import NoAnswer, may_start
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Timeline
@@ -16,6 +19,8 @@ from quorate.target.target import Target
 
 ACTS_S = 20.0
 """Time from the result of a monitor until a snapshot shows that Pacemaker acts on it."""
+ASK_AFTER_S = 10.0
+"""The scheduler is asked once the cluster has rested so long. A failover in progress never does."""
 
 
 class Outlook:
@@ -33,6 +38,7 @@ class Outlook:
         self._awaits, self._end_s = awaits, end_s
         self._last: ClusterStatus | None = None
         self._quiet_since_s = inf
+        self._asked = False
 
     def impossible(self, status: ClusterStatus) -> str | None:
         """Return the reason, or None. Call it with each snapshot of the wait."""
@@ -44,8 +50,9 @@ class Outlook:
             return None
         if status != self._last:
             self._last, self._quiet_since_s = status, lab_time.now_s()
+            self._asked = False
         reasons = filter(None, (self._barred(one, status.view) for one in missing))
-        return next(reasons, None) or self._idle(status.view)
+        return next(reasons, None) or self._nowhere(status) or self._idle(status.view)
 
     def _at_rest(self, status: ClusterStatus) -> bool:
         """Return whether nothing is under way that could still change the cluster."""
@@ -72,6 +79,25 @@ class Outlook:
             return f"{node} is in standby"
         known = partial(_obstacles, awaited, node)
         return next((one for one in known(view) if self._lasts(one, known)), None)
+
+    def _nowhere(self, status: ClusterStatus) -> str | None:
+        """Return that the scheduler has no place for a stopped guest, if no timer changes that."""
+        view = status.view
+        if self._asked or lab_time.now_s() - self._quiet_since_s < ASK_AFTER_S:
+            return None
+        self._asked = True
+        active = {resource.name for resource in view.resources if resource.nodes}
+        stopped = [one.guest for one in self._awaits if one.guest not in active]
+        unclean = any(member.unclean for member in view.members.values())
+        if not stopped or unclean or not all(self._lasts(f, _failures) for f in view.failures):
+            return None
+        cib, schedule = scheduler.live_cib(self._target), partial(scheduler.schedule, self._target)
+        may_resync = all(node.name in status.reachable for node in self._target.plan.data_nodes)
+        with suppress(NoAnswer):
+            for guest in stopped:
+                if not may_start(cib, guest, schedule, may_resync=may_resync):
+                    return f"Pacemaker's scheduler can place {guest} nowhere"
+        return None
 
     def _idle(self, view: Pacemaker) -> str | None:
         """Return that Pacemaker does nothing, if no monitor and no time-out can change that."""

@@ -21,17 +21,21 @@ LAST_LINES = 3
 
 
 def causes(record: Record) -> Iterator[Finding]:
-    """Yield what is out of order at the end of a record."""
+    """Yield what is out of order at the end of a record, but not the effects of its faults."""
+    lasting = [fault for fault in record.faults if record.lifted_s(fault) is None]
+    lost = {node for fault in lasting for node in fault.victims if node in fault.may_be_fenced}
     for node in record.opened.nodes:
-        yield from _absent(record, node)
+        yield from () if node in lost else _absent(record, node)
     for guest in record.opened.guests:
         for outage in reads(record, guest):
             yield from _stood_still(record, guest, outage)
     yield from _refused(record)
     yield from _split(record)
     if views := record.of(ClusterView):
-        yield from _of_view(views[-1])
-    yield from _constraints(record)
+        yield from _of_view(views[-1], lost)
+    for one in _constraints(record):  # the handler is right to ban a lost node
+        if not (one.subject.startswith(storage.CONSTRAINT) and lost & {*record.opened.data_nodes}):
+            yield one
 
 
 def _absent(record: Record, node: str) -> Iterator[Finding]:
@@ -90,12 +94,15 @@ def _split(record: Record) -> Iterator[Finding]:
         yield Finding(rule="cause.split_brain", subject=guest)
 
 
-def _of_view(last: ClusterView) -> Iterator[Finding]:
+def _of_view(last: ClusterView, lost: set[str]) -> Iterator[Finding]:
     view = last.view
     if view.maintenance:
         yield _state("the cluster", ["in maintenance mode"])
     for name, member in view.members.items():
-        words = {"no member in good standing": not member.well, "in standby": member.standby}
+        words = {
+            "no member in good standing": not member.well and name not in lost,
+            "in standby": member.standby,
+        }
         words |= {"in maintenance": member.maintenance and not member.standby}
         yield from (_state(name, [word]) for word, holds in words.items() if holds)
     for resource in view.resources:

@@ -3,6 +3,7 @@
 import base64
 import bz2
 import io
+import re
 import tarfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -26,10 +27,13 @@ COMMANDS = {
     # The newest lines of all boots: those of a fenced node are in an earlier boot.
     "journal": "journalctl --no-pager -o short-precise -n 4000",
     "drbd": "cat /proc/drbd",
+    "drbd-conf": "drbdadm dump 2>/dev/null | grep -v shared-secret",
+    "corosync-conf": "grep -v '^[[:space:]]*key:' /etc/corosync/corosync.conf",
     "status": "ip -br a; corosync-quorumtool -s; corosync-cfgtool -s; crm_mon -1rf",
     "cib": "cibadmin --query",
     "guests": GUESTS,
 }
+DOMAINS = "virsh list --name | xargs -rn1 virsh dumpxml"
 SCHEDULER = "tar -C /var/lib/pacemaker -cz pengine | base64"
 """The inputs of Pacemaker's scheduler. `crm_simulate -S -x FILE` replays one."""
 
@@ -63,6 +67,9 @@ class Evidence:
                 answer = self._target.shell.run(node, command)
                 text = answer.stdout + answer.stderr
                 self._write(folder / f"{node}-{name}.txt", text.encode())
+            domains = self._target.shell.run(node, DOMAINS).stdout
+            for found in re.finditer(r"(?s)<domain .*?<name>([\w.-]+)<.*?</domain>", domains):
+                self._write(folder / f"domain-{found[1]}.xml", found[0].encode())
         except Unreachable as error:
             log.warning("evidence: %s", error)
 

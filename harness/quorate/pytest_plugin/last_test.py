@@ -1,4 +1,4 @@
-"""The lab stays up if the last test of a run is invalid, and so runs again.
+"""The lab stays up if the last test of a run runs again: it is invalid, or has failed.
 
 pytest decides before a test whether another one follows, and ends all fixtures after the last one.
 """
@@ -7,8 +7,7 @@ from collections.abc import Sequence
 
 import pytest
 
-from quorate.pytest_plugin.reruns import RUNS_AGAIN
-from quorate.pytest_plugin.stash import RUN
+from quorate.pytest_plugin.stash import RUN, RUNS_AGAIN
 
 
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool | None:
@@ -31,5 +30,5 @@ class _Next:
 
         A fixture that failed must be made anew, so none goes on after a failed setup.
         """
-        again = self._item.stash.get(RUNS_AGAIN, None) == "call"
+        again = self._item.stash.get(RUNS_AGAIN, None) in ("call", "failed")
         return self._item.listchain()[:-1] if again else []

@@ -63,6 +63,19 @@ OPTIONS: dict[str, dict[str, str]] = {
         "help": "keep evidence of passed tests too: states, journals, consoles, scheduler inputs",
     },
     "repeat": {"metavar": "N", "help": "run each test that injects a fault N times"},
+    "confirm": {
+        "metavar": "N",
+        "help": "run a failed test N more times from the same checkpoint, to see whether it always "
+        "fails; it stays failed",
+    },
+    "fail-on-new-lines": {
+        "action": "store_true",
+        "help": "fail a test for each error in a log that is neither an alarm nor a known line",
+    },
+    "plain-verdicts": {
+        "action": "store_true",
+        "help": "write verdict.json as version 0.1.0 did, with sentences instead of objects",
+    },
     "shard": {"metavar": "1/4", "help": "run one of several parts of about equal length"},
     "shard-by": {
         "action": "append",

@@ -27,6 +27,7 @@ from quorate.report import allure as export
 from quorate.runs import test_file
 from quorate.runs.junit import CLUSTER_S, INVALID, PREFIX
 from quorate.runs.run_folder import milestones, point_latest
+from quorate.runs.statement import read_statement
 from quorate.target.target import Unsupported
 
 FAILURES = (Exception, pytest.fail.Exception, pytest.skip.Exception)
@@ -162,9 +163,29 @@ def pytest_runtest_makereport(
     report = yield
     if call.excinfo is not None:
         _blame(report, call.excinfo)
+        if report.failed and report.when == "call" and RUN in item.config.stash:
+            _lead_with_statement(item, report, call.excinfo)
     if call.when == "call":
         milestones.reach("verdict")
     return report
+
+
+def _lead_with_statement(
+    item: pytest.Item, report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException]
+) -> None:
+    """Begin a failure with its statement. Only `-v` keeps the harness's frames, log and story."""
+    statement = read_statement(folder_of(item)) if TRIAL in item.stash else None
+    if statement is None:
+        return
+    rest = [str(report.longrepr)]
+    if item.config.get_verbosity() <= 0:
+        report.sections = [one for one in report.sections if one[0].startswith("Captured std")]
+        if error.errisinstance(ClusterError):
+            own = [
+                f"{item.location[0]}:{f.lineno + 1}" for f in error.traceback if f.path == item.path
+            ]
+            rest = [": ".join([*own[-1:], str(error.value)])]
+    report.longrepr = "\n".join([*statement.lines, "", *rest, f"Evidence: {folder_of(item)}"])
 
 
 def _name_for_allure(item: pytest.Item) -> None:

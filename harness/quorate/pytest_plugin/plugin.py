@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
-REST = ("run", "outcome", "reruns", "last_test", "exit_status")
+REST = ("run", "outcome", "reruns", "last_test", "confirm", "exit_status")
 """The modules that are loaded later."""
 LISTS = ("collectonly", "setupplan")
 """Options with which pytest collects tests and runs none."""

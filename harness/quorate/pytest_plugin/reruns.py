@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from quorate.errors import Invalid, LabError
-from quorate.pytest_plugin.stash import RUN, folder_of, is_invalid
+from quorate.pytest_plugin.stash import CONFIRMS, RUN, RUNS_AGAIN, folder_of, forget, is_invalid
 
 RUNS = 3
 """How often a test that stays invalid runs."""
@@ -19,8 +19,6 @@ LAST_FAILED = "cache/lastfailed"
 """Where pytest's cache has the tests for `--lf`."""
 BEGUN = pytest.StashKey[int]()
 """How often the test has begun."""
-RUNS_AGAIN = pytest.StashKey[str]()
-"""The phase in which a test became invalid that runs again."""
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -28,9 +26,7 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
     """Count the runs of a test. Before a further one, clear what the last one left in the item."""
     begun = item.stash.get(BEGUN, 0)
     if begun:
-        item.stash = pytest.Stash()
-        item.user_properties.clear()
-        item._report_sections.clear()
+        forget(item)
         _set_aside(folder_of(item), f"invalid-{begun}")
     item.stash[BEGUN] = begun + 1
     return (yield)
@@ -90,6 +86,8 @@ def _may_rerun(item: pytest.Item) -> bool:
 
     A worker of pytest-xdist runs only the items that it got at the beginning.
     """
+    if CONFIRMS in item.stash:
+        return False
     worker = hasattr(item.config, "workerinput")
     return RUN in item.config.stash and item.stash[BEGUN] < RUNS and not worker
 

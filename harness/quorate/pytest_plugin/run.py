@@ -7,7 +7,7 @@ junit.xml and Allure, begin once more.
 import logging
 import os
 import shutil
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -17,18 +17,22 @@ from allure_pytest import plugin as allure_plugin
 from rich.console import Console
 
 from quorate.errors import InputError, LabError
+from quorate.judge.judgement import Judgement
 from quorate.paths import reports_of
 from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about
 from quorate.report.allure import complete
+from quorate.report.ending import brief, leading, new_lines
 from quorate.report.page import write_report
 from quorate.report.verdicts import describe, spread, table
+from quorate.runs.confirmation import how_often
 from quorate.runs.junit import correct, durations, summary
 from quorate.runs.repeats import repeated
+from quorate.runs.results import WORST
 from quorate.runs.run_folder import FACTS, LATEST, PAGE, make_run, milestones, now, this_machine
-from quorate.runs.store import stored
+from quorate.runs.store import judged_tests, stored
 from quorate.runs.test_file import Selection, write_selection
 
 
@@ -123,21 +127,35 @@ def show_progress(config: pytest.Config) -> None:
 def pytest_terminal_summary(
     terminalreporter: pytest.TerminalReporter, config: pytest.Config
 ) -> None:
-    """Print the verdict of each judged test, its outages with their phases, and its writes."""
-    if (junit := config.getoption("xmlpath", None)) and Path(junit).exists():
-        correct(Path(junit))
+    """Print a line for each passed test, and why others did not pass. `-v` adds all measures."""
     run = config.stash.get(RUN, None)
-    judged = stored(run) if run else {}
+    judged, folders = (stored(run), judged_tests(run)) if run else ({}, {})
+    if (junit := config.getoption("xmlpath", None)) and Path(junit).exists():
+        correct(Path(junit), {test: how_often(folder) for test, folder in folders.items()})
     if judged:
         terminalreporter.section("verdicts")
-        profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
-        terminalreporter.write_line(f"timings and limits: {profile}, clock rate: {clock_rate}")
-    for name, verdict in judged.items():
-        terminalreporter.write_line("\n  ".join([name, *describe(verdict)]))
+        for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):
+            terminalreporter.write_line(line)
     if settings(config).repeat > 1:
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)
             reporter.console.print(table(spread(repeats)))
+
+
+def _verdicts(
+    judged: dict[str, Judgement], folders: dict[str, Path], *, verbose: bool
+) -> Iterator[str]:
+    profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
+    timings = f"timings and limits: {profile}, clock rate: {clock_rate}"
+    if verbose:
+        yield timings
+        for test, one in judged.items():
+            yield "\n  ".join([test, *leading(one, folders[test]), *describe(one)])
+        return
+    for test in sorted(judged, key=lambda test: -WORST.index(judged[test].verdict)):
+        yield from brief(test, judged[test], folders[test])
+    yield from new_lines(judged.values())
+    yield f"{timings}; -v or `quorate judge` shows all measurements"
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
@@ -149,17 +167,19 @@ def pytest_unconfigure(config: pytest.Config) -> None:
         shutil.rmtree(run, ignore_errors=True)  # no test began
     elif run is not None:
         try:
-            here, given = config.invocation_params.dir, config.option
-            _finish(run, here / given.xmlpath, here / given.allure_report_dir)
+            _finish(run, config)
         except (InputError, LabError, OSError) as error:
             _say(f"no report: {error}")
 
 
-def _finish(run: Path, junit: Path, allure: Path) -> None:
+def _finish(run: Path, config: pytest.Config) -> None:
     """Store the facts of the run, and make its page. `--junitxml` may have named another file."""
+    here, given = config.invocation_params.dir, config.option
+    junit, allure = here / given.xmlpath, here / given.allure_report_dir
     if junit.is_file() and not (run / "junit.xml").exists():
         shutil.copy(junit, run / "junit.xml")
-    _say(*summary(durations(run)))
+    if config.get_verbosity() > 0:
+        _say(*summary(durations(run)))
     milestones.reach("end")
     milestones.facts |= {"ended": now(), **this_machine()}
     milestones.write(run / FACTS)

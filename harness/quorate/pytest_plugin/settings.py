@@ -58,6 +58,10 @@ class Settings:
     """Whether a checkpoint is used."""
     evidence: bool
     """Whether evidence of passed tests is kept."""
+    confirm: int = 0
+    """Further runs of a failed test."""
+    fail_on_new_lines: bool = False
+    plain_verdicts: bool = False
 
     def read_plan(self, changes: Mapping[str, Overlay] | None = None) -> Plan:
         """Read the plan with its profiles and settings, and with overlays of changes."""
@@ -102,7 +106,10 @@ def settings(config: pytest.Config) -> Settings:
         keep_lab=is_set("keep-lab"),
         inventory=path("inventory", HOME) if _given(config, "inventory") else None,
         objectives=path("objectives", DEFAULT_OBJECTIVES),
-        repeat=_count(value("repeat", "1")),
+        repeat=_count("repeat", value("repeat", "1"), least=1),
+        confirm=_count("confirm", value("confirm", "0"), least=0),
+        fail_on_new_lines=is_set("fail-on-new-lines"),
+        plain_verdicts=is_set("plain-verdicts"),
         until_broken=_invariants(value("until-broken")),
         freeze=is_set("freeze-on-failure"),
         returns=is_set("return"),
@@ -181,9 +188,9 @@ def _acceleration(name: str) -> str:
     return name
 
 
-def _count(text: str) -> int:
-    if not re.fullmatch("[1-9][0-9]{0,3}", text):
-        raise InputError(f"--repeat {text}: write a count from 1 to 9999")
+def _count(option: str, text: str, *, least: int) -> int:
+    if not re.fullmatch("0|[1-9][0-9]{0,3}", text) or int(text) < least:
+        raise InputError(f"--{option} {text}: write a count from {least} to 9999")
     return int(text)
 
 

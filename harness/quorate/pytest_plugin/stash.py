@@ -7,6 +7,7 @@ from typing import Protocol
 
 import pytest
 
+from quorate.runs.confirmation import PREFIX
 from quorate.runs.junit import INVALID
 from quorate.runs.test_file import About
 from quorate.target.target import Target
@@ -23,6 +24,10 @@ TARGET = pytest.StashKey[Target]()
 """The living cluster of a run."""
 EVIDENCE = pytest.StashKey[Callable[[], None]]()
 """Collects the evidence of this moment in the test's folder."""
+RUNS_AGAIN = pytest.StashKey[str]()
+"""Why a test runs again: it has `failed`, or became invalid in its `setup` or its `call`."""
+CONFIRMS = pytest.StashKey[int]()
+"""In a further run of a failed test: its number, from 1."""
 
 
 class Observed(Protocol):
@@ -61,8 +66,17 @@ def folder_of(item: pytest.Item) -> Path:
     """Return the folder of a test in the run's folder, and make it."""
     name = item.nodeid.replace("/", ".").replace("::", ".")
     folder = item.config.stash[RUN] / name
+    if CONFIRMS in item.stash:
+        folder /= f"{PREFIX}{item.stash[CONFIRMS]}"
     folder.mkdir(parents=True, exist_ok=True)
     return folder
+
+
+def forget(item: pytest.Item) -> None:
+    """Clear what the last run of a test left in its item."""
+    item.stash = pytest.Stash()
+    item.user_properties.clear()
+    item._report_sections.clear()
 
 
 def about(item: pytest.Item) -> About:

@@ -12,17 +12,23 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
 from quorate.record.events import Versions
+from quorate.record.finding import Finding
 from quorate.record.timeline import Damaged, read
+from quorate.report.failure import statement_of
 from quorate.report.lanes import Lanes, lanes
+from quorate.report.limits import Row, row
 from quorate.report.manual import Section, about_test
 from quorate.report.sentences import losses
 from quorate.report.story import story
+from quorate.report.verdicts import told
 from quorate.runs import test_file
+from quorate.runs.confirmation import how_often
 from quorate.runs.results import Result
 from quorate.runs.store import TIMELINE, other_version
 
 NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
 """The id of a test, or the name of its folder."""
+ACRONYMS = re.compile(r"(?i)\b(cib|cpu|dc|dns|drbd|ftp|http|kvm|lan|lvm|nfs|qemu|raid|smtp|vm)\b")
 
 
 class Longest(NamedTuple):
@@ -60,7 +66,12 @@ class Entry:
         self.about = test_file.read(result.folder.parent if result.ran_again else result.folder)
         self.function, self.variant = parts(result.test)
         self.promise = promise_of(self.about.model_copy(update={"id": result.test}))
-        self.outages = [*_longest(result.judged)]
+        self.title = title_of(result.test)
+        self.statement = statement_of(result.folder, result.judged)
+        self.how_often = how_often(result.folder)
+        self.damaged_stores = damaged_stores(result.judged)
+        self.unread_stores = unread_stores(result.judged)
+        self.outages = [*longest(result.judged)]
         self.worst = max(self.outages, default=None)
         self.recorded = _recorded(result.folder) if self.is_observed else Recorded()
 
@@ -70,15 +81,13 @@ class Entry:
         return bool(self.judged.reads)
 
     @property
-    def damaged_stores(self) -> list[str]:
-        """The stores that did not keep the writes as they acknowledged them."""
-        whole = (Losses(), losses({}))  # an earlier release stored the sentence
-        return [store for store, found in self.judged.losses.items() if found not in whole]
+    def limits(self) -> list[tuple[Measured, Row]]:
+        """Each objective, with its words."""
+        return [(one, row(one)) for one in self.judged.limits]
 
-    @property
-    def unread_stores(self) -> list[str]:
-        """The stores of which nobody knows whether they kept their writes."""
-        return [store for store in self.judged.acknowledged if store not in self.judged.losses]
+    def told(self, finding: Finding) -> str:
+        """Return the sentence of one of its findings."""
+        return told(self.judged, finding)
 
     def met(self, limit: Measured) -> bool | None:
         """Return whether a limit was met; None if the test ended before that was known."""
@@ -106,14 +115,31 @@ def parts(test: str) -> tuple[str, str]:
     return found["function"], found["variant"] or ""
 
 
+def title_of(test: str) -> str:
+    """Return the words of a test's name."""
+    name = re.split(r"[.:]", parts(test)[0])[-1].removeprefix("test_").replace("_", " ")
+    return ACRONYMS.sub(lambda word: word[0].upper(), name.capitalize())
+
+
 def promise_of(about: test_file.About) -> str:
     """Return the first paragraph of a test's docstring, or else the words of its name."""
-    name = re.split(r"[.:]", parts(about.id)[0])[-1].removeprefix("test_").replace("_", " ")
     first = re.split(r"\n\s*\n", about.promise.strip())[0]
-    return " ".join(first.split()) or name.capitalize()
+    return " ".join(first.split()) or title_of(about.id)
 
 
-def _longest(judged: Judgement) -> Iterator[Longest]:
+def damaged_stores(judged: Judgement) -> list[str]:
+    """Return the stores that did not keep the writes as they acknowledged them."""
+    whole = (Losses(), losses({}))  # an earlier release stored the sentence
+    return [store for store, found in judged.losses.items() if found not in whole]
+
+
+def unread_stores(judged: Judgement) -> list[str]:
+    """Return the stores of which nobody knows whether they kept their writes."""
+    return [store for store in judged.acknowledged if store not in judged.losses]
+
+
+def longest(judged: Judgement) -> Iterator[Longest]:
+    """Yield the longest outage of each service that had one."""
     for access, services in (("reads", judged.reads), ("writes", judged.writes)):
         for name, service in services.items():
             own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]

@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from statistics import median
 
 from rich.markup import escape
@@ -16,6 +16,8 @@ from quorate.runs.repeats import lengths
 
 Rows = list[tuple[str, ...]]
 """A table for the terminal or a page. The first row is its head."""
+MOMENTS = ("from_s", "until_s", "at_s", "confirmed_s")
+"""Fields and facts of a finding that are times on the clock of the record."""
 AT_ONCE_S = 0.05
 """An outage that begins within this time of the fault is shown as `at the fault`."""
 
@@ -67,13 +69,40 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
         "doubt": judged.doubts,
         "cause": judged.causes,
     }
-    for title, found in grounds.items():
+    for title, all_found in grounds.items():
+        found = _distinct(judged, all_found)
         shown = [*_first_of_each_rule(found, most)] if most else found
-        yield from (f"{title}: {sentence(one)}" for one in shown)
+        yield from (f"{title}: {told(judged, one)}" for one in shown)
         if more := len(found) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
-    yield from (f"known gap: {known_gap(gap)}" for gap in judged.gaps)
+    for gap in judged.gaps:
+        shifted = gap.model_copy(update={"finding": _from_fault(judged, gap.finding)})
+        yield f"known gap: {known_gap(shifted)}"
+    yield from (f"new in the log: {sentence(one)}" for one in judged.new_lines)
     yield from (f"not tested: {sentence(one)}" for one in judged.untested)
+
+
+def told(judged: Judgement, finding: Finding) -> str:
+    """Return the sentence of a finding, with its moments in seconds since the first fault."""
+    return sentence(_from_fault(judged, finding))
+
+
+def _from_fault(judged: Judgement, finding: Finding) -> Finding:
+    def shifted(values: Mapping[str, object]) -> dict[str, float]:
+        moments = ((name, values.get(name)) for name in MOMENTS)
+        return {name: s - (judged.fault_s or 0) for name, s in moments if isinstance(s, float)}
+
+    facts = {**finding.facts, **shifted(finding.facts)}
+    return finding.model_copy(update={**shifted(vars(finding)), "facts": facts})
+
+
+def _distinct(judged: Judgement, found: Iterable[Finding]) -> list[Finding]:
+    """Return each reason once. Of the periods in which the machine was loaded, the worst stays."""
+    alike: dict[str, list[Finding]] = {}
+    for one in found:
+        key = f"{one.rule} {one.subject}" if one.is_of("load") else told(judged, one)
+        alike.setdefault(key, []).append(one)
+    return [max(group, key=lambda one: one.value or 0) for group in alike.values()]
 
 
 def _first_of_each_rule(found: Sequence[Finding], most: int) -> Iterator[Finding]:
@@ -85,11 +114,8 @@ def _first_of_each_rule(found: Sequence[Finding], most: int) -> Iterator[Finding
 
 
 def why(judged: Judgement) -> str:
-    """Return all reasons for a verdict in one line, the decisive ones first.
-
-    Doubts about different periods may read the same. Each sentence stands once.
-    """
-    return "; ".join(dict.fromkeys(map(sentence, judged.reasons)))
+    """Return each reason for a verdict once, in one line, the decisive ones first."""
+    return "; ".join(told(judged, one) for one in _distinct(judged, judged.reasons))
 
 
 def known_gap(gap: Gap) -> str:

@@ -83,12 +83,18 @@ def summary(observed: Iterable[Case]) -> Iterator[str]:
         yield f"  {case.whole_s:.0f} s, of which {own}: {case.test}"
 
 
-def correct(file: Path) -> None:
-    """Remove pytest's words around the reason of an invalid test: `failed on setup with "…"`.
+def correct(file: Path, notes: Mapping[str, str] | None = None) -> None:
+    """Let each message be the reason alone, and add the notes to those of failed tests, by id.
 
-    pytest writes an error only for a setup or a teardown. These tests were judged after their body.
+    pytest puts `failed on setup with "…"` around the reason of an invalid test.
     """
     tree = etree.parse(file)
+    by_name = {_junit_name(test): note for test, note in (notes or {}).items()}
+    for case in tree.iterfind(".//testcase[failure]"):
+        name, failure = f"{case.get('classname')}.{case.get('name')}", case.findall("failure")[0]
+        if (note := by_name.get(folder_name(name))) is not None:
+            statement = failure.get("message", "").partition("\n\n")[0]
+            failure.set("message", f"{statement}\nIt {note}." if note else statement)
     for error in tree.iterfind(".//error"):
         if (reason := error.text or "").startswith(PREFIX):
             error.set("message", reason.splitlines()[0])
@@ -130,7 +136,11 @@ def _ids(run: Path) -> dict[str, str]:
     There, the file of a test has no suffix: `suites.failover.test_move.test_guest_moves[web]`.
     """
     tests = (read(folder).id for folder in run.iterdir() if folder.is_dir())
-    return {folder_name(test).replace(".py.", ".", 1): test for test in tests}
+    return {_junit_name(test): test for test in tests}
+
+
+def _junit_name(test: str) -> str:
+    return folder_name(test).replace(".py.", ".", 1)
 
 
 def _result(case: etree._Element, *, invalid: bool) -> Judgement | None:

@@ -1,0 +1,74 @@
+"""How far the recovery of a guest came, if it never answered again."""
+
+from dataclasses import dataclass
+from typing import Literal
+
+from quorate.judge.measures.phases import exclusions
+from quorate.judge.measures.spans import primary, running
+from quorate.record.events import ClusterView
+from quorate.record.journal_lines import confirmations, requests
+from quorate.record.power import off, suspended
+from quorate.record.status import Pacemaker
+from quorate.record.timeline import Record
+
+Step = Literal["detection", "fencing", "stop", "promotion", "start", "answer"]
+RECENT_S = 3.0
+"""What a node's agent saw this shortly before the end of the observation was still there."""
+
+
+@dataclass(frozen=True)
+class Recovery:
+    """The first step that did not succeed."""
+
+    guest: str
+    step: Step
+    node: str
+    """The node that had to be noticed or fenced, or else the one that had to take the step."""
+    fenced: str = ""
+    """The guest's former node, if it was fenced."""
+
+
+def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
+    """Return where the recovery from an outage stopped; None if nobody saw the guest before it."""
+    runs, end_s = running(record, guest), record.observed_until_s - RECENT_S
+    old = max((s for s in runs if s.first_s <= since_s), key=lambda s: s.first_s, default=None)
+    if old is None:
+        return None
+    host = old.node
+    fault_s = max((f.at_s for f in record.faults if f.at_s <= since_s), default=since_s)
+    confirmed = {node for line, node in confirmations(record) if line.at_s >= fault_s}
+    fenced = host if host in confirmed else ""
+    if new := [s.node for s in runs if s.first_s > since_s and s.last_s >= end_s]:
+        return Recovery(guest, "answer", new[-1], fenced)
+    if not fenced and (step := _unfenced(record, host, fault_s) or _held(record, guest, host)):
+        return Recovery(guest, step, host)
+    if ready := [s for s in primary(record, guest) if s.first_s > since_s or s.last_s >= end_s]:
+        return Recovery(guest, "start", min(ready, key=lambda s: s.first_s).node, fenced)
+    peer = next((node for node in record.opened.data_nodes if node != host), host)
+    return Recovery(guest, "promotion", peer, fenced)
+
+
+def last_view(record: Record) -> Pacemaker:
+    """Return the last state that a quorate Pacemaker reported."""
+    views = record.of(ClusterView)
+    return views[-1].view if views else Pacemaker()
+
+
+def _unfenced(record: Record, host: str, fault_s: float) -> Step | None:
+    """Return the missing step if the node had to be fenced."""
+    if any(node == host and line.at_s >= fault_s for line, node in requests(record)):
+        return "fencing"
+    if not any(host in fault.may_be_fenced for fault in record.faults):
+        return None
+    if any(line.at_s >= fault_s for line in exclusions(record, host)):
+        return "fencing"
+    lost = (*off(record, host), *suspended(record, host))
+    return "detection" if any(one.until_s >= record.observed_until_s for one in lost) else None
+
+
+def _held(record: Record, guest: str, host: str) -> Step | None:
+    """Return the missing step if Pacemaker still has the guest on its former node."""
+    for one in last_view(record).resources:
+        if one.name == guest and host in one.nodes and one.role != "Starting":
+            return "stop" if one.failed or one.blocked or one.role == "Stopping" else "detection"
+    return None

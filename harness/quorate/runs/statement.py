@@ -1,0 +1,39 @@
+"""The statement of a failure, as a test's folder keeps it. `report/failure.py` makes it."""
+
+from pathlib import Path
+
+from pydantic import BaseModel, ValidationError
+
+from quorate.files import write_text
+
+FILE = "failure.json"
+
+
+class Statement(BaseModel):
+    """A failure in a few sentences. What is not known is empty."""
+
+    what: str
+    """What clients suffered, and where the recovery stopped."""
+    step: str = ""
+    """The step of the recovery that failed or took too long."""
+    cause: str = ""
+    """In the stack's own words."""
+    fix: str = ""
+
+    @property
+    def lines(self) -> list[str]:
+        """One to three lines."""
+        parts = {"": self.what, "Cause: ": self.cause, "Fix: ": self.fix}
+        return [label + text for label, text in parts.items() if text]
+
+    def write(self, test: Path) -> None:
+        """Store it in the folder of its test."""
+        write_text(test / FILE, self.model_dump_json(indent=1) + "\n")
+
+
+def read_statement(test: Path) -> Statement | None:
+    """Return the stored statement of a test, if it has one that can be read."""
+    try:
+        return Statement.model_validate_json((test / FILE).read_bytes())
+    except (OSError, ValidationError):
+        return None
