@@ -6,6 +6,10 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+env:
+  # Hosted runners are VMs, where KVM has not been measured. On a physical runner, remove this.
+  QUORATE_ACCEL: tcg
+  SHARD_MINUTES: 300
 
 jobs:
   test:
@@ -19,12 +23,17 @@ jobs:
     steps:
       - run: apt-get update && apt-get install --yes make git zstd
       - uses: actions/checkout@v4
-      - uses: actions/cache@v4
+      - uses: actions/cache/restore@v4
+        id: images
         with:
-          path: .lab
-          key: lab-${{ hashFiles('fixtures/**', 'harness/quorate/lab/**', 'harness/quorate/observe/node_agent.py') }}
-          restore-keys: lab-
+          path: .lab/images
+          key: images-${{ hashFiles('fixtures/images/**', 'fixtures/profiles/**', 'fixtures/lab.yml', 'harness/quorate/lab/images/**', 'harness/quorate/services/**') }}
       - run: examples/ci/shard ${{ matrix.shard }}/4
+      - uses: actions/cache/save@v4 # also after a failed test
+        if: always() && steps.images.outputs.cache-hit != 'true' && hashFiles('.lab/images/node-image-*/vmlinuz') != ''
+        with:
+          path: .lab/images
+          key: ${{ steps.images.outputs.cache-primary-key }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -43,4 +52,5 @@ jobs:
         with: {pattern: "shard-*", merge-multiple: true, path: results}
       - run: make ready && .venv/bin/quorate report results/shard-* --page results/report.html
       - uses: actions/upload-artifact@v4
+        if: always()
         with: {name: report, path: results}

@@ -3,6 +3,11 @@ workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
 stages: [test, report]
+variables:
+  # Hosted runners are VMs, where KVM has not been measured. On a physical runner, remove this.
+  QUORATE_ACCEL: tcg
+  # GitLab.com ends a job after 3 hours. On a runner of your own, raise this and the timeout.
+  SHARD_MINUTES: "145"
 default:
   image: debian:12
   before_script:
@@ -11,12 +16,12 @@ default:
 test:
   stage: test
   parallel: 4
-  timeout: 330m
+  timeout: 175m
   cache:
     # GitLab stores it anew after each job, and Quorate builds again what no longer fits its hash.
     key:
       files: [fixtures/lab.yml, harness/quorate/lab/Vagrantfile]
-    paths: [.lab]
+    paths: [.lab/images]
     when: always
   script:
     - examples/ci/shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
@@ -33,4 +38,5 @@ report:
     - make ready
     - .venv/bin/quorate report results/shard-* --page results/report.html
   artifacts:
+    when: always
     paths: [results]

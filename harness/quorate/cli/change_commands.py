@@ -32,7 +32,8 @@ FILE = "comparison"
 def compare_runs(before: Before, after: After, page: Page = None, as_json: Json = False) -> None:
     """Compare two stored runs: before a change, and after it.
 
-    Exits with 1 if a promise is newly broken, with 10 if a test has no valid run on one side.
+    Exits with 1 if a promise is newly broken, or if all repeats meet a new known gap or log a new
+    error. Exits with 10 if a test has no valid runs at one clock rate on both sides.
     """
     for run in (before, after):
         check_run(run)
@@ -78,7 +79,7 @@ def _store(found: Comparison, file: Path) -> None:
 
 def _exit(found: Comparison) -> None:
     """Exit with the status of the comparison."""
-    if any(outcome.broken for outcome in found.outcomes):
+    if any(outcome.worse for outcome in found.outcomes):
         raise typer.Exit(Exit.FAILED)
     if not all(outcome.comparable for outcome in found.outcomes):
         raise typer.Exit(Exit.INVALID)

@@ -26,9 +26,10 @@ from quorate.runs.results import by_name
 from quorate.runs.run_folder import PAGE, advice, check_run
 
 PLUGIN = ("-p", "quorate.pytest_plugin.night")
+CONFIRM = "--quorate-confirm=2"
+"""The user's options come later, so they take precedence."""
 LAST_TEST_S, ENDING_S = 600, 60
 """Before the given time: no further test begins, and one that still runs is interrupted."""
-WEEK = timedelta(days=6, hours=12)
 NO_TESTS = 5
 """Pytest's exit status."""
 REFUSED = (Exit.USAGE, 4)
@@ -54,8 +55,9 @@ def night(
 ) -> None:
     """Run all suites with --return, and show what is new since the accepted run.
 
-    Other options are passed to pytest. The same command continues after an interrupt. It writes
-    night.txt, night.html and history.html in reports/, and exits as pytest does.
+    A failed test runs twice more (--confirm 2). Other options are passed to pytest. The same
+    command continues after an interrupt. It writes night.txt, night.html and history.html in
+    reports/, and exits as pytest does.
     """
     reports = reports_of(Path.cwd())
     end_s = next_time(until, datetime.now().astimezone()) if until else None
@@ -113,7 +115,7 @@ def _test(arguments: Sequence[str], end_s: float | None) -> Iterator[tuple[str, 
     parts = {"suites": "not slow", "slow tests": "slow"}
     has_marks = any(word.startswith("-m") for word in arguments)
     for part, marks in [*parts.items()][: 1 if has_marks else None]:
-        words = ["--return", "--import-mode=importlib", "-m", marks, *arguments]
+        words = ["--return", CONFIRM, "--import-mode=importlib", "-m", marks, *arguments]
         if end_s:
             left_s = end_s - time.time()
             words.append(f"--session-timeout={max(left_s - LAST_TEST_S, left_s / 2):.0f}")
@@ -123,11 +125,12 @@ def _test(arguments: Sequence[str], end_s: float | None) -> Iterator[tuple[str, 
 
 
 def _prove(reports: Path, tonight: nights.Night, words: Sequence[str], end_s: float | None) -> int:
-    """Test the broken clusters, unless all were caught within the last week."""
+    """Test the broken clusters that were not caught within the last week."""
     stamp = reports / ".proved"
-    if stamp.exists() and time.time() - stamp.stat().st_mtime < WEEK.total_seconds():
+    if nights.is_of_this_week(stamp):
         return Exit.OK
     tonight.model_copy(update={"proves": True}).write(reports)
+    words = [*words, f"--stamps={reports / '.caught'}"]
     if (status := _run("suites.checks.prove", words, end_s, cwd=CHECKOUT)) == Exit.OK:
         stamp.touch()
     return status
@@ -173,7 +176,7 @@ def _report(reports: Path, history: History, problems: Sequence[str]) -> None:
 def _status(history: History, statuses: Iterable[int]) -> int:
     """Return the worst exit status. The verdicts include those before an interrupt."""
     found = {*statuses} - {Exit.OK, NO_TESTS}
-    if history.having(Verdict.FAIL) or Exit.FAILED in found:
+    if history.having(Verdict.FAIL) or history.new_lines or Exit.FAILED in found:
         return Exit.FAILED
     if found - {Exit.OUT_OF_TIME, Exit.INVALID}:
         return Exit.LAB

@@ -1,13 +1,17 @@
 """Commands for stored runs, and the list of labs and runs."""
 
+from pathlib import Path
+from typing import Annotated
+
 import typer
 from rich.console import Console
 
-from quorate.cli.options import LAB_DIR, LATEST, REPORTS, Json, LabDir, Page, Run, Runs, app
+from quorate.cli.options import LAB_DIR, LATEST, REPORTS, Json, LabDir, Page, Run, app
 from quorate.cli.output import print_json, write
 from quorate.errors import Exit, InputError
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State, labs
+from quorate.report.ending import leading
 from quorate.report.joined import count, join_tables
 from quorate.report.page import write_report
 from quorate.report.verdicts import describe, reasons
@@ -15,9 +19,11 @@ from quorate.runs.junit import durations, summary
 from quorate.runs.results import by_name, results
 from quorate.runs.run_folder import advice, check_run, runs
 from quorate.runs.store import changes, judged_anew, judged_tests, other_version
+from quorate.runs.test_file import read_selection
 
 WIDTH = 200
 """Columns of the table of tests, whose names are long."""
+_RUNS = typer.Argument(metavar="RUN", help="Folders of runs.", show_default="reports/latest")
 
 
 @app.command(name="judge")
@@ -36,7 +42,7 @@ def judge_again(run: Run = LATEST, as_json: Json = False) -> None:
         if not as_json:
             notes = [f"as stored: {other}"] if other else []
             notes += [f"DIFFERS FROM THE RUN: {line}" for line in lines]
-            write(name, *describe(verdict), *notes)
+            write(name, *leading(verdict, folder), *describe(verdict), *notes)
     if not tests:
         raise InputError(f"{run}: no test in it; {advice(run)}")
     if as_json:
@@ -46,25 +52,29 @@ def judge_again(run: Run = LATEST, as_json: Json = False) -> None:
 
 
 @app.command()
-def report(joined: Runs, page: Page = None) -> None:
+def report(joined: Annotated[list[Path] | None, _RUNS] = None, page: Page = None) -> None:
     """Show the tests of one or more runs as a table, and why each did not pass.
 
     Use it for suites that ran one after the other. --page joins their reports to one page. A test
     that failed in one run and passed in another one has failed.
     """
+    joined = joined or [LATEST]
     for run in joined:
         check_run(run)
     by_run = by_name(joined)
     found = results(by_run)
-    for name, run in by_run.items():
-        if not any(result.run == name for result in found):
+    empty = {name: run for name, run in by_run.items() if all(r.run != name for r in found)}
+    for run in empty.values():
+        if not (read_selection(run) or (by_run.keys() - empty.keys() and not any(runs(run)))):
             raise InputError(f"{run}: no verdict in it; {advice(run)}")
     Console(width=WIDTH).print(join_tables(found))
     for result in found:
-        if lines := list(reasons(result.judged)):
+        if lines := [*leading(result.judged, result.folder), *reasons(result.judged)]:
             write(f"\n{result.test}{f' in {result.run}' if len(by_run) > 1 else ''}", *lines)
     times = [time for run in by_run.values() for time in durations(run)]
-    write("", count(found), *summary(times))
+    write(
+        "", count(found), *(f"not tested: {name} has no verdict" for name in empty), *summary(times)
+    )
     if page:
         write_report(by_run, page)
         write(f"report: {page}")

@@ -16,7 +16,7 @@ from quorate.report.overview import Run
 from quorate.report.page import write_page
 from quorate.report.sentences import sentence
 from quorate.report.verdicts import Rows, table
-from quorate.runs.comparison import Comparison, Pair
+from quorate.runs.comparison import Comparison, Outcome, Pair
 from quorate.runs.effect import LEVEL, Measure
 
 WIDTH = 160
@@ -52,9 +52,12 @@ def write(comparison: Comparison, pairs: Sequence[Pair], page: Path) -> None:
 
 def plain(comparison: Comparison) -> dict[str, Any]:
     """Return the comparison for JSON, with the sentence of each broken promise."""
-    broken = [{"broken": [*map(sentence, one.broken)]} for one in comparison.outcomes]
-    outcomes = [asdict(one) | own for one, own in zip(comparison.outcomes, broken, strict=True)]
-    return asdict(comparison) | {"outcomes": outcomes}
+    return asdict(comparison) | {"outcomes": [*map(_plain_outcome, comparison.outcomes)]}
+
+
+def _plain_outcome(outcome: Outcome) -> dict[str, Any]:
+    gaps = [asdict(gap) | {"finding": sentence(gap.finding)} for gap in outcome.gaps]
+    return asdict(outcome) | {"broken": [*map(sentence, outcome.broken)], "gaps": gaps}
 
 
 def conclusions(comparison: Comparison) -> Iterator[str]:
@@ -62,14 +65,27 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
     for outcome in comparison.outcomes:
         yield from (f"newly broken: {sentence(one)} ({outcome.test})" for one in outcome.broken)
     for outcome in comparison.outcomes:
-        if not outcome.comparable:
-            yield f"not compared: {outcome.test}: one side has no valid run"
+        yield from _remarks(outcome)
     yield from (f"new warning: {one}" for one in comparison.warnings)
     for one in comparison.measures:
         if one.real:
             yield f"differs: {one.name}: {_interval(one)}"
-    if not any(one.real for one in comparison.measures):
+    compared = any(one.comparable or not one.rates for one in comparison.outcomes)
+    if compared and not any(one.real for one in comparison.measures):
         yield f"no outage or phase differs by more than noise{_hint(comparison.measures)}"
+
+
+def _remarks(outcome: Outcome) -> Iterator[str]:
+    for gap in outcome.gaps:
+        seen = f"{sentence(gap.finding)}; {gap.why}" if gap.why else sentence(gap.finding)
+        yield f"known gap newly met, in {gap.times} of {gap.repeats}: {seen} ({outcome.test})"
+    yield from (f"new error in the log: {line} ({outcome.test})" for line in outcome.new_lines)
+    if outcome.rates:
+        how = "partly" if outcome.comparable else "not"
+        way_out = "run both with the same --set clock_rate=RATE"
+        yield f"{how} compared: {outcome.test}: {outcome.rates}; {way_out}"
+    elif not outcome.comparable:
+        yield f"not compared: {outcome.test}: one side has no valid run"
 
 
 def _hint(measures: Iterable[Measure]) -> str:

@@ -99,8 +99,11 @@ class Entry:
 
     @property
     def manual(self) -> list[Section]:
-        """The manual's findings that may explain a failure."""
-        return about_test(self.result.test) if self.judged.verdict is Verdict.FAIL else []
+        """The manual's findings that may explain a failure whose cause is not known."""
+        unexplained = self.judged.verdict is Verdict.FAIL and not (
+            self.statement and self.statement.cause
+        )
+        return about_test(self.result.test) if unexplained else []
 
     @property
     def files(self) -> list[Path]:

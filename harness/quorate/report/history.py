@@ -6,7 +6,9 @@ from typing import NamedTuple
 
 from quorate.judge.judgement import Verdict
 from quorate.report.page import write_page
+from quorate.runs.confirmation import how_often
 from quorate.runs.history import History
+from quorate.runs.test_file import folder_name
 
 NAMED = 3
 """Tests that a line of the summary names."""
@@ -26,7 +28,9 @@ def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
     passed, failed, invalid = (len(history.having(verdict)) for verdict in Verdict)
     left = len(history.left)
     counts = f"{passed} passed, {failed} failed, {invalid} invalid, {left} not run"
-    if failed:
+    if history.new_lines:
+        counts += f", {len(history.new_lines)} new in the log"
+    if failed or history.new_lines:
         return Verdict.FAIL, f"Failed: {counts}"
     if invalid or left or problems or not passed:
         return Verdict.INVALID, f"Incomplete: {counts}"
@@ -36,9 +40,15 @@ def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
 def news(history: History) -> dict[str, list[str]]:
     """Return the tests to look at, by what has happened to them."""
     red = history.newly(Verdict.FAIL)
+    logged = [f"{test} (new in the log: {line})" for line, test in history.new_lines.items()]
+
+    def confirmed(test: str) -> str:
+        often = how_often(history.last[test].run / folder_name(test))
+        return f"{test} ({often})" if often else test
+
     return {
-        "Newly red": red,
-        "Still red": [test for test in history.having(Verdict.FAIL) if test not in red],
+        "Newly red": [*map(confirmed, red), *logged],
+        "Still red": [confirmed(test) for test in history.having(Verdict.FAIL) if test not in red],
         "Newly slow": [
             f"{one.test} ({one.service}: {one.after_s:.0f} s, was {one.before_s:.0f} s)"
             for one in history.slower()

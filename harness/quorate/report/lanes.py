@@ -12,6 +12,7 @@ from quorate.judge.measures.write_loss import stores_of
 from quorate.record.journal_lines import members_of, memberships, quorum_changes
 from quorate.record.power import off, suspended
 from quorate.record.timeline import Record
+from quorate.report.limits import STEPS, WHAT
 
 MOST_TICKS = 5
 """As many fit on a phone."""
@@ -101,9 +102,10 @@ def _without(changes: Iterable[tuple[float, bool]], text: str) -> Iterator[Bar]:
 def _of_guest(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]:
     yield f"{guest} primary", _places(record, primary(record, guest))
     yield f"{guest} runs", _places(record, running(record, guest))
-    if found := phases(record, guest, reads(record, guest)):
-        bars = [Bar(p.begin.seen_s, p.end.seen_s, f"until {p.end.what}", "phase") for p in found]
-        yield f"{guest} phases", bars
+    for phase in phases(record, guest, reads(record, guest)):
+        end = phase.end.what
+        bar = Bar(phase.begin.seen_s, phase.end.seen_s, WHAT.get(end, end), "phase")
+        yield f"{guest} {STEPS.get(end, end)}", [bar]
     yield f"{guest} reads", _outages(reads(record, guest))
     for store in stores_of(record, guest):
         yield f"{store} writes", _outages(writes(record, store))

@@ -1,5 +1,6 @@
 """What the page says of all results together: the verdict, the cluster, and what was not tested."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
@@ -7,6 +8,7 @@ from pathlib import Path
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
+from quorate.record.finding import Finding
 from quorate.report.entry import Entry, Longest
 from quorate.runs.junit import cases
 from quorate.runs.repeats import REPEAT
@@ -64,12 +66,14 @@ class Overview:
         self.verdicts = worst(found)
         self.counts = Counter(self.verdicts.values())
         self.unfinished = self._without_result(_selected)
+        self.empty = [name for name in runs if all(one.run != name for one in found)]
         self.left_out = self._without_result(_left_out)
 
     @property
     def verdict(self) -> Verdict:
         """The worst verdict. A run that ended before its last test is no pass."""
-        whole = Verdict.PASS if self.verdicts and not self.unfinished else Verdict.INVALID
+        complete = self.verdicts and not self.unfinished and not self.empty
+        whole = Verdict.PASS if complete else Verdict.INVALID
         return min([whole, *self.verdicts.values()], key=WORST.index)
 
     @property
@@ -91,6 +95,23 @@ class Overview:
         """Whether any test ran in emulation."""
         recorded = (entry.recorded.acceleration for entry in self.entries)
         return "tcg" in (*recorded, *(run.facts.get("profile") for run in self.runs))
+
+    @property
+    def slowed(self) -> list[float]:
+        """The clock rates below 1 at which valid tests ran."""
+        stated = {entry.judged.clock_rate for entry in self.valid}
+        for run in self.runs if None in stated else ():  # of an earlier release
+            stated |= {*map(float, re.findall(r"0\.\d+", str(run.facts.get("clock_rate"))))}
+        return sorted(rate for rate in stated if rate and rate < 1)
+
+    @property
+    def new_lines(self) -> list[tuple[Finding, list[Entry]]]:
+        """Each error in the logs that is neither an alarm nor known, with its tests."""
+        found: dict[str, tuple[Finding, list[Entry]]] = {}
+        for entry in self.final:
+            for line in entry.judged.new_lines:
+                found.setdefault(str(line.facts.get("key")), (line, []))[1].append(entry)
+        return [*found.values()]
 
     @property
     def promises(self) -> list[list[Entry]]:

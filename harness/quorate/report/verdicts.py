@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from statistics import median
 
 from rich.markup import escape
@@ -12,12 +12,11 @@ from quorate.judge.judgement import Gap, Judgement, Outage, Service
 from quorate.judge.measures.performance import Latency, Performance
 from quorate.record.finding import Finding
 from quorate.report.sentences import limit, losses, sentence
+from quorate.runs.moments import from_fault
 from quorate.runs.repeats import lengths
 
 Rows = list[tuple[str, ...]]
 """A table for the terminal or a page. The first row is its head."""
-MOMENTS = ("from_s", "until_s", "at_s", "confirmed_s")
-"""Fields and facts of a finding that are times on the clock of the record."""
 AT_ONCE_S = 0.05
 """An outage that begins within this time of the fault is shown as `at the fault`."""
 
@@ -76,7 +75,7 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
         if more := len(found) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
     for gap in judged.gaps:
-        shifted = gap.model_copy(update={"finding": _from_fault(judged, gap.finding)})
+        shifted = gap.model_copy(update={"finding": from_fault(judged, gap.finding)})
         yield f"known gap: {known_gap(shifted)}"
     yield from (f"new in the log: {sentence(one)}" for one in judged.new_lines)
     yield from (f"not tested: {sentence(one)}" for one in judged.untested)
@@ -84,16 +83,7 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
 
 def told(judged: Judgement, finding: Finding) -> str:
     """Return the sentence of a finding, with its moments in seconds since the first fault."""
-    return sentence(_from_fault(judged, finding))
-
-
-def _from_fault(judged: Judgement, finding: Finding) -> Finding:
-    def shifted(values: Mapping[str, object]) -> dict[str, float]:
-        moments = ((name, values.get(name)) for name in MOMENTS)
-        return {name: s - (judged.fault_s or 0) for name, s in moments if isinstance(s, float)}
-
-    facts = {**finding.facts, **shifted(finding.facts)}
-    return finding.model_copy(update={**shifted(vars(finding)), "facts": facts})
+    return sentence(from_fault(judged, finding))
 
 
 def _distinct(judged: Judgement, found: Iterable[Finding]) -> list[Finding]:

@@ -12,9 +12,11 @@ from pathlib import Path
 
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.record.finding import Finding
+from quorate.runs.clock_rates import matching, mismatch, with_rates
 from quorate.runs.effect import Measure, compared
 from quorate.runs.junit import cases
-from quorate.runs.repeats import REPEAT, plain_name, valid
+from quorate.runs.moments import from_fault
+from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name, valid
 from quorate.runs.store import stored
 from quorate.runs.warnings import new_warnings
 
@@ -26,6 +28,16 @@ Pair = tuple[Path, Path]
 
 
 @dataclass(frozen=True)
+class NewGap:
+    """A known gap that only the changed cluster meets."""
+
+    finding: Finding
+    why: str
+    times: int
+    repeats: int
+
+
+@dataclass(frozen=True)
 class Outcome:
     """The verdicts of a test, and the promises that only the changed cluster broke."""
 
@@ -34,11 +46,19 @@ class Outcome:
     after: tuple[Verdict, ...]
     broken: tuple[Finding, ...]
     """Empty if no run before the change is valid: the same promises may have been broken then."""
+    comparable: bool = True
+    """Whether both sides have a verdict about the cluster, at the same clock rate."""
+    rates: str = ""
+    """The clock rates of both sides, if repeats were left out because of them."""
+    gaps: tuple[NewGap, ...] = ()
+    new_lines: tuple[str, ...] = ()
+    """Errors in the logs of all repeats after the change, and of no test before it."""
 
     @property
-    def comparable(self) -> bool:
-        """Whether both sides have a verdict about the cluster."""
-        return all(set(side) - {Verdict.INVALID} for side in (self.before, self.after))
+    def worse(self) -> bool:
+        """Whether it fails the gate."""
+        always = any(gap.times == gap.repeats for gap in self.gaps)
+        return bool(self.broken or self.new_lines or always)
 
 
 @dataclass(frozen=True)
@@ -74,13 +94,21 @@ def compare(pairs: Sequence[Pair]) -> Comparison:
     names = {plain_name(test): REPEAT.sub("", test) for side in chain(*sides) for test in side}
     old = _by_test(before for before, _ in sides)
     new = _by_test(after for _, after in sides)
-    found = {test: _outcome(names[test], old.get(test, []), new.get(test, [])) for test in names}
+    seen = lines_of(chain(*old.values()))
+    found = {
+        test: _outcome(names[test], old.get(test, []), new.get(test, []), seen) for test in names
+    }
     outcomes = dict(sorted(found.items()))
     shared = {test: names[test] for test, outcome in outcomes.items() if outcome.comparable}
     return Comparison(
         tuple(outcomes.values()),
         tuple(compared((_by_test([before]), _by_test([after])) for before, after in sides)),
-        tuple(margins(*([one for test in shared for one in side[test]] for side in (old, new)))),
+        tuple(
+            margins(
+                (one for test in shared for one in matching(old[test], new[test])),
+                (one for test in shared for one in matching(new[test], old[test])),
+            )
+        ),
         tuple(new_warnings(shared, *zip(*pairs, strict=True))),
     )
 
@@ -89,7 +117,13 @@ def verdicts(run: Path) -> dict[str, Judgement]:
     """Return the verdicts of a run by test. A test that injects no fault has pytest's result."""
     results = {case.test: case.result for case in cases(run) if case.cluster_s is None}
     plain = {test: result for test, result in results.items() if result}
-    return plain | stored(run)
+    return plain | with_rates(run, stored(run))
+
+
+def rates_differ(pair: Pair) -> bool:
+    """Return whether a test ran at another clock rate after the change than before it."""
+    old, new = (_by_test([verdicts(run)]) for run in pair)
+    return any(mismatch(old[test], new[test]) for test in old.keys() & new.keys())
 
 
 def _by_test(runs: Iterable[dict[str, Judgement]]) -> dict[str, list[Judgement]]:
@@ -100,17 +134,44 @@ def _by_test(runs: Iterable[dict[str, Judgement]]) -> dict[str, list[Judgement]]
     return found
 
 
-def _outcome(test: str, before: Sequence[Judgement], after: Sequence[Judgement]) -> Outcome:
+def _outcome(
+    test: str, before: Sequence[Judgement], after: Sequence[Judgement], seen: set[str]
+) -> Outcome:
     old, new = (tuple(one.verdict for one in side) for side in (before, after))
-    known = _broken(before)
-    broken = (finding for promise, finding in _broken(after).items() if promise not in known)
-    return Outcome(test, old, new, tuple(broken) if valid(before) else ())
+    if not valid(before):
+        return Outcome(test, old, new, (), comparable=False)
+    alike, known = matching(after, before), _broken(before)
+    untimed = {key: one for key, one in _broken(after).items() if one.rule.startswith("I")}
+    return Outcome(
+        test,
+        old,
+        new,
+        tuple(one for promise, one in (_broken(alike) | untimed).items() if promise not in known),
+        comparable=bool(alike),
+        rates=mismatch(before, after),
+        gaps=tuple(_new_gaps(valid(before), alike)),
+        new_lines=tuple(sorted(lines_of_all(after) - seen)),
+    )
+
+
+def _new_gaps(before: Sequence[Judgement], after: Sequence[Judgement]) -> Iterator[NewGap]:
+    old = [gap for one in before for gap in one.gaps]
+    met = {gap.why: from_fault(one, gap.finding) for one in after for gap in one.gaps[::-1]}
+    for why, finding in met.items():
+        # A verdict of version 0.1.0 has the reason in the sentence.
+        if not any(why in (gap.why or str(gap.finding.facts.get("text"))) for gap in old):
+            times = sum(any(gap.why == why for gap in one.gaps) for one in after)
+            yield NewGap(finding, why, times, len(after))
 
 
 def _broken(verdicts: Iterable[Judgement]) -> dict[Promise, Finding]:
     """Return the promises that failed tests broke. An invalid test proves none."""
     failed = (verdict for verdict in verdicts if verdict.verdict is Verdict.FAIL)
-    return {_promise(finding): finding for verdict in failed for finding in verdict.broken}
+    return {
+        _promise(finding): from_fault(verdict, finding)
+        for verdict in failed
+        for finding in verdict.broken
+    }
 
 
 def _promise(finding: Finding) -> Promise:

@@ -7,7 +7,8 @@ from math import isnan
 from statistics import median
 
 from quorate.judge.judgement import Judgement
-from quorate.runs.repeats import measures, valid
+from quorate.runs.clock_rates import paired
+from quorate.runs.repeats import measures
 
 COMPARED = re.compile(r" detection$| reads: (?!fault → membership)| (reads|writes), longest$")
 """The measures to compare. The more there are, the more runs it takes to see a difference. The
@@ -86,7 +87,7 @@ def compared(sides: Iterable[tuple[Repeats, Repeats]]) -> Iterator[Measure]:
 def _paired(before: Repeats, after: Repeats) -> Iterator[tuple[str, tuple[float, float]]]:
     """Yield what both runs measured in each repeat of a test, unless neither had an outage."""
     for test in (test for test in before if test in after):
-        for old, new in zip(valid(before[test]), valid(after[test]), strict=False):
+        for old, new in paired(before[test], after[test]):
             old_s, new_s = _longest(old), _longest(new)
             for name in old_s.keys() & new_s.keys():
                 if old_s[name] or new_s[name]:

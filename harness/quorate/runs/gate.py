@@ -5,13 +5,14 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import psutil
 
 from quorate.errors import Exit
-from quorate.runs.comparison import Pair
+from quorate.progress import reporter
+from quorate.runs.comparison import Pair, rates_differ
 
 PYTEST = (sys.executable, "-m", "pytest")
 CLEANING_S = 45
@@ -41,11 +42,20 @@ def run_in_turn(
         Ended: pytest ended without verdicts.
     """
     for number in range(rounds):
-        runs = {}
-        for changed in (True, False) if number % 2 == 0 else (False, True):
-            options = ("--change", change) if changed else ()
-            runs[changed] = _run([*selection, *options, "--keep-lab"], latest)
-        yield runs[False], runs[True]
+        order = (True, False) if number % 2 == 0 else (False, True)
+        pair = _round(change, selection, order, latest)
+        yield pair
+        if rates_differ(pair):
+            reporter.say("the lab has changed its clock rate, so this round runs once more")
+            yield _round(change, selection, order, latest)
+
+
+def _round(change: str, selection: Sequence[str], order: Sequence[bool], latest: Path) -> Pair:
+    runs = {}
+    for changed in order:
+        options = ("--change", change) if changed else ()
+        runs[changed] = _run([*selection, *options, "--keep-lab"], latest)
+    return runs[False], runs[True]
 
 
 def _run(arguments: Sequence[str], latest: Path) -> Path:
@@ -70,7 +80,8 @@ def run_module(
     """Run a module as `run_pytest` does. When its time is over, interrupt it as a terminal does."""
     with subprocess.Popen([sys.executable, "-m", module, *arguments], cwd=cwd) as process:
         try:
-            return process.wait(within_s)
+            with _passing_on_sigterm(process.pid):
+                return process.wait(within_s)
         except KeyboardInterrupt:  # the terminal interrupts it as well
             process.wait()
             raise
@@ -81,6 +92,21 @@ def run_module(
         except subprocess.TimeoutExpired:
             _signal(process.pid, signal.SIGKILL)
     return Exit.OUT_OF_TIME
+
+
+@contextmanager
+def _passing_on_sigterm(pid: int) -> Iterator[None]:
+    """Make an interrupt of SIGTERM, for a child too: `systemctl stop` signals only this process."""
+
+    def interrupt(*_: object) -> None:
+        _signal(pid, signal.SIGINT)
+        raise KeyboardInterrupt
+
+    before = signal.signal(signal.SIGTERM, interrupt)
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGTERM, before)
 
 
 def _signal(pid: int, number: signal.Signals) -> None:

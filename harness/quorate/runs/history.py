@@ -2,12 +2,15 @@
 
 from collections.abc import Iterable, Iterator
 from datetime import datetime
+from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.runs.clock_rates import same
 from quorate.runs.comparison import verdicts
 from quorate.runs.night import accepted, nights
+from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name
 from quorate.runs.results import WORST
 from quorate.runs.test_file import folder_name, read_selection
 
@@ -23,6 +26,7 @@ class Point(NamedTuple):
     verdict: Verdict
     outages_s: dict[str, float]
     """The longest outage of each service, as `web reads`. An invalid test has none."""
+    clock_rate: float | None = None
 
 
 class Slower(NamedTuple):
@@ -73,13 +77,26 @@ class History:
     def slower(self) -> Iterator[Slower]:
         """Yield the outage of each passed test that has grown most, if it is newly slow."""
         for test in self.having(Verdict.PASS):
-            old = point.outages_s if (point := self.before(test)) else {}
+            point, rate = self.before(test), self.last[test].clock_rate
+            old = point.outages_s if point and same(point.clock_rate, rate) else {}
             grown = [
                 Slower(test, service, old[service], after_s)
                 for service, after_s in self.last[test].outages_s.items()
                 if service in old and after_s > max(SLOWER * old[service], old[service] + SLOWER_S)
             ]
             yield from sorted(grown, key=lambda one: one.after_s - one.before_s)[-1:]
+
+    @cached_property
+    def new_lines(self) -> dict[str, str]:
+        """Each error that all repeats of an accepted test logged, and no accepted run; its test."""
+        old = [pair for run in self.accepted for pair in verdicts(run).items()]
+        tests = {plain_name(test) for test, one in old if one.verdict is not Verdict.INVALID}
+        repeats: dict[str, list[Judgement]] = {}
+        for test, judged in (pair for run in self.runs for pair in verdicts(run).items()):
+            if plain_name(test) in tests:
+                repeats.setdefault(REPEAT.sub("", test), []).append(judged)
+        known = lines_of(judged for _, judged in old)
+        return {line: t for t, own in repeats.items() for line in sorted(lines_of_all(own) - known)}
 
     @property
     def left(self) -> list[str]:
@@ -94,7 +111,7 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
     found: dict[str, Point] = {}
     for run in runs:
         for test, judged in verdicts(run).items():
-            new = Point(run, judged.verdict, _outages_s(judged))
+            new = Point(run, judged.verdict, _outages_s(judged), judged.clock_rate)
             found[test] = min(found.get(test, new), new, key=lambda one: WORST.index(one.verdict))
     return found
 

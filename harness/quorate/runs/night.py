@@ -19,6 +19,7 @@ NIGHT = "night.json"
 ACCEPTED = "accepted.json"
 LONGEST = timedelta(hours=20)
 """An interrupted night continues within this time. The next evening begins a new one."""
+WEEK = timedelta(days=6, hours=12)
 Model = TypeVar("Model", bound=BaseModel)
 
 
@@ -68,6 +69,11 @@ def nights(reports: Path, *, proves: bool = False) -> dict[datetime, list[Path]]
         if night.proves is proves:
             found.setdefault(night.began, []).append(run)
     return dict(sorted(found.items()))
+
+
+def is_of_this_week(stamp: Path) -> bool:
+    """Return whether a file was touched in one of the last six nights."""
+    return stamp.exists() and _now().timestamp() - stamp.stat().st_mtime < WEEK.total_seconds()
 
 
 def accept(run: Path) -> None:

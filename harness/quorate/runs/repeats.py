@@ -65,3 +65,14 @@ def _lengths_of(service: Service) -> Iterator[tuple[str, Length]]:
     yield ", longest", Length(max((o.length_s for o in outages), default=0.0), over)
     yield ", in all", Length(sum(outage.length_s for outage in outages), over)
     yield from ((f": {phase.phase}", Length(phase.length_s)) for phase in service.phases)
+
+
+def lines_of(verdicts: Iterable[Judgement]) -> set[str]:
+    """Return the new log lines of any of these tests, with `#` for numbers and ids."""
+    return {str(line.facts["key"]) for one in verdicts for line in one.new_lines}
+
+
+def lines_of_all(repeats: Iterable[Judgement]) -> set[str]:
+    """Return the new log lines that came in all valid repeats of a test."""
+    each = [lines_of([one]) for one in valid(repeats)]
+    return set.intersection(*each) if each else set()

@@ -71,7 +71,7 @@ def check_run(run: Path) -> None:
 
 def advice(run: Path) -> str:
     """Return what to name instead of a folder that is no run: the newest run in it or beside it."""
-    known = [*runs(run.parent), *runs(run)]
+    known = [one for one in (*runs(run.parent), *runs(run)) if one.resolve() != run.resolve()]
     newest = f", as {known[-1]}" if known else ""
     return f"name the folder of a run in reports/{newest}"
 

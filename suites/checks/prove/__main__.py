@@ -9,6 +9,7 @@ the healthy cluster.
     python -m suites.checks.prove stickiness-0    # one of them
     python -m suites.checks.prove healthy         # the tests of all, on the healthy cluster
     python -m suites.checks.prove --accel tcg     # options after the names are passed to pytest
+    python -m suites.checks.prove --stamps=DIR    # only those that have no stamp of this week there
 """
 
 import re
@@ -19,6 +20,7 @@ import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
+from pathlib import Path
 
 from quorate.changes.change import BROKEN, Change, load_change
 from quorate.errors import Exit, InputError
@@ -27,12 +29,14 @@ from quorate.record.finding import Finding
 from quorate.report.comparison import WIDTH
 from quorate.report.sentences import sentence
 from quorate.runs.gate import PYTEST, run_pytest
+from quorate.runs.night import is_of_this_week
 from quorate.runs.store import stored
 from rich.console import Console
 from rich.markup import escape
 from rich.table import Table
 
 HEALTHY = "healthy"
+STAMPS = "--stamps="
 LATEST = HOME / "reports" / "latest"
 
 
@@ -130,6 +134,23 @@ def proofs(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
     yield prove(HEALTHY, [], [*options, *tests])
 
 
+def stamped(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
+    """Yield `proofs`. With `--stamps`, short nights continue each other, the oldest proof first."""
+    folders = [Path(word.removeprefix(STAMPS)) for word in options if word.startswith(STAMPS)]
+    if not folders:
+        yield from proofs(names, options)
+        return
+    folder = folders[-1]
+    folder.mkdir(parents=True, exist_ok=True)
+    last_s = {stamp.name: stamp.stat().st_mtime for stamp in folder.iterdir()}
+    due = [name for name in names if not is_of_this_week(folder / name)]
+    due.sort(key=lambda name: last_s.get(name, 0.0))
+    for proof in proofs(due, [w for w in options if not w.startswith(STAMPS)]) if due else ():
+        if proof.holds and proof.cluster in due:
+            (folder / proof.cluster).touch()
+        yield proof
+
+
 def broken_names() -> list[str]:
     """Return the names of all broken clusters."""
     return sorted(file.stem for file in BROKEN.iterdir())
@@ -176,7 +197,7 @@ def main(arguments: Sequence[str]) -> int:
     try:
         if unknown := [name for name in names if name not in known]:
             raise InputError(f"no broken cluster {unknown[0]!r}; write one of {', '.join(known)}")
-        for proof in proofs(names or known, options):
+        for proof in stamped(names or known, options):
             found.append(proof)  # noqa: PERF402 - an interrupt keeps those that are done
     except InputError as error:
         print(f"quorate: {error}", file=sys.stderr)
