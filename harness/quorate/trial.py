@@ -4,11 +4,13 @@ import shutil
 import uuid
 from collections.abc import Collection
 from datetime import timedelta
+from functools import partial
 from pathlib import Path
 
 from quorate import lab_time
 from quorate.cluster.cluster import Broken, Cluster
 from quorate.cluster.conditions import no_guest_stops, nothing_failed, settled
+from quorate.cluster.scheduler import schedule
 from quorate.errors import ClusterError, Invalid, LabError, first_line
 from quorate.judge.doubts.load import busy_now
 from quorate.judge.doubts.slowness import slowness
@@ -28,9 +30,11 @@ from quorate.record.events import (
     Write,
 )
 from quorate.report.drawing import draw_levels
+from quorate.report.failure import state
 from quorate.report.sentences import sentence
 from quorate.report.story import story
 from quorate.report.verdicts import describe, why
+from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
 from quorate.services.catalogue import stores_of
 from quorate.violation_watch import ViolationWatch
@@ -52,12 +56,14 @@ class Trial:
         freeze: bool = False,
         returns: bool = False,
         until_broken: Collection[str] = (),
+        fail_on_new_lines: bool = False,
     ) -> None:
         """Prepare the observers. `folder` receives the record and the verdict.
 
         With `freeze`, the lab of a failed test is frozen. With `returns`, a test whose body has
         passed waits until the cluster is as before. A violation of one of the invariants in
-        `until_broken` ends the test at once.
+        `until_broken` ends the test at once. With `fail_on_new_lines`, an unknown error in a log
+        fails it.
 
         Raises:
             Unsupported: the target lacks a capability that an observer needs.
@@ -65,6 +71,7 @@ class Trial:
         self.folder = folder
         self._name = f"{folder.parent.name}/{folder.name}"
         self._freeze = freeze
+        self._fail_on_new_lines = fail_on_new_lines
         self._returns = returns
         self._cluster = cluster
         self._watch = ViolationWatch(cluster.timeline, until_broken) if until_broken else None
@@ -165,7 +172,10 @@ class Trial:
         if judgement.verdict is Verdict.INVALID:
             raise Invalid(why(judgement)) from None
         failed = judgement.verdict is Verdict.FAIL
-        if failed and self._freeze:
+        if failed:
+            on_node = partial(schedule, self._cluster.target)
+            state(judgement, self._timeline.record(), self.folder, on_node).write(self.folder)
+        if failed and self._freeze and not self.folder.name.startswith(confirmation.PREFIX):
             self._freeze_lab()
         return failed
 
@@ -234,6 +244,9 @@ class Trial:
             quorum_stop_s=target.timings.quorum_stop_s,
             calculation_ms=target.timings.calculation_ms,
             restored=target.baseline.restores,
+            clock_rate=target.plan.clock_rate,
+            fail_on_new_lines=self._fail_on_new_lines,
+            services=self._observation.services,
         )
 
     def _unfit(self) -> list[str]:

@@ -20,6 +20,7 @@ from types import CodeType, ModuleType
 from typing import Any
 
 from quorate.errors import OldName
+from quorate.former.view import View, needs_view
 from quorate.paths import PACKAGE
 
 FORMER = "harness"
@@ -99,7 +100,7 @@ def _is_ours(name: str) -> bool:
     top = name.partition(".")[0]
     other = PathFinder.find_spec(top)
     if other is None:
-        return top == FORMER or sys.modules.get(FORMER) is sys.modules["quorate"]
+        return top == FORMER or isinstance(sys.modules.get(FORMER), View)
     folders = [Path(one).resolve() for one in other.submodule_search_locations or ()]
     if top == FORMER:  # a checkout has such a folder, and an uninstalled 0.1.0 may leave one
         return other.origin is None and not any(any(one.glob("*.py")) for one in folders)
@@ -120,11 +121,13 @@ class FormerName(Loader):
 
     def exec_module(self, module: ModuleType) -> None:
         """Put the module with the new name in its place, and let it look for the names it had."""
-        name = module.__name__
+        former, name = module, module.__name__
         if not _needs_stand_in(name):
             module = sys.modules[name] = import_module(_new(name))
         if name in moved():
             vars(module)["__getattr__"] = partial(_look_up, name)
+        if needs_view(name):
+            sys.modules[name] = View(former, module)
         if "." not in name:
             warnings.warn(f"the package `{name}` is now `{_new(name)}`", OldName, stacklevel=2)
 

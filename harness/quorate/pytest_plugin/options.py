@@ -11,6 +11,8 @@ import os
 
 import pytest
 
+from quorate.paths import FIXTURES, HOME
+
 ACCELERATIONS = ("auto", "kvm", "tcg")
 OPTIONS: dict[str, dict[str, str]] = {
     "plan": {"metavar": "FILE", "help": "plan of the lab (QUORATE_PLAN)"},
@@ -34,7 +36,7 @@ OPTIONS: dict[str, dict[str, str]] = {
     },
     "objectives": {
         "metavar": "FILE",
-        "help": "limits that the cluster must meet (QUORATE_OBJECTIVES)",
+        "help": "limits that differ from the reference objectives (QUORATE_OBJECTIVES)",
     },
     "lab": {"metavar": "NAME", "help": "name of the lab (QUORATE_LAB)"},
     "lab-dir": {
@@ -101,6 +103,16 @@ VARIABLES = {
     for name in ("plan", "profile", "objectives", "lab", "lab-dir", "inventory", "accel")
 }
 """Environment variables of options that a script may want to set once."""
+DEFAULTS = {
+    "plan": str(FIXTURES / "lab.yml"),
+    "objectives": str(FIXTURES / "objectives.yml"),
+    "lab": "default",
+    "lab-dir": str(HOME / ".lab"),
+    "accel": "auto",
+    "until-broken": "",
+    "repeat": "1",
+    "confirm": "0",
+}
 MARKS = (
     "slow: takes many minutes or needs its own lab; runs only with -m slow",
     "quick: one of the few tests to run first: the installation, power cuts, and a move",
@@ -150,3 +162,18 @@ def add_short_names(parser: pytest.Parser) -> None:
             group.addoption(f"--{name}", dest=destination(name), default=None, **hidden)
         except (ValueError, argparse.ArgumentError):
             continue  # another plugin has it
+
+
+def fill_short_names(config: pytest.Config) -> None:
+    """Let `getoption("--plan")` and `option.plan` give the option, its variable, or its default."""
+    destinations = config._parser._opt2dest
+    for name, how in OPTIONS.items():
+        short = name.replace("-", "_")
+        if destinations.get(f"--{name}") != destination(name) or short in destinations.values():
+            continue
+        value = config.getoption(destination(name))
+        if value is None and name != "profile":  # its variable is no list
+            empty = {"append": [], "store_true": False}.get(how.get("action", ""))
+            value = os.environ.get(VARIABLES.get(name, "")) or DEFAULTS.get(name, empty)
+        setattr(config.option, short, value)
+        destinations[f"--{name}"] = short

@@ -12,7 +12,13 @@ import pytest
 
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
-from quorate.pytest_plugin.options import MARKS, add_options, add_short_names, any_given
+from quorate.pytest_plugin.options import (
+    MARKS,
+    add_options,
+    add_short_names,
+    any_given,
+    fill_short_names,
+)
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -108,6 +114,7 @@ def load_rest(
 @pytest.hookimpl(wrapper=True)
 def pytest_cmdline_main(config: pytest.Config) -> Generator[None, object, object]:
     """Exit with 2 for an unusable option (pytest's own status is 4), and 130 for an interrupt."""
+    fill_short_names(config)
     interrupts = _Interrupts()
     config.pluginmanager.register(interrupts)
     try:

@@ -31,7 +31,16 @@ from quorate.runs.confirmation import how_often
 from quorate.runs.junit import correct, durations, summary
 from quorate.runs.repeats import repeated
 from quorate.runs.results import WORST
-from quorate.runs.run_folder import FACTS, LATEST, PAGE, make_run, milestones, now, this_machine
+from quorate.runs.run_folder import (
+    FACTS,
+    LATEST,
+    PAGE,
+    has_hardware_timers,
+    make_run,
+    milestones,
+    now,
+    this_machine,
+)
 from quorate.runs.store import judged_tests, stored
 from quorate.runs.test_file import Selection, write_selection
 
@@ -146,6 +155,8 @@ def _verdicts(
     judged: dict[str, Judgement], folders: dict[str, Path], *, verbose: bool
 ) -> Iterator[str]:
     profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
+    if has_hardware_timers(next(iter(folders.values())).parent):
+        profile = "those of hardware, emulated"
     timings = f"timings and limits: {profile}, clock rate: {clock_rate}"
     if verbose:
         yield timings

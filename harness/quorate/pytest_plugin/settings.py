@@ -12,12 +12,12 @@ from quorate.build.living import plan_with
 from quorate.changes.change import Change, load_change
 from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import unknown_numbers
-from quorate.judge.limits import DEFAULT as DEFAULT_OBJECTIVES, check as check_objectives
+from quorate.judge.limits import check as check_objectives
 from quorate.lab.state import State
-from quorate.paths import HOME, given_path
-from quorate.plan.load import DEFAULT_PLAN, Overlay, load
+from quorate.paths import given_path
+from quorate.plan.load import Overlay, load
 from quorate.plan.plan import Plan
-from quorate.pytest_plugin.options import ACCELERATIONS, VARIABLES, destination
+from quorate.pytest_plugin.options import ACCELERATIONS, DEFAULTS, VARIABLES, destination
 from quorate.pytest_plugin.shards import Shard
 from quorate.pytest_plugin.workers import lab_of
 from quorate.target.inventory import load_inventory
@@ -76,13 +76,14 @@ def settings(config: pytest.Config) -> Settings:
         InputError: an option, or its environment variable, has an invalid value.
     """
 
-    def value(name: str, default: str = "") -> str:
+    def value(name: str) -> str:
+        default = DEFAULTS.get(name, "")
         given: str | None = config.getoption(destination(name), None)
         return os.environ.get(VARIABLES.get(name, ""), "") or default if given is None else given
 
-    def path(name: str, default: Path) -> Path:
+    def path(name: str) -> Path:
         try:
-            return given_path(value(name, str(default)))
+            return given_path(value(name))
         except ValueError as error:
             raise InputError(f"--{name}: {error}") from None
 
@@ -96,18 +97,18 @@ def settings(config: pytest.Config) -> Settings:
     if is_set("freeze-on-failure") and is_set("no-checkpoint"):
         raise InputError("--freeze-on-failure saves a checkpoint: leave out --no-checkpoint")
     return Settings(
-        plan_file=path("plan", DEFAULT_PLAN),
+        plan_file=path("plan"),
         profiles=listed("profile"),
         overrides=listed("set"),
         changes=listed("change"),
-        state=State(path("lab-dir", HOME / ".lab"), lab_of(config, value("lab", "default"))),
+        state=State(path("lab-dir"), lab_of(config, value("lab"))),
         labs=getattr(config, "workerinput", {}).get("workercount", 1),
-        accel=_acceleration(value("accel", "auto")),
+        accel=_acceleration(value("accel")),
         keep_lab=is_set("keep-lab"),
-        inventory=path("inventory", HOME) if _given(config, "inventory") else None,
-        objectives=path("objectives", DEFAULT_OBJECTIVES),
-        repeat=_count("repeat", value("repeat", "1"), least=1),
-        confirm=_count("confirm", value("confirm", "0"), least=0),
+        inventory=path("inventory") if _given(config, "inventory") else None,
+        objectives=path("objectives"),
+        repeat=_count("repeat", value("repeat"), least=1),
+        confirm=_count("confirm", value("confirm"), least=0),
         fail_on_new_lines=is_set("fail-on-new-lines"),
         plain_verdicts=is_set("plain-verdicts"),
         until_broken=_invariants(value("until-broken")),

@@ -19,6 +19,7 @@ from quorate.runs.test_file import About, Selection, folder_name, read_selection
 
 Reasons = Iterator[tuple[About, str]]
 """Tests, each with the reason why it may have no result."""
+MACHINE = re.compile(r"(nodes|guests)\.[^.]+")
 FAMILIES = {
     "power": "power and whole machines",
     "network": "networks",
@@ -40,13 +41,16 @@ class Run:
         self.folder = folder
         self.facts = read_values(folder / FACTS)
         self.plan = read_values(folder / PLAN)
+        self.has_hardware_timers = bool(self.plan.get("hardware_timers"))
         self.selection = read_selection(folder) or Selection()
         self.skipped = {case.test: case.skipped for case in cases(folder) if case.skipped}
 
     @property
     def settings(self) -> list[tuple[str, str, str]]:
         """Each key of the plan that differs from the reference plan, its value there and here."""
-        return [*differing(load().model_dump(mode="json"), self.plan)] if self.plan else []
+        found = differing(load().model_dump(mode="json"), self.plan) if self.plan else ()
+        # The plan of an earlier release lacks the newer settings.
+        return [one for one in found if one[2] != "nothing" or MACHINE.fullmatch(one[0])]
 
 
 class Overview:

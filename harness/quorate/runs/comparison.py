@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from itertools import chain
 from pathlib import Path
 
+from quorate.errors import InputError
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.record.finding import Finding
 from quorate.runs.clock_rates import matching, mismatch, with_rates
@@ -17,6 +18,7 @@ from quorate.runs.effect import Measure, compared
 from quorate.runs.junit import cases
 from quorate.runs.moments import from_fault
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name, valid
+from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.store import stored
 from quorate.runs.warnings import new_warnings
 
@@ -89,7 +91,15 @@ class Comparison:
 
 
 def compare(pairs: Sequence[Pair]) -> Comparison:
-    """Compare the stored verdicts of these runs."""
+    """Compare the stored verdicts of these runs.
+
+    Raises:
+        InputError: only one run of a pair has the timers of hardware.
+    """
+    for one, other in pairs:
+        if has_hardware_timers(one) != has_hardware_timers(other):
+            why = "only one has the profile hardware-timers; run both with it, or without it"
+            raise InputError(f"{one} and {other}: {why}")
     sides = [(verdicts(before), verdicts(after)) for before, after in pairs]
     names = {plain_name(test): REPEAT.sub("", test) for side in chain(*sides) for test in side}
     old = _by_test(before for before, _ in sides)

@@ -12,6 +12,7 @@ from quorate.runs.comparison import verdicts
 from quorate.runs.night import accepted, nights
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name
 from quorate.runs.results import WORST
+from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.test_file import folder_name, read_selection
 
 SLOWER, SLOWER_S = 1.5, 5.0
@@ -53,8 +54,11 @@ class History:
         self.nights = {began: points(runs) for began, runs in found.items()}
         *earlier, self.last = self.nights.values()
         self._before: dict[str, Point] = {}
+        timers = any(map(has_hardware_timers, self.runs))
         for results in (*earlier, *(points([run]) for run in self.accepted)):
-            self._before |= {folder_name(test): point for test, point in results.items()}
+            runs = {point.run for point in results.values()}
+            alike = {run for run in runs if has_hardware_timers(run) == timers}
+            self._before |= {folder_name(t): one for t, one in results.items() if one.run in alike}
 
     def before(self, test: str) -> Point | None:
         """Return the test's result that was accepted last, or else that of its night before."""

@@ -17,4 +17,6 @@ def from_fault(judged: Judgement, finding: Finding) -> Finding:
         return {name: s - (judged.fault_s or 0) for name, s in moments if isinstance(s, float)}
 
     facts = {**finding.facts, **shifted(finding.facts)}
-    return finding.model_copy(update={**shifted(vars(finding)), "facts": facts})
+    return finding.model_copy(
+        update={**shifted(finding.model_dump(include={*MOMENTS})), "facts": facts}
+    )

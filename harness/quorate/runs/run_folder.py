@@ -91,6 +91,11 @@ def read_values(file: Path) -> dict[str, Any]:
     return found
 
 
+def has_hardware_timers(run: Path) -> bool:
+    """Return whether a run was emulated with the timers and limits of hardware."""
+    return bool(read_values(run / PLAN).get("hardware_timers"))
+
+
 def now() -> str:
     """Return the time with the offset of its zone, as `2026-12-24T16:40:57+00:00`."""
     return datetime.now().astimezone().isoformat(timespec="seconds")

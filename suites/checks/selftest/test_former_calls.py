@@ -71,7 +71,7 @@ def test_the_fixture_evidence_is_still_there(request):
 
 
 def test_a_module_that_lost_a_name_is_still_one_module():
-    assert import_module("harness.runs.store") is import_module("quorate.runs.store")
+    assert import_module("harness.lab.state") is import_module("quorate.lab.state")
 
 
 def test_former_attributes_are_found_with_a_warning():
