@@ -1,9 +1,13 @@
 """The judge as version 0.1.0 had it, with sentences instead of findings."""
 
+import json
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass
+from pathlib import Path
 from typing import Any
 
+from quorate.files import write_text
 from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import writes_at_stake
 from quorate.judge.doubts.load import lab_load, too_busy
@@ -18,6 +22,7 @@ from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 from quorate.report.sentences import limit, losses, sentence
 from quorate.report.verdicts import known_gap
+from quorate.runs.store import VERDICT, WHOLE, NoVerdict, read_verdict
 
 SAME = {"verdict", "reads", "connections", "echoes", "writes", "detections_s", "acknowledged"}
 """What a judgement stores as it did."""
@@ -62,6 +67,15 @@ def plain(part: Part | Performance | outage.Outage | phases.Phase) -> dict[str, 
         case Judgement():
             return part.model_dump(mode="json", include=SAME) | _in_words(part)
     return part.model_dump(mode="json")
+
+
+def make_plain(run: Path) -> None:
+    """Write each verdict.json of a run with sentences. The objects stay in a file beside it."""
+    for file in sorted(run.rglob(VERDICT)):
+        with suppress(NoVerdict):
+            text = json.dumps(plain(read_verdict(file.parent)), indent=1, ensure_ascii=False)
+            file.rename(file.with_name(WHOLE))
+            write_text(file, text + "\n")
 
 
 def _in_words(judged: Judgement) -> dict[str, Any]:

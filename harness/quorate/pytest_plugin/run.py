@@ -17,6 +17,7 @@ from allure_pytest import plugin as allure_plugin
 from rich.console import Console
 
 from quorate.errors import InputError, LabError
+from quorate.former.judge import make_plain
 from quorate.judge.judgement import Judgement
 from quorate.paths import reports_of
 from quorate.progress import reporter
@@ -191,6 +192,8 @@ def _finish(run: Path, config: pytest.Config) -> None:
         shutil.copy(junit, run / "junit.xml")
     if config.get_verbosity() > 0:
         _say(*summary(durations(run)))
+    if settings(config).plain_verdicts:
+        make_plain(run)
     milestones.reach("end")
     milestones.facts |= {"ended": now(), **this_machine()}
     milestones.write(run / FACTS)

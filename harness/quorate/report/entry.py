@@ -20,7 +20,7 @@ from quorate.report.limits import Row, row
 from quorate.report.manual import Section, about_test
 from quorate.report.sentences import losses
 from quorate.report.story import story
-from quorate.report.verdicts import told
+from quorate.report.verdicts import services, told
 from quorate.runs import test_file
 from quorate.runs.confirmation import how_often
 from quorate.runs.results import Result
@@ -71,6 +71,7 @@ class Entry:
         self.how_often = how_often(result.folder)
         self.damaged_stores = damaged_stores(result.judged)
         self.unread_stores = unread_stores(result.judged)
+        self.services = services(result.judged)
         self.outages = [*longest(result.judged)]
         self.worst = max(self.outages, default=None)
         self.recorded = _recorded(result.folder) if self.is_observed else Recorded()

@@ -94,6 +94,8 @@ def _broken(judged: Judgement, lead: Finding) -> str:
     if lead.is_of("I5") and lost:
         counts = ", ".join(f"{number} in {store}" for store, number in lost.items())
         return f"Acknowledged writes were lost: {counts}."
+    if lead.is_of("unended.reads", "unended.writes"):
+        return " ".join(_still_out(judged))
     if text := missed(lead):
         return text
     text = re.split(r"; (?:last )?seen: ", told(judged, lead))[0]
@@ -103,16 +105,17 @@ def _broken(judged: Judgement, lead: Finding) -> str:
     return re.sub("^did not hold", "This did not hold", text).rstrip(".") + "."
 
 
-def _unended_s(judged: Judgement, access: str) -> dict[str, float]:
-    found = (one for one in judged.broken if one.is_of(f"unended.{access}"))
-    return {guest_of(one.subject): (one.until_s or 0) - (one.from_s or 0) for one in found}
-
-
 def _still_out(judged: Judgement) -> Iterator[str]:
-    down = _unended_s(judged, "reads")
-    yield from (f"{guest} did not come back within {down[guest]:.0f} s." for guest in down)
-    for guest, length_s in _unended_s(judged, "writes").items():
-        if guest not in down:
+    """Yield a sentence for each guest that is out at the end, or else for its first service."""
+    unended = [one for one in judged.broken if one.is_of("unended.reads", "unended.writes")]
+    first: dict[str, Finding] = {}
+    for one in sorted(unended, key=lambda one: (one.rule, one.subject)):
+        first.setdefault(guest_of(one.subject), one)
+    for guest, one in first.items():
+        length_s = (one.until_s or 0) - (one.from_s or 0)
+        if one.is_of("unended.reads"):
+            yield f"{one.subject} did not come back within {length_s:.0f} s."
+        else:
             yield f"{guest} took no writes for {length_s:.0f} s."
 
 
@@ -121,7 +124,8 @@ def _suffered(judged: Judgement, lead: Finding) -> Iterator[str]:
     if lead.is_of("I5", "limit.reads", "limit.writes", "unended"):
         return
     for guest, service in judged.reads.items():
-        if worst := max(service.outages, key=lambda one: one.length_s, default=None):
+        worst = max(service.outages, key=lambda one: one.length_s, default=None)
+        if worst and guest == guest_of(guest):
             end = "" if worst.over else ", until the test ended"
             yield f"{guest} was down for {worst.length_s:.1f} s{end}."
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from itertools import count
 from typing import NamedTuple
 
-from quorate.judge.measures.outage import Outage, reads, writes
+from quorate.judge.measures.outage import Outage, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
 from quorate.judge.measures.spans import Span, primary, running
 from quorate.judge.measures.write_loss import stores_of
@@ -106,7 +106,8 @@ def _of_guest(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]
         end = phase.end.what
         bar = Bar(phase.begin.seen_s, phase.end.seen_s, WHAT.get(end, end), "phase")
         yield f"{guest} {STEPS.get(end, end)}", [bar]
-    yield f"{guest} reads", _outages(reads(record, guest))
+    for subject in read_subjects(record, guest):
+        yield f"{subject} reads", _outages(reads(record, subject))
     for store in stores_of(record, guest):
         yield f"{store} writes", _outages(writes(record, store))
 

@@ -95,6 +95,14 @@ class Overview:
         return sum(one.acknowledged.get(store, 0) for one in verdicts for store in one.losses)
 
     @property
+    def at_stake(self) -> list[int]:
+        """How many of them each store had acknowledged before the fault of its test."""
+        verdicts = (entry.judged for entry in self.valid)
+        return [
+            of.acknowledged for one in verdicts for s, of in one.at_stake.items() if s in one.losses
+        ]
+
+    @property
     def is_emulated(self) -> bool:
         """Whether any test ran in emulation."""
         recorded = (entry.recorded.acceleration for entry in self.entries)

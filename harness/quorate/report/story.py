@@ -20,6 +20,7 @@ from quorate.record.events import (
     PowerChange,
     Recovered,
     ReplicaChange,
+    ServiceRemark,
     StoreUnread,
     Triggered,
 )
@@ -125,6 +126,7 @@ INCIDENTS: Mapping[type[Event], Callable[[Any], Fact]] = {
     DomainChange: lambda event: Fact(
         f"{event.node} libvirt {event.guest}", f"{event.event} {event.detail}".strip()
     ),
+    ServiceRemark: lambda event: Fact(event.service, event.text),
     StoreUnread: lambda event: Fact(f"store {event.store}", f"not read, {event.problem}"),
 }
 """Events that always give a line."""

@@ -28,14 +28,17 @@ def describe(judged: Judgement) -> Iterator[str]:
     for guest, reads in judged.reads.items():
         clients = {"TCP": judged.connections.get(guest), "echo": judged.echoes.get(guest)}
         others = "; ".join(f"{name} {_client(service)}" for name, service in clients.items())
-        yield f"{guest} reads: {_outages(reads)}; {others}"
+        yield f"{guest} reads: {_outages(reads)}{'' if '.' in guest else f'; {others}'}"
         yield from _details(reads)
     for store in judged.acknowledged if judged.format == 1 else judged.writes:
         writes, held = judged.writes.get(store), _losses(judged, store)
         acknowledged = f"{judged.acknowledged.get(store, 0)} acknowledged"
+        if before := at_stake(judged, store):
+            acknowledged += f" (before the fault: {before})"
         outages = f"{_outages(writes)}; " if writes else ""  # not measured by the first release
         yield f"{store} writes: {outages}{acknowledged}, {held}"
         yield from _details(writes) if writes else ()
+    yield from (f"{service}: {text}" for service, text in judged.remarks.items())
     for node, time_s in judged.detections_s.items():
         yield f"loss of {node} detected: {time_s:.1f} s after the fault"
     for number, one in enumerate(judged.limits):
@@ -43,6 +46,32 @@ def describe(judged: Judgement) -> Iterator[str]:
     for under in judged.performance:
         yield f"under {under.fault}, for {under.length_s:.0f} s:"
         yield from (f"    {line}" for line in performed(under))
+
+
+def at_stake(judged: Judgement, store: str) -> str:
+    """Return how many writes a store acknowledged before the fault, and the age of the last one."""
+    if (found := judged.at_stake.get(store)) is None:
+        return ""
+    age = "" if found.last_age_s is None else f", the last {1000 * found.last_age_s:.0f} ms old"
+    return f"{found.acknowledged}{age}"
+
+
+def services(judged: Judgement) -> Rows:
+    """Return a table of the services: their longest outages, and what became of their writes."""
+
+    def longest(service: Service | None) -> str:
+        if service is None or not service.outages:
+            return "none" if service else ""
+        return f"{max(one.length_s for one in service.outages):.1f} s{_not_over(service.outages)}"
+
+    head = ("Service", "Read outage", "Write outage", "Writes before the fault", "Data")
+    rows: Rows = [head]
+    for name in sorted({*judged.reads, *judged.acknowledged}):
+        outages = map(longest, (judged.reads.get(name), judged.writes.get(name)))
+        lost = _losses(judged, name) if name in judged.acknowledged else ""
+        data = "; ".join(filter(None, (lost, judged.remarks.get(name))))
+        rows.append((name, *outages, at_stake(judged, name), data))
+    return rows
 
 
 def performed(under: Performance) -> Iterator[str]:

@@ -86,6 +86,9 @@ def read_judgement(content: bytes) -> Judgement:
     except (ValueError, RecursionError):
         keys = None
     if isinstance(keys, dict) and "unfit" in keys:
+        if "doubts" in keys:  # it only repeats them
+            del keys["unfit"]
+            return Judgement.model_validate_json(json.dumps(keys))
         return _of_third(_Third.model_validate_json(content))
     if isinstance(keys, dict) and "reasons" in keys:
         return _of_first(_First.model_validate_json(content))

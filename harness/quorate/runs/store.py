@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 from typing import Any
@@ -14,11 +15,14 @@ from quorate.files import write_text
 from quorate.judge.judgement import Judgement
 from quorate.judge.verdict import judge_file, unjudged
 from quorate.record.events import FORMATS
+from quorate.report.sentences import sentence
 from quorate.runs import test_file
 from quorate.runs.former import read_judgement
 from quorate.runs.junit import durations
 
 VERDICT = "verdict.json"
+WHOLE = "judgement.json"
+"""The verdict as objects, if verdict.json has the sentences of version 0.1.0."""
 TIMELINE = "timeline.jsonl"
 FORMAT = re.compile(rb'"format": ?(\d+)')
 """In the first line of a record. The first format has no number, but names a source there."""
@@ -52,7 +56,14 @@ def judged_tests(run: Path) -> dict[str, Path]:
 
 def write_verdict(test: Path, judgement: Judgement) -> None:
     """Store a judgement in its test's folder."""
-    write_text(test / VERDICT, judgement.model_dump_json(indent=1) + "\n")
+    write_text(
+        test / VERDICT, json.dumps(as_stored(judgement), indent=1, ensure_ascii=False) + "\n"
+    )
+
+
+def as_stored(judgement: Judgement) -> dict[str, Any]:
+    """Return a judgement for JSON. `unfit` has its doubts as sentences, as in version 0.1.0."""
+    return judgement.model_dump(mode="json") | {"unfit": [*map(sentence, judgement.doubts)]}
 
 
 def read_verdict(test: Path) -> Judgement:
@@ -62,7 +73,8 @@ def read_verdict(test: Path) -> Judgement:
         NoVerdict: there is none, or it is damaged.
     """
     try:
-        return read_judgement((test / VERDICT).read_bytes())
+        file = test / (WHOLE if (test / WHOLE).exists() else VERDICT)
+        return _with_fault(read_judgement(file.read_bytes()), test)
     except FileNotFoundError:
         raise NoVerdict("no verdict was stored") from None
     except OSError as error:
@@ -72,6 +84,15 @@ def read_verdict(test: Path) -> Judgement:
         key = ".".join(map(str, first["loc"]))
         why = f"{key + ': ' if key else ''}{first['msg']}"
         raise NoVerdict(f"the stored verdict is damaged: {one_line(why)}") from None
+
+
+def _with_fault(judged: Judgement, test: Path) -> Judgement:
+    """Add the time of the first fault from the record, if version 0.2.0 stored reasons."""
+    if judged.format >= 4 and judged.fault_s is None and (judged.reasons or judged.gaps):
+        with suppress(OSError, ValueError, KeyError), (test / TIMELINE).open("rb") as lines:
+            for line in (line for line in lines if b'"kind":"fault_injecting"' in line):
+                return judged.model_copy(update={"fault_s": float(json.loads(line)["at_s"])})
+    return judged
 
 
 def stored(run: Path) -> dict[str, Judgement]:
@@ -140,7 +161,10 @@ def changes(test: Path, now: Judgement) -> list[str]:
 
 def differences(before: Judgement, now: Judgement) -> list[str]:
     """Return one line for each key that differs. A key in a mapping is `losses.web.redis`."""
-    keys = None if before.format == now.format else {*FIGURES}
+    earlier = (
+        before.format != now.format or "new_lines" in now.model_fields_set - before.model_fields_set
+    )
+    keys = {*FIGURES} if earlier else None
     old, new = (one.model_dump(mode="json", include=keys) for one in (before, now))
     return [f"{key}: was {was}, is {value}" for key, was, value in differing(old, new)]
 
