@@ -1,0 +1,31 @@
+"""The last console lines of guests that did not answer."""
+
+from quorate.judge.objectives import unended
+from quorate.record.events import ConsoleLine, Read
+from quorate.record.timeline import Record
+
+LAST_LINES = 40
+"""The trace of a kernel panic takes about 25, and its cause stands before it."""
+
+
+def last_console_lines(record: Record) -> dict[str, list[str]]:
+    """Return the end of each console of the guests that did not answer at the end, or never.
+
+    The keys read `web on alpha`. A guest that wrote nothing has its name as key, and no lines.
+    """
+    found: dict[str, list[str]] = {}
+    for guest in _silent(record):
+        ends = {f"{guest} on {n}": _end(record, f"{n}-{guest}") for n in record.opened.nodes}
+        found |= {name: lines for name, lines in ends.items() if lines} or {guest: []}
+    return found
+
+
+def _silent(record: Record) -> list[str]:
+    reads = record.of(Read)
+    never = {e.guest for e in reads} - {e.guest for e in reads if e.answered_s is not None}
+    # A subject is a guest, or one of its services, as `web.redis`.
+    return sorted({name.partition(".")[0] for name in never | {f.subject for f in unended(record)}})
+
+
+def _end(record: Record, machine: str) -> list[str]:
+    return [line.text for line in record.of(ConsoleLine) if line.machine == machine][-LAST_LINES:]
