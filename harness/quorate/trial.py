@@ -133,11 +133,11 @@ class Trial:
         """
         self._timeline.note(Kept())
         plan = self._cluster.target.plan
-        self._wait_until_served()
+        self.wait_until_served()
         status = self._cluster.status()
         if not no_guest_stops(plan).holds(status):  # it answers still, but not when it is read
             self._cluster.wait_until(no_guest_stops(plan))
-            self._wait_until_served()
+            self.wait_until_served()
             status = self._cluster.status()
         if self._returns or settled(plan).holds(status):
             self.recover()
@@ -153,7 +153,7 @@ class Trial:
         self._cluster.wait_until(settled(target.plan), within=timings.rejoin_patience)
         self._cluster.wait_for_pacemaker(within=timings.patience)
         self._cluster.wait_until(settled(target.plan), within=timings.patience)
-        self._wait_until_served()
+        self.wait_until_served()
         self._timeline.note(Recovered())
 
     def failed(self, error: BaseException) -> bool:
@@ -257,7 +257,7 @@ class Trial:
         within = self._cluster.target.timings.restored_patience
         self._cluster.wait_until(healthy, within=within, every=CHECK_PERIOD)
 
-    def _wait_until_served(self) -> None:
+    def wait_until_served(self) -> None:
         """Wait until each guest answers, and each store acknowledges a write from now on."""
         since_s, within = lab_time.now_s(), self._cluster.target.timings.patience
         for client in self.clients.values():

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.files import write_text
+from quorate.former.sentences import worded
 from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import writes_at_stake
 from quorate.judge.doubts.load import lab_load, too_busy
@@ -80,7 +81,7 @@ def make_plain(run: Path) -> None:
 
 def _in_words(judged: Judgement) -> dict[str, Any]:
     return {
-        "broken": _sentences(judged.broken),
+        "broken": [str(worded(one)) for one in judged.broken],
         "unfit": _sentences(judged.doubts),
         "gaps": [known_gap(gap) for gap in judged.gaps],
         "causes": _sentences(judged.causes),
@@ -88,7 +89,7 @@ def _in_words(judged: Judgement) -> dict[str, Any]:
             store: lost if isinstance(lost, str) else losses(lost.model_dump())
             for store, lost in judged.losses.items()
         },
-        "limits": [limit(one, met=one.met) for one in judged.limits],
+        "limits": [str(worded(one)) for one in judged.limits],
         "performance": [plain(one) for one in judged.performance],
     }
 

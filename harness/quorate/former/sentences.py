@@ -72,8 +72,10 @@ def _each(values: Any) -> Any:
 
 def _text(value: Finding | Gap | Losses) -> str:
     match value:
-        case Measured():
+        case Measured() if "text" not in value.facts:
             return limit(value, met=value.met)
+        case Finding() if value.is_of("limit") and "text" not in value.facts:
+            return limit(value, met=False)
         case Gap():
             return known_gap(value)
         case Losses():

@@ -14,6 +14,7 @@ from quorate.judge.results import Measured
 from quorate.record.events import Versions
 from quorate.record.finding import Finding
 from quorate.record.timeline import Damaged, read
+from quorate.report.consoles import last_console_lines
 from quorate.report.failure import statement_of
 from quorate.report.lanes import Lanes, lanes
 from quorate.report.limits import Row, row
@@ -54,6 +55,8 @@ class Recorded:
     story: tuple[str, ...] = ()
     versions: dict[str, dict[str, str]] = field(default_factory=dict)
     """By node."""
+    consoles: dict[str, list[str]] = field(default_factory=dict)
+    """The last lines of each guest that does not answer."""
 
 
 class Entry:
@@ -144,11 +147,16 @@ def unread_stores(judged: Judgement) -> list[str]:
 
 def longest(judged: Judgement) -> Iterator[Longest]:
     """Yield the longest outage of each service that had one."""
-    for access, services in (("reads", judged.reads), ("writes", judged.writes)):
-        for name, service in services.items():
+    for access, by_name in (("reads", judged.reads), ("writes", judged.writes)):
+        for name, service in by_name.items():
             own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]
             limit_s = min((one.limit for one in own if one.limit), default=0.0)
-            if outage := max(service.outages, key=lambda one: one.length_s, default=None):
+            if own[1:] and not _is_unended(judged, name, access):  # a limit for each stage
+                for value, most in (
+                    (one.value, one.limit) for one in own if one.value and one.limit
+                ):
+                    yield Longest(value > most, value, f"{name} {access}", most, over=True)
+            elif outage := max(service.outages, key=lambda one: one.length_s, default=None):
                 missed = 0 < limit_s < outage.length_s or _is_unended(judged, name, access)
                 yield Longest(missed, outage.length_s, f"{name} {access}", limit_s, outage.over)
 
@@ -169,4 +177,12 @@ def _recorded(folder: Path) -> Recorded:
         return Recorded(str(damage), digest)
     versions = {event.node: event.found for event in record.of(Versions)}
     acceleration = record.opened.acceleration
-    return Recorded("", digest, acceleration, lanes(record), tuple(story(record)), versions)
+    return Recorded(
+        "",
+        digest,
+        acceleration,
+        lanes(record),
+        tuple(story(record)),
+        versions,
+        last_console_lines(record),
+    )

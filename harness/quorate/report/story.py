@@ -15,6 +15,7 @@ from quorate.record.events import (
     FaultInjecting,
     FaultStep,
     Kept,
+    MigrationStep,
     NodeSample,
     NodeSurvey,
     PowerChange,
@@ -127,6 +128,7 @@ INCIDENTS: Mapping[type[Event], Callable[[Any], Fact]] = {
         f"{event.node} libvirt {event.guest}", f"{event.event} {event.detail}".strip()
     ),
     ServiceRemark: lambda event: Fact(event.service, event.text),
+    MigrationStep: lambda event: Fact(f"migration of {event.guest}", event.step),
     StoreUnread: lambda event: Fact(f"store {event.store}", f"not read, {event.problem}"),
 }
 """Events that always give a line."""

@@ -78,11 +78,13 @@ def run_module(
     module: str, arguments: Sequence[str], *, cwd: Path | None = None, within_s: float | None = None
 ) -> int:
     """Run a module as `run_pytest` does. When its time is over, interrupt it as a terminal does."""
-    with subprocess.Popen([sys.executable, "-m", module, *arguments], cwd=cwd) as process:
+    command = [sys.executable, "-m", module, *arguments]
+    with _stoppable(), subprocess.Popen(command, cwd=cwd) as process:
         try:
-            with _passing_on_sigterm(process.pid):
-                return process.wait(within_s)
-        except KeyboardInterrupt:  # the terminal interrupts it as well
+            return process.wait(within_s)
+        except KeyboardInterrupt as interrupt:
+            if signal.SIGTERM in interrupt.args:  # a terminal interrupts the child itself
+                _signal(process.pid, signal.SIGINT)
             process.wait()
             raise
         except subprocess.TimeoutExpired:
@@ -95,12 +97,11 @@ def run_module(
 
 
 @contextmanager
-def _passing_on_sigterm(pid: int) -> Iterator[None]:
-    """Make an interrupt of SIGTERM, for a child too: `systemctl stop` signals only this process."""
+def _stoppable() -> Iterator[None]:
+    """Make an interrupt of SIGTERM, which `systemctl stop` sends to this process alone."""
 
     def interrupt(*_: object) -> None:
-        _signal(pid, signal.SIGINT)
-        raise KeyboardInterrupt
+        raise KeyboardInterrupt(signal.SIGTERM)
 
     before = signal.signal(signal.SIGTERM, interrupt)
     try:

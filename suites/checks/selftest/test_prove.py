@@ -167,3 +167,19 @@ def test_the_command_keeps_its_former_name():
     done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
     assert "is now `suites.checks.prove`" in done.stderr
     assert "no broken cluster 'unknown'" in done.stderr
+
+
+def test_two_short_nights_prove_each_cluster_once(monkeypatch, tmp_path):
+    begun = []
+
+    def prove(name, *_):
+        begun.append(name)
+        if len(begun) == 2:
+            raise KeyboardInterrupt
+        return Proof(name, (), (), Exit.OK if name == "healthy" else Exit.FAILED, 1.0)
+
+    monkeypatch.setattr(module, "prove", prove)
+    monkeypatch.setattr(module, "tests_of", lambda _: ["one"])
+    words = ["one-ring", "two-node", "healthy", f"--stamps={tmp_path}"]
+    assert [module.main(words) for _ in range(3)] == [Exit.INTERRUPTED, Exit.OK, Exit.OK]
+    assert begun == ["one-ring", "two-node", "two-node", "healthy"]

@@ -26,7 +26,8 @@ class Summary:
     def __init__(self, config, monkeypatch):
         self._config, self._monkeypatch = config, monkeypatch
 
-    def __call__(self, run, *, repeats=1):
+    def __call__(self, run, *, repeats=1, verbose=1):
+        self._monkeypatch.setattr(self._config.option, "verbose", verbose)
         self._monkeypatch.setattr(self._config.option, "quorate_repeat", str(repeats))
         if run is not None:
             self._config.stash[stash.RUN] = run
@@ -79,3 +80,13 @@ def test_repeats_are_shown_together(summary, run, terminal):
 def test_without_a_judged_test_there_is_no_summary(summary, tmp_path, terminal):
     assert summary(None) == summary(tmp_path) == summary(tmp_path, repeats=2) == []
     assert terminal.getvalue() == ""
+
+
+def test_a_passed_test_takes_one_line(summary, run):
+    limits = ["power_cut.hit web.redis writes: longest 24.0 s of 80 s, 0 further of 1"]
+    whole = HEALTHY | {"limits": limits, "acknowledged": {"web.redis": 61}}
+    (run / "test_cut[web-repeat1]" / "verdict.json").write_text(json.dumps(whole))
+    assert summary(run, verbose=0)[1:-1] == [
+        "PASS cut[web-repeat1]: outage 24.0 s (limit 80 s), no write lost",
+        "PASS cut[web-repeat2]: outage 24.0 s, writes not checked",
+    ]

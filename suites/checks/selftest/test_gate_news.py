@@ -1,0 +1,127 @@
+"""What the gate and the nightly run make of known gaps, new log lines and clock rates."""
+
+import json
+import signal
+from datetime import UTC, datetime
+
+import pytest
+from quorate.errors import Exit, InputError
+from quorate.judge.judgement import Gap, Verdict
+from quorate.record.finding import Finding
+from quorate.report.comparison import conclusions
+from quorate.report.history import summary
+from quorate.runs import gate, night
+from quorate.runs.comparison import compare
+from quorate.runs.history import History
+
+from suites.checks.selftest.stored_runs import run
+from suites.checks.selftest.verdicts import verdict_of_reads
+
+LATE = Finding(rule="expected", facts={"reason": "65 s of 45 s"})
+FACTS = {"machines": ["alpha"], "text": "error 7", "key": "cron: error #"}
+LINE = Finding.model_validate({"rule": "log.new", "subject": "cron", "value": 1, "facts": FACTS})
+
+
+def judged(length_s=29, **changed):
+    return verdict_of_reads(length_s).model_copy(update={"clock_rate": 1.0} | changed)
+
+
+PLAIN, SLOW = judged(), judged(12, clock_rate=0.4)
+GAP = judged(65, gaps=(Gap(finding=LATE, why="a race", remedy="wait"),))
+LOGGED = judged(new_lines=(LINE,))
+
+
+def pair(folder, *sides):
+    return tuple(
+        run(folder / name, {f"test_cut[repeat{n}]": one for n, one in enumerate(side)})
+        for name, side in zip(("before", "after"), sides, strict=True)
+    )
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "status", "words"),
+    [
+        ([PLAIN], [GAP, GAP], Exit.FAILED, "known gap newly met, in 2 of 2: 65 s of 45 s; a race"),
+        ([PLAIN], [GAP, PLAIN], Exit.OK, "known gap newly met, in 1 of 2"),
+        ([PLAIN, GAP], [GAP, GAP], Exit.OK, "no outage or phase differs"),
+        ([PLAIN], [LOGGED, LOGGED], Exit.FAILED, "new error in the log: cron: error #"),
+        ([PLAIN], [LOGGED, judged(verdict=Verdict.INVALID)], Exit.FAILED, "new error in the log"),
+        ([PLAIN], [LOGGED, PLAIN], Exit.OK, "no outage or phase differs"),
+        ([LOGGED, PLAIN], [LOGGED], Exit.OK, "no outage or phase differs"),
+        ([PLAIN], [SLOW], Exit.INVALID, "not compared: test_cut: clock rate 1 before, 0.4 after"),
+        ([PLAIN, SLOW], [SLOW], Exit.OK, "partly compared: test_cut: clock rate 1 and 0.4 before"),
+    ],
+)
+def test_the_status_of_a_comparison(quorate, tmp_path, before, after, status, words):
+    runs = pair(tmp_path, before, after)
+    done = quorate("compare", *runs, "--json")
+    assert (done.code, len(json.loads(done.out)["outcomes"])) == (status, 1)
+    assert next(conclusions(compare([runs]))).startswith(words)
+
+
+def test_no_pair_has_two_rates(tmp_path):
+    found = compare([pair(tmp_path, [PLAIN, SLOW], [SLOW, SLOW])])
+    assert {one.pairs_s for one in found.measures} == {((12, 12),)}
+
+
+@pytest.mark.parametrize(
+    ("rate", "comparable"), [("1", True), ("0.4", False), ("1, then 0.4", False)]
+)
+def test_a_run_of_an_earlier_release_has_its_rate_among_its_facts(tmp_path, rate, comparable):
+    runs = pair(tmp_path, [judged(clock_rate=None)], [PLAIN])
+    (runs[0] / "run.json").write_text(json.dumps({"clock_rate": rate}))
+    assert compare([runs]).outcomes[0].comparable is comparable
+
+
+def test_the_timers_of_hardware_are_not_compared_with_others(tmp_path):
+    runs = pair(tmp_path, [PLAIN], [PLAIN])
+    (runs[0] / "plan.json").write_text('{"hardware_timers": true}')
+    with pytest.raises(InputError, match="only one has the profile hardware-timers"):
+        compare([runs])
+
+
+def test_the_gate_repeats_a_round_in_which_the_rate_changed(tmp_path, monkeypatch):
+    runs = [*pair(tmp_path / "1", [PLAIN], [SLOW]), *pair(tmp_path / "2", [SLOW], [SLOW])]
+    monkeypatch.setattr(gate, "_run", lambda *_: runs.pop(0))
+    assert compare([*gate.run_in_turn("a=1", [], rounds=1, latest=tmp_path)]).measures
+    assert not runs
+
+
+@pytest.mark.parametrize(
+    ("accepted", "tonight", "words"),
+    [
+        ([PLAIN], [LOGGED, LOGGED], ("Failed", "red: test_cut (new in the log: cron: error #)")),
+        ([PLAIN], [LOGGED, PLAIN], ("Passed", "Newly red: none")),
+        ([LOGGED], [LOGGED], ("Passed", "Newly red: none")),
+        ([SLOW], [PLAIN], ("Passed", "Newly slow: none")),
+    ],
+)
+def test_a_night_against_the_accepted_run(tmp_path, accepted, tonight, words):
+    began = datetime(2026, 1, 1, tzinfo=UTC)
+    before, after = pair(tmp_path, accepted, tonight)
+    night.accept(before)
+    night.Night(began=began).write(after)
+    text = "\n".join(summary(History(tmp_path, began), []))
+    assert text.startswith(words[0])
+    assert words[1] in text
+
+
+CHILD = """
+import os, pathlib, signal, time
+signal.signal(signal.SIGINT, signal.default_int_handler)
+try:
+    time.sleep(0.3)
+    os.kill(os.getppid(), signal.SIGTERM)
+    time.sleep(60)
+except KeyboardInterrupt:
+    pathlib.Path("cleaned").touch()
+"""
+
+
+def test_a_stopped_service_lets_its_run_clean_up(tmp_path):
+    (tmp_path / "child.py").write_text(CHILD)
+    before = signal.getsignal(signal.SIGTERM)
+    with pytest.raises(KeyboardInterrupt):
+        gate.run_module("child", [], cwd=tmp_path)
+    assert (tmp_path / "cleaned").exists()
+    assert signal.getsignal(signal.SIGTERM) is before
