@@ -18,7 +18,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import takewhile
 from pathlib import Path
 
@@ -128,10 +128,18 @@ def proofs(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
     changes = [load_change(name) for name in names if name != HEALTHY]
     tested = map(load_change, broken_names()) if HEALTHY in names else changes
     selections = dict.fromkeys(tuple(change.test) for change in tested)
-    tests = dict.fromkeys(test for selection in selections for test in tests_of(selection))
+    by_profiles: dict[tuple[str, ...], list[str]] = {}
+    for selection in selections:
+        profiles = tuple(word for word in selection if word.startswith("--profile="))
+        by_profiles.setdefault(profiles, []).extend(tests_of(selection))
     for change in changes:
         yield prove(change.name, wanted_of(change), [*options, *change.test, *_broken(change)])
-    yield prove(HEALTHY, [], [*options, *tests])
+    healthy = [
+        prove(HEALTHY, [], [*options, *profiles, *dict.fromkeys(tests)])
+        for profiles, tests in by_profiles.items()
+    ]
+    worst = min(healthy, key=lambda proof: proof.holds)
+    yield replace(worst, seconds=sum(proof.seconds for proof in healthy))
 
 
 def stamped(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
