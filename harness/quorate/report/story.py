@@ -21,10 +21,10 @@ from quorate.record.events import (
     PowerChange,
     Recovered,
     ReplicaChange,
-    ServiceRemark,
     StoreUnread,
     Triggered,
 )
+from quorate.record.events.client import ServiceRemark
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
 
