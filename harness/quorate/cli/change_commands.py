@@ -55,8 +55,6 @@ def gate(change: ChangeName, selection: Selection, repeat: Rounds = 3) -> None:
     """Run tests on the cluster as it is and with a change, in turn, and compare.
 
     The lab stays up until `quorate down`. Exits as `compare`.
-
-    Example: quorate gate corosync.token_ms=1000 -- suites/failover -m quick
     """
     load_change(change)
     try:

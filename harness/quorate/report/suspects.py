@@ -94,8 +94,11 @@ def _cibs(test: Path) -> list[Path]:
 
 
 def _schedule(cib: bytes) -> bytes:
+    """Ask the scheduler of this machine, which refuses a CIB that names a newer version."""
     from quorate.site import tools
 
+    cib = re.sub(rb'validate-with="[^"]*"', b'validate-with="none"', cib, count=1)
+    cib = re.sub(rb'crm_feature_set="[^"]*"', b'crm_feature_set="3.0.14"', cib, count=1)
     try:
         return tools.schedule(cib)[1]
     except tools.Failed:

@@ -66,8 +66,12 @@ def test_a_passed_run_has_its_figures_its_timeline_and_its_digest(tmp_path):
     assert f"None of {sum(passed().acknowledged.values())} acknowledged writes" in text(page)
     assert "TestedPower and whole machines. Not tested Networks; disks" in text(page)
     assert "do not carry over to hardware" in text(page)
-    assert text(page, "//article/h3") == "Passed: It moves."
-    assert "until fenced" in text(page, "//figcaption")
+    assert text(page, "//article/h3") == "Passed: Cut web"
+    assert text(page, "//article/p[1]") == "It moves."
+    assert "web detection web fencing web promotion" in text(page, "//figure/svg/text")
+    assert text(page, "//tr[th='Measured']/th") == "What Measured Limit Result"
+    before = sum(one.acknowledged for one in passed().at_stake.values())
+    assert f"{before} of them came before a fault" in text(page)
     assert hashlib.sha256(record).hexdigest() in text(page, "//article")
 
 
@@ -94,7 +98,8 @@ def test_a_failure_in_one_run_decides_and_its_reason_needs_no_click(tmp_path, or
 
 def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path):
     last = Finding(rule="no_write", subject="shop.file")
-    store(tmp_path, verdict=Verdict.FAIL, broken=(*[NOWHERE] * 30, last))
+    flood = [Finding(rule="expected", facts={"reason": f"web is nowhere {n}"}) for n in range(30)]
+    store(tmp_path, verdict=Verdict.FAIL, broken=(*flood, *flood, last))
     page = page_of(tmp_path)
     summary = text(page, "(//article)[1]")
     assert summary.count("web is nowhere") == 2
@@ -132,8 +137,8 @@ def test_no_limit_is_met_by_an_outage_without_an_end_or_a_store_that_was_not_rea
     unended = Finding(rule="unended.reads", subject="web", facts={"resolution_s": 0.1})
     store(tmp_path, broken=(unended,), losses=unread.losses, invariants=unread.invariants)
     page = page_of(tmp_path)
-    unknown = [cell.partition(":")[0] for cell in page.xpath("//tr[.//b='not known']/td[1]/text()")]
-    assert unknown == ["power_cut.hit web reads", "power_cut.hit web lost writes"]
+    unknown = page.xpath("//tr[.//b='not known']/td[1]/text()")
+    assert unknown == ["web: longest outage", "web: lost writes"]
     assert text(page, "//tr[starts-with(th, 'I5')]/td") == "0 0 1"
     assert passed().invariants["I5"] == "held"
 
@@ -155,7 +160,7 @@ def test_what_was_left_out_or_skipped_has_its_reason(tmp_path):
     assert text(page, "//h1") == "The cluster passed 1 of 1 test"
     assert "2 tests left out" in text(page)
     found = text(page, "//main/details")
-    assert found == '1 test: left out by -m "quick" Other fault 1 test: skipped: one disk Raid'
+    assert found == '1 test: left out by -m "quick" Other fault 1 test: skipped: one disk RAID'
 
 
 def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
@@ -169,8 +174,8 @@ def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
 @pytest.mark.parametrize(("rate", "named"), [("1", False), ("0.5", True), ("1, then 0.5", True)])
 def test_slower_clocks_are_named(tmp_path, rate, named):
     store(tmp_path)
-    (tmp_path / "run.json").write_text(json.dumps({"clock_rate": rate}))
-    assert (f"whose clocks ran at rate {rate}." in text(page_of(tmp_path))) is named
+    (tmp_path / "run.json").write_text(json.dumps({"clock_rate": rate, "profile": "tcg"}))
+    assert ("in slow motion, at 50% of real time" in text(page_of(tmp_path))) is named
 
 
 def test_repeats_are_shown_as_a_distribution(tmp_path):
@@ -197,7 +202,7 @@ def test_a_verdict_of_an_earlier_release_is_shown(tmp_path, number):
     folder = tmp_path / "suites.a.py.test_guest_moves[web]"
     folder.mkdir()
     shutil.copy(CAPTURED.with_name(f"verdict-format-{number}.json"), folder / "verdict.json")
-    assert text(page_of(tmp_path), "//article/h3").endswith(": Guest moves")
+    assert text(page_of(tmp_path), "//article/h3").endswith(": Guest moves web")
 
 
 def test_a_run_without_a_result_is_no_pass(tmp_path):
@@ -226,3 +231,11 @@ def test_a_failure_leads_to_the_finding_of_the_manual(tmp_path, folder):
     page = page_of(tmp_path / "bad")
     [link] = page.xpath("//a[contains(., 'Pacemaker is stopped')]/@href")
     assert "fence_peer_timeout_s" in text(page, f"//*[@id='{link[1:]}']")
+
+
+def test_a_new_log_line_stands_beside_a_pass(tmp_path):
+    facts = {"machines": ["alpha"], "text": MARKUP, "key": MARKUP}
+    store(tmp_path, new_lines=(Finding(rule="log.new", subject="cron", facts=facts),))
+    page = page_of(tmp_path)
+    assert "1 passed, 0 failed, 0 invalid. 1 new error in the logs" in text(page)
+    assert MARKUP in text(page, "//*[@id='lines']/following-sibling::p/code")

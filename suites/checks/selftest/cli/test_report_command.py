@@ -133,3 +133,18 @@ def test_a_test_without_its_folder_is_judged_as_damaged(quorate, parts):
     done = quorate("judge", parts[0])
     assert done.code == 1
     assert "suites.one.py.test_first[web]" in done.out
+
+
+def test_a_shard_without_a_verdict_is_not_tested(quorate, tmp_path):
+    good, empty, page = pytest_results(tmp_path / "one", ""), tmp_path / "two", tmp_path / "a.html"
+    empty.mkdir()
+    done = quorate("report", good, empty, "--page", page)
+    assert (done.code, "not tested: two has no verdict" in done.out) == (0, True)
+    assert "Incomplete: no result of two" in page.read_text()
+
+
+def test_without_a_run_it_takes_the_latest(quorate, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "reports").mkdir()
+    pytest_results(tmp_path / "reports" / "latest", FAILED)
+    assert shown(quorate("report"))[0] == "fail"

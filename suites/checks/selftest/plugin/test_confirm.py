@@ -89,6 +89,6 @@ def test_a_failure_begins_with_its_statement(suite, verbose):
 
 
 def test_a_wrong_count_is_refused(suite):
-    result = run(suite, "fail", "--confirm=often")
+    result = suite.runpytest_inprocess("--quorate-confirm=often")
     assert result.ret == Exit.USAGE
     result.stderr.fnmatch_lines(["*--confirm often: write a count from 0 to 9999"])
