@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator, Sequence
 
-from quorate.site import fencing
+from quorate.site import fencing, needs
 from quorate.site.against import Difference, Worse
 from quorate.site.check import Checked
 from quorate.site.forecast import Forecast
-from quorate.site.scheduler_input import has_state
+from quorate.site.reported import has_state
 from quorate.site.site import Site
 from quorate.site.transition import Action
 from quorate.site.unchecked import named
@@ -24,7 +24,6 @@ FATES = {
 FENCING = {
     "watchdog": "Its watchdog counts as its fencing",
     "off": "Nobody fences it: fencing is off",
-    "impossible": "Nobody can fence it: no usable fence device",
     "no quorum": "Nobody fences it: the others have no quorum",
     "maintenance": "Nobody fences it: the cluster is in maintenance mode",
     "unknown": "The files do not show its fencing; the rest supposes that it succeeds",
@@ -110,7 +109,7 @@ def overview(checked: Checked) -> dict[str, str]:
         + [f"{one.params['fstype'].text} on {one.params['device'].text}" for one in mounts],
         "Guests": [one.id for one in site.guests] or sorted({one.name for one in site.definitions}),
         "Others": [f"{o.id} ({o.type})" for o in others if o.type not in ("drbd", "Filesystem")],
-        "Needs": [f"{user.id} on {disk.id}" for user, disk in site.storage],
+        "Needs": [f"{user.id} on {disk.id}" for user, disk in needs.storage(site)],
     }
     if now:
         runs = "Runs" if has_state(site) else "Would run"
@@ -178,6 +177,8 @@ def outcome(forecast: Forecast) -> Iterator[str]:
 def _fencing(forecast: Forecast) -> Iterator[str]:
     if forecast.devices:
         yield f"{forecast.fenced_from or 'Another node'} fences it with {named(forecast.devices)}"
+    elif forecast.why_unfenced:
+        yield f"Nobody can fence it: {forecast.why_unfenced}"
     elif forecast.fencing:
         yield FENCING[forecast.fencing]
     if forecast.shares_power:

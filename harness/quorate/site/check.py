@@ -8,10 +8,10 @@ from pathlib import Path
 
 from quorate.errors import InputError
 from quorate.site import tools
-from quorate.site.forecast import Forecast, forecasts
+from quorate.site.forecast import Forecast, forecasts, is_possible
 from quorate.site.read.files import ARCHIVE, FOREIGN, Files, find
 from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Remark
-from quorate.site.rules.catalogue import RULES, rule_named
+from quorate.site.rules.catalogue import RULES, rule_named, rules_for
 from quorate.site.rules.files import NOT_READ
 from quorate.site.rules.rule import Rule
 from quorate.site.secrets import Secrets, masked
@@ -71,7 +71,11 @@ class Checked:
         """
         self.now, hide = now, self.secrets.hide
         self.forecasts = [
-            replace(one, fates=[replace(f, why=hide(f.why)) if f.why else f for f in one.fates])
+            replace(
+                one,
+                why_unfenced=hide(one.why_unfenced),
+                fates=[replace(f, why=hide(f.why)) if f.why else f for f in one.fates],
+            )
             for one in forecasts(self.site, now)
         ]
 
@@ -118,7 +122,7 @@ def check(files: Files, *, forecast: bool = True) -> Checked:
     hide = checked.secrets.hide
     for line in (*site.failed, *_not_collected(files)):
         checked.note_failure(line)
-    for rule in RULES.values():
+    for rule in rules_for(site):
         try:
             if remarks := tuple(Remark(place, hide(text)) for place, text in rule.remarks(site)):
                 checked.findings.append(BrokenRule(rule, remarks, hide(ignored.get(rule.name, ""))))
@@ -145,7 +149,7 @@ def _secrets(site: Site) -> Secrets:
 
 def _forecast(checked: Checked) -> None:
     site = checked.site
-    if not site.nodes or not (site.cib.whole or site.constraints.colocations.all):
+    if not is_possible(site):
         checked.unchecked.append("The forecast: it needs nodes and constraints; add `cibadmin -Q`")
         return
     try:

@@ -4,7 +4,7 @@ from copy import deepcopy
 
 from lxml import etree
 
-from quorate.site import fencing
+from quorate.site import reported, sbd
 from quorate.site.read.cib import OLD_DEFAULTS, RENAMED, score
 from quorate.site.read.constraints import references
 from quorate.site.read.xml import Element
@@ -18,11 +18,6 @@ FORMER = {
 }
 """Values that the scheduler no longer knows, and those that mean the same to it."""
 ONLINE = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
-
-
-def has_state(site: Site) -> bool:
-    """Return whether the CIB says what runs where."""
-    return site.cib.root.find("status//lrm_resource") is not None
 
 
 def prepared(site: Site, *, with_state: bool = True) -> bytes:
@@ -40,15 +35,23 @@ def prepared(site: Site, *, with_state: bool = True) -> bytes:
         for constraint in [*section]:
             if not all(map(site.cib.members, references(constraint))):
                 section.remove(constraint)
-    if not fencing.devices(site) and not site.cib.whole:  # else Pacemaker would start nothing
-        add_set(
-            root.findall(".//crm_config")[0], "cluster_property_set", {"stonith-enabled": "false"}
-        )
+    _set_options(site, root)
     for state in root.iterfind("status/node_state"):
         _modernize_state(site, state)
-    if not (with_state and has_state(site)):
+    if not (with_state and reported.has_state(site)):
         _boot(site, root)
     return etree.tostring(root)
+
+
+def _set_options(site: Site, root: Element) -> None:
+    for name, value in site.options.items():  # versions differ in which of two sets wins
+        for pair in root.iterfind("configuration/crm_config/*/nvpair"):
+            if pair.get("name") == name and pair.find("../rule") is None:
+                pair.set("value", value.text)
+    if sbd.is_trusted(site):
+        set_option(root, "have-watchdog", "true")
+    elif not (site.cib.whole or any(one.is_fence_device for one in site.resources)):
+        set_option(root, "stonith-enabled", "false")  # else Pacemaker would start nothing
 
 
 def _modernize(site: Site, root: Element) -> None:
@@ -97,19 +100,55 @@ def _boot(site: Site, root: Element) -> None:
     etree.strip_elements(root, "status")
     status = etree.SubElement(root, "status")
     root.set("have-quorum", "1")
-    probes = {"enable-startup-probes": "false"}  # they would find nothing, and take long to plan
-    add_set(root.findall(".//crm_config")[0], "cluster_property_set", probes)
-    reported = {f"master-{one.id}": "10000" for one in site.resources if one.is_promotable}
-    for ping in site.cib.of_type("ping", "pingd"):
-        hosts, each = len(ping.params["host_list"].text.split()), ping.params["multiplier"].number
-        reported[ping.params["name"].text or "pingd"] = str((hosts or 1) * (each or 1))
+    set_option(root, "enable-startup-probes", "false")  # they find nothing, and take long to plan
     for name in site.nodes:
-        names = {"id": site.cib.nodes[name].id if name in site.cib.nodes else name, "uname": name}
-        if name not in site.cib.nodes:
-            etree.SubElement(root.findall("configuration/nodes")[0], "node", names)
-        state = etree.SubElement(status, "node_state", names | ONLINE)
-        passing = etree.SubElement(state, "transient_attributes", id=names["id"])
-        add_set(passing, "instance_attributes", reported)
+        add_node(site, root, name, reported.when_healthy(site))
+    tickets = etree.SubElement(status, "tickets")
+    for name in {one.get("ticket", "") for one in site.cib.find("constraints/rsc_ticket")}:
+        etree.SubElement(tickets, "ticket_state", id=name, granted="true")
+    for rule in root.findall("configuration/constraints/rsc_location/rule"):
+        if reported.read_by(rule) & reported.unknown(site):
+            _allow_everywhere(rule)
+
+
+def _allow_everywhere(rule: Element) -> None:
+    name = rule.get("id", "")
+    rule.clear()
+    rule.attrib.update({"id": name, "score": "0"})
+    etree.SubElement(rule, "expression", id=f"{name}-any", attribute="#uname", operation="defined")
+
+
+def empty_cib() -> Element:
+    """Return a CIB without nodes and resources."""
+    return etree.fromstring(
+        '<cib validate-with="none" epoch="1" admin_epoch="0" have-quorum="1"><configuration>'
+        "<crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>"
+    )
+
+
+def add_node(site: Site, root: Element, name: str, attributes: dict[str, str]) -> None:
+    """Add a node that is online."""
+    names = {"id": site.cib.nodes[name].id if name in site.cib.nodes else name, "uname": name}
+    nodes = root.findall("configuration/nodes")[0]
+    if all(one.get("uname") != name for one in nodes):
+        etree.SubElement(nodes, "node", names)
+    state = etree.SubElement(root.findall("status")[0], "node_state", names | ONLINE)
+    passing = etree.SubElement(state, "transient_attributes", id=names["id"])
+    add_set(passing, "instance_attributes", attributes)
+
+
+def set_option(root: Element, name: str, value: str) -> None:
+    """Set an option of the cluster."""
+    set_value(root.findall("configuration/crm_config")[0], "cluster_property_set", name, value)
+
+
+def set_value(parent: Element, tag: str, name: str, value: str) -> None:
+    """Change a setting in each set that has it, or else add a set."""
+    pairs = [pair for pair in parent.iterfind(f"{tag}/nvpair") if pair.get("name") == name]
+    for pair in pairs:
+        pair.set("value", value)
+    if not pairs:
+        add_set(parent, tag, {name: value})
 
 
 def add_set(parent: Element, tag: str, values: dict[str, str]) -> None:
@@ -118,3 +157,9 @@ def add_set(parent: Element, tag: str, values: dict[str, str]) -> None:
     added = etree.SubElement(parent, tag, id=name)
     for key, value in values.items():
         etree.SubElement(added, "nvpair", id=f"{name}-{key}", name=key, value=value)
+
+
+def child(parent: Element, tag: str) -> Element:
+    """Return a child, which is added if it is not there."""
+    found = parent.find(tag)
+    return etree.SubElement(parent, tag) if found is None else found

@@ -1,37 +1,23 @@
-"""What Pacemaker's scheduler does with a site, transition by transition.
-
-crm_simulate plans each transition, and this notes its actions as done. `--simulate` would do that
-too, but it copies the CIB for each action: for 500 resources that takes minutes.
-"""
+"""What Pacemaker's scheduler does with a site, transition by transition."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
 from lxml import etree
 
-from quorate.site import tools
+from quorate.site import history, obstacles, tools
+from quorate.site.history import LOST, Copy
+from quorate.site.once import once
 from quorate.site.read.cib import PROMOTED
 from quorate.site.read.xml import Element
-from quorate.site.scheduler_input import add_set, has_state, prepared
+from quorate.site.reported import has_state
+from quorate.site.scheduler_input import child, prepared, set_value
 from quorate.site.site import Site
 
 TRANSITIONS = 4
 """A replica starts, is promoted, and its guest starts: each may take a transition."""
-ROLES = {
-    "demote": "started",
-    "stop": "stopped",
-    "start": "started",
-    "migrate_from": "started",
-    "promote": "promoted",
-}
-"""The role after each operation, in the order in which a transition has them."""
-HISTORY = {"stopped": ("stop", 0, 0), "started": ("monitor", 1, 0), "promoted": ("monitor", 1, 8)}
-"""The operation, its interval and its exit code. A start without a digest would cause a restart."""
-LOST: dict[str | bytes, str | bytes] = {"in_ccm": "false", "crmd": "offline"}
 LATER = b' name="quorate-later-'
-Copy = tuple[str, str]
-"""A resource and a node."""
 
 
 @dataclass
@@ -46,8 +32,13 @@ class State:
     """Online, and not in standby."""
     actions: dict[str, set[str]] = field(default_factory=dict)
     """What was done to each resource, as `restart` or `migrate`."""
+    active: dict[str, list[str]] = field(default_factory=dict)
+    """The nodes of each resource, in any role."""
+    obstacles: dict[Copy, str] = field(default_factory=dict)
+    """Why a resource was kept from a node, beside its constraints."""
 
 
+@once
 def present(site: Site) -> State:
     """Return the state in the CIB, or else that after a boot and before any maintenance.
 
@@ -73,86 +64,68 @@ def after(
     root = etree.fromstring(now.cib)
     if not quorum:
         root.set("have-quorum", "0")
-    for node in root.iterfind("configuration/nodes/node"):
-        if node.get("uname") in standby:
-            add_set(node, "instance_attributes", {"standby": "on"})
-    for node in (*root.iterfind("configuration/nodes/node"), *root.iterfind("status/node_state")):
-        if node.get("uname") in lost and node.tag == "node_state":
+    put_in_standby(root, standby)
+    for node in root.iterfind("status/node_state"):
+        if node.get("uname") in lost:
             node.attrib.update(LOST)
-        for pair in (
-            node.findall(".//nvpair[@name='standby']") if node.get("uname") in standby else ()
-        ):
-            pair.set("value", "on")
-    return settle(site, etree.tostring(root))
+    stale = obstacles.stale(site, now.active, now.running)
+    barred = _ban(root, (*stale, *obstacles.without(site, lost)))
+    state = _settle(site, root)
+    state.obstacles = barred | now.obstacles
+    return state
+
+
+def put_in_standby(root: Element, nodes: Collection[str]) -> None:
+    """Put nodes into standby in a CIB."""
+    for path, below in (("configuration/nodes/*", "."), ("status/*", "transient_attributes")):
+        for node in (one for one in root.iterfind(path) if one.get("uname") in nodes):
+            for parent in node.findall(below):
+                set_value(parent, "instance_attributes", "standby", "on")
+
+
+def _ban(root: Element, found: Iterable[obstacles.Obstacle]) -> dict[Copy, str]:
+    """Add a constraint for each obstacle, and return the first reason for each ban."""
+    constraints, reasons = child(child(root, "configuration"), "constraints"), dict[Copy, str]()
+    for number, (kind, one, node, why) in enumerate(found, start=len(constraints)):
+        name = one.parents[-1].get("id", "") if one.is_clone else one.id
+        values = {"id": f"quorate-ban-{number}", "rsc": name, "node": node, "score": "-INFINITY"}
+        if kind == "promotion" and one.is_promotable:
+            values["role"] = "Master"  # each version knows this name
+        etree.SubElement(constraints, "rsc_location", values)
+        reasons.setdefault((one.id, node), why)
+    return reasons
 
 
 def settle(site: Site, cib: bytes) -> State:
     """Let Pacemaker work until all runs that should, or until nothing changes."""
-    state, root = State(cib), etree.fromstring(cib)
+    root = etree.fromstring(cib)
+    for pair in root.iterfind("configuration//meta_attributes/nvpair[@name='notify']"):
+        pair.set("value", "false")  # notifications move nothing, and are most of a transition
+    runs = history.running(root)
+    barred = _ban(root, (o for o in obstacles.lasting(site) if (o.resource.id, o.node) not in runs))
+    state = _settle(site, root)
+    state.obstacles = barred
+    return state
+
+
+def _settle(site: Site, root: Element) -> State:
+    state = State(etree.tostring(root))
     wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}
     for _ in range(TRANSITIONS):
-        report, graph = map(etree.fromstring, tools.schedule(state.cib))
-        for action in report.iterfind("actions/rsc_action"):
-            name = action.get("resource", "").partition(":")[0]
-            state.actions.setdefault(name, set()).add(action.get("action", ""))
-        done = _carry_out(graph, root)
+        report, graph = tools.schedule(state.cib)
+        done = history.carry_out(graph, root)
         state.cib = etree.tostring(root)
-        _read(site, state, report, done)
+        _read(site, state, etree.fromstring(report), done)
         ended = not state.running and root.get("have-quorum") == "0"
         if not done or ended or wanted <= state.running.keys():
             break
     return state
 
 
-def _carry_out(graph: Element, root: Element) -> dict[Copy, str]:
-    """Note the actions of a transition in the CIB's status, and return the new roles."""
-    states = {one.get("uname"): one for one in root.iterfind("status/node_state")}
-    for event in graph.iterfind("*/action_set/crm_event"):
-        node = states.get(event.get("on_node"))
-        if node is not None and event.get("operation") in ("stonith", "do_shutdown"):
-            node.attrib.update(LOST | {"join": "down", "expected": "down"})
-            etree.strip_elements(node, "lrm", "transient_attributes")
-    known = {(r.get("id"), n): r for n, one in states.items() for r in one.iter("lrm_resource")}
-    done = {}
-    for operation, role in ROLES.items():
-        for action in graph.iterfind(f"*/action_set/rsc_op[@operation='{operation}']"):
-            copy = action[0].get("id", ""), action.get("on_node", "")
-            if copy not in known:
-                known[copy] = _new_history(root, action)
-            _note(known[copy], role)
-            done[copy[0].partition(":")[0], copy[1]] = role
-    return done
-
-
-def _new_history(root: Element, action: Element) -> Element:
-    status, name = root.findall("status")[0], action.get("on_node", "")
-    own = [one for one in status if one.get("uname") == name]
-    node = (
-        own[0]
-        if own
-        else etree.SubElement(status, "node_state", id=name, uname=name, remote_node="true")
-    )
-    for tag in ("lrm", "lrm_resources"):
-        node = (node.findall(tag) or [etree.SubElement(node, tag)])[0]
-    return etree.SubElement(node, "lrm_resource", {str(k): str(v) for k, v in action[0].items()})
-
-
-def _note(history: Element, role: str) -> None:
-    """Replace the history of a resource on a node. Failures stay, because they may ban it."""
-    for one in [*history]:
-        if one.get("rc-code") in ("0", "8") or (one.get("rc-code"), one.get("interval")) == (
-            "7",
-            "0",
-        ):
-            history.remove(one)
-    for call, step in enumerate(dict.fromkeys(("stopped", role)), start=2**30):
-        operation, interval, code = map(str, HISTORY[step])
-        values = {"call-id": str(call), "rc-code": code, "op-status": "0", "interval": interval}
-        values["transition-key"] = f"1:1:{code}:{'0' * 36}"
-        etree.SubElement(history, "lrm_rsc_op", values, id=f"quorate-{step}", operation=operation)
-
-
 def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> None:
+    for action in report.iterfind("actions/rsc_action"):
+        name = action.get("resource", "").partition(":")[0]
+        state.actions.setdefault(name, set()).add(action.get("action", ""))
     listed = report.iterfind("cluster_status/nodes/node[@online='true']")
     nodes = [node for node in listed if node.get("unclean") != "true"]
     state.online = [node.get("name", "") for node in nodes]
@@ -163,8 +136,9 @@ def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> N
         for node in one
         if node.get("name") in state.online
     }
-    state.running = {}
+    state.running, state.active = {}, {}
     for (name, node), role in sorted((roles | done).items()):
-        own = site.cib.resources.get(name)
-        if own and role != "stopped" and (role in PROMOTED or not own.is_promotable):
-            state.running.setdefault(name, []).append(node)
+        if (own := site.cib.resources.get(name)) and role != "stopped":
+            state.active.setdefault(name, []).append(node)
+            if role in PROMOTED or not own.is_promotable:
+                state.running.setdefault(name, []).append(node)

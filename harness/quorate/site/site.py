@@ -15,7 +15,6 @@ from quorate.site.read.source import Place
 
 MEMORY = ("hv_memory", "host_memory", "memory")
 """Names of a utilization in MiB."""
-ON_DISKS = ("Filesystem", "LVM", "LVM-activate", "iSCSILogicalUnit", "VirtualDomain", "Xen")
 
 
 class Site:
@@ -107,36 +106,6 @@ class Site:
         )
         known = self.cib.nodes.get(node)
         return (_memory_mib(known.utilization) if known else 0) or next(totals, 0)
-
-    @cached_property
-    def storage(self) -> list[tuple[Resource, Resource]]:
-        """Each resource with a replica or file system that it needs, by paths or by constraints."""
-        pairs, replicas = [], {one.id: one for one in self.replicas if one.is_promotable}
-        mounts = [
-            (f"{one.params['directory'].text.rstrip('/')}/", one)
-            for one in self.cib.of_type("Filesystem")
-            if one.params["directory"]
-        ]
-        for user in self.cib.of_type(*ON_DISKS):
-            for path in self._paths(user):
-                pairs += [(user, one) for one in replicas.values() if self._is_device(one, path)]
-                pairs += [(user, one) for folder, one in mounts if path.startswith(folder)]
-            links = self.constraints.orders.of(user.id) + self.constraints.colocations.of(user.id)
-            pairs += [(user, replicas[one.leader.id]) for one in links if one.leader.id in replicas]
-        return [pair for pair in dict.fromkeys(pairs) if pair[0] is not pair[1]]
-
-    def _paths(self, user: Resource) -> list[str]:
-        definition = self.definition_of(user) if user.is_guest else None
-        own = (user.params[name].text for name in ("device", "config", "xmfile", "path"))
-        return [*filter(None, own), *(definition.disks if definition else ())]
-
-    def _is_device(self, replica: Resource, path: str) -> bool:
-        if not path.startswith("/dev/drbd"):
-            return False
-        if "/by-res/" in path:
-            return f"/by-res/{replica.params['drbd_resource'].text}/" in f"{path}/"
-        own = self.drbd_of(replica)
-        return path in own.devices if own else len(self.replicas) == 1
 
 
 def short(name: str) -> str:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from quorate.site.scheduler_input import has_state
+from quorate.site.reported import has_state
 from quorate.site.site import Site
 
 ADD_CIB = "add the output of `cibadmin -Q`"

@@ -2,8 +2,10 @@
 
 import re
 from collections.abc import Iterable
+from functools import cached_property
 from typing import NamedTuple
 
+from quorate.site.names import quotable
 from quorate.site.read.source import Place
 from quorate.site.read.xml import Element, place_of
 
@@ -38,7 +40,7 @@ class Value(NamedTuple):
         return bool(self.text)
 
     def __str__(self) -> str:
-        return f"{self.name}={self.text}" if self else f"no {self.name}"
+        return f"{self.name}={quotable(self.text)}" if self else f"no {self.name}"
 
     def is_(self, *words: str) -> bool:
         """Return whether it is one of these words, in any case."""
@@ -104,6 +106,18 @@ class Cib:
         self.resources = {
             one.get("id", ""): Resource(self, one) for one in self.find("resources//primitive")
         }
+
+    @cached_property
+    def failed(self) -> dict[tuple[str, str], Value]:
+        """The fail counts that keep a resource from a node, by both."""
+        found = {}
+        for name, node in self.nodes.items():
+            for key, count in node.attributes.items():
+                named = re.match(r"fail-count-([^#:]+)", key)
+                one = self.resources.get(named[1]) if named else None
+                if one and count.number >= (one.meta["migration-threshold"].number or INFINITY):
+                    found[one.id, name] = count
+        return found
 
     def find(self, path: str) -> list[Element]:
         """Return elements of the configuration."""

@@ -1,7 +1,7 @@
-"""What the constraints of a CIB mean for each primitive, with groups and sets resolved."""
+"""The orders and colocations of each primitive, with groups and sets resolved."""
 
 from collections.abc import Iterator
-from fnmatch import fnmatchcase
+from functools import cached_property
 from itertools import pairwise, product
 from typing import NamedTuple
 
@@ -23,15 +23,8 @@ class Link(NamedTuple):
     leader: End
     mandatory: bool
     element: Element
-
-
-class Location(NamedTuple):
-    """The score of a primitive on a node."""
-
-    node: str
-    score: int
-    promoted: bool
-    element: Element
+    needs_promotion: bool = False
+    """Whether it says nothing about what follows an unpromoted copy."""
 
 
 class Links:
@@ -50,12 +43,13 @@ class Links:
     def leaders(self, name: str) -> dict[End, Link]:
         """Return all that a primitive follows, also through others, each with the last link."""
         found: dict[End, Link] = {}
-        waiting = [name]
+        waiting = [End(name, promoted=True)]
         while waiting:
-            for link in self.of(waiting.pop()):
-                if link.leader not in found:
+            end = waiting.pop()
+            for link in self.of(end.id):
+                if link.leader not in found and (end.promoted or not link.needs_promotion):
                     found[link.leader] = link
-                    waiting.append(link.leader.id)
+                    waiting.append(link.leader)
         return found
 
 
@@ -64,48 +58,32 @@ class Constraints:
 
     def __init__(self, cib: Cib) -> None:
         self._cib = cib
-        groups = [
-            Link(End(later.get("id", "")), End(earlier.get("id", "")), True, group)
-            for group in cib.find("resources//group")
-            for earlier, later in pairwise(group.findall("primitive"))
-        ]
-        self.orders = Links([*groups, *self._orders()])
-        self.colocations = Links([*groups, *self._colocations()])
-        self.locations: dict[str, list[Location]] = {name: [] for name in cib.resources}
-        self._by_rules: set[str] = set()
-        for element in cib.find("constraints/rsc_location"):
-            for name in self.placed(element):
-                self.locations[name] += self._scores(element)
-                self._by_rules.update(name for _ in element.iterfind("rule"))
+        self.orders = Links([*self._groups("ordered"), *self._orders()])
+        self.colocations = Links([*self._groups("collocated"), *self._colocations()])
+        self.firm_orders = Links([one for one in self.orders.all if one.mandatory])
+        self.firm_colocations = Links([one for one in self.colocations.all if one.mandatory])
+        self.requirements = Links(self.firm_colocations.all + self.firm_orders.all)
 
-    def ban(self, name: str, node: str, *, promoted: bool = False) -> str:
-        """Return what keeps a primitive from a node, or "" if nothing is known to."""
-        own = [one for one in self.locations[name] if one.node == node and one.promoted <= promoted]
-        for one in own:
-            if one.score <= -INFINITY:
-                return one.element.get("id", "a constraint")
-        opt_in = self._cib.options["symmetric-cluster"]
-        known = self.locations[name] and name not in self._by_rules
-        return str(opt_in) if opt_in.off and known and not own else ""
+    @cached_property
+    def companions(self) -> Links:
+        """The colocations, also the other way round where the leader is on one node only."""
+        links = self.colocations.all
+        single = (one for one in links if self._is_single(one.leader))
+        back = (
+            Link(o.leader, o.follower, o.mandatory, o.element, o.leader.promoted) for o in single
+        )
+        return Links([*links, *back])
 
-    def placed(self, location: Element) -> list[str]:
-        """Return the primitives of a location. Of a pattern, only `^`, `$` and `.*` are known."""
-        names = references(location)
-        if pattern := location.get("rsc-pattern"):
-            glob = f"*{pattern.lstrip('!')}*".replace(".*", "*").replace("*^", "").replace("$*", "")
-            tops = (top.get("id", "") for top in self._cib.find("resources/*"))
-            names = [name for name in tops if fnmatchcase(name, glob) != pattern.startswith("!")]
-        return [one.id for name in names for one in self._cib.members(name)]
+    def _is_single(self, end: End) -> bool:
+        one = self._cib.resources[end.id]
+        return not one.is_clone or (end.promoted and one.meta["promoted-max"].number < 2)
 
-    def _scores(self, element: Element) -> Iterator[Location]:
-        """Yield the score of a node, or those of rules that only name nodes."""
-        if node := element.get("node"):
-            yield Location(node, score(element.get("score")), _promoted(element, "role"), element)
-        for rule, node in product(element.findall("rule"), self._cib.nodes):
-            if len(rule) and all(part.get("attribute") == "#uname" for part in rule):
-                each = ((p.get("value") == node) == (p.get("operation") == "eq") for p in rule)
-                if any(each) if rule.get("boolean-op") == "or" else all(each):
-                    yield Location(node, score(rule.get("score")), _promoted(rule, "role"), element)
+    def _groups(self, option: str) -> Iterator[Link]:
+        for group in self._cib.find("resources//group"):
+            meta = self._cib.pairs(group.findall("meta_attributes"))
+            if not any(value.name == option and value.off for value in meta):
+                for earlier, later in pairwise(group.findall("primitive")):
+                    yield Link(End(later.get("id", "")), End(earlier.get("id", "")), True, group)
 
     def _orders(self) -> Iterator[Link]:
         for one in self._cib.find("constraints/rsc_order"):

@@ -3,46 +3,126 @@
 import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
+from itertools import combinations
 from pathlib import PurePath
 
+from quorate.site.read.cib import score
 from quorate.site.read.sections import Entry
 
+CONNECTIONS = ("connection", "connection-mesh")
 
-class Drbd:
-    """A resource of DRBD, with what it inherits."""
 
-    def __init__(self, section: Entry, common: Entry) -> None:
-        self.section, self.common = section, common
+class Options:
+    """The options in effect for a resource, for one of its hosts, or for a connection."""
+
+    def __init__(self, section: Entry, common: Entry, hosts: list[str], *own: Entry) -> None:
+        self.section, self.common, self.hosts = section, common, hosts
         self.name, self.place = section.value, section.place
-        self.hosts = [name for on in section.all("on") for name in on.value.split()]
-        found = (entry for part in (common, section) for _, entry in part.walk())
-        self._options = Entry("options", self.place, entries=[e for e in found if not e.is_section])
+        ons = [on for on in section.all("on") if {*on.value.split()} & {*hosts}]
+        general = [one for one in section.entries if one.name not in ("on", *CONNECTIONS)]
+        layers = Entry("", self.place, entries=[common, *general, *ons, *own])
+        self._options = {entry.name: entry for _, entry in layers.walk() if not entry.is_section}
 
     def __getitem__(self, name: str) -> Entry:
         """Return an option of any section: versions differ in where they want it."""
-        return self._options[name]
+        return self._options.get(name) or Entry("", self.place)
 
-    def all(self, *names: str) -> list[Entry]:
-        """Return the options of these names, of all hosts and volumes."""
-        return self._options.all(*names)
+    def tells(self, name: str) -> bool:
+        """Return whether an option is known. Without hosts, only a part of a resource was given."""
+        return bool(self[name] or self.hosts or self.section["floating"])
+
+    def word(self, name: str) -> str:
+        """Return an option's first word. The rest may be a secret, if a semicolon is missing."""
+        return self[name].value.partition(" ")[0]
 
     def stated(self, name: str) -> str:
         """Return an option in words, also if it is not there."""
+        if self[name]:
+            word = self.word(name)
+            return f"{self.name}: {name} {word if re.fullmatch(r'[-/.0-9A-Z_a-z]*', word) else '…'}"
         unless = "" if self.common else " (no `common` section was given)"
-        return f"{self.name}: {self[name] or f'no {name}{unless}'}"
+        return f"{self.name}: no {name}{unless}"
 
     @property
     def two_primaries(self) -> bool:
         """Whether both replicas may be primary."""
-        option = self["allow-two-primaries"]
-        return bool(option) and option.value != "no"
+        return bool(self["allow-two-primaries"]) and self.word("allow-two-primaries") != "no"
+
+    @property
+    def fences(self) -> bool:
+        """Whether DRBD calls the fence-peer handler."""
+        return self.word("fencing") in ("resource-only", "resource-and-stonith")
+
+    @property
+    def is_asynchronous(self) -> bool:
+        """Whether a write is acknowledged before it is on the peer's disk."""
+        return self.word("protocol").upper() in ("A", "B")
+
+    @property
+    def handler(self) -> Entry:
+        """The fence-peer handler."""
+        return self["fence-peer"] or self["outdate-peer"]
+
+    @property
+    def handler_wait_s(self) -> int:
+        """How long crm-fence-peer.sh waits for a fencing; 0 if it is not used."""
+        if not (self.fences and "crm-fence-peer" in self.handler.value):
+            return 0
+        found = re.search(r"(?:--timeout[= ]| -t )(\d+)", self.handler.value)
+        return score(found[1]) if found else 90
+
+
+class Drbd(Options):
+    """A resource of DRBD, with what it inherits."""
+
+    def __init__(self, section: Entry, common: Entry) -> None:
+        hosts = [name for on in section.all("on") for name in on.value.split()]
+        super().__init__(section, common, hosts)
+
+    def all(self, *names: str) -> list[Entry]:
+        """Return the options of these names, of all hosts, volumes and connections."""
+        found = (entry for part in (self.common, self.section) for _, entry in part.walk())
+        return [entry for entry in found if entry.name in names and not entry.is_section]
+
+    @cached_property
+    def on(self) -> dict[str, Options]:
+        """The options of each host."""
+        return {host: Options(self.section, self.common, [host]) for host in self.hosts}
+
+    @cached_property
+    def connections(self) -> list[Options]:
+        """Each pair of hosts that is connected. Without a section for that, all are."""
+        found = []
+        for one in self.section.all(*CONNECTIONS):
+            ends = [
+                entry.value.partition(" ")[0] for _, entry in one.walk() if entry.name == "host"
+            ]
+            hosts = dict.fromkeys(ends or one["hosts"].value.split() or self.hosts)
+            found += [Options(self.section, self.common, [*p], one) for p in combinations(hosts, 2)]
+        pairs = combinations(self.hosts, 2)
+        return found or [Options(self.section, self.common, [*pair]) for pair in pairs]
+
+    @cached_property
+    def diskless(self) -> set[str]:
+        """The hosts without a disk: tiebreakers and clients."""
+        return {host for host, own in self.on.items() if own.word("disk") == "none"}
+
+    @property
+    def is_version_9(self) -> bool:
+        """Whether it has what DRBD 8 does not know."""
+        return bool(self["node-id"] or self["quorum"] or self.section.all(*CONNECTIONS))
 
     @cached_property
     def devices(self) -> set[str]:
         """The paths of its block devices."""
-        values = " ".join(entry.value for entry in self.all("device"))
-        minors = (f"/dev/drbd{minor}" for minor in re.findall(r"minor (\d+)", values))
-        return {*re.findall(r"/\S+", values), *minors}
+        return devices_in(self.section)
+
+
+def devices_in(section: Entry) -> set[str]:
+    """Return the paths of the block devices that a section names."""
+    values = " ".join(entry.value for _, entry in section.walk() if entry.name == "device")
+    minors = (f"/dev/drbd{minor}" for minor in re.findall(r"minor (\d+)", values))
+    return {*re.findall(r"/dev/drbd\S*", values), *minors}
 
 
 def resources(files: Sequence[Entry]) -> Iterator[Drbd]:

@@ -7,29 +7,42 @@ from quorate.site.rules import (
     corosync,
     dependencies,
     drbd,
+    fence_devices,
     fencing,
     files,
+    handlers,
+    networks,
     nodes,
     operations,
     options,
+    outages,
     placement,
     quorum,
     refusals,
     replicas,
+    timers,
     upgrade,
+    watchdog,
 )
 from quorate.site.rules.rule import Rule, Severity, meant
+from quorate.site.site import Site
 
 MODULES = (
     files,
     refusals,
+    outages,
     fencing,
+    fence_devices,
+    watchdog,
     quorum,
     dependencies,
     replicas,
     drbd,
+    handlers,
     corosync,
+    timers,
     placement,
+    networks,
     operations,
     options,
     nodes,
@@ -43,6 +56,12 @@ RULES = {
     for one in vars(module).values()
     if isinstance(one, Rule) and one.severity == severity
 }
+
+
+def rules_for(site: Site) -> list[Rule]:
+    """Return all rules, the worst first. One about an upgrade may hit the version in use."""
+    own = (one.on(site) for one in RULES.values())
+    return sorted(own, key=lambda one: SEVERITIES.index(one.severity))
 
 
 def rule_named(name: str, where: str = "") -> Rule:

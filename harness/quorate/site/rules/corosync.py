@@ -1,11 +1,12 @@
-"""Mistakes in the rings and time-outs of Corosync. See corosync.conf(5)."""
+"""Mistakes in the rings and timeouts of Corosync. See corosync.conf(5)."""
 
 import re
 from itertools import combinations
 
+from quorate.site.names import node_named
 from quorate.site.read.corosync import addresses, name_of
 from quorate.site.rules.rule import Hits, meant, rule, shared
-from quorate.site.site import Site, short
+from quorate.site.site import Site
 
 KEYS = {
     "": """totem nodelist quorum logging system resources nozzle qb uidgid service amf aisexec event
@@ -33,7 +34,7 @@ def corosync_key_misspelt(site: Site) -> Hits:
 
     Corosync ignores it without a word, and uses its default.
 
-    Write it as in corosync.conf(5). The name of a section has no colon.
+    Write it as in `man corosync.conf`. The name of a section has no colon.
     """
     for within, entry in site.corosync.file.walk():
         known = KEYS.get(within.replace(":", ""), "").split()
@@ -59,7 +60,7 @@ def rings_on_one_network(site: Site) -> Hits:
 
     They then fail together, and a node is fenced for one broken cable.
 
-    Put each ring on a network, a card and a switch of its own.
+    Put each `ring1_addr` on a network, a card and a switch of its own.
     """
     for node in site.corosync.nodes:
         numeric = (one for one in addresses(node) if re.fullmatch(r"[\d.]+", one.value))
@@ -74,7 +75,7 @@ def ring_address_missing(site: Site) -> Hits:
 
     Corosync 3 refuses the file when it starts next.
 
-    Give each node an address on each ring.
+    Give each node an address on each ring: `ring1_addr: ADDRESS`.
     """
     most = max((len(addresses(node)) for node in site.corosync.nodes), default=0)
     yield from ((n.place, name_of(n)) for n in site.corosync.nodes if len(addresses(n)) < most)
@@ -86,14 +87,13 @@ def nodes_share_address(site: Site) -> Hits:
 
     What is meant for one node reaches the other: a ring, a live migration, a person's login.
 
-    Give each node its own, in corosync.conf and in /etc/hosts.
+    Give each node its own `nodeid` and `ring0_addr`, and its own line in /etc/hosts.
     """
     for source in site.files.of("hosts"):
         yield from shared(
             (found[1], node, place)
             for place, found in source.matches(r"([\da-f]*[.:][\da-f.:]+)\s+(.+)")
-            for node in site.nodes
-            if short(node) in map(short, found[2].split())
+            for node in filter(None, (node_named(name, site.nodes) for name in found[2].split()))
         )
     yield from shared(
         (str(entry), node["name"].value or f"node {number}", entry.place)
@@ -109,7 +109,7 @@ def ring_on_loopback(site: Site) -> Hits:
     The node sees no other one, and forms a cluster of its own. Debian gives a machine's name the
     address 127.0.1.1.
 
-    Write the node's real address in corosync.conf.
+    Write the node's real address in corosync.conf: `ring0_addr: ADDRESS`.
     """
     lines = (m[1] for hosts in site.files.of("hosts") for _, m in hosts.matches(r"127\S+\s+(.+)"))
     local = {"localhost", *(name for line in lines for name in line.split())}

@@ -2,6 +2,11 @@
 
 from collections.abc import Iterator
 
+from quorate.site import (
+    locations,
+    needs,
+    stop_order,
+)
 from quorate.site.read.cib import (
     Resource,
 )
@@ -12,17 +17,11 @@ from quorate.site.site import Site
 
 def _unmet(site: Site, links: Links) -> Iterator[tuple[Resource, Resource, Link | None]]:
     """Yield each user that does not follow its storage, with the link that has the wrong role."""
-    for user, disk in site.storage:
-        leaders = links.leaders(user.id)
-        if End(disk.id, disk.is_promotable) not in leaders:
+    for user, disk in needs.storage(site):
+        wanted = End(disk.id, disk.is_promotable)
+        is_direct = any(link.leader == wanted for link in links.of(user.id))
+        if not is_direct and wanted not in (leaders := links.leaders(user.id)):
             yield user, disk, leaders.get(End(disk.id))
-
-
-def _together(site: Site) -> Links:
-    """Return the colocations, also the other way round: either keeps two resources together."""
-    links, resources = site.constraints.colocations.all, site.cib.resources
-    single = (one for one in links if not resources[one.leader.id].is_clone)
-    return Links([*links, *(o._replace(follower=o.leader, leader=o.follower) for o in single)])
 
 
 @rule("error")
@@ -32,7 +31,9 @@ def order_missing(site: Site) -> Hits:
     At a failover it starts too early, and fails. At a move the storage cannot stop, because it is
     still in use, and the node is fenced.
 
-    Add `order ID Mandatory: STORAGE USER`; for a replica, `CLONE:promote USER:start`.
+    In a group, put the storage first. Else type `pcs constraint order STORAGE then USER`, or in
+    crmsh `order ID Mandatory: STORAGE USER`. For a replica, that is `promote CLONE then start
+    USER`, or `CLONE:promote USER:start`.
     """
     for user, disk, wrong in _unmet(site, site.constraints.orders) if site.cib.whole else ():
         if not wrong:
@@ -71,14 +72,52 @@ def colocation_missing(site: Site) -> Hits:
 
     When one of them moves or fails, the resource starts without its data, and fails.
 
-    Add `colocation ID inf: USER STORAGE`; for a replica, `USER CLONE:Promoted`.
+    Type `pcs constraint colocation add USER with STORAGE`, or in crmsh `colocation ID inf: USER
+    STORAGE`. For a replica, that is `with Promoted CLONE`, or `CLONE:Promoted`.
     """
-    for user, disk, wrong in _unmet(site, _together(site)):
-        everywhere = disk.is_clone and not disk.is_promotable
+    for user, disk, wrong in _unmet(site, site.constraints.companions):
         if wrong:
             yield site.cib.at(wrong.element), f"{user.id} runs with {disk.id} in any role"
-        elif site.cib.whole and not everywhere:
+        elif site.cib.whole and not _is_wherever(site, disk, user):
             yield user.place, f"{user.id} needs {disk.id}"
+
+
+def _is_wherever(site: Site, disk: Resource, user: Resource) -> bool:
+    """Return whether the locations alone put storage on each node that its user may run on."""
+    has = locations.allowed(site, disk.id)
+    on_each = len(has) == 1 or (disk.is_clone and not disk.is_promotable)
+    others = (node for node in site.nodes if node not in has)
+    return on_each and not any(locations.may_be_chosen(site, user, node) for node in others)
+
+
+@rule("error")
+def stop_order_missing(site: Site) -> Hits:
+    """Storage does not wait for the stop of a resource that uses it.
+
+    At a move or a standby it is still in use. Its stop fails and the node is fenced, or the user
+    is killed.
+
+    Remove symmetrical=false from the order, or add in crmsh
+    `order ID Mandatory: USER:stop STORAGE:stop symmetrical=false`; for a replica, `CLONE:demote`.
+    """
+    for user, disk in stop_order.too_early(site) if site.cib.whole and site.nodes else ():
+        if link := site.constraints.orders.leaders(user.id).get(End(disk.id, disk.is_promotable)):
+            yield site.cib.at(link.element), f"{disk.id} does not wait for {user.id}"
+
+
+@rule("warning")
+def lock_manager_missing(site: Site) -> Hits:
+    """GFS2 or a shared volume group has no lock manager in the cluster.
+
+    Unless the node's own services start it, the resource does not start.
+
+    Add a clone of `ocf:pacemaker:controld`, for LVM also one of `ocf:heartbeat:lvmlockd`, and
+    order and colocate the resource after them.
+    """
+    for one in site.resources if site.cib.whole else ():
+        agents = () if one.params["fstype"].is_("ocfs2") else needs.lock_managers(one)
+        if agents and not site.cib.of_type(*agents):
+            yield one.place, f"{one.id} needs {agents[0]}"
 
 
 @rule("warning")
@@ -89,11 +128,11 @@ def dependency_optional(site: Site) -> Hits:
 
     Write `Mandatory:` in an order, and `inf:` in a colocation.
     """
-    needs = {(user.id, disk.id) for user, disk in site.storage}
+    pairs = {(user.id, disk.id) for user, disk in needs.storage(site)}
     for links in (site.constraints.orders, site.constraints.colocations):
         firm = Links([one for one in links.all if one.mandatory])
-        for user, disk, _, element in (one for one in links.all if not one.mandatory):
-            if (user.id, disk.id) in needs and disk not in firm.leaders(user.id):
+        for user, disk, _, element, _ in (one for one in links.all if not one.mandatory):
+            if (user.id, disk.id) in pairs and disk not in firm.leaders(user.id):
                 yield site.cib.at(element), element.get("id", "")
 
 
@@ -103,7 +142,8 @@ def order_loop(site: Site) -> Hits:
 
     Each resource in it waits for the others, and none starts.
 
-    Remove one order. A group orders its members, too.
+    Remove one order: `cibadmin --delete -X '<rsc_order id="ID"/>'`. A group orders its members,
+    too.
     """
     resources, orders = site.cib.resources, site.constraints.orders.all
     firm = Links([o for o in orders if o.mandatory and not resources[o.follower.id].is_promotable])
@@ -119,7 +159,7 @@ def clone_not_interleaved(site: Site) -> Hits:
     When the first one stops or starts on one node, the second one may restart on all nodes, with
     all that needs it.
 
-    Set interleave=true on the second clone.
+    For the second clone, type `crm_resource -r CLONE --meta -p interleave -v true`.
     """
     for link in site.constraints.orders.all:
         later, first = (site.cib.resources[end.id] for end in link[:2])
@@ -134,9 +174,10 @@ def resource_unknown(site: Site) -> Hits:
 
     The configuration is refused, or that part of it is ignored.
 
-    Write the id of the resource.
+    Write the id as `crm_resource --list` prints it.
     """
+    is_complete = site.options and site.read.has_all_resources and not site.unread
     for one in site.cib.find("constraints/*") + site.cib.find("resources/*"):
-        for name in references(one) if site.options and not site.unread else ():
+        for name in references(one) if is_complete else ():
             if name not in site.cib.by_id:
                 yield site.cib.at(one), f"{name}{meant(name, site.cib.resources)}"

@@ -1,13 +1,50 @@
 """Mistakes that keep a lost node from being fenced."""
 
-from quorate.site import fencing
-from quorate.site.read.cib import (
-    score,
+from collections.abc import Collection
+
+from quorate.site import (
+    fence_device,
+    fencing,
+    needs,
+    replication,
 )
-from quorate.site.rules.rule import Hits, rule, shared
+from quorate.site.names import quotable
+from quorate.site.read.cib import (
+    Resource,
+)
+from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site, short
 
-FOR_TESTS = ("null", "ssh", "external/ssh", "fence_ssh", "fence_dummy", "meatware", "fence_manual")
+LISTS = ("pcmk_host_list", "pcmk_host_map", "hostlist", "hostname")
+
+
+def _unfenced(site: Site, *causes: fencing.Cause) -> Hits:
+    """Yield the defects that leave a node without any fencing."""
+    for node, own in fencing.of_each(site).items():
+        for cause, place, text in () if own.works else own.defects:
+            if cause in causes:
+                yield place, f"for {node}: {text}"
+
+
+def _defects(site: Site, cause: fencing.Cause) -> Hits:
+    """Yield the defects of one kind, also where another device would do."""
+    every = (one for own in fencing.of_each(site).values() for one in own.defects)
+    yield from ((one.place, one.text) for one in every if one.cause == cause)
+
+
+def _relies_on_drbd(site: Site) -> bool:
+    """Return whether all data is on DRBD, and its quorum lets only one node write."""
+    used = dict(needs.promoters(site))
+    if not used or not {*site.replicas} <= used.keys():
+        return False
+    on_drbd = (_follows(site, one, used) for one in site.cib.of_type(*needs.ON_DISKS))
+    voting = (len(one.hosts) > 2 and replication.has_quorum_rule(one) for one in used.values())
+    return all(voting) and all(on_drbd)
+
+
+def _follows(site: Site, one: Resource, leaders: Collection[Resource]) -> bool:
+    own = site.constraints.requirements.leaders(one.id)
+    return one in leaders or any(site.cib.resources[end.id] in leaders for end in own)
 
 
 @rule("error")
@@ -17,10 +54,26 @@ def fencing_off(site: Site) -> Hits:
     When a node hangs or the nodes lose sight of each other, a resource starts a second time while
     it still runs. Two copies of a guest or a file system destroy their data, or let it diverge.
 
-    Give each node a fence device, test it, and set stonith-enabled=true.
+    Give each node a fence device, and test it with `stonith_admin --reboot NODE`. Then type
+    `crm_attribute -n stonith-enabled -v true`.
     """
-    if (option := site.options["stonith-enabled"]).off:
+    if (option := site.options["stonith-enabled"]).off and not _relies_on_drbd(site):
         yield option.place, str(option)
+
+
+@rule("warning")
+def fencing_left_to_drbd(site: Site) -> Hits:
+    """Fencing is off, and only DRBD's quorum protects the data.
+
+    LINBIT documents this design, and the replicas do not diverge. But a node that hangs or is cut
+    off may keep its IP addresses, VMs and services while they start elsewhere. A stop that fails
+    blocks the resource until the administrator comes.
+
+    Add fence devices. Or else let DRBD reboot a node that loses its quorum: write
+    `quorum-lost "echo b > /proc/sysrq-trigger";` in `handlers`.
+    """
+    if (option := site.options["stonith-enabled"]).off and _relies_on_drbd(site):
+        yield option.place, f"{option}, with DRBD's quorum"
 
 
 @rule("error")
@@ -30,11 +83,34 @@ def fence_device_missing(site: Site) -> Hits:
     When it is lost, Pacemaker waits for its fencing for ever, and its resources stay down. Without
     any device, Pacemaker starts nothing.
 
-    Add a device, and name the node in its pcmk_host_list exactly as Pacemaker does.
+    Name the node in a device's list exactly as `crm_node --list` prints it: `crm_resource -r DEVICE
+    -p pcmk_host_list -v NODE`. If it has no device at all, add one.
     """
-    if site.cib.whole and fencing.is_on(site) and not fencing.by_watchdog(site):
-        for name in (node for node in site.nodes if not fencing.devices_for(site, node)):
-            yield site.cib.nodes.get(name, site.options).place, name
+    names = {name.lower() for name in (*site.nodes, *site.cib.nodes, *site.cib.resources)}
+    astray = [one for one in fencing.devices(site) if {*fence_device.listed(one)} - names]
+    for node, own in fencing.of_each(site).items() if site.cib.whole else ():
+        if own.works or own.defects:
+            continue
+        shared = [d for d in fencing.devices(site) if not fence_device.is_for_one_machine(d)]
+        named = [one for one in fencing.devices(site) if short(node) in one.id.lower()]
+        suspects = named or astray or shared
+        lists = [(one, one.params[name]) for one in suspects for name in LISTS if one.params[name]]
+        for one, value in lists:
+            yield value.place, f'{node} is not in {value.name}="{quotable(value.text)}" of {one.id}'
+        if not lists:
+            yield site.cib.nodes.get(node, site.options).place, node
+
+
+@rule("error")
+def node_cannot_be_fenced(site: Site) -> Hits:
+    """None of a node's fence devices can switch it off after a power cut.
+
+    Pacemaker waits for the fencing for ever, and the node's resources stay down.
+
+    Give the node a level with a device that cuts its power: `pcs stonith level add 2 NODE DEVICE`,
+    or `fencing_topology` in crmsh. Test it with `stonith_admin --reboot NODE`.
+    """
+    yield from _unfenced(site, "helper", "other") if site.cib.whole else ()
 
 
 @rule("error")
@@ -43,24 +119,26 @@ def fence_device_stopped(site: Site) -> Hits:
 
     Pacemaker does not use it. When its node is lost, that node's resources stay down.
 
-    Remove target-role=Stopped: `crm resource start DEVICE`.
+    Type `crm_resource -r DEVICE --meta -p target-role -v Started`.
     """
-    stopped = (one for one in fencing.devices(site) if one.is_stopped)
-    yield from ((one.meta["target-role"].place, one.id) for one in stopped)
+    if fencing.of_each(site):
+        yield from _unfenced(site, "stopped")
+    elif all(one.is_stopped for one in fencing.devices(site)):
+        yield from ((one.meta["target-role"].place, one.id) for one in fencing.devices(site))
 
 
 @rule("error")
 def fence_device_banned(site: Site) -> Hits:
     """No other node may use the fence device of a node.
 
-    A node from which a device is banned cannot fence with it. So nobody can fence the lost node.
+    A node uses a device only if it may run it, with a score of 0 or more. So nobody can fence the
+    lost node, and its resources stay down.
 
-    Ban a device only from the node that it fences.
+    Keep a device only from the node that it fences: `cibadmin --delete -X '<rsc_location
+    id="ID"/>'`. With symmetric-cluster=false, add `location ID DEVICE 0: NODE` in crmsh for each
+    other node.
     """
-    for node in site.nodes if site.nodes[1:] else ():
-        own = fencing.devices_for(site, node)
-        if own and all(fencing.listed(one) and not fencing.users(site, one, node) for one in own):
-            yield own[0].place, f"{own[0].id}, for {node}"
+    yield from _unfenced(site, "banned")
 
 
 @rule("error")
@@ -71,23 +149,18 @@ def fence_devices_swapped(site: Site) -> Hits:
 
     Map each node to its own plug, and test it with `stonith_admin --reboot NODE`.
     """
-    names = {*map(short, site.nodes)}
-    for device in fencing.devices(site):
-        plug = device.params["plug"] or device.params["port"]
-        plugs = dict.fromkeys(fencing.listed(device), plug.text) | fencing.host_map(device)
-        for node, other in plugs.items():
-            if short(node) in names and short(other) in names - {short(node)}:
-                yield device.place, f"{device.id} fences {other} instead of {node}"
-    yield from shared(
-        (
-            " ".join(one.params[name].text for name in ("ip", "ipaddr", "ipport")).strip(),
-            node,
-            one.place,
-        )
-        for one in fencing.devices(site)
-        if fencing.ON_BOARD.search(one.type) and not fencing.host_map(one)
-        for node in fencing.listed(one)
-    )
+    yield from _defects(site, "swapped")
+
+
+@rule("error")
+def fence_plug_missing(site: Site) -> Hits:
+    """A fence device is for a node that its host map lacks.
+
+    The agent gets the node's name for a plug, does not find it, and the fencing fails.
+
+    Map each node: `crm_resource -r DEVICE -p pcmk_host_map -v 'NODE1:PLUG1;NODE2:PLUG2'`.
+    """
+    yield from _defects(site, "no plug")
 
 
 @rule("error")
@@ -96,10 +169,13 @@ def fence_level_broken(site: Site) -> Hits:
 
     That level always fails. Pacemaker tries no device outside the levels of a node.
 
-    Write the id of a fence device.
+    Write the id of a fence device; `stonith_admin --list-registered` has them.
     """
     for level in site.cib.find("fencing-topology/*") if site.cib.whole else ():
-        for name in {*level.get("devices", "").split(",")} - {*site.cib.resources, "watchdog"}:
+        for name in {*level.get("devices", "").replace(",", " ").split()} - {
+            *site.cib.resources,
+            "watchdog",
+        }:
             yield site.cib.at(level), name
 
 
@@ -109,32 +185,13 @@ def fence_agent_for_tests(site: Site) -> Hits:
 
     A node that hangs or has lost its network is not switched off.
 
-    Use a switched socket, the node's management controller, or SBD.
+    Use a switched socket, the node's management controller, or SBD. `stonith_admin
+    --list-installed` has the agents.
     """
-    for node in site.nodes:
-        own = fencing.devices_for(site, node)
-        if all(one.type in FOR_TESTS for one in own):
-            yield from ((one.place, f"{one.id}: {one.type}") for one in own)
-
-
-@rule("warning")
-def fence_race(site: Site) -> Hits:
-    """Two nodes fence each other after the same delay.
-
-    When they lose sight of each other, both may be switched off.
-
-    Set pcmk_delay_base=15 on the device of the node that shall survive, and no delay on the other;
-    or set pcmk_delay_max, or priority-fencing-delay.
-    """
-    own = [device for node in site.nodes for device in fencing.devices_for(site, node)[:1]]
-    if site.votes != 2 or len(own) != 2 or site.options["priority-fencing-delay"].seconds():
-        return
-    one_switch = own[0] is own[1] and "sbd" not in own[0].type  # most take one login at a time
-    varies = any(d.params["pcmk_delay_max"] or ":" in d.params["pcmk_delay_base"].text for d in own)
-    delays = {d.params["delay"].seconds() + d.params["pcmk_delay_base"].seconds() for d in own}
-    decided = one_switch or varies or site.corosync.quorum["auto_tie_breaker"].number(0)
-    if len(delays) == 1 and not decided and all(one.params for one in own):
-        yield from ((one.params["delay"].place, f"{one.id}: {max(delays):g} s") for one in own)
+    yield from _unfenced(site, "for tests")
+    for own in fencing.of_each(site).values():
+        if all(one.type in fence_device.PRETEND for one in own.devices):
+            yield from ((one.place, f"{one.id}: {one.type}") for one in own.devices)
 
 
 @rule("error")
@@ -143,39 +200,10 @@ def fence_delay_too_long(site: Site) -> Hits:
 
     Each fencing times out before the agent acts.
 
-    Write pcmk_delay_base instead of delay, or raise stonith-timeout.
+    Write pcmk_delay_base instead of delay, or type `crm_attribute -n stonith-timeout -v SECONDS`.
     """
-    for one in fencing.devices(site):
-        limit = one.params["pcmk_reboot_timeout"] or site.options["stonith-timeout"]
-        if (delay := one.params["delay"]) and delay.seconds() >= limit.seconds(60):
-            yield delay.place, f"{one.id}: {delay}, of {limit.seconds(60):g} s"
-
-
-@rule("note")
-def fence_action_parameter(site: Site) -> Hits:
-    """A fence device has the parameter `action`.
-
-    Pacemaker passes the action itself. Depending on its version, this one replaces it or is
-    ignored.
-
-    Remove it, and set stonith-action or pcmk_reboot_action.
-    """
-    for one in fencing.devices(site):
-        if action := one.params["action"]:
-            yield action.place, f"{one.id}: {action}"
-
-
-@rule("warning")
-def fence_device_shares_power(site: Site) -> Hits:
-    """A node is fenced only by its own management controller.
-
-    When the node loses all power, so does the controller. The fencing fails, and nothing fails over
-    until a person confirms it.
-
-    Add a switched socket or SBD as a second fencing level.
-    """
-    for node in (node for node in site.nodes if fencing.shares_power(site, node)):
-        yield from ((one.place, f"{one.id}: {one.type}") for one in fencing.working(site, node))
+    for device in fencing.devices(site):
+        yield from ((one.place, one.text) for one in fencing.too_slow(site, device))
 
 
 @rule("note", "A guest stays down when the fence device refuses")
@@ -185,7 +213,7 @@ def fencing_gives_up(site: Site) -> Hits:
     If a device refuses while it restarts, they are used up quickly: after 26 s in the lab. Guests
     then stay down until the next recheck, by default for 15 minutes.
 
-    Set stonith-max-attempts=INFINITY (Pacemaker 1.1.17 and later).
+    Type `crm_attribute -n stonith-max-attempts -v INFINITY` (Pacemaker 1.1.17 and later).
     """
     option = site.options["stonith-max-attempts"]
     if site.cib.whole and fencing.devices(site) and option.number <= 10:
@@ -198,35 +226,7 @@ def startup_fencing_off(site: Site) -> Hits:
 
     A node that boots without its network starts resources that still run on the other one.
 
-    Remove startup-fencing=false.
+    Type `crm_attribute -n startup-fencing --delete`.
     """
     if (option := site.options["startup-fencing"]).off and fencing.is_on(site):
         yield option.place, str(option)
-
-
-@rule("error")
-def watchdog_needs_third_vote(site: Site) -> Hits:
-    """SBD without a disk fences a cluster with two votes.
-
-    It relies on the quorum, and two votes cannot tell which node shall reset itself.
-
-    Add a quorum device, a third node, or a shared disk for SBD.
-    """
-    tie = site.corosync.votes == 2 and not site.corosync.quorum["auto_tie_breaker"].number(0)
-    if tie and fencing.by_watchdog(site) and not fencing.devices(site):
-        yield site.options["stonith-watchdog-timeout"].place, "2 votes"
-
-
-@rule("error")
-def watchdog_outlasts_fencing(site: Site) -> Hits:
-    """Pacemaker waits for less time than the watchdog of a lost node.
-
-    The node would count as fenced while it runs. Pacemaker exits when it notices that.
-
-    Set stonith-watchdog-timeout to twice SBD_WATCHDOG_TIMEOUT.
-    """
-    option = site.options["stonith-watchdog-timeout"]
-    for source in site.files.of("sbd") if not option.text.startswith("-") else ():
-        for place, found in source.matches(r"SBD_WATCHDOG_TIMEOUT=\W?(\d+)"):
-            if 0 < option.seconds() < score(found[1]):
-                yield place, f"{found[1]} s, but {option}"

@@ -33,7 +33,7 @@ def cache_unsafe(site: Site) -> Hits:
 
     A power cut loses acknowledged writes, and can damage the guest's file system.
 
-    Write cache='none'.
+    Write `cache='none'` in the disk's driver.
     """
     for guest in site.definitions:
         drivers = guest.root.iterfind("devices/disk/driver[@cache='unsafe']")
@@ -61,7 +61,7 @@ def guests_collide(site: Site) -> Hits:
     libvirt refuses the second UUID on a node, which shows at a failover. With one MAC address, both
     guests lose packets.
 
-    Give each guest its own.
+    Give each guest its own; `uuidgen` makes a UUID.
     """
     for path in ("uuid", "devices/interface/mac"):
         yield from shared(
@@ -105,7 +105,8 @@ def stop_outlasts_node(site: Site) -> Hits:
 
     At a shutdown, Pacemaker is ended while the guest runs, and the node is fenced.
 
-    Raise shutdown-escalation and TimeoutStopSec of pacemaker.service, or shorten the guest's stop.
+    Shorten the guest's stop. Or type `crm_attribute -n shutdown-escalation -v 1h`, and write
+    `TimeoutStopSec=70min` with `systemctl edit pacemaker`.
     """
     units = [unit["TimeoutStopUSec"].seconds(INFINITY) for _, unit in _units(site, "pacemaker")]
     limit_s = min(site.options["shutdown-escalation"].seconds() or 1200, *(units or [1800]))
@@ -120,7 +121,7 @@ def bridge_waits(site: Site) -> Hits:
 
     A guest that has moved to it is silent for twice the forward delay, by default for 30 s.
 
-    Turn STP off on the bridge of the guests.
+    Write `bridge_stp off` for the bridge of the guests; with systemd-networkd or ifcfg, `STP=no`.
     """
     for source in site.files.of("network") if site.guests else ():
         delays = source.matches(r"(?:bridge[-_]fd|ForwardDelaySec|DELAY)\W+(\d+)")
@@ -148,7 +149,7 @@ def corosync_killable(site: Site) -> Hits:
 
     In the lab it did so first, and the node was fenced with all its guests.
 
-    Set OOMScoreAdjust=-900 for corosync.service and pacemaker.service.
+    Write `OOMScoreAdjust=-900` below `[Service]`, with `systemctl edit corosync pacemaker`.
     """
     values = (unit["OOMScoreAdjust"] for _, unit in _units(site, "corosync"))
     yield from ((value.place, str(value)) for value in values if value and value.number >= 0)
@@ -156,7 +157,7 @@ def corosync_killable(site: Site) -> Hits:
 
 @rule("note", "A program with many processes")
 def cpu_weight_missing(site: Site) -> Hits:
-    """Pacemaker has no share of the processors of its own.
+    """Pacemaker has no CPU share of its own.
 
     Beside 300 busy processes its monitors timed out in the lab, and a guest that served was out for
     21 s.
@@ -174,7 +175,8 @@ def node_hangs_without_memory(site: Site) -> Hits:
     A node without free memory hangs and stays a member, so nobody fences it: for over 110 s in the
     lab.
 
-    Write 1000 to /sys/kernel/mm/lru_gen/min_ttl_ms at each boot, and turn lru_gen on.
+    At each boot, run `echo y > /sys/kernel/mm/lru_gen/enabled` and `echo 1000 >
+    /sys/kernel/mm/lru_gen/min_ttl_ms`.
     """
     for source in site.files.of("min_ttl"):
         yield from ((place, "min_ttl_ms is 0") for place, _ in source.matches("0$"))

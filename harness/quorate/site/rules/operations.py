@@ -1,12 +1,8 @@
-"""Mistakes in monitors and time-outs, and states in which a person has left a cluster."""
+"""Mistakes in monitors and timeouts, and states in which a person has left a cluster."""
 
-import re
 from itertools import combinations
 
-from quorate.site import fencing
-from quorate.site.read.cib import (
-    INFINITY,
-)
+from quorate.site import fencing, locations
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 
@@ -16,7 +12,7 @@ LEAST_S = {
     "drbd": {"start": 60, "promote": 60, "stop": 60},
     "Filesystem": {"start": 30, "stop": 30},
 }
-"""Time-outs below these are far below what the agents advise."""
+"""Timeouts below these are far below what the agents advise."""
 
 
 @rule("warning")
@@ -36,7 +32,7 @@ def monitors_share_interval(site: Site) -> Hits:
 
     Pacemaker tells them apart by it, and ignores one.
 
-    Give each role another interval, as 29 s and 31 s.
+    Give each role another interval, as `interval=29s` and `interval=31s`.
     """
     for one in (one for one in site.resources if not one.element.get("template")):
         for first, second in combinations(one.monitors, 2):
@@ -48,10 +44,10 @@ def monitors_share_interval(site: Site) -> Hits:
 def timeout_short(site: Site) -> Hits:
     """An operation has far less time than its agent advises.
 
-    Without a time-out of its own it gets 20 s. A guest that takes longer to shut down is switched
+    Without a timeout of its own it gets 20 s. A guest that takes longer to shut down is switched
     off. A stop that times out gets the node fenced, a start bans the resource from it.
 
-    Write the time-outs that `crm ra info AGENT` advises, or longer ones.
+    Write the timeouts that `crm ra info AGENT` advises, or longer ones.
     """
     for one in (one for one in site.cib.of_type(*LEAST_S) if one.standard == "ocf"):
         names = [
@@ -70,7 +66,7 @@ def failed_stop_not_fenced(site: Site) -> Hits:
 
     With `block`, the resource stays down until a person comes. With `ignore`, it may run twice.
 
-    Remove on-fail from the stop operation.
+    Write `on-fail=fence` in the stop operation.
     """
     for one in (one for one in site.resources if not one.is_fence_device):
         reaction = one.operation("stop")["on-fail"]
@@ -100,12 +96,8 @@ def failed_too_often(site: Site) -> Hits:
 
     Find the cause, then type `crm_resource --cleanup --resource ID`.
     """
-    for name, node in site.cib.nodes.items():
-        for key, count in node.attributes.items():
-            found = re.match(r"fail-count-([^#:]+)", key)
-            one = site.cib.resources.get(found[1]) if found else None
-            if one and count.number >= (one.meta["migration-threshold"].number or INFINITY):
-                yield count.place, f"{one.id} on {name}: {count.text}"
+    for (name, node), count in site.cib.failed.items():
+        yield count.place, f"{name} on {node}: {count.text}"
 
 
 @rule("warning")
@@ -114,7 +106,8 @@ def not_managed(site: Site) -> Hits:
 
     Pacemaker recovers nothing there.
 
-    Remove the setting when the work is done.
+    When the work is done, type `crm_attribute -n maintenance-mode -v false`, or `crm_resource -r ID
+    --meta -d is-managed`.
     """
     values = [site.options["maintenance-mode"], site.options["stop-all-resources"]]
     values += [node.attributes["maintenance"] for node in site.cib.nodes.values()]
@@ -130,11 +123,11 @@ def node_in_standby(site: Site) -> Hits:
 
     When that one is lost, nothing takes over.
 
-    Type `crm node online NODE` when the work is done.
+    Type `crm_standby --node NODE -v off` when the work is done.
     """
     flags = {name: node.attributes["standby"] for name, node in site.cib.nodes.items()}
     own = [one.id for one in site.resources if not one.is_fence_device]
-    hosts = [node for node in flags if not all(site.constraints.ban(one, node) for one in own)]
+    hosts = [node for node in flags if not all(locations.ban(site, one, node) for one in own)]
     if sum(not flags[node].on for node in hosts) < 2:
         yield from ((flags[node].place, node) for node in hosts if flags[node].on)
 
@@ -145,7 +138,7 @@ def resource_stopped(site: Site) -> Hits:
 
     It runs nowhere, nor does what needs it, so the forecast says nothing of them.
 
-    Remove target-role=Stopped if it should run.
+    If it should run, type `crm_resource -r ID --meta -p target-role -v Started`.
     """
     for one in site.resources:
         if one.is_stopped and not one.is_fence_device:

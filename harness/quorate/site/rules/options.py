@@ -41,7 +41,7 @@ def option_misspelt(site: Site) -> Hits:
 
     Pacemaker takes it for one of your own, and uses its default.
 
-    Write the name in small letters, with dashes.
+    Write the name in small letters, with dashes, as `resource-stickiness`.
     """
     values = _settings(site)
     questions = {name: meant(name, KNOWN) for name in {value.name for value in values} - KNOWN}
@@ -57,7 +57,7 @@ def value_invalid(site: Site) -> Hits:
     It uses the default. The value of stonith-action is case-sensitive: with `Off`, Pacemaker 2.1
     reboots the node.
 
-    Write a value from Pacemaker Explained, in small letters.
+    Write a value from `man pacemaker-schedulerd` or Pacemaker Explained, in small letters.
     """
     switches = SWITCHES.split()
     for value in filter(None, _settings(site)):
@@ -88,7 +88,7 @@ def resources_collide(site: Site) -> Hits:
 
     Each takes the other for itself. Pacemaker stops it, or runs it on two nodes.
 
-    Remove one of them, or mend its parameter.
+    Remove one of them, or fix its parameter: `crm_resource -r ID -p NAME -v VALUE`.
     """
     keys = {"VirtualDomain": "config", "Xen": "xmfile", "drbd": "drbd_resource", "IPaddr2": "ip"}
     own = ((one.id, one.params[keys[one.type]]) for one in site.cib.of_type(*keys))

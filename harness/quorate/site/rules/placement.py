@@ -1,73 +1,9 @@
 """Mistakes in where resources may run."""
 
-from collections.abc import Iterator
-
-from quorate.site.read.cib import (
-    INFINITY,
-    Resource,
-    score,
-)
+from quorate.site import locations, reported
 from quorate.site.read.xml import Element
 from quorate.site.rules.rule import Hits, meant, rule
 from quorate.site.site import Site
-
-
-def _pings(site: Site) -> dict[str, Resource]:
-    """Return the ping resources by the attribute that each sets."""
-    return {one.params["name"].text or "pingd": one for one in site.cib.of_type("ping", "pingd")}
-
-
-def _rules(site: Site) -> Iterator[tuple[Element, Element, set[str]]]:
-    """Yield each location with each of its rules, and the attributes that this reads."""
-    for location in site.cib.find("constraints/rsc_location"):
-        for one in map(site.cib.resolved, location.iterfind("rule")):
-            read = {part.get("attribute", "") for part in one.iter("expression")}
-            yield location, one, read | {one.get("score-attribute", "")}
-
-
-@rule("warning")
-def ping_stops_everything(site: Site) -> Hits:
-    """A ping rule has the score -INFINITY.
-
-    When the targets do not answer any node, as while a router restarts, the resource stops
-    everywhere.
-
-    Prefer the better node instead: `rule pingd: defined pingd`, with a multiplier above the
-    stickiness.
-    """
-    pings = {"pingd", *_pings(site)}
-    for location, one, read in _rules(site):
-        if score(one.get("score")) <= -INFINITY and read & pings:
-            yield site.cib.at(one), location.get("id", "")
-
-
-@rule("warning")
-def ping_not_dampened(site: Site) -> Hits:
-    """`dampen` is shorter than the time between two pings.
-
-    When all nodes lose the target, one reports it first, and resources move for nothing.
-
-    Make dampen longer than the interval of the monitor.
-    """
-    for one in site.cib.of_type("ping"):
-        dampen = one.params["dampen"]
-        for every_s in (op["interval"].seconds() for op in one.monitors):
-            if dampen.seconds(5) < every_s:
-                yield dampen.place, f"{one.id}: {dampen.seconds(5):g} s, pings every {every_s:g} s"
-
-
-@rule("warning")
-def ping_unused(site: Site) -> Hits:
-    """No rule reads the result of a ping resource, or only one node pings.
-
-    Resources do not move to the node that reaches the network.
-
-    Clone the ping resource, and use its attribute in a location rule.
-    """
-    read = {name for _, _, names in _rules(site) for name in names}
-    for name, one in _pings(site).items() if site.cib.whole else ():
-        if not one.params["failure_score"] and (name not in read or not one.is_clone):
-            yield one.place, f"{one.id} sets {name}"
 
 
 @rule("warning")
@@ -90,11 +26,12 @@ def guest_cannot_fail_over(site: Site) -> Hits:
 
     When that node is lost, the guest stays down.
 
-    Give the node that it prefers a positive score, and ban no other data node.
+    Give the node that it prefers a positive score, and ban no other data node: `cibadmin --delete
+    -X '<rsc_location id="ID"/>'`.
     """
     own = (one for one in site.guests if not one.meta["remote-node"])  # such a node may be lost
     for guest in own if site.nodes[1:] else ():
-        bans = [*filter(None, (site.constraints.ban(guest.id, node) for node in site.nodes))]
+        bans = [*filter(None, (locations.ban(site, guest.id, node) for node in site.nodes))]
         if len(site.nodes) - len(bans) < 2:
             element = site.cib.by_id.get(bans[-1], guest.element)
             yield site.cib.at(element), f"{guest.id}, by {', '.join(bans)}"
@@ -121,11 +58,13 @@ def guest_fails_back(site: Site) -> Hits:
 
     When that node returns, the guest moves back: a second outage, at a time that nobody chose.
 
-    Set a resource-stickiness above the preference.
+    Make the stickiness higher than the preference: `crm_resource -r ID --meta -p
+    resource-stickiness -v SCORE`.
     """
     for guest in site.guests if site.cib.whole else ():
-        stickiness, own = guest.meta["resource-stickiness"], site.constraints.locations[guest.id]
-        allowed = (node for node in site.nodes if not site.constraints.ban(guest.id, node))
+        stickiness, own = guest.meta["resource-stickiness"], locations.of(site, guest.id)
+        own = [one for one in own if _is_lasting(site, one.element)]
+        allowed = locations.allowed(site, guest.id)
         scores = [sum(one.score for one in own if one.node == node) for node in allowed]
         together = len(guest.parents[0].findall("primitive")) if guest.parents else 1
         if scores and (lead := max(scores) - min(scores)) > stickiness.number * together >= 0:
@@ -135,13 +74,20 @@ def guest_fails_back(site: Site) -> Hits:
             )
 
 
+def _is_lasting(site: Site, location: Element) -> bool:
+    """A score for a good link or a good replica is no preference for a node."""
+    read = {name for one in location.iterfind("rule") for name in reported.read_by(one)}
+    return read.isdisjoint(reported.when_healthy(site))
+
+
 @rule("note", "Pacemaker starts a guest that does not fit")
 def utilization_ignored(site: Site) -> Hits:
     """Resources state what they need, and Pacemaker ignores it.
 
     After a failover it starts guests that do not fit, and the kernel may end one of them.
 
-    Give each node its utilization, and then set placement-strategy=utilization.
+    Type `crm_attribute --node NODE --utilization -n hv_memory -v MIB` for each node, and then
+    `crm_attribute -n placement-strategy -v utilization`.
     """
     option = site.options["placement-strategy"]
     if site.cib.whole and option.is_("", "default") and any(r.utilization for r in site.resources):
@@ -154,10 +100,11 @@ def memory_short(site: Site) -> Hits:
 
     When that node is lost, guests stay down, or the kernel ends some.
 
-    Add memory, or give the guests that matter a higher priority.
+    Add memory, or let the guests that matter start first: `crm_resource -r ID --meta -p priority -v
+    10`.
     """
     guests = [guest for guest in site.guests if not guest.is_stopped]
-    hosts = [n for n in site.nodes if not all(site.constraints.ban(g.id, n) for g in guests)]
+    hosts = [n for n in site.nodes if not all(locations.ban(site, g.id, n) for g in guests)]
     rooms, needed = {node: site.room_mib(node) for node in hosts}, sum(map(site.memory_mib, guests))
     for node, room in rooms.items() if all(rooms.values()) else ():
         if 0 < (left := sum(rooms.values()) - room) < needed:

@@ -1,6 +1,7 @@
 """Mistakes in votes, and in what a node does without quorum. See votequorum(5)."""
 
-from quorate.site.read.corosync import addresses, name_of
+from quorate.site import fencing, votes
+from quorate.site.read.corosync import name_of
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 
@@ -11,7 +12,7 @@ def quorum_ignored(site: Site) -> Hits:
 
     A node that is cut off fences the healthy ones, or runs their resources a second time.
 
-    Set no-quorum-policy=stop.
+    Type `crm_attribute -n no-quorum-policy -v stop`.
     """
     if (option := site.options["no-quorum-policy"]).is_("ignore") and site.votes > 2:
         yield option.place, f"{option} with {site.votes} votes"
@@ -39,7 +40,7 @@ def quorum_freezes(site: Site) -> Hits:
 
     They go on serving clients until the node is fenced. Only a cluster file system needs that.
 
-    Set no-quorum-policy=stop.
+    Type `crm_attribute -n no-quorum-policy -v stop`.
     """
     option = site.options["no-quorum-policy"]
     if option.is_("freeze") and site.guests and not site.cib.of_type("controld", "dlm", "o2cb"):
@@ -57,8 +58,13 @@ def survivor_has_no_quorum(site: Site) -> Hits:
     corosync = site.corosync
     if corosync.votes > 1 and site.cib.whole and not site.options["no-quorum-policy"].is_("ignore"):
         for node in [*map(name_of, corosync.nodes)] or site.nodes:
-            if not corosync.is_quorate_without({node}):
+            if not corosync.is_quorate_without({node}) and not _breaks_tie_for_sbd(site):
                 yield corosync.quorum.place, f"without {node}"
+
+
+def _breaks_tie_for_sbd(site: Site) -> bool:
+    """pcs sets this up for SBD without a disk. `service-stays-down` tells what it costs."""
+    return fencing.by_watchdog(site) and bool(site.corosync.quorum["auto_tie_breaker"].number(0))
 
 
 @rule("error")
@@ -86,9 +92,9 @@ def expected_votes_wrong(site: Site) -> Hits:
     Remove it: Corosync counts the votes in `nodelist`.
     """
     entry = site.corosync.quorum["expected_votes"]
-    votes = site.corosync.votes if site.corosync.nodes else len(site.nodes)
-    if votes and entry.number(votes) != votes:
-        yield entry.place, f"{entry}, but there are {votes}"
+    count = site.corosync.votes if site.corosync.nodes else len(site.nodes)
+    if count and entry.number(count) != count:
+        yield entry.place, f"{entry}, but there are {count}"
 
 
 @rule("error")
@@ -98,7 +104,8 @@ def quorum_options_conflict(site: Site) -> Hits:
     Beside a quorum device Corosync does not start. Beside `auto_tie_breaker` it turns `two_node`
     off.
 
-    Keep one of them.
+    Keep one of them. Beside a device, remove `auto_tie_breaker`, `last_man_standing` and
+    `allow_downscale`.
     """
     corosync = site.corosync
     for entry in corosync.quorum.all("auto_tie_breaker", "last_man_standing", "allow_downscale"):
@@ -114,9 +121,19 @@ def quorum_device_on_node(site: Site) -> Hits:
 
     When that node is lost, two votes are lost, and the survivor has no quorum.
 
-    Run corosync-qnetd on a third machine.
+    Type `apt-get install corosync-qnetd` on a third machine, and name that in `host`.
     """
-    host = site.corosync.device["net"]["host"]
-    own = (entry.value for node in site.corosync.nodes for entry in addresses(node))
-    if host and host.value in (*own, *site.nodes):
-        yield host.place, str(host)
+    if node := votes.device_host(site):
+        yield site.corosync.device["net"]["host"].place, node
+
+
+@rule("error")
+def quorum_device_votes_wrong(site: Site) -> Hits:
+    """The votes do not fit the algorithm of the quorum device.
+
+    corosync-qdevice does not start, and its votes are missing when a node is lost.
+
+    With ffsplit, write `votes: 1` in `device`, and remove each `quorum_votes`.
+    """
+    if why := votes.device_refusal(site):
+        yield site.corosync.device["votes"].place, why

@@ -1,14 +1,11 @@
 """Mistakes in how Pacemaker manages DRBD."""
 
-import re
-from itertools import product
-
+from quorate.site import locations, needs, obstacles, replication
 from quorate.site.read.cib import (
     PROMOTED,
-    score,
 )
 from quorate.site.rules.rule import Hits, rule
-from quorate.site.site import Site, short
+from quorate.site.site import Site
 
 LOCAL = ("ext2", "ext3", "ext4", "xfs", "btrfs")
 
@@ -19,7 +16,8 @@ def replica_not_promotable(site: Site) -> Hits:
 
     DRBD's agent refuses to start.
 
-    Put it in a clone with promotable=true and notify=true.
+    Type `pcs resource promotable ID meta notify=true`, or in crmsh `clone CLONE ID meta
+    promotable=true notify=true`.
     """
     for one in site.replicas:
         if not one.is_promotable and site.cib.whole:
@@ -36,7 +34,7 @@ def role_not_monitored(site: Site) -> Hits:
     A monitor without a role does not run on the promoted copy. Pacemaker misses a failure in the
     other role, and promotes by old scores.
 
-    Add a monitor for role=Promoted and one for role=Unpromoted, with different intervals.
+    Write `op monitor interval=29s role=Promoted` and `op monitor interval=31s role=Unpromoted`.
     """
     for one in (one for one in site.resources if one.is_promotable):
         roles = {op["role"].is_(*PROMOTED) for op in one.monitors}
@@ -51,14 +49,49 @@ def replica_on_node_without_disk(site: Site) -> Hits:
     When a data node is lost, the replica fails to start on the arbitrator. A failed stop there gets
     that node fenced, too.
 
-    Ban the clone from that node with -INFINITY and resource-discovery=never.
+    Ban it from that node: `pcs constraint location add ID CLONE NODE -INFINITY
+    resource-discovery=never`, or in crmsh `location ID CLONE resource-discovery=never -inf: NODE`.
     """
-    for (replica, drbd), (name, node) in product(site.managed, site.cib.nodes.items()):
-        hosts = {*map(short, drbd.hosts)} & {*map(short, site.nodes)}
-        follows = site.constraints.colocations.of(replica.id)
-        kept = follows or site.constraints.ban(replica.id, name) or node.attributes["standby"].on
-        if site.cib.whole and len(hosts) > 1 and short(name) not in hosts and not kept:
-            yield replica.place, f"{replica.id} on {name}"
+    for kind, one, node, _ in obstacles.lasting(site) if site.cib.whole else ():
+        if kind == "no replica" and locations.may_be_chosen(site, one, node):
+            yield one.place, f"{one.id} on {node}"
+
+
+@rule("warning")
+def replica_not_started(site: Site) -> Hits:
+    """Pacemaker starts fewer copies of a DRBD resource than it has hosts in the cluster.
+
+    Unless something else brings it up there, the other copy is never in sync and cannot take over.
+    A tiebreaker that is not up has no vote.
+
+    Let each host run it: `crm_resource -r CLONE --meta -p clone-max -v HOSTS`. Ban only the role
+    Promoted from a node that shall not serve.
+    """
+    for one in (one for one in site.replicas if one.is_promotable):
+        drbd, most = site.drbd_of(one), one.meta["clone-max"]
+        if drbd and (drbd.section["floating"] or drbd.section["stacked-on-top-of"]):
+            continue
+        nodes = replication.hosts_by_node(site, drbd) if drbd else {}
+        if most and most.number < (wanted := len(nodes) or 2):
+            yield most.place, f"{one.id}: {most} for {wanted} hosts"
+        for node in nodes:
+            if ban := locations.ban(site, one.id, node):
+                yield one.place, f"{one.id}: {ban} rules out {node}"
+
+
+@rule("warning")
+def drbd_resource_unknown(site: Site) -> Hits:
+    """DRBD's files lack a resource that Pacemaker manages.
+
+    Unless it is in a file that was not given, the replica starts nowhere.
+
+    Use a name from `drbdadm sh-resources`: `crm_resource -r ID -p drbd_resource -v NAME`.
+    """
+    for one in site.replicas if any(drbd.hosts for drbd in site.drbds) else ():
+        if not site.drbd_of(one):
+            name, other = one.params["drbd_resource"], obstacles.meant_drbd(site, one)
+            question = f"; did you mean {other}?" if other else ""
+            yield name.place, f"{one.id}: {name}{question}"
 
 
 @rule("error")
@@ -70,8 +103,9 @@ def second_primary_refused(site: Site) -> Hits:
     Set `allow-two-primaries yes` with `fencing resource-and-stonith`, or promoted-max=1.
     """
     for replica, drbd in site.managed:
-        if replica.meta["promoted-max"].number > 1 and not drbd.two_primaries:
-            yield drbd.place, drbd.stated("allow-two-primaries")
+        links = replication.links(site, drbd) or [drbd]
+        if replica.meta["promoted-max"].number > 1 and not any(one.two_primaries for one in links):
+            yield drbd.place, links[0].stated("allow-two-primaries")
 
 
 @rule("warning")
@@ -83,8 +117,9 @@ def second_primary_allowed(site: Site) -> Hits:
     Remove `allow-two-primaries`.
     """
     for replica, drbd in site.managed:
-        if replica.is_promotable and replica.meta["promoted-max"].number < 2 and drbd.two_primaries:
-            yield drbd["allow-two-primaries"].place, drbd.name
+        if replica.is_promotable and replica.meta["promoted-max"].number < 2:
+            links = (link for link in replication.links(site, drbd) if link.two_primaries)
+            yield from ((link["allow-two-primaries"].place, drbd.name) for link in links)
 
 
 @rule("warning")
@@ -95,27 +130,9 @@ def promoted_at_boot(site: Site) -> Hits:
 
     Remove `become-primary-on`.
     """
-    entries = (drbd["become-primary-on"] for _, drbd in site.managed)
-    yield from ((entry.place, str(entry)) for entry in entries if entry)
-
-
-@rule("warning", "A guest stays down when Pacemaker is stopped")
-def handler_outlasts_promotion(site: Site) -> Hits:
-    """DRBD's fence-peer handler may wait for as long as a promotion may take, or longer.
-
-    After `systemctl stop pacemaker` on the primary, it waits for all of that time. The promotion
-    times out, and the node that still serves is fenced. In the lab, a guest was out for over 387 s.
-
-    Give `op promote` more time than the handler's `--timeout`, and put a node into standby before
-    you stop Pacemaker.
-    """
-    for replica, drbd in site.managed:
-        handler, limit_s = drbd["fence-peer"], replica.timeout_s("promote")
-        found = re.search(r"(?:--timeout[= ]| -t )(\d+)", handler.value)
-        wait_s = score(found[1]) if found else 90
-        used = "crm-fence-peer" in handler.value and drbd["fencing"].value.startswith("resource")
-        if used and wait_s >= limit_s:
-            yield handler.place, f"{replica.id}: waits {wait_s} s, of {limit_s:g} s"
+    for _, drbd in site.managed:
+        if entry := drbd["become-primary-on"]:
+            yield entry.place, f"{entry.name} {drbd.word(entry.name)}"
 
 
 @rule("error")
@@ -124,7 +141,8 @@ def replica_fenced(site: Site) -> Hits:
 
     Nothing fails over until the replicas are in sync, and this constraint is gone.
 
-    Connect the replicas. If both are UpToDate and it stays, delete it and mend the unfence handler.
+    Connect the replicas: `drbdadm adjust all`. If both are UpToDate and the ban stays, fix the
+    unfence handler, and type `cibadmin --delete -X '<rsc_location id="ID"/>'`.
     """
     for one in site.cib.find("constraints/rsc_location"):
         if (name := one.get("id", "")).startswith("drbd-fence-by-handler"):
@@ -137,9 +155,10 @@ def migration_needs_two_primaries(site: Site) -> Hits:
 
     A move stops and starts it, or fails.
 
-    Remove allow-migrate, or make its storage active on both nodes.
+    Type `crm_resource -r ID --meta -p allow-migrate -v false`, or make its storage active on both
+    nodes.
     """
-    for guest, disk in site.storage:
+    for guest, disk in needs.storage(site):
         single = disk.meta["promoted-max"].number < 2 if disk.is_promotable else not disk.is_clone
         if single and (allowed := guest.meta["allow-migrate"]).on and guest.is_guest:
             yield allowed.place, f"{guest.id} on {disk.id}"
@@ -151,8 +170,12 @@ def local_file_system_cloned(site: Site) -> Hits:
 
     Mounted twice from one disk, it is destroyed. The agent refuses to start, unless it is forced.
 
-    Use GFS2 or OCFS2, or take it out of the clone.
+    Use GFS2 or OCFS2, or take it out of the clone. If each node has a disk of its own, type
+    `crm_resource -r ID -p force_clones -v true`.
     """
     for one in site.cib.of_type("Filesystem"):
-        if one.is_clone and one.params["fstype"].is_(*LOCAL):
+        is_bind = {"bind", "rbind"} & {*one.params["options"].text.split(",")}
+        is_replicated = one.params["device"].text.startswith("/dev/drbd")
+        is_meant = is_bind or (one.params["force_clones"].on and not is_replicated)
+        if one.is_clone and one.params["fstype"].is_(*LOCAL) and not is_meant:
             yield one.params["fstype"].place, f"{one.id}: {one.params['fstype']}"

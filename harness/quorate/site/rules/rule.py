@@ -4,7 +4,7 @@ The docstring has three paragraphs: the mistake, what happens and when, and what
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from typing import Literal
 
@@ -14,6 +14,7 @@ from quorate.site.site import Site
 Severity = Literal["error", "warning", "note", "upgrade"]
 Hits = Iterator[tuple[Place, str]]
 Find = Callable[[Site], Hits]
+InUse = Callable[[Site], Severity]
 
 
 @dataclass(frozen=True)
@@ -28,18 +29,27 @@ class Rule:
     manual: str
     """The first words of a heading in docs/findings.md, if the lab has measured it."""
     find: Find
+    in_use: InUse | None = None
+    """For a rule about an upgrade: its severity with the versions that a site runs today."""
+
+    def on(self, site: Site) -> "Rule":
+        """Return the rule with the severity that it has for a site."""
+        return replace(self, severity=self.in_use(site)) if self.in_use else self
 
     def remarks(self, site: Site) -> tuple[Remark, ...]:
         """Return each place of the mistake once."""
         return tuple(sorted({Remark(*hit) for hit in self.find(site)}))
 
 
-def rule(severity: Severity, manual: str = "") -> Callable[[Find], Rule]:
+def rule(
+    severity: Severity, manual: str = "", in_use: InUse | None = None
+) -> Callable[[Find], Rule]:
     """Make a rule of a function."""
 
     def make(find: Find) -> Rule:
         title, what, instead = (" ".join(p.split()) for p in (find.__doc__ or "").split("\n\n"))
-        return Rule(find.__name__.replace("_", "-"), severity, title, what, instead, manual, find)
+        name = find.__name__.replace("_", "-")
+        return Rule(name, severity, title, what, instead, manual, find, in_use)
 
     return make
 

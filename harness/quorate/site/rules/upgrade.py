@@ -1,12 +1,20 @@
-"""What Debian 13 refuses or reads differently. See the change log of Pacemaker 3.0.0."""
+"""What Debian 13 refuses or reads differently. See the change log of Pacemaker 3.0.0.
+
+For a site that runs such a version already, a rule is an error or a warning.
+"""
 
 import re
 from itertools import product
 
+from quorate.site import (
+    replication,
+    versions,
+)
+from quorate.site.names import quotable
 from quorate.site.read.cib import (
     OLD_DEFAULTS,
 )
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.rule import Hits, InUse, Severity, rule
 from quorate.site.site import Site
 
 SCHEMAS = re.compile(r"-(0\.[67]|1\.1|next)$")
@@ -21,9 +29,65 @@ AGENTS = {
     "ocf:pacemaker:o2cb": "ocf:pacemaker:controld alone",
     ".*:clvmd?": "ocf:heartbeat:lvmlockd",
 }
+ADDED = {
+    "promotable": "2.0.0",
+    "priority-fencing-delay": "2.0.4",
+    "shutdown-lock": "2.0.4",
+    "no-quorum-policy=demote": "2.0.5",
+    "on-fail=demote": "2.0.5",
+    "(target-|rsc-|with-rsc-)?role=(Unp|P)romoted": "2.1.0",
+    "pcmk_delay_base=.*:.*": "2.1.2",
+    "node-pending-timeout": "2.1.7",
+    "fencing-(enabled|action|timeout|max-attempts|watchdog-timeout)": "3.0.2",
+}
+"""The first Pacemaker that knows a name, or a name with a value."""
 
 
-@rule("upgrade")
+def _with_3(severity: Severity) -> InUse:
+    return lambda site: severity if versions.pacemaker(site) >= (3,) else "upgrade"
+
+
+def _options_in_use(site: Site) -> Severity:
+    removed_in = 2 if any(site.options[name] for name in OLD_DEFAULTS) else 3
+    return "warning" if versions.pacemaker(site) >= (removed_in,) else "upgrade"
+
+
+def _agents_in_use(site: Site) -> Severity:
+    removed_in = 2 if any(one.standard == "heartbeat" for one in site.resources) else 3
+    return "error" if versions.pacemaker(site) >= (removed_in,) else "upgrade"
+
+
+def _corosync_in_use(site: Site) -> Severity:
+    if not versions.has_corosync_3(site):
+        return "upgrade"
+    return "error" if site.corosync.quorum else "warning"  # else it may be a part of the file
+
+
+def _handler_in_use(site: Site) -> Severity:
+    """No file has the version of drbd-utils. So for the script of DRBD 9, it is a guess."""
+    if any(replication.misreads_cib(site, link) for link in replication.links(site)):
+        return "error"
+    return "warning" if versions.pacemaker(site) >= (2, 1, 7) else "upgrade"
+
+
+@rule("warning")
+def too_new_for_version(site: Site) -> Hits:
+    """The cluster's Pacemaker is older than a setting.
+
+    It ignores the setting, or refuses the configuration.
+
+    Upgrade Pacemaker, or write the older form: `role=Master`, `ms`, `stonith-enabled`.
+    """
+    version = versions.parse(site.options["dc-version"].text)
+    newer = {text: first for text, first in ADDED.items() if () < version < versions.parse(first)}
+    for one in site.cib.find("/*") if newer else ():
+        pairs = [(one.get("name"), one.get("value"))] if one.tag == "nvpair" else one.items()
+        for (name, value), pattern in product(pairs, newer):
+            if re.fullmatch(f"{pattern}(=.*)?", f"{name!s}={value!s}"):
+                yield site.cib.at(one), f"{name!s} in this form needs {newer[pattern]}"
+
+
+@rule("upgrade", in_use=_with_3("error"))
 def schema_refused(site: Site) -> Hits:
     """Pacemaker 3 does not know the schema of this CIB.
 
@@ -41,35 +105,37 @@ def no_rolling_upgrade(site: Site) -> Hits:
 
     A node with Pacemaker 3 cannot join it.
 
-    Upgrade to Pacemaker 2 first, or stop the whole cluster for the upgrade.
+    Upgrade to Pacemaker 2 first, or type `systemctl stop pacemaker` on all nodes for the upgrade.
     """
     if (version := site.options["dc-version"]).text.startswith(("0.", "1.")):
         yield version.place, re.split("[-+ ]", version.text)[0]
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_with_3("warning"))
 def master_resource(site: Site) -> Hits:
     """Pacemaker 3 has no `master` resources.
 
     An upgrade converts those in the CIB. Scripts that make one with `ms` must change.
 
-    Write a clone with promotable=true, promoted-max, and the roles Promoted and Unpromoted.
+    Write `clone CLONE ID meta promotable=true promoted-max=1`, and the roles Promoted and
+    Unpromoted.
     """
     yield from ((site.cib.at(one), one.get("id", "")) for one in site.cib.find("resources/master"))
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_options_in_use)
 def option_removed(site: Site) -> Hits:
     """Pacemaker 3 no longer has this option, or has deprecated it.
 
     An upgrade converts or drops a removed one in the CIB. If a script sets it later, it does
     nothing.
 
-    Remove it. Defaults belong in rsc_defaults and op_defaults, and `poweroff` is `off`.
+    Type `crm_attribute -n NAME --delete`. Defaults belong in rsc_defaults and op_defaults, and
+    `poweroff` is `off`.
     """
     names = {*OPTIONS.split(), *OLD_DEFAULTS, "concurrent-fencing"}
     for pair in site.cib.find("/nvpair"):
-        text = f"{pair.get('name')}={pair.get('value')}"
+        text = f"{pair.get('name')}={quotable(pair.get('value', ''))}"
         if pair.get("name") in names or text == "stonith-action=poweroff":
             yield site.cib.at(pair), text
     for path in ("constraints/*/lifetime", "rsc_defaults/instance_attributes", "/op[@requires]"):
@@ -77,33 +143,34 @@ def option_removed(site: Site) -> Hits:
         yield from ((site.cib.at(one), f"{name}, in this place") for one in site.cib.find(path))
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_agents_in_use)
 def agent_removed(site: Site) -> Hits:
     """Debian 13 cannot run this agent.
 
     The resource is dropped from the CIB, or does not start.
 
-    Replace it before the upgrade.
+    Create the resource again with the agent that the line names; `crm_resource --show-metadata
+    AGENT` has its parameters.
     """
     for one, (pattern, new) in product(site.resources, AGENTS.items()):
         if re.fullmatch(pattern, one.agent):
             yield one.place, f"{one.id}: {one.agent}; use {new}"
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_with_3("warning"))
 def several_rules(site: Site) -> Hits:
     """A location has several rules.
 
     Pacemaker 3 takes one. An upgrade splits the constraint, and gives the parts other ids.
 
-    Write one location for each rule.
+    Write one `location ID RESOURCE rule …` for each rule.
     """
     for one in site.cib.find("constraints/rsc_location"):
         if one.findall("rule")[1:]:
             yield site.cib.at(one), one.get("id", "")
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_corosync_in_use)
 def corosync_3_differs(site: Site) -> Hits:
     """Corosync 3 refuses this configuration.
 
@@ -121,26 +188,29 @@ def corosync_3_differs(site: Site) -> Hits:
         yield transport.place, f"{transport} with {'a key' if keyed else 'several rings'}"
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_handler_in_use)
 def handler_misreads_cib(site: Site) -> Hits:
-    """crm-fence-peer.sh of drbd-utils 9.22, as in Debian 13, misreads the CIB of Pacemaker 3.
+    """Debian's fence-peer handler (drbd-utils 9.22) misreads the CIB of Pacemaker 2.1.7 and 3.
 
-    It does not see that a peer was fenced, and waits until its time-out. DRBD holds the survivor's
+    It does not see that a peer was fenced, and waits until its timeout. DRBD holds the survivor's
     writes meanwhile, and promotes nothing.
 
-    Wrap it as fixtures/stack/templates/fence-peer.sh.j2 does, and test a power cut.
+    Type `quorate fence-peer > fence-peer`, and on each node `install fence-peer /usr/local/sbin/`.
+    Write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`, and test a power cut. With DRBD
+    9, install drbd-utils 9.28 or later instead.
     """
-    handlers = (one["fence-peer"] for one in site.drbds)
-    yield from ((one.place, "fence-peer") for one in handlers if "crm-fence-peer.sh" in one.value)
+    for link in replication.links(site):
+        if link.fences and re.search(r"/crm-fence-peer(\.9)?\.sh$", link.word("fence-peer")):
+            yield link.handler.place, "fence-peer"
 
 
-@rule("upgrade")
+@rule("upgrade", in_use=_with_3("warning"))
 def machine_type_removed(site: Site) -> Hits:
     """QEMU 10 no longer has the machine type of a guest.
 
     The guest does not start on an upgraded node.
 
-    Write machine='pc' or a recent type, and restart the guest before the upgrade.
+    Write `machine='pc'` or a recent type, and restart the guest.
     """
     for guest in site.definitions:
         for one in guest.root.iterfind("os/type"):

@@ -43,6 +43,28 @@ def test_a_healthy_cluster_fails_over():
         ),
         ("crm.txt | | property maintenance-mode=true", "Down (not managed): mail, disk"),
         ("crm.txt | | property maintenance-mode=true", "Stays on west: router"),
+        (
+            "crm.txt | fence_apc | fence_kdump",
+            "Nobody can fence it: fence_kdump switches nothing off",
+        ),
+        ("crm.txt | clone-max=2 | clone-max=1", "Down (west has no replica in sync): mail, disk"),
+        ("COLLECTED", "Down (west lacks /etc/guests/mail.xml): mail"),
+        (
+            "drbd.res | internal; | internal; options { quorum majority; }",
+            "Down (DRBD on west has no quorum: 1 of 2 replicas, and needs 2): mail, disk",
+        ),
+        (
+            'drbd.res | fence-peer " | # "',
+            "Down (DRBD on west has no fence-peer handler): mail, disk",
+        ),
+        (
+            "corosync.conf | two_node: 1 | device { net { host: east } }",
+            "Nobody fences it: the others have no quorum",
+        ),
+        (
+            "crm.txt | | colocation apart -inf: mail fence-east",
+            "Down (apart keeps it away from fence-east on west): mail",
+        ),
         ("crm.txt | clone disks | ms disks", "Promoted on west: disk"),
     ],
 )

@@ -5,14 +5,21 @@ from pathlib import Path
 
 import pytest
 from quorate.report.site_check import measured
+from quorate.site import tools
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
 
-from suites.checks.selftest.site.example import EXAMPLE, edited, found
+from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited, found
 
 TABLE = "".join(one.read_text() for one in sorted(Path(__file__).parent.glob("mistakes*.txt")))
 MISTAKES = re.findall(r"^([\w-]+) (\S+)\n((?: .*\n)+)", TABLE, re.MULTILINE)
+STATEMENTS = crm_statements(one[2].splitlines()[:end] for one in MISTAKES for end in (None, -1))
+
+
+@pytest.fixture(autouse=True)
+def _parsed_at_once(_remembering_crmsh):
+    tools.crmsh(STATEMENTS)
 
 
 def places(name, folder, edits):
@@ -29,6 +36,12 @@ def test_rule(tmp_path, name, place, edits):
 def test_each_rule_has_a_mistake_and_its_page_of_the_manual():
     assert {name for name, _, _ in MISTAKES} == RULES.keys()
     assert all(len(measured(rule)) == bool(rule.manual) for rule in RULES.values())
+
+
+def test_each_remedy_closes_its_quotes_and_names_no_file_of_the_checkout():
+    for rule in RULES.values():
+        assert rule.instead.count("`") % 2 == 0
+        assert "fixtures/" not in rule.instead
 
 
 def test_the_example_has_no_finding():

@@ -1,0 +1,115 @@
+"""What keeps a resource from a node, though Pacemaker's configuration allows it.
+
+The scheduler would learn of these from a failed start, or from DRBD's agent. The simulation gives
+them to it as bans, and the rules report the same ones.
+"""
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Literal, NamedTuple
+
+from quorate.site import needs, replication
+from quorate.site.names import nearest, quotable
+from quorate.site.once import once
+from quorate.site.read.cib import Resource
+from quorate.site.read.drbd import Drbd, Options
+from quorate.site.site import Site
+
+Nodes = Mapping[str, Collection[str]]
+"""Some nodes for each resource."""
+
+
+class Obstacle(NamedTuple):
+    """Why a resource does not start on a node, or is not promoted there."""
+
+    kind: Literal["file", "no replica", "unknown", "promotion"]
+    resource: Resource
+    node: str
+    why: str
+
+
+@once
+def lasting(site: Site) -> list[Obstacle]:
+    """Return those that hold while all nodes are well."""
+    return [*_missing_definitions(site), *_missing_replicas(site)]
+
+
+def _missing_definitions(site: Site) -> Iterator[Obstacle]:
+    for guest in site.cib.of_type("VirtualDomain"):
+        path = guest.params["config"].text
+        if path.startswith("/") and not needs.providers(site, path):
+            for node in (node for node in site.nodes if site.lacks(node, path)):
+                yield Obstacle("file", guest, node, f"{node} lacks {quotable(path)}")
+
+
+def _missing_replicas(site: Site) -> Iterator[Obstacle]:
+    for user, drbd in needs.promoters(site):
+        hosts = replication.hosts_by_node(site, drbd)
+        for node in site.nodes:
+            if hosts and node not in hosts:
+                yield Obstacle("no replica", user, node, f"{node} has no replica")
+            elif site.lacks_drbd(node, drbd.name):
+                yield Obstacle("file", user, node, f"{node} lacks DRBD's resource {drbd.name}")
+    for replica in site.replicas:
+        if not site.drbd_of(replica) and meant_drbd(site, replica):
+            why = f"DRBD has no resource {quotable(replica.params['drbd_resource'].text)}"
+            yield from (Obstacle("unknown", replica, node, why) for node in site.nodes)
+
+
+def meant_drbd(site: Site, replica: Resource) -> str:
+    """Return the unused DRBD resource whose name is nearly that of a replica, or ""."""
+    unused = {one.name for one in site.drbds} - {drbd.name for _, drbd in site.managed}
+    return nearest(replica.params["drbd_resource"].text.lower(), sorted(unused))
+
+
+def stale(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
+    """Yield the replicas that do not get today's writes."""
+    for replica in (one for one in site.replicas if one.id in promoted):
+        drbd = site.drbd_of(replica)
+        if drbd and drbd.section["floating"]:  # its disk moves between the nodes
+            continue
+        hosts = replication.hosts_by_node(site, drbd) if drbd else {}
+        primaries = {hosts[node] for node in promoted[replica.id] if node in hosts}
+        for node in hosts or site.nodes:
+            if node not in active[replica.id]:
+                yield Obstacle("promotion", replica, node, f"{node} has no replica in sync")
+            elif drbd and primaries - {host := hosts.get(node, ""), *replication.peers(drbd, host)}:
+                yield Obstacle(
+                    "promotion", replica, node, f"{node} has no connection to the primary"
+                )
+
+
+def without(site: Site, lost: Collection[str]) -> Iterator[Obstacle]:
+    """Yield the replicas that cannot be primary after some nodes have lost power."""
+    for user, drbd in needs.promoters(site) if lost else ():
+        hosts = replication.hosts_by_node(site, drbd)
+        gone = {hosts[node] for node in lost if node in hosts}
+        for node in (node for node in hosts if gone and node not in lost):
+            for why in _refusals(site, user, drbd, hosts[node], gone):
+                yield Obstacle("promotion", user, node, f"DRBD on {node} {why}")
+
+
+def _refusals(site: Site, user: Resource, drbd: Drbd, host: str, gone: set[str]) -> Iterator[str]:
+    if {host, *replication.peers(drbd, host)} - gone <= drbd.diskless:
+        yield "reaches no disk"
+    if lack := replication.lacks_quorum(drbd, host, gone):
+        yield f"has no quorum: {lack}"
+    for link in replication.links(site, drbd):
+        if host in link.hosts and gone & {*link.hosts} and link.fences:
+            if not _has_handler(site, link, host):
+                yield "has no fence-peer handler"
+            waits = link.handler_wait_s >= user.timeout_s("promote")
+            if waits and replication.misreads_cib(site, link):
+                yield "waits for a fence-peer handler that misreads the CIB"
+
+
+def _has_handler(site: Site, link: Options, host: str) -> bool:
+    return bool(link.handler) and link.word("fence-peer") not in _missing_programs(site)[host]
+
+
+@once
+def _missing_programs(site: Site) -> dict[str, set[str]]:
+    found = {}
+    for host in {host for drbd in site.drbds for host in drbd.hosts}:
+        lists = (one for one in site.files.on_node(host) or () if one.kind == "missing")
+        found[host] = {path for one in lists for path in one.text.split()}
+    return found

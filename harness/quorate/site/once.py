@@ -1,0 +1,31 @@
+"""The rules and the forecast ask the same questions. Each is answered once for a site."""
+
+from collections.abc import Callable
+from functools import wraps
+from typing import TypeVar
+from weakref import WeakKeyDictionary
+
+from quorate.site import tools
+from quorate.site.site import Site
+
+T = TypeVar("T")
+
+
+def once(ask: Callable[[Site], T]) -> Callable[[Site], T]:
+    """Remember a function's result for each site. A program that failed is not run again."""
+    answers = WeakKeyDictionary[Site, T]()
+    failures = WeakKeyDictionary[Site, str]()
+
+    @wraps(ask)
+    def asked(site: Site) -> T:
+        if site in failures:
+            raise tools.Failed(failures[site])
+        if site not in answers:
+            try:
+                answers[site] = ask(site)
+            except tools.Failed as error:
+                failures[site] = str(error)
+                raise
+        return answers[site]
+
+    return asked

@@ -1,0 +1,85 @@
+"""DRBD within a cluster: which connections a failover depends on, and who keeps DRBD's quorum."""
+
+from quorate.site import versions
+from quorate.site.names import node_named
+from quorate.site.once import once
+from quorate.site.read.drbd import Drbd, Options
+from quorate.site.site import Site
+
+
+def hosts_by_node(site: Site, drbd: Drbd) -> dict[str, str]:
+    """Return DRBD's name for each member; nothing if the names do not fit together."""
+    found = {node: host for node in site.nodes if (host := node_named(node, drbd.hosts))}
+    found = {node: host for node, host in found.items() if node_named(host, site.nodes) == node}
+    return found if len(found) > 1 else {}
+
+
+def data_hosts(site: Site, drbd: Drbd) -> list[str]:
+    """Return the hosts that may take over: no tiebreaker, and no replica outside the cluster."""
+    hosts = [*hosts_by_node(site, drbd).values()]
+    if not hosts or not (site.cib.nodes or len(site.corosync.nodes) == len(site.nodes)):
+        # No file lists the members. A distant replica is the one that is not fenced or waited for.
+        near = [one for one in drbd.connections if one.fences] or drbd.connections
+        near = [one for one in near if not one.is_asynchronous] or near
+        hosts = [host for host in drbd.hosts if any(host in one.hosts for one in near)]
+    return [host for host in hosts if host not in drbd.diskless]
+
+
+@once
+def _links(site: Site) -> dict[Drbd, list[Options]]:
+    found: dict[Drbd, list[Options]] = {}
+    for drbd in site.drbds:
+        hosts = {*data_hosts(site, drbd)}
+        if drbd.section["stacked-on-top-of"]:  # its peer is another site
+            found[drbd] = []
+        elif drbd.connections:
+            found[drbd] = [one for one in drbd.connections if {*one.hosts} <= hosts]
+        else:
+            found[drbd] = [drbd]
+    return found
+
+
+def links(site: Site, *drbds: Drbd) -> list[Options]:
+    """Return the connections between data hosts: of some resources, or else of all."""
+    return [link for drbd in drbds or site.drbds for link in _links(site)[drbd]]
+
+
+def peers(drbd: Drbd, host: str) -> set[str]:
+    """Return the hosts that one has a connection to."""
+    return {end for one in drbd.connections if host in one.hosts for end in one.hosts} - {host}
+
+
+def has_quorum_rule(drbd: Drbd) -> bool:
+    """Return whether two parts of a resource can never both have DRBD's quorum."""
+    voters = len({*drbd.hosts} - drbd.diskless) or 2
+    own = [one for host, one in drbd.on.items() if host not in drbd.diskless] or [drbd]
+    return sum(2 * _needed(one, "quorum", voters) > voters for one in own) >= min(2, len(own))
+
+
+def lacks_quorum(drbd: Drbd, host: str, lost: set[str]) -> str:
+    """Return why a host has no quorum after others were lost, or "".
+
+    Hosts with a disk vote. If their number is even and one vote is missing, a majority of those
+    without a disk breaks the tie (calc_quorum() in DRBD 9).
+    """
+    own, voters = drbd.on[host], {*drbd.hosts} - drbd.diskless
+    if not (needed := _needed(own, "quorum", len(voters))):
+        return ""
+    reached = {host, *peers(drbd, host)} - lost
+    votes = len(reached & voters)
+    is_tie = len(voters) % 2 == 0 and votes == needed - 1
+    if is_tie and 2 * len(reached & drbd.diskless) > len(drbd.diskless):
+        needed = votes
+    needed = max(needed, _needed(own, "quorum-minimum-redundancy", len(voters)))
+    return f"{votes} of {len(voters)} replicas, and needs {needed}" if votes < needed else ""
+
+
+def _needed(options: Options, name: str, voters: int) -> int:
+    named = {"majority": voters // 2 + 1, "all": voters}
+    return named.get(options.word(name), options[name].number(0))
+
+
+def misreads_cib(site: Site, link: Options) -> bool:
+    """Return whether the handler of DRBD 8.4 meets the node states of Pacemaker 2.1.7 or later."""
+    is_used = link.fences and link.word("fence-peer").endswith("/crm-fence-peer.sh")
+    return is_used and versions.pacemaker(site) >= (2, 1, 7)

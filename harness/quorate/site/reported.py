@@ -1,0 +1,64 @@
+"""The node attributes that agents set in a running cluster. Files without a state lack them."""
+
+from quorate.site.once import once
+from quorate.site.read.cib import Resource
+from quorate.site.read.xml import Element
+from quorate.site.site import Site
+
+WATCHERS = {
+    "ping": "pingd",
+    "pingd": "pingd",
+    "ifspeed": "ifspeed",
+    "ethmonitor": "ethmonitor-{0[interface].text}",
+    "ovsmonitor": "ovsmonitor-{0[bond].text}",
+}
+"""The agents that watch a network, and the default name of their attribute."""
+SILENT = """drbd Filesystem LVM LVM-activate lvmlockd clvm controld o2cb IPaddr IPaddr2 Dummy
+    VirtualDomain Xen apache nginx exportfs nfsserver"""
+"""Common agents that set no attribute for rules."""
+
+
+def has_state(site: Site) -> bool:
+    """Return whether the CIB says what runs where."""
+    return site.cib.root.find("status//lrm_resource") is not None
+
+
+def watchers(site: Site) -> dict[str, Resource]:
+    """Return the resources that watch a network, by the attribute that each sets."""
+    return {
+        one.params["name"].text or WATCHERS[one.type].format(one.params): one
+        for one in site.cib.of_type(*WATCHERS)
+    }
+
+
+@once
+def when_healthy(site: Site) -> dict[str, str]:
+    """Return the attributes of a node with good replicas and good links."""
+    found = {f"master-{one.id}": "10000" for one in site.resources if one.is_promotable}
+    for name, one in watchers(site).items():
+        targets = len(one.params["host_list"].text.split()) or 1
+        usual = 1000 if one.type == "ifspeed" else 1
+        found[name] = str(targets * (one.params["multiplier"].number or usual))
+    for one in site.cib.of_type("drbd-attr"):
+        prefix = one.params["attr_name_prefix"].text or "drbd-promotion-score"
+        read = (name for rule in site.cib.find("constraints//rule") for name in read_by(rule))
+        found |= {name: "10000" for name in read if name.startswith(f"{prefix}-")}
+    return found
+
+
+def read_by(rule: Element) -> set[str]:
+    """Return the node attributes that a rule reads."""
+    names = {one.get("attribute", "") for one in rule.iter("expression")}
+    return {*names, rule.get("score-attribute", "")} - {""}
+
+
+@once
+def unknown(site: Site) -> set[str]:
+    """Return the attributes that rules read, and that another agent may set to any value."""
+    known = {*WATCHERS, *SILENT.split(), "drbd-attr"}
+    others = (one for one in site.resources if one.standard == "ocf" and one.type not in known)
+    if site.cib.nodes and not any(one.is_clone or one.type == "attribute" for one in others):
+        return set()
+    read = {name for rule in site.cib.find("constraints//rule") for name in read_by(rule)}
+    given = {name for node in site.cib.nodes.values() for name in node.attributes}
+    return {name for name in read - given - when_healthy(site).keys() if not name.startswith("#")}

@@ -1,0 +1,103 @@
+"""Mistakes in the programs that DRBD calls. See `handlers` in drbd.conf(5)."""
+
+import re
+from itertools import product
+
+from quorate.site import (
+    replication,
+)
+from quorate.site.rules.rule import Hits, rule
+from quorate.site.site import Site
+
+
+@rule("error")
+def fence_handler_missing(site: Site) -> Hits:
+    """DRBD has a fencing policy, but no program for it.
+
+    When the peer is lost, writes stay held, or the survivor is not promoted.
+
+    Set `fence-peer "/usr/lib/drbd/crm-fence-peer.sh";` in `handlers`, and install it on each node.
+    """
+    for one in replication.links(site):
+        if one.fences and one.tells("fence-peer") and not one.handler:
+            yield one["fencing"].place, one.stated("fence-peer")
+    for source in site.files.of("missing"):
+        yield from ((at, f"{found[0]} cannot be run") for at, found in source.matches(".+"))
+
+
+@rule("error")
+def unfence_handler_missing(site: Site) -> Hits:
+    """Nothing removes the constraint that DRBD's fence-peer handler sets.
+
+    After the first loss of the link, the peer is never promoted again. The next failover fails.
+
+    Write `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";` in `handlers`; with DRBD 9,
+    `unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh";`.
+    """
+    by_agent = {drbd.name for one, drbd in site.managed if one.params["unfence_if_all_uptodate"].on}
+    for one in replication.links(site):
+        undoes = one["unfence-peer"] or "unfence" in one["after-resync-target"].value
+        if one.handler_wait_s and not undoes and one.name not in by_agent:
+            yield one.handler.place, one.stated("after-resync-target")
+
+
+@rule("note")
+def split_brain_unnoticed(site: Site) -> Hits:
+    """DRBD tells nobody of a split brain.
+
+    The data then has one copy until someone looks, or until the next failure.
+
+    Set `split-brain "/usr/lib/drbd/notify-split-brain.sh root";` in `handlers`.
+    """
+    for one in site.drbds:
+        if one.tells("split-brain") and not one["split-brain"]:
+            yield one.place, one.stated("split-brain")
+
+
+@rule("error")
+def handlers_swapped(site: Site) -> Hits:
+    """DRBD calls the script that fences where it should unfence, or the other way round.
+
+    A peer with old data is not banned, or one that is in sync stays banned.
+
+    Write `fence-peer "/usr/lib/drbd/crm-fence-peer.sh";` and
+    `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";`. With DRBD 9, call the `.9.sh`
+    scripts in `fence-peer` and `unfence-peer`.
+    """
+    wrong = {"fence-peer": "unfence", "unfence-peer": "fence", "after-resync-target": "fence"}
+    for link, hook in product(replication.links(site), wrong):
+        if link.fences and f"crm-{wrong[hook]}-peer" in link.word(hook):
+            yield link[hook].place, link.stated(hook)
+
+
+@rule("warning")
+def unfence_on_wrong_hook(site: Site) -> Hits:
+    """The script that removes DRBD's ban is called at the wrong moment.
+
+    In `after-resync-target`, DRBD 9 does not tell it which peers are up to date, and the ban can
+    stay. Before a resynchronisation, it frees a peer that still has old data.
+
+    Call it in `unfence-peer`: `unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh";`.
+    """
+    for one in site.drbds:
+        hooks = ["before-resync-target", "before-resync-source"]
+        is_9 = one.is_version_9 or ".9.sh" in one.word("after-resync-target")
+        if is_9 and not one["unfence-peer"]:
+            hooks.append("after-resync-target")
+        for hook in (hook for hook in hooks if "crm-unfence-peer" in one[hook].value):
+            yield one[hook].place, f"{one.name}: in {hook}"
+
+
+@rule("warning")
+def handler_for_drbd_8(site: Site) -> Hits:
+    """A resource of DRBD 9 calls a script for DRBD 8.
+
+    The script reads the state of the disks in /proc/drbd, where DRBD 9 has none. It then sets no
+    ban, or does not remove it.
+
+    Write `fence-peer "/usr/lib/drbd/crm-fence-peer.9.sh";` and
+    `unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh";`.
+    """
+    for one, hook in product(site.drbds, ("fence-peer", "unfence-peer")):
+        if one.is_version_9 and re.search(r"/crm-(un)?fence-peer\.sh$", one.word(hook)):
+            yield one[hook].place, one.stated(hook)

@@ -1,0 +1,30 @@
+"""The versions that a site runs, as far as its files show them."""
+
+import re
+
+from quorate.site.site import Site
+
+Version = tuple[int, ...]
+FEATURE_SETS = {(3, 20): (3, 0, 0), (3, 18): (2, 1, 7), (3, 1): (2, 0, 0)}
+"""The first Pacemaker that writes a CIB with such a feature set."""
+
+
+def parse(text: str) -> Version:
+    """Return the numbers that a text begins with."""
+    found = re.match(r"\d{1,4}(\.\d{1,4}){0,2}", text)
+    return tuple(map(int, found[0].split("."))) if found else ()
+
+
+def pacemaker(site: Site) -> Version:
+    """Return the version of Pacemaker, or else the oldest that writes this CIB; () if unknown."""
+    if version := parse(site.options["dc-version"].text):
+        return version
+    if site.cib.root.get("validate-with", "").startswith("pacemaker-4."):
+        return (3, 0, 0)
+    features = parse(site.cib.root.get("crm_feature_set", ""))
+    return next((first for least, first in FEATURE_SETS.items() if features >= least), ())
+
+
+def has_corosync_3(site: Site) -> bool:
+    """Return whether it runs Corosync 3: only that has knet, and it comes with Pacemaker 3."""
+    return site.corosync.totem["transport"].value == "knet" or pacemaker(site) >= (3,)
