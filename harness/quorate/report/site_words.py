@@ -7,6 +7,7 @@ from quorate.site.against import Difference, Worse
 from quorate.site.check import Checked
 from quorate.site.forecast import Forecast
 from quorate.site.reported import has_state
+from quorate.site.secrets import device
 from quorate.site.site import Site
 from quorate.site.transition import Action
 from quorate.site.unchecked import named
@@ -103,10 +104,10 @@ def overview(checked: Checked) -> dict[str, str]:
     lines = {
         "Nodes": [_node(checked, node) for node in site.nodes],
         "Votes": [*_votes(site)],
-        "Rings": [str(site.corosync.rings)] if site.corosyncs else [],
+        "Rings": [str(site.corosync.rings)] if site.corosync.totem else [],
         "Fencing": [*_devices(site)],
         "Storage": [f"DRBD {n}" for n in dict.fromkeys(replicas + [d.name for d in site.drbds])]
-        + [f"{one.params['fstype'].text} on {one.params['device'].text}" for one in mounts],
+        + [f"{one.params['fstype'].text} on {device(one.params['device'].text)}" for one in mounts],
         "Guests": [one.id for one in site.guests] or sorted({one.name for one in site.definitions}),
         "Others": [f"{o.id} ({o.type})" for o in others if o.type not in ("drbd", "Filesystem")],
         "Needs": [f"{user.id} on {disk.id}" for user, disk in needs.storage(site)],

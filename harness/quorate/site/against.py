@@ -1,17 +1,23 @@
 """`quorate check NEW --against OLD`: what a change of the configuration will do."""
 
+import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
 from quorate.site import tools, transition
 from quorate.site.check import BrokenRule, Checked, check
 from quorate.site.forecast import Fate, Forecast
+from quorate.site.read.configuration import Configuration
 from quorate.site.read.files import Files
 from quorate.site.read.source import PACEMAKER, Remark
 from quorate.site.rules.files import NOT_READ
 
 FENCED = ("", "device", "watchdog", "unknown")
+NO_TRANSITION = (
+    "What stops or moves, and which forecasts get worse: that needs Pacemaker's whole "
+    "configuration on both sides, as from `cibadmin -Q`"
+)
 
 
 @dataclass(frozen=True)
@@ -57,27 +63,40 @@ def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Dif
 
 
 def completed(new: Files, old: Files) -> Files:
-    """Return a lone new CIB or corosync.conf together with the other files of the old site."""
+    """Return a lone new CIB or corosync.conf together with the other files of the old site.
+
+    A part of Pacemaker's configuration, such as a few commands of pcs, is applied to the old one.
+    """
     kinds = {source.kind for source in new.sources}
     if not kinds <= {*PACEMAKER, "corosync"}:
         return new
-    if new.of(*PACEMAKER):
-        kinds.update(PACEMAKER)
+    if _replaces(new, old):
+        kinds |= {*PACEMAKER}
+    else:
+        kinds -= {*PACEMAKER}
     rest = [source for source in old.sources if source.kind not in kinds]
     whole = Files(new.name)
-    whole.join(new)
     whole.join(replace(old, sources=rest))
+    whole.join(new)
     return whole
+
+
+def _replaces(new: Files, old: Files) -> bool:
+    """Return whether Pacemaker's new configuration is another copy, and no part of the old one."""
+    sources = new.of(*PACEMAKER)
+    both = Configuration(Files(new.name, old.of(*PACEMAKER) + sources))
+    return any(cib.file == source.name for cib in both.cibs for source in sources)
 
 
 def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[BrokenRule]]:
     """Return the findings that only we have, and those of both. Lines may have moved."""
-    left = Counter(_key(theirs, one, remark) for one in theirs.findings for remark in one.remarks)
+    our_key, their_key = _keys(ours), _keys(theirs)
+    left = Counter(their_key(one, remark) for one in theirs.findings for remark in one.remarks)
     only, both = [], []
     for one in ours.findings:
         own, shared = [], []
         for remark in one.remarks:
-            left[key := _key(ours, one, remark)] -= 1
+            left[key := our_key(one, remark)] -= 1
             if left[key] < 0 or one.rule.name in NOT_READ:
                 own.append(remark)
             else:
@@ -87,21 +106,24 @@ def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[Broke
     return [one for one in only if one.remarks], [one for one in both if one.remarks]
 
 
-def _key(checked: Checked, finding: BrokenRule, remark: Remark) -> tuple[str, str]:
+def _keys(checked: Checked) -> Callable[[BrokenRule, Remark], tuple[str, str]]:
     """Return what makes a finding the same one. Its text may name a file of its own version."""
-    text = remark.text
-    for source in checked.site.files.sources:
-        text = text.replace(f" {source.name}", " FILE")
-    return finding.rule.name, text
+    names = sorted({source.name for source in checked.site.files.sources}, reverse=True)
+    file = re.compile(rf"(?<!\S)(?:{'|'.join(map(re.escape, names))})(?::\d+)?(?!\w)")
+    return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
 
 
 def _apply(difference: Difference) -> None:
     new, old = difference.new, difference.old
     for line in old.failed:
         new.note_failure(line)
-    if old.now is None or not new.site.cibs or (old.site.cib.whole and not new.site.cib.whole):
-        why = "it needs Pacemaker's whole configuration on both sides, as from `cibadmin -Q`"
-        new.unchecked.insert(0, f"What stops or moves, and which forecasts get worse: {why}")
+    given = {source.name for source in new.site.files.of(*PACEMAKER)}
+    is_damaged = any(remark.place.file in given for remark in new.site.unread)
+    if old.now is None or not new.site.cibs or is_damaged:
+        new.unchecked.insert(0, NO_TRANSITION)
+        return
+    if old.site.cib.whole and not new.site.cib.whole:  # all that it lacks would seem to stop
+        new.note_failure(NO_TRANSITION)
         return
     then = transition.applied(new.site, old.site, old.now)
     difference.actions = [*transition.actions(new.site, old.site, old.now, then)]

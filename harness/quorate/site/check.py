@@ -106,6 +106,7 @@ def _stdin() -> Files:
         raise InputError("standard input is closed; name a file instead of -")
     files = Files("stdin")
     files.read("stdin", sys.stdin.buffer)
+    files.finish()
     if not (files.sources or files.damaged):  # as after `cibadmin -Q |` on a stopped node
         files.damaged.append("stdin: no configuration; did the command before the pipe fail?")
     return files

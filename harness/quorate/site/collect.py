@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path, PurePosixPath
 
 from quorate.errors import LabError
-from quorate.site.secrets import MASK, SECRET as SECRET, SHARED_SECRET, masked
+from quorate.site.secrets import MASK, SHARED_SECRET, masked
 
 UNREADABLE = "unreadable.txt"
 """Lists the paths that a node has, and the user may not read."""

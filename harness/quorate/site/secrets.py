@@ -62,6 +62,12 @@ def shown(name: str, value: str) -> str:
     return f"{program} {MASK}" if arguments else program
 
 
+def device(text: str) -> str:
+    """Return the device of a file system if it is a path, a label or a plain network share."""
+    plain = r"(-[UL] ?|[A-Z]*(UUID|LABEL)=)?[\w.-]*|/\w[\w/.:+-]*|([\w.-]+:/(?!/)|//)[\w/.$-]*"
+    return text if re.fullmatch(plain, text) else MASK
+
+
 def masked(text: str) -> str:
     """Return a file without its secrets. Its syntax and its line numbers stay."""
     text = PAIR.sub(_masked_pair, text)

@@ -110,9 +110,17 @@ def test_a_lone_file_is_checked_with_the_old_ones_and_worse_forecasts_are_told(t
     assert "Before: Starts on west: mail" in html.parse(page).getroot().text_content()
 
 
-def test_a_part_does_not_stop_all_that_it_lacks(tmp_path, quorate):
-    (tmp_path / "part").write_text("primitive ip IPaddr2 params ip=192.0.2.9")
-    assert "Stops" not in quorate("check", tmp_path / "part", "--against", EXAMPLE).out
+@pytest.mark.parametrize(
+    ("text", "line"),
+    [
+        ("primitive ip IPaddr2 params ip=192.0.2.9\nlocation at ip 9: west", "Starts on west: ip"),
+        ("pcs property set stonith-timeout=70\npcs resource disable mail", "Stops on east: mail"),
+    ],
+)
+def test_a_part_is_applied_to_the_old_configuration(tmp_path, quorate, text, line):
+    (tmp_path / "part").write_text(text)
+    said = quorate("check", tmp_path / "part", "--against", EXAMPLE)
+    assert f"When it is applied\n  {line}\n\n" in said.out
 
 
 def test_each_side_is_one_cluster(tmp_path, quorate):

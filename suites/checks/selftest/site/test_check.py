@@ -19,6 +19,7 @@ EDITS = (
     "corosync.conf | sha256 | none",
     "drbd.res | protocol C | protocol A",
     "mail.xml | none | unsafe",
+    "corosync.conf | aes256 | none",
 )
 WANTED = {
     ("fencing-off", 33),

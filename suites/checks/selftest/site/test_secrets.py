@@ -6,7 +6,7 @@ import re
 import string
 
 import pytest
-from quorate.site.secrets import Secrets, shown
+from quorate.site.secrets import Secrets, device, shown
 
 from suites.checks.selftest.site.example import edited
 
@@ -124,3 +124,9 @@ def test_settings_that_look_like_secrets_stay():
 )
 def test_only_harmless_values_are_shown(name, value, wanted):
     assert shown(name, value) == wanted
+
+
+def test_only_a_plain_device_is_shown():
+    plain = ["/dev/drbd/by-res/a/0", "UUID=12-ab", "nas:/srv/a", "//nas/share"]
+    assert [*map(device, plain)] == plain
+    assert {*map(device, ["https//me:hunter2@nas/", "//me%hunter2@nas/a", "https://me:hun"])} == {"****"}
