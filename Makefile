@@ -105,8 +105,8 @@ check-host:
 .venv/.check: requirements.lock pyproject.toml | check-host
 	@echo "quorate: installing the Python libraries of the check into .venv"
 	@test -x $(BIN)/pip || $(PYTHON) -m venv .venv
-	@$(PIP) --require-hashes --constraint requirements.lock \
-		$$(grep -o $(LIGHT:%=-e '^%==[^ ]*') requirements.lock)
+	@awk -v wanted='$(LIGHT)' -f harness/quorate/host/part-of-lock.awk $< >.venv/check.lock
+	@$(PIP) --no-deps --require-hashes --requirement .venv/check.lock
 	@$(PIP) --no-deps --no-build-isolation --editable .
 	@touch $@
 

@@ -129,4 +129,6 @@ def test_only_harmless_values_are_shown(name, value, wanted):
 def test_only_a_plain_device_is_shown():
     plain = ["/dev/drbd/by-res/a/0", "UUID=12-ab", "nas:/srv/a", "//nas/share"]
     assert [*map(device, plain)] == plain
-    assert {*map(device, ["https//me:hunter2@nas/", "//me%hunter2@nas/a", "https://me:hun"])} == {"****"}
+    assert {*map(device, ["https//me:hunter2@nas/", "//me%hunter2@nas/a", "https://me:hun"])} == {
+        "****"
+    }
