@@ -16,6 +16,7 @@ from quorate.site.read.draft import Draft, Step
 from quorate.site.read.drbd_files import with_loose_lines
 from quorate.site.read.files import Files
 from quorate.site.read.joined import Part, finished, join
+from quorate.site.read.kinds import FAILURE
 from quorate.site.read.membership import Membership
 from quorate.site.read.pcs import text as pcs_text
 from quorate.site.read.script import Script
@@ -87,7 +88,9 @@ class Configuration:
             self._sources += script.written
             self._other_lines.setdefault(source.name, []).extend(script.others)
             self.in_vain += script.in_vain
-            if not script.steps and len(self._sources) == 1:
+            self.unchecked += script.unchecked
+            has_failed = any(map(FAILURE.match, source.text.splitlines()))
+            if not script.steps and (has_failed or len(self._sources) == 1):
                 raise Unreadable("none of its commands configures a cluster; add `pcs cluster cib`")
             return script.steps
         tops = xml.parse_all(source)
@@ -109,6 +112,7 @@ class Configuration:
             if base and not number:
                 if etree.tostring(base.root) != before:
                     self.cibs = [finished(draft, members)]
+                    self.unchecked.append(f"{base.file} as it is: other files were applied to it")
             elif draft.root.find("configuration/*/*") is not None:
                 self.cibs.append(finished(draft, members))
 

@@ -17,6 +17,7 @@ COMMAND = re.compile(r"^(sudo\s+)?(crm(\s+-[\w-]*)*(\s+|$))?(conf(igure)?(\s+|$)
 NO_SETTING = re.compile(
     r"(commit|show|verify|end|up|back|cd|exit|quit|bye|edit|cib|status|help|save|refresh|ptest|ra"
     r"|simulate|graph|history|options|upgrade|schema|validate.all|get.property|cibstatus|EO[FLT]|END"
+    r"|sleep|echo|systemctl"
     r"|cluster (start|stop|restart|status|enable|disable)|node (show|status|list|fence|clearstate)"
     r"|resource (status|show|list|cleanup|refresh|reprobe|restart|failcount|(un)?trace|locate"
     r"|scores|constraints|operations|secret|promote|demote)|load update -)(\s|$)|<<|$"

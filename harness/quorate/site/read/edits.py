@@ -116,11 +116,11 @@ def release(draft: Draft, name: str, members: Sequence[str] = ()) -> None:
     _delete_if_empty(draft, parent)
 
 
-def redirect(draft: Draft, old: str, new: str, but: str = "") -> None:
-    """Let the constraints of one resource name another one, but not those with a tag."""
-    for one in draft.section("constraints").iter("*"):
+def redirect(draft: Draft, old: str, new: str, *tags: str) -> None:
+    """Let the constraints of one resource name another one: all, or those with some tags."""
+    for one in draft.section("constraints").iter(*tags):
         for key in ("id",) if one.tag == "resource_ref" else ENDS:
-            if one.get(key) == old and one.tag != but:
+            if one.get(key) == old:
                 one.set(key, new)
 
 

@@ -15,8 +15,8 @@ BY_NAME = {
     "ignore": r"\.quorate-ignore",
 }
 PCS = (
-    r"pcs\ +(?:-|(?:resource|stonith|constraint|property|cluster|quorum|node|tag|alert|host|config"
-    r"|status)\b)"
+    r"pcs\ +(?:[-\\]|(?:resource|stonith|constraint|property|cluster|quorum|node|tag|alert"
+    r"|host|config|status)\b)"
 )
 DRBD_OPTION = (
     r"(?:protocol\s+[ABC]\b|(?:fencing|(?:un)?fence-peer|(?:after|before)-resync-target|quorum"
@@ -38,7 +38,7 @@ BY_CONTENT = {
         |(?:Location|Order|Ordering|Colocation|Ticket)\ (?:Set\ )?Constraints:
         |(?:Resources:\s+)?(?:Resource:\ \S+\s+\(class=
             |(?:Group|Clone|Master|Bundle):\ \S+\s+(?:Meta\ Attr|Resource:|Group:
-                |Description:|Docker:|Podman:))
+                |Description:|Clone:|Attributes:|Docker:|Podman:|Rkt:|Network:))
         |(?:Target|Node)(?:\ \(\w+\))?:\ \S+\s+Level\ \d|Meta\ Attrs:\ [^\s=]+\s
         |Node\ (?:Attributes|Utilization):\s+\S+:\ \S+=|Alerts:\s+Alert:
         |(?:Quorum:\s+)?(?:Options:\s+)?

@@ -5,7 +5,7 @@ Each kind gets the whole file with the lines of the others left empty, so that n
 
 import re
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from quorate.site.read.kinds import BEGIN, PCS
@@ -14,6 +14,7 @@ from quorate.site.read.source import Source
 PROMPT = re.compile(
     r"[ \t]*+(?:(?P<crm>crm\([^)\n]*\)(?P<level>\w*)#)|\[[^]\n]{1,80}\] ?[#$]"
     r"|[\w.@-]{1,80}: ?[~/][^\s#$]* ?[#$>]|[\w.-]{1,40}@[\w.-]{1,80}(?: \S{1,80} ?)?[#$%]|\$ "
+    r"|(?:[-*]|\d+[.)]) +(?=(?:sudo )?pcs )"
     r"|[\w.~-]{1,80} ?[#$%>] ?(?=(?:sudo )?(?:pcs|crm|cat) )(?<! # )) ?(?:sudo )?"
 )
 ROOT_PROMPT = re.compile(rf"[ \t]*+[#%>] ?(?:sudo )?(?={PCS}|crm conf|cat /|[A-Z_\d]+=)")
@@ -24,6 +25,7 @@ CALL = re.compile(
     rf"^[^#\n]{{0,200}}?(?:\b{PCS}|\bcrm +(?:-|<|conf|res|node)|=\S{{0,40}}\bpcs\b)", re.MULTILINE
 )
 PROSE = re.compile(r"[A-Z][^\s=:{};]*(?: [^\s=:{};]+)*:?|[A-Z][\w-]+: [^={};]*")
+SENTENCE = re.compile(r"[A-Z][\w']*,? [a-z][^=:{};]*[:.?!] *")
 RULER = re.compile(r"(?:```|~~~)\w*|[-=*_]{2,}|\[/?code\]|</?(?:pre|code)>|(?:==>|[-=]{3}) .*[-=]")
 SHOWN_BY = {
     "Resources Defaults:": r"resource defaults",
@@ -64,9 +66,9 @@ def split(name: str, text: str) -> Split:
     """Return a source for each kind of text."""
     if xml := _only_xml(text):
         return Split([] if xml == "status" else [Source(name, xml, text)], [])
-    lines = _lines(text)
+    lines = _lines(name, text)
     kinds = {line.begins for line in lines} - {""}
-    is_log = any(line.typed for line in lines)
+    is_log = any(line.typed for line in lines) and not text.startswith("#!")
     if not is_log and _is_script(text, kinds):
         return Split([Source(name, "pcs-script", text)], [])
     if not kinds and (name.endswith(".crm") or ONLY_GROUPS.fullmatch(text)) and text.strip():
@@ -87,6 +89,8 @@ def _only_xml(text: str) -> str:
 
 
 def _is_script(text: str, kinds: set[str]) -> bool:
+    if kinds & {*BRACES} and "<<" not in text and not text.startswith("#!"):
+        return False
     remote = re.search(r"^(ssh|sudo|if|\w+=\S*pcs)\b", text, re.MULTILINE) and not kinds
     return bool((SHELL.search(text) or remote) and CALL.search(text)) and "pcs" not in kinds
 
@@ -96,13 +100,13 @@ def _is_installed(name: str, kinds: set[str]) -> bool:
     return name.endswith((".res", ".conf")) and (kinds <= {"drbd", "loose"} or len(kinds) == 1)
 
 
-def _lines(text: str) -> list[_Line]:
+def _lines(name: str, text: str) -> list[_Line]:
     """Return the lines without prompts. `# ` is a prompt only where no command is without one."""
     lines = [_Line(number, one) for number, one in enumerate(text.split("\n"), start=1)]
     _find_beginnings(lines)
     kinds = {line.begins for line in lines} - {""}
-    is_root = kinds & {"pcs", "status"} or not kinds or text.count("# cat /")
-    is_root = is_root and "script" not in kinds and not text.startswith("#!")
+    has_comments = text.startswith("#!") or name.endswith(".sh") or _is_installed(name, kinds)
+    is_root = not has_comments and not kinds & {"script", "crm"}
     before = _Line(0, "")
     for line in lines:
         if found := PROMPT.match(line.text):
@@ -147,8 +151,8 @@ def _assign(lines: list[_Line]) -> None:
         if line.typed:
             waiting = []
         elif line.begins:
-            for one in waiting if line.kind != "pcs" else ():
-                one.kind = line.kind
+            for one in waiting:
+                one.kind = "" if line.kind == "pcs" and _has_content(one) else line.kind
             waiting = []
         elif not line.kind:
             waiting.append(line)
@@ -186,7 +190,10 @@ def _heading(line: _Line) -> str:
 
 
 def _trim(kind: str, run: list[_Line]) -> None:
-    """Take the sentences before and after a text away from it."""
+    """Take the sentences before and after a text, and between its parts, away from it."""
+    for after, line in pairwise(run[::-1]) if kind in ("pcs", *BRACES) else ():
+        if (after.begins or not after.kind) and not line.begins and SENTENCE.fullmatch(line.text):
+            line.kind = ""
     for side in (run, run[::-1]) if kind != "script" else ():
         for line in side:
             text = line.text.rstrip()

@@ -3,6 +3,7 @@
 import re
 from dataclasses import replace
 from functools import partial
+from itertools import zip_longest
 
 from quorate.site.read import crm_text, paste, shell
 from quorate.site.read.draft import Draft, NotUnderstood, Step
@@ -20,10 +21,12 @@ CHANGES = re.compile(
     r"|crm_(attribute|resource|standby) .*(-[vDdMBUp]\b|--(update|delete|set|move|ban|clear))"
     r"|(?!echo|printf|[A-Z])(\S+ ){0,6}(resource (create|update|meta|group|clone)|property set"
     r"|stonith (create|update|level)|constraint (location|order|colocation)|cluster setup) "
+    r"|(?!echo|printf).*\bpcs (-f \S+ )?[a-z]+ (.*=|(disable|delete|remove|ban|standby|master) \S)"
 )
 """Other commands that change the configuration, and those of pcs behind an unknown word."""
 QUIET = ("set", "echo", "printf", "sleep", "exit", "true", "cd", "[", "[[", "test", "grep", ":")
 MAY_BE_UNKNOWN = re.compile(rf"([\w-]*{SECRET}|login|user(name)?|description)=", re.IGNORECASE)
+BEFORE_0_11 = re.compile(r"\bresource master | --master\b|cluster setup .*--name |resource show\b")
 UNSET = "has a value that the file does not give, or an open quote; write the value out"
 
 
@@ -39,8 +42,14 @@ class Script:
         """The lines that are for other programs."""
         self.written: list[Source] = []
         """The files that it writes from here-documents."""
-        for call in shell.calls(_continued(source.text)):
-            self._read(call)
+        self.unchecked: list[str] = []
+        self._is_old = bool(BEFORE_0_11.search(source.text))
+        calls = shell.calls(_continued(source.text))
+        for call, after in zip_longest(calls, calls[1:]):
+            if after and after.command.words[0] == "Error:" and "pcs" in call.command.words:
+                self.unchecked.append(f"{self._file}:{call.command.line}: pcs has refused it")
+            else:
+                self._read(call)
         self.steps, self.in_vain = self._pushes.outcome()
 
     def _read(self, call: shell.Call) -> None:
@@ -73,7 +82,7 @@ class Script:
         given = Arguments.of(call.command.words[1:])
         if self._pushes.follow(place, given, call.command.output):
             return
-        label, change, given = commands.look_up(given)
+        label, change, given = commands.look_up(self._as_its_version(place, given))
         if not change or not self._is_taken(place, label, call):
             return
         texts = [*given.words, *(text for name, text in given.flags.items() if name != "f")]
@@ -84,6 +93,15 @@ class Script:
             known = replace(given, words=[word for word in given.words if word not in unknown])
             step = Step(place, label, lambda draft: change(draft, known))
             self._pushes.add(step, given.flags.get("f", ""), in_cib=commands.is_in_cib(label))
+
+    def _as_its_version(self, place: Place, given: Arguments) -> Arguments:
+        """Before pcs 0.11, a move leaves a constraint behind."""
+        if given.words[:2] != ["resource", "move"]:
+            return given
+        if self._is_old and given.words[3:]:
+            return replace(given, words=["resource", "move-with-constraint", *given.words[2:]])
+        self.unchecked.append(f"{place}: before pcs 0.11, this move leaves a constraint behind")
+        return given
 
     def _crm(self, place: Place, call: shell.Call) -> None:
         command = call.command

@@ -138,7 +138,7 @@ class _Script:
         elif words:
             document = self.variables.document(command)
             inner = [n for n, word in enumerate(words) if PROGRAM.match(word)]
-            if words[0] in WRAPPERS and inner:
+            if words[0] in (*WRAPPERS, UNKNOWN) and inner:
                 words = words[inner[0] :]
             if " " in words[0] and PROGRAM.match(words[0]):
                 yield from self.follow(_parsed(" ".join(words), command.line), branch, depth)

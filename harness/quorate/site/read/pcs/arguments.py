@@ -39,6 +39,7 @@ class Arguments:
                 words += waiting
             elif found:
                 name, value = found[1] or found[3], found[2] or found[4] or ""
+                name = "disabled" if name == "disable" else name  # pcs takes it for short
                 flags[name] = value or (next(waiting, "") if WITH_VALUE.fullmatch(name) else "")
                 if word in AS_KEYWORD and "create" in words:
                     words.append(name)

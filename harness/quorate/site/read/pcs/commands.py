@@ -56,7 +56,7 @@ CHANGES: dict[str, Change] = {
     "stonith level add": cluster.add_level,
     "stonith level remove": cluster.remove_levels,
     "stonith level clear": cluster.remove_levels,
-    "constraint location": constraints.replace_location,
+    "constraint location": constraints.location,
     "constraint order": constraints.order,
     "constraint colocation add": constraints.colocation,
     "constraint ticket add": constraints.ticket,

@@ -45,12 +45,13 @@ def location(draft: Draft, given: Arguments) -> None:
         case ["add", name, resource, node, *rest]:
             scores, settings = apart(rest)
             own = {"id": name, "node": valid_id(node), "score": "".join(scores), **settings}
-            add(draft, "rsc_location", "", _target(resource) | own)
+            _drop_earlier(draft, add(draft, "rsc_location", "", _target(resource) | own))
         case [resource, "prefers" | "avoids" as verb, *nodes] if nodes:
             for node, _, written in (one.partition("=") for one in nodes):
                 score = written or "INFINITY"
                 score = negated(score) if verb == "avoids" else score
-                place(draft, _target(resource) | {"node": node, "score": score})
+                own = {"node": node, "score": score}
+                _drop_earlier(draft, place(draft, _target(resource) | own))
         case [resource, "rule", *words]:
             settings, expression = _rule(words)
             own = {"id": settings.pop("constraint-id", ""), **_target(resource)}
@@ -73,20 +74,13 @@ def place(draft: Draft, settings: Pairs) -> Element:
     return add(draft, "rsc_location", usual, settings)
 
 
-def replace_location(draft: Draft, given: Arguments) -> None:
-    """Add a location. pcs removes an earlier one of the same resource and node."""
-    section = draft.section("constraints")
-    before = {*section.iterchildren("rsc_location")}
-    location(draft, given)
-    new = takewhile(lambda one: one not in before, section.iterchildren(reversed=True))
-    keys = {_where(one) for one in new if one.get("node")}
-    for one in before:
-        if _where(one) in keys:
+def _drop_earlier(draft: Draft, new: Element) -> None:
+    """pcs removes an earlier location of the same resource and node."""
+    key = "rsc" if new.get("rsc") else "rsc-pattern"
+    name, node = new.get(key), new.get("node")
+    for one in [*new.itersiblings("rsc_location", preceding=True)]:
+        if one.get(key) == name and one.get("node") == node:
             draft.remove(one)
-
-
-def _where(one: Element) -> tuple[str | None, ...]:
-    return one.get("rsc") or one.get("rsc-pattern"), one.get("node")
 
 
 def _target(word: str) -> dict[str, str]:

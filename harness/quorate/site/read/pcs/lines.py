@@ -12,9 +12,7 @@ from quorate.site.read.xml import Element
 ID = re.compile(r" ?\(id: ?([^\s()]*)\)")
 LABEL = re.compile(r"([A-Z][\w ]{0,30}?)(?: \([a-z ]+\))?:(?: +|$)")
 PAIR = re.compile(r"""([\w#.:/-]+)=(?:"((?:[^"\\]|\\.)*)"(?!\S)|'([^']*)'(?!\S)|(\S*))|\S+""")
-BEGINS_MIDWAY = re.compile(
-    r"[(']|(then|with|setoptions|score|node '\S+' with)\s|-?(INFINITY|\d+)( |$)"
-)
+BEGINS_MIDWAY = re.compile(r"[(']|(then|with|setoptions|score)\s|-?(INFINITY|\d+)( |$)")
 ENDS_MIDWAY = re.compile(
     r"""(\([^()]*|="[^"]*|',|\S (then( (start|stop|promote|demote))?|with|set|setoptions)"""
     r"|' with \w+|' .* resource|' (prefers|avoids)( node)?)$"

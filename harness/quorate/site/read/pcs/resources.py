@@ -128,7 +128,8 @@ def clone(kind: str, draft: Draft, given: Arguments) -> None:
     if kind == "master" and len(apart(words)[0]) == 2:
         words[:2] = words[1], words[0]
     name, *rest = words
-    edits.redirect(draft, name, _wrap(draft, kind, name, rest).get("id", ""), but="rsc_ticket")
+    outer = _wrap(draft, kind, name, rest).get("id", "")
+    edits.redirect(draft, name, outer, "rsc_location", "rsc_order", "rsc_colocation")
 
 
 def _wrap(draft: Draft, kind: str, name: str, words: Sequence[str]) -> Element:

@@ -25,6 +25,7 @@ class Constraints(Section):
         self._kind = kind
         self._target: dict[str, str] = {}
         """The resource of the locations that follow."""
+        self._verb = ""
 
     def read(self, line: Line) -> None:
         if line.text in BETWEEN:
@@ -35,6 +36,12 @@ class Constraints(Section):
             self._target = {"rsc" if line.label == "Resource" else "rsc-pattern": line.rest}
         elif line.label in ("Enabled on", "Disabled on", "Node", "Constraint") and self._target:
             self._open(self._location(line))
+        elif line.label in ("Prefers", "Avoids"):
+            self._verb = line.label.lower()
+        elif line.text.startswith("node '") and self._target:
+            [(key, name)] = self._target.items()
+            text = f"resource{'' if key == 'rsc' else ' pattern'} '{name}' {self._verb} {line.text}"
+            self._open(self._sentence(line._replace(text=text)))
         elif line.label or re.match(r"[\w-]+=", line.text):
             super().read(line)
         else:

@@ -79,3 +79,18 @@ def test_no_damage_breaks_the_reader_or_shows_a_secret(tmp_path, form):
         for at in random.sample(range(len(pieces)), 12):
             pieces[at] = random.choice(["", *"\n\"'()=$\\\x01", random.choice(pieces[:40])])
         assert "hunter2" not in str(site_of(tmp_path, "".join(pieces)).unread)
+
+
+def test_parts_between_sentences_and_locations_by_resource(tmp_path):
+    text = """
+        Location Constraints:
+          Resource: web
+            Avoids:
+              node 'west' with score 50
+        And these are my options:
+        Cluster Properties:
+         stonith-enabled: false
+    """
+    found = meaning(site_of(tmp_path, text))
+    assert found["constraints/*"][0][1] == [("node", "west"), ("rsc", "web"), ("score", "-50")]
+    assert found["options"] == {"stonith-enabled": "false"}

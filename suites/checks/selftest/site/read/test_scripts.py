@@ -6,6 +6,9 @@ from suites.checks.selftest.site.read.reading import site_of, values
 
 A = "resource create a Dummy"
 FORMS = [
+    f"# pcs {A} fak=1\nError: invalid option\n# pcs {A} fake='x y' --disable",
+    f"net {{\n protocol C;\n}}\nThen I ran:\n# pcs {A} fake='x y'",
+    f"1. pcs \\\n {A} fake='x y'",
     f"[root@east ~]# pcs {A} \\\n> fake='x y'\nAssumed agent name 'ocf:heartbeat:Dummy'",
     f"Now let's add it:\n# pcs {A} \\\n  fake='x y'\nThat's all.",
     f"east:~ # V='x y'\neast:~ # pcs {A} fake=\"$V\"",
@@ -42,6 +45,7 @@ def test_each_form_creates_the_resource(tmp_path, text):
     ("line", "said"),
     [
         ("pcs resource craete b Dummy", "not understood"),
+        ("on east 'pcs resource disable a'", "not read"),
         ("psc resource create b Dummy", "not read"),
         ("pcs resource create b Dummy --grop g", "does not know"),
         ("pcs resource create b Dummy fake=$UNSET", "does not give"),
@@ -104,3 +108,9 @@ def test_the_setup_gives_corosync_conf(tmp_path, setup):
 def test_the_last_property_is_the_only_one_left(tmp_path):
     site = site_of(tmp_path, "property maintenance-mode=true\nproperty maintenance-mode=false")
     assert site.cib.root.xpath("//nvpair/@value") == ["false"]
+
+
+@pytest.mark.parametrize(("setup", "left"), [("--name shop", True), ("shop", False)])
+def test_a_move_leaves_a_constraint_only_with_an_old_pcs(tmp_path, setup, left):
+    site = site_of(tmp_path, f"pcs cluster setup {setup} x y\npcs {A}\npcs resource move a y")
+    assert ("cli-prefer-a" in site.cib.by_id, not site.unchecked) == (left, left)
