@@ -35,7 +35,7 @@ from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.choices import forget_unused
 from quorate.lab.state import State
 from quorate.paths import reports_of
-from quorate.plan.load import DEFAULT_PLAN, load
+from quorate.plan.load import DEFAULT_PLAN, load, origins
 from quorate.plan.plan import Plan
 from quorate.progress import reporter
 
@@ -99,6 +99,8 @@ def up(
 
     state, wanted = State(lab_dir, lab), load(plan, profiles=profile or [], settings=setting or [])
     reporter.remember_in(state.root / "steps.json")
+    for line in origins(plan, wanted):
+        reporter.say(line)
     started = Lab(wanted, state, wanted_accel=accel)
     started.open()
     try:

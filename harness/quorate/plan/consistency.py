@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 from itertools import combinations, product
 
+from quorate.plan.mistakes import cut
 from quorate.plan.plan import NETWORKS, OVERHEAD_MIB, Acceleration, Plan, Role
 
 NAME = re.compile(r"[a-z](?:-?[a-z0-9]){0,30}")
@@ -32,6 +33,8 @@ RESERVED_SUFFIXES = (
     "-utilization",
 )
 """Suffixes that form ids in Pacemaker's configuration from a guest's or a node's name."""
+NEEDED_COMPONENTS = ("packages", "network", "membership", "lvm", "drbd", "guests", "resources")
+OPTIONAL_COMPONENTS = ("processor", "memory")
 PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 VERSION = re.compile(r"[0-9A-Za-z.+:~*?-]+")
 PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")))
@@ -47,6 +50,8 @@ def inconsistencies(plan: Plan) -> list[str]:
         _check_networks,
         _check_addresses,
         _check_guests,
+        _check_services,
+        _check_stack,
         _check_packages,
     )
     return [finding for check in checks for finding in check(plan)]
@@ -67,7 +72,8 @@ def _check_timings(plan: Plan) -> Iterator[str]:
         limit_s = min(ops.ping_start_timeout_s, ops.ping_monitor_timeout_s) * timings.agent_scale
         if longest_s > limit_s:
             why = f"all attempts take {longest_s} s, with {accel} ping is given {limit_s:g} s"
-            yield f"ping.timeout_s: {why}; write less"
+            more = f"a larger timings.{accel}.agent_scale or operations.ping_*_timeout_s"
+            yield f"ping.timeout_s: {why}; write less, or {more}"
         if timings.drbd_ping_timeout_ds > timings.drbd_timeout_ds:
             yield f"timings.{accel}.drbd_ping_timeout_ds: write drbd_timeout_ds or less"
         yield from _check_intervals(plan, accel)
@@ -78,18 +84,19 @@ def _check_intervals(plan: Plan, accel: Acceleration) -> Iterator[str]:
     scale, ops = plan.timings[accel].monitor_scale, plan.operations
     names = [name for name in type(ops).model_fields if re.search(r"_monitor(_\w+moted)?_s$", name)]
     seconds = {name: int(getattr(ops, name) * scale) for name in names}
+    larger = f"a larger timings.{accel}.monitor_scale"
     for name in (name for name, interval_s in seconds.items() if not interval_s):
-        yield f"operations.{name}: with {accel} less than a second; write more"
+        yield f"operations.{name}: with {accel} less than a second; write more, or {larger}"
     if seconds["drbd_monitor_promoted_s"] == seconds["drbd_monitor_unpromoted_s"]:
         same = f"with {accel} the same interval as drbd_monitor_unpromoted_s"
-        yield f"operations.drbd_monitor_promoted_s: {same}; write another one"
+        yield f"operations.drbd_monitor_promoted_s: {same}; write another one, or {larger}"
 
 
 def _check_names(plan: Plan) -> Iterator[str]:
     for kind, names in (("nodes", plan.nodes), ("guests", plan.guests)):
         for name in names:
             if problem := _name_problem(name):
-                yield f"{kind}.{name}: {problem}"
+                yield f"{kind}.{cut(name)}: {problem}"
     for name in plan.nodes.keys() & plan.guests.keys():
         yield f"guests.{name}: a node has this name; write another one"
     consoles = Counter(f"{node}-{guest}" for node, guest in product(plan.nodes, plan.guests))
@@ -166,6 +173,22 @@ def _check_guests(plan: Plan) -> Iterator[str]:
     disks_mib = len(plan.guests) * (plan.guest_disk_mib + 8) + 64
     if disks_mib > plan.data_disk_mib:
         yield f"data_disk_mib: the guests' disks do not fit; write {disks_mib} or more"
+
+
+def _check_services(plan: Plan) -> Iterator[str]:
+    """Check the lists. Their names are checked later, when each conftest.py has added its own."""
+    for guest in plan.guests.values():
+        for name in (name for name, uses in Counter(guest.services).items() if uses > 1):
+            yield f"guests.{guest}.services: {name} is there twice; remove one of them"
+        if guest.services == ("http",):
+            yield f"guests.{guest}.services: nothing takes writes; write one more, as [http, file]"
+
+
+def _check_stack(plan: Plan) -> Iterator[str]:
+    """Check that a cluster comes of it. An unknown component may stand for any other."""
+    lacking = [name for name in NEEDED_COMPONENTS if name not in plan.stack]
+    if lacking and {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS}:
+        yield f"stack: builds no cluster; write also {', '.join(lacking)}"
 
 
 def _check_packages(plan: Plan) -> Iterator[str]:

@@ -4,7 +4,7 @@
 processes read.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,7 @@ from quorate.files import write_text
 from quorate.paths import FIXTURES
 from quorate.plan.consistency import inconsistencies
 from quorate.plan.mistakes import first_of
+from quorate.plan.parts import KINDS, inherited, without_removed, wrong_names
 from quorate.plan.plain_yaml import DEEPEST, NotPlain, parse
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import checked, content
@@ -57,9 +58,11 @@ def load(
         *((f"--set {setting}", parse_setting(setting)) for setting in settings),
     ]
     own = content(file, Plan)
-    raw = _completed(own, _profile_of([own, *(overlay for _, overlay in overlays)]))
-    for _, overlay in overlays:
-        raw = merge(raw, overlay)
+    raw = _reference_for(own, _profile_of([own, *(overlay for _, overlay in overlays)]))
+    for name, overlay in [(str(file), own), *overlays]:
+        if wrong := first_of(wrong_names(raw, overlay)):
+            raise InputError(f"{name}: {wrong}")
+        raw = without_removed(merge(raw, overlay))
     names = ", ".join(name for name, _ in overlays)
     source = f"{file} with {names}" if names else str(file)
     plan = checked(raw, Plan, source=source)
@@ -75,21 +78,35 @@ def _profile_of(parts: Iterable[Overlay]) -> str:
     return known[-1] if known else DEFAULT_RELEASE
 
 
-def _completed(own: Overlay, release: str) -> dict[str, Any]:
-    """Lay a plan over the reference plan and the profile of a release.
+def _reference_for(own: Overlay, release: str) -> dict[str, Any]:
+    """Return what a plan inherits from the reference plan and the profile of a release.
 
-    If it names a node or a guest that the reference does not have, it names all of them. A plan
-    without a version is of an earlier release: it names all of them, and all packages.
+    A plan without a version is of an earlier release: it names all packages.
     """
     reference = merge(content(DEFAULT_PLAN, Plan), content(profile_file(release), Plan))
-    former = "version" not in own
-    for kind in ("nodes", "guests"):
-        names, known = own.get(kind), reference[kind]
-        if isinstance(names, Mapping) and (former or names.keys() - known.keys()):
-            reference[kind] = {name: known.get(name, {}) for name in names}
-    if former and "packages" in own:
+    reference |= {kind: inherited(own, reference, kind) for kind in KINDS}
+    if "version" not in own and "packages" in own:
         reference["packages"] = {}
-    return merge(reference, own)
+    return reference
+
+
+def origins(file: Path, plan: Plan) -> Iterator[str]:
+    """Yield what will be built, if the plan's file does not list exactly its nodes or guests.
+
+    Example:
+        own.yml: nodes alpha, bravo, arbiter; taken from the reference plan: arbiter
+    """
+    own, reference = content(file, Plan), content(DEFAULT_PLAN, Plan)
+    for kind in KINDS:
+        built, named = getattr(plan, kind), own.get(kind) or {}
+        unnamed = [name for name in reference[kind] if name not in named]
+        line = f"{file.name}: {kind} {', '.join(built)}"
+        if taken := [name for name in unnamed if name in built]:
+            how = f" (`{taken[-1]}: null` removes one)" if kind == "guests" else ""
+            yield f"{line}; taken from the reference plan: {', '.join(taken)}{how}"
+        elif unnamed and named:
+            how = f" (`{unnamed[0]}: {{}}` keeps one)" if kind == "guests" else ""
+            yield f"{line}; not taken from the reference plan: {', '.join(unnamed)}{how}"
 
 
 def resolve(plan: Plan, file: Path) -> None:

@@ -1,6 +1,7 @@
 """What is wrong in a person's file, and what to write instead."""
 
 import difflib
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
 from itertools import takewhile
@@ -12,6 +13,8 @@ from pydantic_core import ErrorDetails
 
 LONGEST_SHOWN = 40
 """Number of characters of a value in an error message."""
+LONG_WORD = re.compile(r"[^\s.,;:]{65,}")
+"""Longer than any name that a file may have."""
 MOST_SHOWN = 4
 """Number of mistakes in an error message."""
 MOST_PLACES = 5
@@ -31,7 +34,8 @@ def first_of(mistakes: Iterable[str]) -> str:
     """Return the first mistakes as one line, and how many more there are."""
     found = list(mistakes)
     more = len(found) - MOST_SHOWN
-    return "; ".join([*found[:MOST_SHOWN], *([f"and {more} more"] if more > 0 else [])])
+    first = (LONG_WORD.sub(lambda word: cut(word[0]), one) for one in found[:MOST_SHOWN])
+    return "; ".join([*first, *([f"and {more} more"] if more > 0 else [])])
 
 
 def mistakes(model: Model, raw: Raw, errors: ValidationError) -> Iterator[str]:
@@ -45,7 +49,8 @@ def mistakes(model: Model, raw: Raw, errors: ValidationError) -> Iterator[str]:
         if not any(path[:length] in seen for length in range(1, len(path) + 1)):
             seen.add(path)
             few = len(seen) <= MOST_SHOWN  # the others are only counted, and there may be thousands
-            yield f"{'.'.join(path)}: {_mistake(model, raw, path, error) if few else '…'}"
+            key = ".".join(map(cut, path))
+            yield f"{key}: {_mistake(model, raw, path, error) if few else '…'}"
 
 
 def keys(model: Model) -> str:
@@ -59,6 +64,12 @@ def shown(value: object) -> str:
         text = "no value" if value is None else repr(value)
     except ValueError:  # Python refuses to print a number of thousands of digits
         text = "a huge number"
+    return cut(text)
+
+
+def cut(name: object) -> str:
+    """Return the beginning of a name that is too long for an error message."""
+    text = str(name)
     return text if len(text) <= LONGEST_SHOWN else f"{text[:LONGEST_SHOWN]}…"
 
 

@@ -49,7 +49,8 @@ Network = Annotated[
     Field(description="an IPv4 network, as 10.77.9.0/24"),
     BeforeValidator(_no_number),
 ]
-ServiceName = Annotated[str, Field(pattern=r"^[a-z][a-z0-9-]{0,30}$")]
+SERVICE_NAME = r"^[a-z][a-z0-9-]{0,30}$"
+ServiceName = Annotated[str, Field(pattern=SERVICE_NAME)]
 ServiceNames = Annotated[tuple[ServiceName, ...], _Lax]
 
 
@@ -128,7 +129,7 @@ class GuestPlan(_Part):
 class Plan(StrictModel):
     """The whole lab. What a file leaves out is as in the reference plan, fixtures/lab.yml.
 
-    If it names a node or a guest that is not there, it names all of them.
+    If it names a node or a guest that is not there, it names all of them. `null` removes one.
     """
 
     version: int = Field(default=1, ge=1, le=1, exclude=True, description="1, or update Quorate")

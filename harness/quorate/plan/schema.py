@@ -5,6 +5,7 @@ from typing import Any
 
 from quorate.files import write_text
 from quorate.paths import FIXTURES
+from quorate.plan.parts import KINDS
 from quorate.plan.plan import Plan
 
 FILE = FIXTURES / "lab.schema.json"
@@ -15,6 +16,8 @@ def schema() -> str:
     whole: dict[str, Any] = Plan.model_json_schema()
     for part in (whole, *whole["$defs"].values()):
         part.pop("required", None)
+    for parts in (whole["properties"][kind] for kind in KINDS):  # `null` removes one
+        parts["additionalProperties"] = {"anyOf": [parts["additionalProperties"], {"type": "null"}]}
     return json.dumps(whole, indent=1) + "\n"
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.errors import InputError
-from quorate.plan.load import DEFAULT_PLAN, load
+from quorate.plan.load import DEFAULT_PLAN, load, origins
 from quorate.plan.plan import Role
 
 from suites.checks.selftest.plans import SHIPPED, write_edited, write_yaml
@@ -63,3 +63,67 @@ def test_another_version_is_refused(file, version):
     write_yaml(file, {"version": version})
     with pytest.raises(InputError, match=r"version: found .*, write 1, or update Quorate$"):
         load(file)
+
+
+DB = "db: {prefers: alpha, address: 10.77.2.30, memory_mib: 128}"
+
+
+@pytest.mark.parametrize(
+    ("guests", "built", "said"),
+    [
+        ("web: {}", "web, shop", "taken from the reference plan: shop (`shop: null` removes one)"),
+        ("web: {}, shop: null", "web", ""),
+        (
+            f"shop: ~, {DB}",
+            "web, db",
+            "taken from the reference plan: web (`web: null` removes one)",
+        ),
+        (f"web: {{}}, shop: {{}}, {DB}", "web, shop, db", ""),
+        (DB, "db", "not taken from the reference plan: web, shop (`web: {}` keeps one)"),
+    ],
+)
+def test_a_run_says_what_it_builds_beyond_the_file(file, guests, built, said):
+    file.write_text(f"version: 1\nnodes: {{alpha: {{}}, bravo: {{}}}}\nguests: {{{guests}}}")
+    plan = load(file)
+    nodes, *others = origins(file, plan)
+    assert ", ".join(plan.guests) == built
+    assert nodes == "own.yml: nodes alpha, bravo, arbiter; taken from the reference plan: arbiter"
+    assert others == ([f"own.yml: guests {built}; {said}"] if said else [])
+
+
+def test_a_setting_removes_a_guest():
+    plan = load(settings=["guests.web=null"])
+    assert [(guest.name, guest.minor) for guest in plan.guests.values()] == [("shop", 1)]
+    assert not [*origins(DEFAULT_PLAN, plan)]
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("guests: {}", "guests: empty; write at least one"),
+        ("nodes: {}", "nodes: empty; write at least one"),
+        ("guests: {web: null, shop: null}", "guests: found {}, write guests by name"),
+        ("guests: {shpo: null}", "guests.shpo: nothing to remove; .* one of web, shop"),
+        ("nodes: {arbiter: null}", "one with `role: arbitrator`"),
+        ("stack: [packages]", "stack: builds no cluster; write also network, .*, resources"),
+        ("guests: {42: {}}", "guests.42: .*write a name"),
+        ("guests: {~: {}}", "guests.null: .*write a name"),
+        ("nodes: {2024-01-01: {}}", "nodes.2024-01-01: .*write a name"),
+        ("timings: {tcg: {agent_scale: 0.0001}}", "ping.timeout_s: .*timings.tcg.agent_scale"),
+        ("timings: {tcg: {monitor_scale: 0.001}}", "_monitor_s: .*timings.tcg.monitor_scale"),
+        ("guests: {web: {services: []}}", "services: .*write names of services"),
+        ("guests: {web: {services: dns}}", "services: .*write names of services"),
+        ("guests: {web: {services: [a b]}}", "services.0: .*write names of services"),
+        ("guests: {web: {services: [dns, dns]}}", "dns is there twice"),
+        ("guests: {web: {services: [http]}}", "nothing takes writes"),
+        ("guests: {? LONG : {}}", "guests.x{40}…"),
+        (f"guests: {{? LONG{DB}}}", "guests.x{40}…: write a name"),
+        ("guests: {web: {prefers: LONG}}", "no data node 'x+…"),
+        ("? LONG\n: 1", "x{40}…: unknown key"),
+    ],
+)
+def test_a_mistake_gets_a_short_line_with_the_way_out(file, text, message):
+    file.write_text(f"version: 1\n{text}".replace("LONG", "x" * 5000))
+    with pytest.raises(InputError, match=message) as refused:
+        load(file)
+    assert len(str(refused.value)) < 900

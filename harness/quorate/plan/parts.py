@@ -1,0 +1,49 @@
+"""Which nodes and guests a plan has: those that it names, inherits or removes with `null`."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from quorate.plan.mistakes import Raw, cut
+
+KINDS = ("nodes", "guests")
+
+
+def inherited(own: Raw, reference: Raw, kind: str) -> dict[str, Any]:
+    """Return the nodes or the guests of the reference plan on which a plan builds.
+
+    A plan with a new name lists all that it wants, unless it removes the others with `null`. A plan
+    without a version is of an earlier release, and always lists all.
+    """
+    names, known = own.get(kind), dict(reference[kind])
+    if not isinstance(names, Mapping):
+        return known
+    is_new = names.keys() - known.keys() and None not in names.values()
+    if is_new or "version" not in own:
+        return {name: known.get(name, {}) for name in names}
+    return known
+
+
+def wrong_names(base: Raw, overlay: Raw) -> Iterator[str]:
+    """Yield the mistakes in the names of an overlay's nodes and guests."""
+    for kind in KINDS:
+        names, known = overlay.get(kind), base.get(kind)
+        if not (isinstance(names, Mapping) and isinstance(known, Mapping)):
+            continue
+        if not names:
+            yield f"{kind}: empty; write at least one, or leave the key out"
+        for name, part in names.items():
+            key = f"{kind}.{cut('null' if name is None else name)}"
+            if not isinstance(name, str):
+                yield f"{key}: YAML reads this as a value; write a name that begins with a letter"
+            elif part is None and not known.get(name):
+                listed = ", ".join(cut(other) for other in known if known[other])
+                yield f"{key}: nothing to remove; write its keys, or one of {listed}"
+
+
+def without_removed(raw: Raw) -> dict[str, Any]:
+    """Return a plan without the nodes and guests that are `null`."""
+    return dict(raw) | {
+        kind: {name: part for name, part in raw[kind].items() if part is not None}
+        for kind in KINDS
+        if isinstance(raw.get(kind), Mapping)
+    }
