@@ -95,3 +95,6 @@ from quorate.plan.plan import (
     NodePlan as NodePlan,
     Plan as Plan,
 )
+from quorate.services.catalogue import add_service as add_service
+from quorate.services.connection import RefusedError as RefusedError
+from quorate.services.guest_service import GuestService as GuestService

@@ -1,8 +1,9 @@
 """The settled cluster from which tests start: wait for it, and bring it back after a test."""
 
 from datetime import timedelta
+from functools import partial
 
-from quorate.build.serving import guests_serve
+from quorate.build.serving import guests_serve, silent_services
 from quorate.cluster.cluster import Cluster
 from quorate.cluster.conditions import nothing_failed, online, runs_on, settled
 from quorate.errors import ClusterError, LabError
@@ -11,7 +12,7 @@ from quorate.lab.lab import Lab
 from quorate.plan.plan import GuestPlan
 from quorate.record.timeline import Timeline
 from quorate.target.target import Target
-from quorate.waiting import wait_until
+from quorate.waiting import wait_for, wait_until
 
 AGAIN = timedelta(seconds=2)
 LAB_ERRORS = (LabError, ClusterError, OSError)
@@ -39,6 +40,8 @@ def verify_serving(target: Target, within: timedelta) -> None:
         Timeout: after `within`.
     """
     wait_until("all guests answer over HTTP", lambda: guests_serve(target.plan), within=within)
+    silent = partial(silent_services, target.plan)
+    wait_for("all services answer", silent, lambda names: not names, within=within)
 
 
 def clean_history(lab: Lab) -> None:

@@ -10,7 +10,9 @@ from quorate.observe.observer import wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD
 from quorate.plan.plan import GuestPlan
 from quorate.record.events import Event, Read
+from quorate.record.events.client import ServiceRead
 from quorate.record.timeline import Timeline
+from quorate.services.catalogue import clients_of
 from quorate.waiting import Timeout
 
 SLACK = timedelta(seconds=10)
@@ -39,6 +41,7 @@ class GuestClient:
         self._patience = patience
         self._latest: Read | None = None
         self._answered: Read | None = None
+        self._services: dict[str, ServiceRead | None] = {c.name: None for c in clients_of(guest)}
 
     def note(self, sample: Read) -> None:
         """Note a request and its result. Requests may end out of order."""
@@ -47,6 +50,10 @@ class GuestClient:
             self._latest = sample
         if sample.answered_s is not None and not self.was_answered(since_s=sample.at_s):
             self._answered = sample
+
+    def note_service(self, sample: ServiceRead) -> None:
+        """Note a read of one of the guest's other services."""
+        self._services[sample.service] = self._timeline.note(sample)
 
     def was_answered(self, *, since_s: float = 0.0) -> bool:
         """Return whether the guest answered a request that was sent at that moment or later."""
@@ -63,7 +70,7 @@ class GuestClient:
                 self._timeline.note(event)
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
-        """Wait for an answer to a request that is sent from now on.
+        """Wait until each service of the guest answers a request that is sent from now on.
 
         The default of `within` is that of the acceleration (`Timings.patience`).
 
@@ -84,6 +91,16 @@ class GuestClient:
             within=within or self._patience,
             every=PROBE_PERIOD,
         )
+        if self._services:
+            waited = timedelta(seconds=lab_time.now_s() - begin_s)
+            wait_while_observed(
+                f"each service of {self.guest} answers",
+                lambda: self._silent_since(begin_s),
+                lambda silent: not silent,
+                timeline=self._timeline,
+                within=(within or self._patience) - waited,
+                every=PROBE_PERIOD,
+            )
 
     def wait_while_asking(self, length: timedelta) -> None:
         """Wait for that long while the probe keeps sending requests, whatever the answers.
@@ -107,6 +124,14 @@ class GuestClient:
             )
         except Timeout as error:
             raise Invalid(f"no honest test: {error}") from None
+
+    def _silent_since(self, since_s: float) -> str:
+        """Return the services whose latest read failed or is older, each with its problem."""
+        return ", ".join(
+            f"{name}: {(read and read.problem) or 'no answer yet'}"
+            for name, read in self._services.items()
+            if read is None or read.problem or read.at_s < since_s
+        )
 
     def _state(self) -> str:
         """Return since when the guest has not answered, and the last problem."""

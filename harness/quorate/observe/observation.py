@@ -62,7 +62,7 @@ class Observation:
     @property
     def services(self) -> dict[str, Terms]:
         """The terms of each service that has a reader of its own."""
-        return {}
+        return {reader.name: reader.terms for reader in self._reads.readers}
 
     @property
     def watching(self) -> dict[str, Watching]:

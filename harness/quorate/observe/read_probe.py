@@ -1,20 +1,22 @@
-"""The probe of reads: requests to all guests at 10 Hz, or less if they answer slowly."""
+"""The probe of reads: each guest's page at 10 Hz, or less if it is slow, and its other services."""
 
 import asyncio
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import aclosing
 from datetime import timedelta
+from functools import partial
 
 from quorate import lab_time
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observer import observer_thread
 from quorate.observe.pace import PROBE_PERIOD, Backoff, next_due_s
+from quorate.observe.service_reader import ServiceReader
 from quorate.plan.plan import GuestPlan
 from quorate.record.events import Read, ReadHeld
 from quorate.record.observers import READS
 from quorate.record.timeline import Timeline
-from quorate.services.catalogue import READ
+from quorate.services.catalogue import READ, packaged_of
 from quorate.services.connection import RefusedError
 from quorate.services.service import Readable
 from quorate.target.target import Needs
@@ -23,7 +25,7 @@ FIRST_ANSWER = timedelta(seconds=60)
 
 
 class ReadProbe:
-    """Reads from all guests, in its own thread. `of` has each guest's client by name."""
+    """Reads from all guests, in its own threads. `of` has each guest's client by name."""
 
     name, watching = READS.name, READS.limits
     needs = Needs()
@@ -35,13 +37,23 @@ class ReadProbe:
         self._timeline = timeline
         self._backoffs = {name: Backoff() for name in self.of}
         self._end = threading.Event()
-        self._thread = observer_thread(self.name, self._run, timeline)
+        self.readers = [
+            ServiceReader(service, client)
+            for client in self.of.values()
+            for service in packaged_of(client.guest)
+        ]
+        runs: dict[str, Callable[[], None]] = {self.name: self._run}
+        runs |= {f"reader of {r.name}": partial(r.read_until, self._end) for r in self.readers}
+        self._threads = [observer_thread(name, run, timeline) for name, run in runs.items()]
 
     def start(self) -> None:
         """See `Observer.start`. Returns when each guest has answered once."""
-        self._thread.start()
+        for thread in self._threads:
+            thread.start()
         for client in self.of.values():
             client.wait_until_answered(within=FIRST_ANSWER)
+        for reader in self.readers:
+            reader.keep_open()
 
     def before_fault(self) -> None:
         """See `Observer.before_fault`. Nothing to do: it sends all the time."""
@@ -49,11 +61,14 @@ class ReadProbe:
     def stop(self) -> None:
         """See `Observer.stop`."""
         self._end.set()
-        if self._thread.is_alive():
-            self._thread.join()
+        for thread in filter(threading.Thread.is_alive, self._threads):
+            thread.join()
 
     def collect(self) -> None:
-        """See `Observer.collect`. Nothing to do: each answer is noted at once."""
+        """See `Observer.collect`. Notes what became of the things that were kept open."""
+        for reader in self.readers:
+            if remark := reader.remark():
+                self._timeline.note(remark)
 
     def _run(self) -> None:
         try:

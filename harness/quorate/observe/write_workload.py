@@ -7,6 +7,7 @@ outage of writes is measured from the acknowledgements, so a retry follows a fai
 import threading
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from datetime import timedelta
 
 from quorate import lab_time
@@ -19,9 +20,9 @@ from quorate.record.events import Blind, FaultInjecting, StoreRead, StoreUnread,
 from quorate.record.events.client import entry
 from quorate.record.observers import WRITES
 from quorate.record.timeline import Timeline
-from quorate.services.catalogue import stores_of
+from quorate.services.catalogue import Writer, stores_of
+from quorate.services.client import ServiceClient
 from quorate.services.connection import RefusedError
-from quorate.services.service import Store
 from quorate.target.target import Needs
 
 PERIOD_BEFORE_FAULT = 4 * PROBE_PERIOD
@@ -50,7 +51,7 @@ class WriteWorkload:
     def __init__(
         self, guests: Iterable[GuestPlan], timeline: Timeline, *, run: str, period: timedelta
     ) -> None:
-        """`run` names this trial in each entry. Each store gets an entry every `period`."""
+        """`run` names this trial in each entry. `period` is that of the built-in stores."""
         self._timeline = timeline
         self._run = run
         self._period = period
@@ -58,6 +59,7 @@ class WriteWorkload:
         self._end = threading.Event()
         self._stores = [store for guest in guests for store in stores_of(guest)]
         self._latest: dict[str, tuple[Write, ...]] = {store.name: () for store in self._stores}
+        self._services = {s.name: s.service for s in self._stores if isinstance(s, ServiceClient)}
         self._burst = Burst(self._latest, timeline)
         self._wakers = {store.name: threading.Event() for store in self._stores}
         self._threads = [self._writer(store) for store in self._stores]
@@ -86,7 +88,8 @@ class WriteWorkload:
             self._prepared = True
             self._burst.begin()
             self._wake()
-            self._await_writes(IN_A_ROW, within_last=RECENT)
+            patience = max((one.terms().patience for one in self._services.values()), default=1)
+            self._await_writes(IN_A_ROW, within_last=RECENT * patience)
             self._burst.fault_comes()
 
     def stop(self) -> None:
@@ -99,18 +102,31 @@ class WriteWorkload:
     def collect(self) -> None:
         """See `Observer.collect`. Notes the content of each store at the end."""
         with ThreadPoolExecutor(max(1, len(self._stores))) as readers:
-            for event in readers.map(_found, self._stores):
+            for event in readers.map(self._content, self._stores):
                 self._timeline.note(event)
+
+    def _content(self, store: Writer) -> StoreRead | StoreUnread | Blind:
+        """Read a store. One with a queue gets the time to deliver what it has acknowledged."""
+        service = self._services.get(store.name)
+        own = (w for w in self._timeline.of(Write) if w.store == store.name and not w.problem)
+        owed = {entry(self._run, store.name, write.number) for write in own}
+        end_s = lab_time.now_s() + (service.delivery.total_seconds() if service else 0.0)
+        with closing(store):
+            while True:
+                is_last, found = lab_time.now_s() >= end_s, _found(store)
+                if is_last or not isinstance(found, StoreRead) or owed <= {*found.found}:
+                    return found
+                lab_time.sleep(RETRY.total_seconds())
 
     def _wake(self) -> None:
         for waker in self._wakers.values():
             waker.set()
 
-    def _writer(self, store: Store) -> threading.Thread:
+    def _writer(self, store: Writer) -> threading.Thread:
         name = f"{self.name} of {store.name}"
         return observer_thread(name, lambda: self._write(store), self._timeline)
 
-    def _write(self, store: Store) -> None:
+    def _write(self, store: Writer) -> None:
         """Send entries until `stop`. A number that was not acknowledged is never sent again."""
         number, waker = 0, self._wakers[store.name]
         try:
@@ -127,6 +143,8 @@ class WriteWorkload:
     def _pause_s(self, write: Write) -> float:
         """Return how long to wait after a write that has just ended."""
         now_s, period, since_s = lab_time.now_s(), self._period, write.at_s
+        if service := self._services.get(write.store):
+            period = service.period
         if not self._timeline.knows(FaultInjecting):
             period = min(period, PERIOD_BEFORE_FAULT) if self._prepared else period
         elif not write.problem:
@@ -165,7 +183,7 @@ def _good(latest: tuple[Write, ...], count: int, within_last: timedelta) -> bool
     return sent and not any(write.problem for write in last)
 
 
-def _push(store: Store, run: str, number: int) -> Write:
+def _push(store: Writer, run: str, number: int) -> Write:
     """Send an entry and return the result."""
     sent_s, held, problem = lab_time.now_s(), None, None
     try:
@@ -184,7 +202,7 @@ def _push(store: Store, run: str, number: int) -> Write:
     )
 
 
-def _found(store: Store) -> StoreRead | StoreUnread | Blind:
+def _found(store: Writer) -> StoreRead | StoreUnread | Blind:
     """Read a store. Return its content, or why it is not known and whose failure that is."""
     problem = ""
     for _ in range(ATTEMPTS):

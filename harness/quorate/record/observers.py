@@ -57,19 +57,14 @@ class Scope:
     """Of what it would miss an outage in a gap."""
 
 
-def services(record: Record) -> dict[str, Terms]:
-    """Return the services that have a reader of their own, as `office.dns`, with their terms."""
-    return getattr(record.opened, "services", {})
-
-
 def terms_of(record: Record, service: str) -> Terms:
     """Return the terms of a service or a store."""
-    return services(record).get(service) or Terms()
+    return record.opened.services.get(service) or Terms()
 
 
 def _own_limits(record: Record, service: str) -> Watching | None:
     """Return the limits of a client that waits for each answer: its timeout, then a pause."""
-    terms = services(record).get(service)
+    terms = record.opened.services.get(service)
     return Watching(longest_hole_s=WRITES.limits.longest_hole_s * terms.patience) if terms else None
 
 
@@ -78,7 +73,7 @@ def _reads(record: Record) -> Iterator[Watched]:
         held_s = [e.at_s for e in record.of(ReadHeld) if e.guest == guest]
         asked_s = [e.at_s for e in record.of(Read) if e.guest == guest]
         yield Watched(guest, asked_s, held_s=held_s)
-    for service in services(record):
+    for service in record.opened.services:
         asked_s = [e.at_s for e in record.of(ServiceRead) if e.service == service]
         yield Watched(service, asked_s, limits=_own_limits(record, service))
 

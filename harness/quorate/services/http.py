@@ -23,7 +23,7 @@ class Http(Readable):
     A new connection for each request would cost an emulated node a third of its processor.
     """
 
-    port, part = 80, "etc/nginx/nginx.conf"
+    kind, port, part = "http", 80, "etc/nginx/nginx.conf"
 
     def __init__(self) -> None:
         self._client = httpx.AsyncClient(timeout=lab_time.machine_s(PATIENCE))

@@ -1,4 +1,4 @@
-"""What every service of a guest has, and what it must do to be read or written in a test."""
+"""What the built-in services have: a guest's page, and its two ledgers."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
@@ -10,8 +10,10 @@ from quorate.services.connection import LineConnection
 
 
 class Service:
-    """A service of a guest. Its limits are beside it."""
+    """A service of the small image that every guest has. For others, see `guest_service.py`."""
 
+    kind: ClassVar[str]
+    """Its name in a plan."""
     port: ClassVar[int]
     part: ClassVar[str]
     """The file in the guest's image that lets it listen on the port."""
@@ -36,8 +38,6 @@ class Readable(Service, ABC):
 
 class Store(Service, ABC):
     """A service that stores entries in the order in which they arrive."""
-
-    kind: ClassVar[str]
 
     push = former.renamed("push", "write")
     read = former.renamed("read", "read_all")

@@ -11,7 +11,7 @@ from quorate import former
 from quorate.judge.doubts.slowness import allowance
 from quorate.record.events import IcmpSample, Read, Write
 from quorate.record.events.client import ServiceRead
-from quorate.record.observers import services, terms_of
+from quorate.record.observers import terms_of
 from quorate.record.timeline import Record, once
 
 SLOW_WRITE = timedelta(seconds=1.5)
@@ -60,17 +60,16 @@ class Outage:
 
 def read_subjects(record: Record, guest: str | None = None) -> list[str]:
     """Return what was read of one guest or of all: `office` for its page, then `office.dns`."""
-    return [
-        subject
-        for name in ([guest] if guest else record.opened.guests)
-        for subject in (name, *(one for one in services(record) if one.startswith(f"{name}.")))
-    ]
+    subjects = []
+    for name in [guest] if guest else record.opened.guests:
+        subjects += [name, *(one for one in record.opened.services if one.startswith(f"{name}."))]
+    return subjects
 
 
 @once
 def read_samples(record: Record, subject: str) -> list[Sample]:
     """Return the reads of one of the `read_subjects`."""
-    if subject not in services(record):
+    if subject not in record.opened.services:
         return [Sample(e.at_s, e.answered_s) for e in record.of(Read) if e.guest == subject]
     own = (e for e in record.of(ServiceRead) if e.service == subject)
     return [Sample(e.at_s, None if e.problem else e.ended_s, e.ended_s) for e in own]

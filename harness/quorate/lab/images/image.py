@@ -11,15 +11,17 @@ import shutil
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from types import ModuleType
 
 from quorate.errors import LabError
-from quorate.lab.images import debian, disk, guest, media, node
+from quorate.lab.images import debian, disk, guest, media, node, servers
 from quorate.lab.state import State
 from quorate.paths import FIXTURES
 from quorate.plan.plan import Plan, Role
 from quorate.progress import reporter
+from quorate.services.catalogue import packaged_in
 
 RECIPES = FIXTURES / "images"
 NEEDED_MIB = 4096
@@ -80,20 +82,34 @@ def for_nodes(state: State, plan: Plan, *, bare: bool = False) -> Image:
 
 
 def for_guests(state: State, plan: Plan) -> Image:
-    """Return the image of every guest: small Debian, root on LVM, nginx and redis.
+    """Return the image of every guest: small Debian, root on LVM, and the plan's services.
 
     Raises:
         LabError: as `for_nodes`.
+        InputError: a service is unknown, or does not fit on a guest's disk.
     """
-    recipe = RECIPES / "guest"
+    recipe, services = RECIPES / "guest", packaged_in(plan)
 
     def build(work: Path) -> None:
         rootfs = debian.unpack(plan.release, recipe, work, variant="extract")
+        if services:
+            archive = with_packages(state, plan.release, services)
+            servers.add(archive, services, rootfs, disk_mib=plan.guest_disk_mib)
         guest.assemble(rootfs, work, size_mib=plan.guest_disk_mib)
         media.pack(work)
 
-    digest = digest_of(recipe, (guest, media), plan.release, str(plan.guest_disk_mib))
-    return cached(state, "guest image", digest, build)
+    inputs = [plan.release, str(plan.guest_disk_mib)]
+    if services:
+        inputs.append(digest_of(RECIPES / "services", (servers,), *servers.inputs_of(services)))
+    return cached(state, "guest image", digest_of(recipe, (guest, media), *inputs), build)
+
+
+def with_packages(state: State, release: str, services: servers.Services) -> Path:
+    """Return an archive of Debian with the packages of services. It outlasts their settings."""
+    recipe = RECIPES / "services"
+    digest = digest_of(recipe, (), release, *servers.packages_of(services))
+    install = partial(servers.install, release, recipe, services)
+    return cached(state, "packages of the services", digest, install).folder / servers.ARCHIVE
 
 
 def both(state: State, plan: Plan, *, bare: bool = False) -> tuple[Image, Image]:
@@ -102,6 +118,7 @@ def both(state: State, plan: Plan, *, bare: bool = False) -> tuple[Image, Image]
     Raises:
         LabError: as `for_nodes`.
     """
+    packaged_in(plan)  # refuses an unknown service before anything is built
     with ThreadPoolExecutor(max_workers=2) as pool:
         node = pool.submit(for_nodes, state, plan, bare=bare)
         guest = pool.submit(for_guests, state, plan)

@@ -1,0 +1,111 @@
+"""The client of a `GuestService`: each request ends in time, whatever its library does."""
+
+import threading
+from collections.abc import Callable
+from concurrent.futures import Future, wait
+from contextlib import suppress
+from datetime import timedelta
+from typing import Any, TypeVar
+
+from quorate import lab_time
+from quorate.plan.plan import GuestPlan
+from quorate.services.connection import RefusedError, raise_if_ours
+from quorate.services.guest_service import GuestService
+
+T = TypeVar("T")
+READING = timedelta(seconds=60)
+"""Timeout of what is done only once in a test, such as the download of all entries."""
+
+
+class ServiceClient:
+    """One user of one service of a guest. Call it from one thread at a time.
+
+    Each request raises `RefusedError` if the server fails or is late, and `LabError` if this
+    machine cannot send it.
+    """
+
+    def __init__(self, service: type[GuestService], guest: GuestPlan) -> None:
+        self.service = service
+        self.name = f"{guest.name}.{service.kind}"
+        """As records name the service: `office.dns`."""
+        self._address = str(guest.address)
+        self._errors = (OSError, RefusedError, *service.errors)
+        self._client: GuestService | None = None
+        self._request: Future[Any] | None = None
+
+    def read(self) -> None:
+        """See `GuestService.read`."""
+        self._ask(lambda client: client.read(), self.service.timeout)
+
+    def write(self, entry: str) -> int | None:
+        """See `GuestService.write`. No such service says how many entries it holds."""
+        self._ask(lambda client: client.write(entry), self.service.timeout)
+        return None
+
+    def read_all(self) -> list[str]:
+        """See `GuestService.read_all`."""
+        return self._ask(lambda client: client.read_all(), READING)
+
+    def keep_open(self) -> None:
+        """See `GuestService.keep_open`."""
+        self._ask(lambda client: client.keep_open(), READING)
+
+    def remark(self) -> str:
+        """See `GuestService.remark`."""
+        return self._ask(lambda client: client.remark(), READING)
+
+    def close(self) -> None:
+        """Close the connection, as soon as its request has ended. The next one opens a new one."""
+        client, request = self._client, self._request
+        self._client = self._request = None
+
+        def disconnect() -> None:
+            if client and request:
+                wait([request])
+                with suppress(*self._errors):
+                    client.cleanup.close()
+
+        _in_background(disconnect)  # to say goodbye to a lost server may hang, too
+
+    def _ask(self, act: Callable[[GuestService], T], timeout: timedelta) -> T:
+        deadline_s = lab_time.now_s() + timeout.total_seconds()
+        client = self._idle_client(deadline_s)
+        self._request = request = _in_background(lambda: act(client))
+        try:
+            return request.result(_left_s(deadline_s))
+        except self._errors as error:
+            raise_if_ours(error)
+            problem = str(error) if isinstance(error, RefusedError) else ""
+            raise RefusedError(problem or type(error).__name__) from None
+
+    def _idle_client(self, deadline_s: float) -> GuestService:
+        """Return the client of the last request if that ends well, or else a new one.
+
+        A late request gets the time of this one too. Otherwise a busy server would get one login
+        after the other, and finish none.
+        """
+        if self._request and not wait([self._request], _left_s(deadline_s)).done:
+            self.close()
+            raise RefusedError("TimeoutError")
+        if self._request and self._request.exception():
+            self.close()
+        self._client = self._client or self.service(self._address)
+        return self._client
+
+
+def _left_s(deadline_s: float) -> float:
+    return lab_time.machine_s(max(0.0, deadline_s - lab_time.now_s()))
+
+
+def _in_background(act: Callable[[], T]) -> Future[T]:
+    """Call a function in a thread. Unlike an executor's, it cannot keep Python from ending."""
+    result: Future[T] = Future()
+
+    def run() -> None:
+        try:
+            result.set_result(act())
+        except Exception as error:  # noqa: BLE001  whoever waits for the result gets it
+            result.set_exception(error)
+
+    threading.Thread(target=run, name="service client", daemon=True).start()
+    return result

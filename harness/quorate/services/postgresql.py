@@ -1,0 +1,83 @@
+"""PostgreSQL: a commit returns when its record in the write-ahead log is on the disk."""
+
+import math
+from functools import cached_property
+
+import psycopg
+
+from quorate.services.guest_service import GREETING, USER, GuestService, expect
+
+CONFIGURATION = """\
+listen_addresses = '0.0.0.0'
+port = 5432
+unix_socket_directories = ''
+external_pid_file = '/dev/shm/postgresql.pid'
+ssl = off
+shared_buffers = 16MB
+max_connections = 30
+jit = off
+autovacuum = off
+max_logical_replication_workers = 0
+# After a crash, the default syncs each of a thousand files, and each sync waits for DRBD's peer.
+recovery_init_sync_method = syncfs
+"""
+AS_POSTGRES = "setpriv --reuid postgres --regid postgres --init-groups"
+SETUP = f"""
+cd /etc/postgresql/*/main
+mv /etc/postgresql/lab.conf conf.d/
+echo 'host postgres {USER} 0.0.0.0/0 trust' > pg_hba.conf
+{AS_POSTGRES} /usr/lib/postgresql/*/bin/postgres --single -D "$PWD" -c exit_on_error=on <<END
+CREATE USER {USER}
+CREATE TABLE greeting AS SELECT '{GREETING}' AS words
+CREATE TABLE ledger (id bigint GENERATED ALWAYS AS IDENTITY, entry text)
+GRANT ALL ON greeting, ledger TO {USER}
+END
+# The compiler for JIT would be a third of the image.
+rm -rf /usr/lib/*/libLLVM* /usr/lib/*/libz3* /usr/lib/postgresql/*/lib/bitcode
+"""
+START = f"""
+[ "$QUORATE_SYNC" = yes ] || set -- -c synchronous_commit=off -c wal_writer_delay=10s
+{AS_POSTGRES} /usr/lib/postgresql/*/bin/postgres -D /etc/postgresql/*/main "$@" &
+# On SIGTERM the server would wait for its clients to leave.
+trap 'kill -INT $!; wait' TERM
+wait
+"""
+
+
+class Postgresql(GuestService):
+    """Each entry is a row, in a transaction of its own."""
+
+    kind, packages = "postgresql", ("postgresql",)
+    files = {"/etc/postgresql/lab.conf": CONFIGURATION}
+    setup, start = SETUP, START
+    errors = (psycopg.Error,)
+
+    @cached_property
+    def _database(self) -> psycopg.Connection[tuple[str]]:
+        seconds = math.ceil(self.timeout_s)
+        connection = psycopg.Connection[tuple[str]].connect(
+            # Stated in full, so that no PG… variable of the user leads to another server.
+            f"host={self.address} hostaddr={self.address} port=5432 dbname=postgres user={USER}",
+            options="",
+            sslmode="disable",
+            gssencmode="disable",
+            autocommit=True,
+            connect_timeout=seconds,
+            keepalives_idle=seconds,
+            keepalives_interval=seconds,
+            tcp_user_timeout=seconds * 1000,
+        )
+        self.cleanup.callback(connection.close)
+        return connection
+
+    def read(self) -> None:
+        """Select a row."""
+        expect(self._database.execute("SELECT words FROM greeting").fetchall(), [(GREETING,)])
+
+    def write(self, entry: str) -> None:
+        """Insert a row and commit it."""
+        self._database.execute("INSERT INTO ledger (entry) VALUES (%s)", [entry])
+
+    def read_all(self) -> list[str]:
+        """Select all rows."""
+        return [row[0] for row in self._database.execute("SELECT entry FROM ledger ORDER BY id")]

@@ -1,0 +1,105 @@
+"""The real servers of a guest's image on loopback, each in namespaces of its own. Needs root.
+
+Nothing is installed on this machine. `--profile debian-12` takes the servers of that release.
+"""
+
+import ctypes
+import os
+import runpy
+import shutil
+import subprocess
+from contextlib import ExitStack, closing
+from datetime import timedelta
+from ipaddress import IPv4Address
+
+import psutil
+import pytest
+from quorate.lab.capsule import CLONE_NEWNET, _move_to
+from quorate.lab.images import debian, image, servers
+from quorate.paths import CHECKOUT
+from quorate.plan.load import load
+from quorate.pytest_plugin.settings import settings
+from quorate.services.catalogue import PACKAGED, clients_of, packaged_in
+from quorate.services.connection import RefusedError
+from quorate.waiting import wait_for
+
+INIT = """
+busybox mount -t tmpfs -o mode=755 run /run
+busybox hostname web
+echo 127.0.0.1 localhost web > /run/hosts
+busybox syslogd -l 5 -O /dev/stderr
+for server in /etc/services.d/$1.*; do $server & servers="$servers $!"; done
+read -r _
+kill $servers
+wait
+"""
+
+
+class Server:
+    """One service, started and stopped as by a guest's init."""
+
+    def __init__(self, root, guest):
+        self.root, self.guest = root, guest
+        [self.kind] = guest.services
+
+    def start(self, sync="yes"):
+        """Start it, and wait until it answers."""
+        apart = (*debian.OWN_NAMESPACES, "--ipc", "--uts", f"--root={self.root}")
+        shell = ("env", "-i", servers.PATH, f"QUORATE_SYNC={sync}", "sh", "-c", INIT, "sh")
+        self.process = subprocess.Popen([*apart, *shell, self.kind], stdin=subprocess.PIPE)
+        wait_for("it answers", self._problem, lambda seen: not seen, within=timedelta(seconds=40))
+
+    def stop(self):
+        """Send SIGTERM, and wait until it has ended."""
+        self.process.communicate(timeout=30)
+
+    def kill(self):
+        """Kill all its processes at once."""
+        if self.process.poll() is None:
+            for init in psutil.Process(self.process.pid).children():
+                init.kill()
+            self.stop()
+
+    def client(self):
+        """Return a new client, for a `with` statement."""
+        return closing(*clients_of(self.guest))
+
+    def _problem(self):
+        try:
+            with self.client() as client:
+                return client.read()
+        except RefusedError as error:
+            return error
+
+
+@pytest.fixture(scope="session")
+def root_of(plan, pytestconfig, tmp_path_factory):
+    """Return the root folder with a service: that of the profile `services`, or of the example."""
+    example = runpy.run_path(str(CHECKOUT / "examples/own-service/conftest.py"))["Etcd"]
+    shipped = packaged_in(load(profiles=["services"]))
+    folder = tmp_path_factory.mktemp("roots")
+
+    def root(kind):
+        name, services = ("shipped", shipped) if kind in PACKAGED else ("example", [example])
+        if not (folder / name).exists():
+            archive = image.with_packages(settings(pytestconfig).state, plan.release, services)
+            servers.configure(archive, services, folder / "new")
+            (folder / "new").rename(folder / name)
+        return folder / name
+
+    yield root
+    shutil.rmtree(folder)
+
+
+@pytest.fixture
+def server(kind, root_of, plan):
+    """The running server of `kind`. The test is in a network that has nothing but loopback."""
+    local = {"address": IPv4Address("127.0.0.1"), "services": (kind,)}
+    server = Server(root_of(kind), plan.guests["web"].model_copy(update=local))
+    with ExitStack() as undo:
+        undo.callback(_move_to, os.open("/proc/thread-self/ns/net", os.O_RDONLY))
+        assert ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, "run this as root"
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        undo.callback(server.kill)
+        server.start()
+        yield server
