@@ -39,7 +39,7 @@ class GuestService(ABC):
     files: ClassVar[Mapping[str, str]] = {}
     """Files for the guest's image, by their absolute paths."""
     setup: ClassVar[str] = ""
-    """A script for `sh -e` that runs once in the image, after that, with no network but loopback."""
+    """A script for `sh -e` that runs once in the image, with no network but loopback."""
     start: ClassVar[str | tuple[str, ...]]
     """A script for `sh -e` that runs the server in the foreground until SIGTERM, or one for each of
     several servers. `$QUORATE_SYNC` is `no` if the plan's `guest_disk.servers_sync` is false."""
