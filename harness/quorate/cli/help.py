@@ -12,7 +12,7 @@ GROUPS = {
     "Check your own cluster (no lab, no root)": ("check", "collect", "rules", "fence-peer"),
     "Run tests in the lab": ("doctor", "init", "test", "gate", "night"),
     "Read the results": ("list", "report", "compare", "judge", "accept"),
-    "Use the lab by hand": ("up", "status", "ssh", "fault", "thaw", "down"),
+    "Use the lab by hand": ("up", "status", "ssh", "console", "fault", "thaw", "down"),
 }
 EXAMPLES = (
     "check cluster/ --page check.html",
@@ -33,6 +33,7 @@ EXAMPLES = (
     "up --profile debian-12",
     "status",
     "ssh alpha crm_mon -1",
+    "console web",
     "fault list",
     "fault inject power-off alpha",
     "fault lift --all",

@@ -15,6 +15,7 @@ MODULES = (
     "site_commands",
     "rules_command",
     "change_commands",
+    "console_command",
     "fault_commands",
     "lab_commands",
     "night_commands",
