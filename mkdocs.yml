@@ -23,6 +23,7 @@ nav:
   - Your own cluster:
       - check.md
       - findings.md
+      - migration.md
       - existing-cluster.md
   - Tests in the lab:
       - suites.md

@@ -1,0 +1,105 @@
+"""The script of docs/migration.md, on files. suites/migration runs it on devices and over SSH."""
+
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+from quorate.suites.migration import manual
+
+MIB = 2**20
+DATA = b"a" * MIB + bytes(MIB) + b"c" * MIB
+OLD = b"x" * 4 * MIB
+SOURCE, TARGET = Path("old disk"), Path("new disk")
+OVERLAY = """qemu-img create -f qcow2 -F raw -b "$PWD/old disk" overlay
+qemu-io -c 'write -z 0 1M' -c 'write -P 98 1M 1M' overlay"""
+
+
+@pytest.fixture(autouse=True)
+def disks(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("QUORATE_DISK_STATE", str(tmp_path / "state"))
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    monkeypatch.setenv("PATH", f"{os.environ['PATH']}:/usr/sbin:/sbin")
+    SOURCE.write_bytes(DATA)
+    TARGET.write_bytes(OLD)
+
+
+def shell(script):
+    subprocess.run(["sh", "-ec", script], check=True, capture_output=True)
+
+
+def disk(*words):
+    command = ["bash", manual.SCRIPT, *words]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
+def refusal(*words):
+    before = SOURCE.read_bytes(), TARGET.read_bytes()
+    done = disk(*words)
+    assert (done.returncode, done.stderr.count("\n")) == (2, 1), done.stderr
+    assert (SOURCE.read_bytes(), TARGET.read_bytes()) == before
+    return done.stderr
+
+
+@pytest.mark.parametrize("form", ["raw", "qcow2", "vmdk"])
+def test_a_copy_has_the_data_and_the_holes_of_its_source(form):
+    shell(f"qemu-img convert -O {form} 'old disk' image")
+    before = Path("image").read_bytes()
+    assert disk("copy", "image", form, TARGET).returncode == 0
+    assert TARGET.read_bytes() == DATA + OLD[len(DATA) :]
+    assert Path("image").read_bytes() == before
+
+
+@pytest.mark.parametrize(
+    ("before", "source", "form", "reason"),
+    [
+        (f"truncate -s {len(DATA) - 1} 'new disk'", SOURCE, "raw", "is too small"),
+        ("qemu-img create -f qcow2 image 1G", "image", "qcow2", "is too small"),
+        ("mke2fs -F 'new disk'", SOURCE, "raw", "holds data (ext2)"),
+        ("echo , | sfdisk 'new disk'", SOURCE, "raw", "holds data (dos)"),
+        ("qemu-img create -f qcow2 image 1M", "image", "raw", "give qcow2"),
+        ("ln -s 'new disk' link", "link", "raw", "the source itself"),
+        ("", SOURCE, "qcow2", "is no qcow2 image"),
+        ("", "missing", "raw", "no disk and no file"),
+    ],
+)
+def test_a_mistake_is_refused_before_anything_is_written(before, source, form, reason):
+    shell(before)
+    assert reason in refusal("copy", source, form, TARGET)
+
+
+@pytest.mark.parametrize(("file", "mode"), [(TARGET, "rb"), (SOURCE, "r+b")])
+def test_a_disk_in_use_is_refused(file, mode):
+    with file.open(mode):
+        reason = refusal("copy", SOURCE, "raw", TARGET)
+    assert f"{file} is in use by process {os.getpid()}" in reason
+
+
+def test_catch_up_adds_the_overlay_once_and_leaves_the_source():
+    shell(OVERLAY)
+    before = Path("overlay").read_bytes()
+    assert "no untouched copy" in refusal("catch-up", "overlay", TARGET)
+    with SOURCE.open("rb"):  # as QEMU holds the base of an overlay
+        assert disk("copy", SOURCE.absolute(), "raw", TARGET).returncode == 0
+    assert disk("catch-up", "overlay", TARGET).returncode == 0
+    assert TARGET.read_bytes() == bytes(MIB) + b"b" * MIB + b"c" * MIB + b"x" * MIB
+    assert (SOURCE.read_bytes(), Path("overlay").read_bytes()) == (DATA, before)
+    assert "no untouched copy" in refusal("catch-up", "overlay", TARGET)
+
+
+def test_catch_up_refuses_a_copy_that_was_written_to():
+    shell(OVERLAY)
+    assert disk("copy", SOURCE.absolute(), "raw", TARGET).returncode == 0
+    TARGET.write_bytes(OLD)
+    assert "no untouched copy" in refusal("catch-up", "overlay", TARGET)
+
+
+def test_adapt_refuses_a_folder_that_is_no_debian():
+    assert "virt-v2v" in refusal("adapt", ".")
+
+
+def test_the_suite_runs_each_step_of_the_manual():
+    suite = "".join(file.read_text("utf-8") for file in manual.SCRIPT.parent.glob("*.py"))
+    assert manual.steps()
+    assert [heading for heading in manual.steps() if f'"{heading}"' not in suite] == []
