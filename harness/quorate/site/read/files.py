@@ -108,6 +108,8 @@ class Files:
         text = decode(head)
         if name.endswith((".j2", ".erb", ".epp", ".pp")) or kinds.MANIFEST.search(text):
             self.skip(name, "a template or a manifest; check the files that are made from it")
+        elif _has_holes(name, text):
+            self.damaged.append(f"{name}: it has zero bytes in its text; copy it again")
         elif "\0" in text or (len(head) == HEAD and not _is_promising(name, text)):
             self.pass_over(name, text)
         elif len(data := head + stream.read(LARGEST)) > LARGEST:
@@ -124,7 +126,7 @@ class Files:
             self.sources += found.sources
             self.other_lines[name] = found.others
             self._size += len(text)
-        elif found.has_status:
+        elif found.has_status and not kinds.by_name(name, kinds.EXPECTED):
             self.skip(name, "a status, not the configuration; type `pcs cluster cib > cib.xml`")
         else:
             self.pass_over(name, text)
@@ -148,6 +150,12 @@ class Files:
             path = Path(name)
             if not (path.parent in with_cib and re.fullmatch(OF_REPORT, path.name)):
                 self.damaged.append(message)
+
+
+def _has_holes(name: str, head: str) -> bool:
+    """Return whether it is a configuration with zeros in a few places, and no binary file."""
+    text, holes = re.subn("\0+", "", head)
+    return 0 < holes < 4 and bool(paste.split(name, text).sources)
 
 
 def _is_promising(name: str, head: str) -> bool:
@@ -176,12 +184,18 @@ def _folder(found: Files, path: Path) -> None:
     for folder, below, names in os.walk(path, onerror=lambda e: found.damaged.append(str(e))):
         below[:] = sorted(name for name in below if not name.startswith("."))
         for file in (Path(folder, name) for name in sorted(names)):
-            aside = ASIDE.search(str(file.relative_to(path))) and not ARCHIVE.search(file.name)
+            aside = ASIDE.search(str(file.relative_to(path))) and not _is_only_packed(file)
             is_lost = not os.path.exists(file) and kinds.by_name(file.name, kinds.EXPECTED)  # noqa: PTH110
             if aside or not (os.path.isfile(file) or is_lost):  # noqa: PTH113
                 found.skip(str(file))
             else:
                 _file(found, file)
+
+
+def _is_only_packed(file: Path) -> bool:
+    """Return whether it is an archive, or a packed configuration that is no backup."""
+    is_packed = file.suffix in PACKED and file.stem in ("cib.xml", "corosync.conf")
+    return bool(ARCHIVE.search(file.name)) or (is_packed and not file.with_suffix("").exists())
 
 
 def _file(found: Files, file: Path) -> None:

@@ -62,7 +62,9 @@ def calls(text: str) -> list[Call]:
 
 def _parsed(text: str, line: int = 1) -> list[Block]:
     moved = (replace(one, line=one.line + line - 1) for one in commands(text))
-    return _blocks(deque(part for one in moved for part in _keywords_apart(one)), "", 0)
+    waiting = deque(part for one in moved for part in _keywords_apart(one))
+    words = {one.words[0] for one in waiting}  # an `if` without any `fi` begins a sentence
+    return _blocks(waiting, {word: end for word, end in ENDS.items() if end in words}, "", 0)
 
 
 def _keywords_apart(command: Command) -> Iterator[Command]:
@@ -78,13 +80,12 @@ def _keywords_apart(command: Command) -> Iterator[Command]:
         yield replace(command, words=words)
 
 
-def _blocks(waiting: deque[Command], end: str, depth: int) -> list[Block]:
+def _blocks(waiting: deque[Command], ends: dict[str, str], end: str, depth: int) -> list[Block]:
     found: list[Block] = []
     _limit(depth)
     while waiting and (head := waiting.popleft()).words[0] != end:
         word = head.words[0]
-        opens = word in ENDS and any(one.words[0] == ENDS[word] for one in waiting)
-        body = _blocks(waiting, ENDS[word], depth + 1) if opens else []
+        body = _blocks(waiting, ends, ends[word], depth + 1) if word in ends else []
         if word == "{" and found and found[-1].head.words[0] == "function":
             found[-1].body.extend(body)
         else:
