@@ -78,6 +78,9 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
         "(pacemaker#3102), so DRBD's promotion score is lost and the replica is demoted",
         "maintenance mode before an upgrade or restart of the daemons",
         subject=rf"unaffected {guest}(\..+)?",
+        evidence=rf"Actions: \w+ +drbd-{guest}:\d+ +\( *Promoted",
+        lengthens="restart",
+        most=objectives.lost_daemon.hit.limits.writes.longest_s,
     )
 
     with inject(KilledProcess(host, "pacemaker-attrd")):

@@ -46,12 +46,19 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     probe.require(objectives.unaffected)
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.unaffected)
+    why = "VirtualDomain's monitor waits for libvirt, though the guest's process runs"
+    evidence = rf"Result of monitor operation for {guest} on {host}: (?i:timed out)"
     cluster.known_gap(
-        "limit I8",
-        "VirtualDomain's monitor waits for libvirt, though the guest's process runs",
-        "a longer time-out of the monitor; crm_resource --cleanup",
-        subject=rf"unaffected {guest}(\..+)?|(fail-count-)?{guest}[_#]monitor.*",
+        "limit",
+        why,
+        "a longer timeout of the monitor",
+        subject=rf"unaffected {guest}(\..+)?",
+        evidence=evidence,
+        lengthens="restart",
+        most=objectives.lost_daemon.hit.limits.writes.longest_s,
     )
+    failure = rf"(fail-count-)?{guest}[_#]monitor.*"
+    cluster.known_gap("I8", why, "crm_resource --cleanup", subject=failure, evidence=evidence)
 
     with inject(StoppedProcess(host, "libvirtd")):
         cluster.holds(runs_on(guest, host) & nobody_fenced_but(), throughout=timed_out)
@@ -74,7 +81,9 @@ def test_guest_moves_though_libvirt_is_gone(cluster, guest, probe, bystander, in
         alarms="failed_agent",
         on=[host],
     )
-    cluster.allow_fencing(host, "a stop that fails ends with the fencing of the node")
+    cluster.allow_fencing(
+        host, "a stop that fails ends with the fencing of the node", when="a stop fails"
+    )
 
     with inject(StoppedService(host, "libvirtd")), inject(Move(guest, peer, source=host)):
         cluster.wait_until(runs_on(guest, peer))

@@ -24,6 +24,8 @@ def test_paused_guest_is_noticed(cluster, guest, probe, bystander, inject, objec
         "VirtualDomain takes a paused guest for a running one",
         "monitor_scripts of VirtualDomain with a check of the guest's service",
         subject=rf"guest_crash\.hit {guest}(\..+)?",
+        lengthens="fault",
+        most=limits.writes.longest_s + 3 * MARGIN.total_seconds(),
     )
 
     with inject(PausedGuest(host, guest)):

@@ -18,7 +18,9 @@ def test_no_write_is_lost_when_the_survivor_loses_power_in_the_middle_of_a_failo
     """
     host, survivor = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     trigger: Trigger = {"promoted": promoted, "started": started}[moment](guest, survivor)
-    cluster.allow_fencing(survivor, "nobody can confirm its loss before the quorum is back")
+    cluster.allow_fencing(
+        survivor, "nobody can confirm its loss before the quorum is back", when="quorum returns"
+    )
 
     with inject(PowerOff(host)), inject(PowerOff(survivor), when=trigger):
         cluster.holds(nobody_fenced_but(host, survivor))

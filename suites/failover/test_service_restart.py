@@ -1,7 +1,7 @@
 """An unattended upgrade restarts the cluster's services under the guests (f20)."""
 
 import pytest
-from quorate import RestartedService, nobody_fenced_but, stopped_on
+from quorate import Condition, RestartedService, nobody_fenced_but, stopped_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.process]
 
@@ -15,18 +15,33 @@ def test_guest_moves_when_corosync_is_restarted_on_its_node(
 ):
     """Given a guest on a data node,
     when Corosync is restarted there, and Pacemaker with it,
-    then the guest stops in order and serves again in the time of a planned move, no acknowledged
-    write is lost, the other guest is not disturbed, nobody is fenced, and the node rejoins. If the
-    node is back before the guest has started, the guest is late, and may start on either node.
+    then the guest stops in order and serves on the other data node in the time of a planned move,
+    no acknowledged write is lost, the other guest is not disturbed, nobody is fenced, and the node
+    rejoins. If the node is back before the guest has started, the guest is late or does not move.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.planned_move.hit)
     bystander.require(objectives.planned_move.bystander)
+    peer = cluster.peer_of(host)
+    moved = Condition(f"{guest} has moved to {peer}", lambda s: peer.name in s.running(guest.name))
+    back = rf"State transition S_PENDING -> |probe operation for \S+ on {host}\b"
+    remedy = "put the node into standby before an upgrade, and let its guests move first"
+    cluster.known_gap(
+        "expected",
+        "a stopped guest has no stickiness, so it starts on its old node if that is back in time",
+        remedy,
+        subject=f"did not hold: {moved.sentence}",
+        evidence=back,
+        lengthens="start",
+        strict=False,
+    )
     cluster.known_gap(
         "limit.reads limit.writes",
         "Pacemaker starts no guest until it has probed a node that has returned",
-        "put the node into standby before an upgrade, and let its guests move first",
+        remedy,
         subject=rf"planned_move\.hit {guest}(\..+)?",
+        evidence=back,
+        lengthens="start",
         most=objectives.planned_move.hit.limits.writes.longest_s + PROBES_S,
         strict=False,
     )
@@ -34,4 +49,5 @@ def test_guest_moves_when_corosync_is_restarted_on_its_node(
     with inject(RestartedService(host, "corosync")):
         cluster.wait_until(stopped_on(guest, host))
         probe.wait_until_answered()
+        cluster.check(moved)
         cluster.wait_until(nobody_fenced_but())

@@ -75,7 +75,19 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         "a node that goes on after a freeze deletes the transient attributes of all others",
         "a fence device that acts at once",
         subject=rf"fence_retry\.\S+ \S+|(?!{guest}$)\w+",
+        evidence=rf"Actions: \w+ +drbd-(?!{guest}:)\S+ +\( *Promoted",
+        lengthens="restart",
         most=MOST_S,
+        strict=False,
+    )
+    cluster.known_gap(
+        "limit.reads limit.writes",
+        "a node that goes on after a freeze is fenced all the same, so clients wait twice",
+        "a fence device that acts at once",
+        subject=r"fence_retry\.hit \S+|fence_retry\.bystander \S+\.\S+",
+        lengthens="fencing",
+        most=MOST_S,
+        strict=False,
     )
     delay_s = timers(cluster).slow_fencing_s
 
@@ -134,6 +146,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
         '("We were allegedly just fenced")',
         "a fence agent that confirms as soon as the power is off; systemctl start pacemaker",
         subject=rf"not in \d+ s: {host} is online.*",
+        evidence="We were allegedly just fenced",
     )
     if confirmation_s > objectives.fence_retry.bystander.limits.writes.longest_s:
         cluster.known_gap(
@@ -142,6 +155,8 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
             "or the peer is back",
             "a fence agent that confirms as soon as the power is off",
             subject=r"fence_retry\.bystander \S+",
+            evidence=rf"^pacemaker-fenced: .* targeting {host}\b",
+            lengthens="fencing",
             most=confirmation_s,
         )
 

@@ -1,6 +1,7 @@
 """The data nodes do not hear each other, and both hear the arbitrator: links are not transitive."""
 
 from contextlib import ExitStack
+from datetime import timedelta
 
 import pytest
 from quorate import Condition, DroppedTraffic, every, runs_on
@@ -38,6 +39,8 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
         "Corosync forms one membership after the other while the arbitrator hears both sides, and"
         " Pacemaker fences only when one of them lasts",
         "switch one of the data nodes off",
+        evidence=r"^corosync: +\[TOTEM \]",
+        lengthens="fencing",
         most=LONGEST_S,
         strict=False,
     )
@@ -52,7 +55,8 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
     with ExitStack() as deaf:
         for node, peer in [(one, other), (other, one)][:ways]:
             deaf.enter_context(inject(DroppedTraffic(node, way="in", peer=peer)))
-        cluster.wait_until(one_survivor(one, other, guests))
+        within = max(cluster.target.timings.patience, timedelta(seconds=LONGEST_S))
+        cluster.wait_until(one_survivor(one, other, guests), within=within)
         for client in clients.values():
             client.wait_until_answered()
         cluster.holds(at_most_one_fenced())

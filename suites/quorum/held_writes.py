@@ -30,9 +30,13 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
     expect("", alarms="hung_task", on=consoles)
     expect(NO_DEVICE, alarms="failed_fencing")
     for node in nodes:
-        cluster.allow_fencing(node, WHY)
+        cluster.allow_fencing(node, WHY, when="a stop fails")
+    guests = "|".join(cluster.target.plan.guests)
     cluster.known_gap(
         "I4.stayed",
         WHY,
         "no-quorum-policy=suicide with a watchdog; no write is acknowledged meanwhile",
+        evidence=rf"^pacemaker-controld: .* stop operation (for )?({guests})[ _]",
+        lengthens="stop",
+        most=(cluster.target.timings.rejoin_patience + LOST).total_seconds(),
     )

@@ -37,7 +37,9 @@ def test_newest_data_wins_after_a_blackout(cluster, guest, clients, inject, firs
     stale = cluster.host_of(guest)
     newest = cluster.peer_of(stale)
     cluster.allow_fencing(
-        stale, "Pacemaker fences nodes that it has not seen since its own start (startup-fencing)"
+        stale,
+        "Pacemaker fences nodes that it has not seen since its own start (startup-fencing)",
+        when="quorum returns",
     )
 
     with ExitStack() as late, ExitStack() as early:

@@ -17,7 +17,11 @@ def test_last_node_runs_nothing_without_quorum(cluster, guest, inject):
     host = cluster.host_of(guest)
     last = cluster.peer_of(host)
     expect_failed_stop(cluster, last)
-    cluster.allow_fencing(host, "nobody could confirm its loss of power before the quorum is back")
+    cluster.allow_fencing(
+        host,
+        "nobody could confirm its loss of power before the quorum is back",
+        when="quorum returns",
+    )
 
     with inject(PowerOff(cluster.arbitrator)):
         cluster.wait_until(fenced(cluster.arbitrator))

@@ -47,6 +47,8 @@ def test_guest_waits_for_the_stalled_disk_of_its_primary(
         "DRBD waits for its own disk without a limit, and no monitor of Pacemaker writes",
         "DRBD's disk-timeout, whose risks drbd.conf(5) describes, or a monitor that writes",
         subject=rf"stalled_disk\.hit {guest}\..+",
+        lengthens="fault",
+        most=STALL.total_seconds() + objectives.stalled_disk.hit.limits.writes.longest_s,
     )
 
     with inject(StalledReplica(host, guest)):

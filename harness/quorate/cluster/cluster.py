@@ -17,10 +17,13 @@ from quorate.record.events import (
     ConditionMet,
     DomainChange,
     ExpectedError,
+    Failure,
     FencingAllowed,
     KnownGap,
 )
+from quorate.record.events.trial import Lengthened, Occasion
 from quorate.record.expected_lines import Alarm
+from quorate.record.rules.catalogue import RULES
 from quorate.record.timeline import Timeline
 from quorate.target.target import Target
 from quorate.waiting import Timeout, missing, observations, wait_for
@@ -34,8 +37,9 @@ started elsewhere. An emulated cluster needs 9 to 12 s to notice a lost node and
 observers watch for the reaction until the cluster has settled, which is at least 5 s longer."""
 
 
-RULE = re.compile(r"I\d+(\.\w+)?|(limit|unended)(\.\w+)?|expected|no_write|unread")
-"""The name of a rule."""
+GROUPS = {name.partition(".")[0] for name, rule in RULES.items() if rule.explained_by}
+RULE = re.compile(rf"(I\d+|{'|'.join(GROUPS)})(\.\w+)*")
+"""The name of a rule for a broken promise."""
 
 
 class Broken(ClusterError):
@@ -171,6 +175,12 @@ class Cluster:
         if not condition.holds(status):
             self.wait_until(condition)
 
+    def check(self, condition: Condition) -> None:
+        """Check the condition now. If it does not hold, the test goes on, and fails at its end."""
+        if not condition.holds(self._logged_status()):
+            reason = f"did not hold: {condition.sentence}"
+            self.timeline.note(Failure(reason=reason, blame="cluster"))
+
     def expects(
         self,
         pattern: str,
@@ -217,17 +227,23 @@ class Cluster:
         subject: str = "",
         most: float | None = None,
         strict: bool = True,
+        evidence: str = "",
+        lengthens: Lengthened | None = None,
         pattern: str = "",
     ) -> None:
         """State a promise that the stack under test cannot keep in this test.
 
-        `rule` names the findings that belong to it, as `report/sentences.py` lists them:
+        `rule` names the findings that belong to it, as `record/rules/` lists them:
         `I8.failure`, or `I8` for all of I8; several are separated by spaces. `subject` is a regular
         expression for the whole name of the guest, store or action, and may begin with the name of
         the objective. `most` is the largest value. Such a finding is reported as a known gap, and
         does not fail the test. If the cluster returns without one, the test fails: the gap has
         closed. For a race that the stack loses only in some runs, give `strict=False`. A second
         copy of a guest, a second primary and a lost write are never known gaps.
+        `evidence` is a regular expression for the journal lines that show the cause: without such
+        a line there is no gap. `lengthens` names the phase that the cause lengthens: only that time
+        is taken off, and all limits stand. docs/verdicts.md explains the phases.
+
         `why` is the fact of the stack behind it, `remedy` what a person can do about it.
 
         Deprecated: `pattern`, or a first argument that names no rule, is searched in the sentence
@@ -251,26 +267,30 @@ class Cluster:
             message = f"known_gap({pattern!r}): name a rule, as I8.failure, instead of a pattern"
             warnings.warn(message, OldName, stacklevel=2)
         re.compile(pattern or subject)
+        re.compile(evidence)
         gap = KnownGap(
             rule=rule,
             subject=subject,
             most=most,
             strict=strict,
+            evidence=evidence,
+            lengthens=lengthens,
             pattern=pattern,
             why=why,
             remedy=remedy,
         )
         self.timeline.note(gap)
 
-    def allow_fencing(self, node: NodePlan, why: str) -> None:
+    def allow_fencing(self, node: NodePlan, why: str, *, when: Occasion | None = None) -> None:
         """Allow that a node is fenced once in this test, though no fault hits it.
 
-        `why` is the fact of the stack that makes it right.
+        `why` is the fact of the stack that makes it right. With `when` it is allowed only in the
+        minute after the "quorum returns", or when "a stop fails" on that node.
 
         Example:
             cluster.allow_fencing(last, "its guest cannot be stopped while DRBD holds its writes")
         """
-        self.timeline.note(FencingAllowed(node=node.name, why=why))
+        self.timeline.note(FencingAllowed(node=node.name, why=why, when=when))
 
     def _logged_status(self) -> ClusterStatus:
         """Take a snapshot, and log what has changed since the last look."""

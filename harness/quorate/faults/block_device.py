@@ -10,6 +10,7 @@ from quorate.faults.fault import NodeFault
 from quorate.plan.plan import GuestPlan, Plan
 from quorate.plan.references import Guest, Name
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 
 SUSPEND = "dmsetup suspend --noflush --nolockfs $device"
@@ -95,6 +96,9 @@ test -e {KEPT} || exit 0
 {{ {SWAP}; }} < {KEPT} || exit
 ! {{ {DETACHED}; }} || drbdadm attach $guest || exit
 rm {KEPT}"""
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(guest=self.guest.name)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         failed = r"(-> Failed |Failed -> |error=|(?i:\b(IO error|IO failed|local|disk)\b))"

@@ -11,6 +11,7 @@ from pydantic.dataclasses import dataclass
 from quorate.plan.plan import NodePlan, Plan
 from quorate.plan.references import Node
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.shell import DEFAULT_DEADLINE, Unreachable
 from quorate.target.target import Needs, Target
@@ -61,6 +62,9 @@ class Fault(Protocol):
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         """Return the error lines that follow from the fault, from its injection on."""
+
+    def effects(self, plan: Plan) -> Effects:
+        """Return what the fault can cause. The judge excuses nothing else."""
 
     def inject(self, target: Target) -> None:
         """Inject the fault."""
@@ -113,6 +117,10 @@ class ShellFault:
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         return ()
+
+    def effects(self, plan: Plan) -> Effects:
+        severe = self.disturbs_guests or self.fencing_allowed
+        return Effects(leave=tuple(node.name for node in self.victims if severe))
 
     def place(self, plan: Plan) -> NodePlan:
         """Return the node on which the commands run."""

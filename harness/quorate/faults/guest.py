@@ -13,6 +13,7 @@ from quorate.faults.process import KILLED, MARK
 from quorate.plan.plan import GuestPlan, NodePlan, Plan
 from quorate.plan.references import Guest
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.target.target import Target
 from quorate.waiting import Timeout, wait_for
 
@@ -34,7 +35,18 @@ REPORTS = {
 
 
 @dataclass(frozen=True)
-class KilledGuest(NodeFault):
+class GuestFault(NodeFault):
+    """A fault that disturbs one guest, and nothing else on its node."""
+
+    guest: Guest
+    """It runs on the node."""
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(guest=self.guest.name)
+
+
+@dataclass(frozen=True)
+class KilledGuest(GuestFault):
     """The QEMU process of a guest is killed (SIGKILL). The failure is cleaned up at the end.
 
     Example:
@@ -42,8 +54,6 @@ class KilledGuest(NodeFault):
             probe.wait_until_answered()
     """
 
-    guest: Guest
-    """It runs on the node."""
     _: KW_ONLY
     kind: Literal["killed_guest"] = "killed_guest"
 
@@ -66,7 +76,7 @@ class KilledGuest(NodeFault):
 
 
 @dataclass(frozen=True)
-class PausedGuest(NodeFault):
+class PausedGuest(GuestFault):
     """A person pauses a guest with libvirt, behind Pacemaker's back.
 
     Example:
@@ -74,8 +84,6 @@ class PausedGuest(NodeFault):
             probe.wait_while_asking(timedelta(minutes=2))
     """
 
-    guest: Guest
-    """It runs on the node."""
     _: KW_ONLY
     kind: Literal["paused_guest"] = "paused_guest"
 
@@ -87,7 +95,7 @@ class PausedGuest(NodeFault):
 
 
 @dataclass(frozen=True)
-class PanickedGuest(NodeFault):
+class PanickedGuest(GuestFault):
     """The kernel of a guest panics, because its processor gets an interrupt without a reason.
 
     The guest's kernel must have the parameter `unknown_nmi_panic`
@@ -98,8 +106,6 @@ class PanickedGuest(NodeFault):
             probe.wait_until_answered()
     """
 
-    guest: Guest
-    """It runs on the node."""
     _: KW_ONLY
     kind: Literal["panicked_guest"] = "panicked_guest"
 
@@ -117,7 +123,7 @@ sleep 1; {VIRSH} inject-nmi $guest"""
 
 
 @dataclass(frozen=True)
-class GuestStress(NodeFault):
+class GuestStress(GuestFault):
     """A program inside a guest uses up the guest's memory, its processor or its disk.
 
     Example:
@@ -125,8 +131,6 @@ class GuestStress(NodeFault):
             cluster.holds(nobody_fenced_but() & runs_on(guest, host))
     """
 
-    guest: Guest
-    """It runs on the node."""
     resource: Literal["memory", "processor", "disk"]
     _: KW_ONLY
     kind: Literal["guest_stress"] = "guest_stress"

@@ -19,6 +19,7 @@ from quorate.faults.process import refused_promotion
 from quorate.faults.stress import BUSY
 from quorate.plan.plan import Plan
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.target import Capability, Needs, Target
 from quorate.waiting import Timeout
@@ -42,6 +43,9 @@ class HangingNode(NodeFault):
     needs = Needs({Capability.POWER})
     blinds = True
     fencing_allowed = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=(self.node.name,), power="may be cut")
 
     def bites(self, target: Target) -> bool:
         return succeeds(target, self.node, self.BITES, silent=True, deadline=ANSWER)

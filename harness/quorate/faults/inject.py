@@ -9,6 +9,7 @@ from quorate.errors import Invalid
 from quorate.faults.expiry import Expiry
 from quorate.faults.fault import Fault, as_json
 from quorate.faults.trigger import Trigger
+from quorate.plan.plan import Plan
 from quorate.record.events import FaultInjecting, FaultStep, PowerChange, Step, Triggered
 from quorate.record.power import POWER_LOST
 from quorate.record.timeline import Timeline
@@ -85,7 +86,7 @@ class Injector:
         """Inject the fault, at its trigger if it has one, and return when that began."""
         aimed_s = self._await(when) if when else 0.0
         begin_s = lab_time.now_s()
-        self._timeline.note(_injecting(fault, name))
+        self._timeline.note(_injecting(fault, name, self._target.plan))
         if hasattr(fault, "expects"):  # a fault written for version 0.1.0 states no lines
             for line in fault.expects(self._target.plan):
                 self._timeline.note(line.model_copy(update={"fault": name}))
@@ -154,7 +155,8 @@ class _Undo:
         self._timeline.note(FaultStep(fault=self._name, step=step))
 
 
-def _injecting(fault: Fault, name: str) -> FaultInjecting:
+def _injecting(fault: Fault, name: str, plan: Plan) -> FaultInjecting:
+    """A fault written for version 0.2.0 or earlier states no effects."""
     return FaultInjecting(
         fault=name,
         victims=tuple(node.name for node in fault.victims),
@@ -162,5 +164,6 @@ def _injecting(fault: Fault, name: str) -> FaultInjecting:
         disturbs_guests=fault.disturbs_guests,
         ends_with_boot=fault.ends_with_boot,
         blinds=fault.blinds,
+        effects=fault.effects(plan) if hasattr(fault, "effects") else None,
         form=as_json(fault),
     )

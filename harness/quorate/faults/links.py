@@ -1,5 +1,6 @@
 """Faults of a node's links: without a carrier, or slow."""
 
+from collections.abc import Iterable
 from dataclasses import KW_ONLY
 from typing import Annotated, Any, Literal
 
@@ -7,8 +8,9 @@ from pydantic import Field
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
-from quorate.plan.plan import NETWORKS, RINGS, Plan
+from quorate.plan.plan import NETWORKS, RING_PORTS, RINGS, NodePlan, Plan
 from quorate.plan.references import Network
+from quorate.record.events.effects import Effects
 from quorate.target.target import Capability, Needs, Target
 
 PING_BYTES = 1400
@@ -37,6 +39,9 @@ class CarrierLoss(NodeFault):
     @property
     def name(self) -> str:
         return f"carrier loss of {self.node} on {' and '.join(self.networks)}"
+
+    def effects(self, plan: Plan) -> Effects:
+        return of_links(self.victims, self.networks)
 
     def inject(self, target: Target) -> None:
         self._set(target, up=False)
@@ -101,6 +106,11 @@ done"""
         limited = f"limited to {self.rate_kbit} kbit/s" if self.rate_kbit else ""
         return f"packets of {self.node} {' and '.join(filter(None, (delayed, limited)))} on {where}"
 
+    def effects(self, plan: Plan) -> Effects:
+        if not self.rate_kbit and self.delay_ms < plan.corosync.token_ms / 2:
+            return Effects(stops_guests=False, fencing="none", lingers=False)
+        return of_links(self.victims, self.networks)
+
     def words(self, plan: Plan) -> dict[str, Any]:
         """The gateway of each network must answer a large packet late."""
         delay = f" delay {self.delay_ms}ms" if self.delay_ms else ""
@@ -119,3 +129,12 @@ done"""
 def card_of(network: str) -> str:
     """Return the name of a node's card on a network."""
     return f"eth{NETWORKS.index(network)}"
+
+
+def of_links(
+    nodes: Iterable[NodePlan], networks: Iterable[str], ports: Iterable[int] = RING_PORTS
+) -> Effects:
+    """Return what a fault of some links can cause. One ring is enough to keep the membership."""
+    if {*RINGS} <= {*networks} and {*RING_PORTS} <= {*ports}:
+        return Effects(leave=tuple(node.name for node in nodes), lingers=False)
+    return Effects(fencing="none", lingers=False)

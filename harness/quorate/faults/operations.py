@@ -12,6 +12,7 @@ from quorate.faults.fault import NodeFault, ShellFault, run_when_reachable, succ
 from quorate.plan.plan import NodePlan, Plan
 from quorate.plan.references import AbsolutePath, Guest, Node
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
@@ -72,6 +73,9 @@ class Move(ShellFault):
     def victims(self) -> tuple[NodePlan, ...]:
         return (self.source,)
 
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(guest=self.guest.name)
+
 
 @dataclass(frozen=True)
 class Standby(NodeFault):
@@ -94,6 +98,9 @@ class Standby(NodeFault):
     starts an election, which keeps the processors of all nodes busy for seconds in emulation."""
 
     ends_with_boot = False
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=())
 
     def place(self, plan: Plan) -> NodePlan:
         return plan.arbitrator

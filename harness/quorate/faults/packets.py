@@ -8,9 +8,10 @@ from pydantic import Field
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
-from quorate.faults.links import card_of
-from quorate.plan.plan import RINGS, NodePlan, Plan
+from quorate.faults.links import card_of, of_links
+from quorate.plan.plan import RING_PORTS, RINGS, NodePlan, Plan
 from quorate.plan.references import Network, Node
+from quorate.record.events.effects import Effects
 
 TABLE = "netdev quorate"
 NOWHERE = "ether daddr set 02:00:00:00:00:00"
@@ -71,6 +72,9 @@ class DroppedTraffic(NodeFault):
         """Two nodes that do not hear each other may fence each other."""
         return (self.node, self.peer) if self.peer else (self.node,)
 
+    def effects(self, plan: Plan) -> Effects:
+        return of_links(self.may_be_fenced, self.networks, self.ports or RING_PORTS)
+
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"rules": "\n".join(self._rules()), "stimulus": self._stimulus(plan)}
 
@@ -127,6 +131,9 @@ end"""
     """Sends a packet that must be lost: the agent may ping only every minute and a half."""
     GONE = PING
     LIFT = DELETE
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=())
 
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"gateway": plan.gateway("lan")}

@@ -10,6 +10,7 @@ from pydantic.dataclasses import dataclass
 from quorate.faults.fault import BOOT_MARK, BOOTED, NodeFault
 from quorate.plan.plan import Plan
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.target.target import Capability, Needs, Target
 from quorate.waiting import wait_until
 
@@ -35,6 +36,9 @@ class PowerOff(NodeFault):
     needs = Needs({Capability.POWER})
     ends_with_boot = False
     fencing_allowed = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=(self.node.name,), power="cut", lingers=False)
 
     def inject(self, target: Target) -> None:
         target.power.power_off(self.node.name)
@@ -69,6 +73,9 @@ class FrozenNode(NodeFault):
 
     needs = Needs({Capability.POWER})
     fencing_allowed = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=(self.node.name,), lingers=False)
 
     def inject(self, target: Target) -> None:
         target.power.pause(self.node.name)
@@ -106,6 +113,9 @@ class Shutdown(NodeFault):
     ends_with_boot = False
     fencing_allowed = True
     bites_in_silence = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=(self.node.name,), power="shut down")
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         pattern = r"^libvirtd: Cannot write data: Broken pipe$"
@@ -145,6 +155,9 @@ class Fencing(NodeFault):
 
     fencing_allowed = True
     bites_in_silence = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=(self.node.name,), fencing="by hand")
 
     def inject(self, target: Target) -> None:
         """Request the fencing, and wait for its result."""

@@ -11,6 +11,7 @@ from quorate.faults.fault import NodeFault
 from quorate.plan.plan import NodePlan, Plan, Role
 from quorate.plan.references import Name
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 
 MARK = "/run/quorate.pid"
@@ -56,6 +57,9 @@ class ProcessFault(NodeFault):
     program: Name
 
     fencing_allowed = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=() if self.program == "libvirtd" else (self.node.name,))
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
         """What the other programs report, and a promotion that fails if the node is fenced."""
@@ -124,6 +128,9 @@ class ServiceFault(NodeFault):
     """What `RestartedService` and `StoppedService` have in common."""
 
     service: Name
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=() if self.service == "libvirtd" else (self.node.name,))
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
         """An orderly stop is no error but for those who need the service all the time."""

@@ -14,6 +14,7 @@ from quorate.faults.fault import NodeFault, run_when_reachable, succeeds
 from quorate.plan.plan import NodePlan, Plan
 from quorate.plan.references import Guest, Node
 from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
@@ -105,6 +106,9 @@ class SplitBrain(NodeFault):
     @property
     def victims(self) -> tuple[NodePlan, ...]:
         return (self.node, self.loser)
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(guest=self.guest.name)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         pattern = rf"^kernel: {drbd(self.guest)}: .*(?i:split.brain|error receiving|meta conn)"

@@ -179,7 +179,10 @@ class Stress(LoadFault):
 
 @dataclass(frozen=True)
 class Pressure(LoadFault):
-    """A program takes a part of a resource. See `limited` for the meaning of each level.
+    """A program takes a part of a resource.
+
+    The level is the memory left in MiB, the number of busy programs, or the MiB that are read from
+    the replicas' disk in a second.
 
     Example:
         for left_mib in (300, 150, 75):

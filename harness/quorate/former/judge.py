@@ -13,13 +13,15 @@ from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import writes_at_stake
 from quorate.judge.doubts.load import lab_load, too_busy
 from quorate.judge.doubts.slowness import slowness
-from quorate.judge.explanation import SURE, explained as _explained
+from quorate.judge.explanation import explained as _explained
 from quorate.judge.judgement import Judgement, Outage, Part, Phase, Verdict
 from quorate.judge.measures import outage, phases
 from quorate.judge.measures.performance import Performance
 from quorate.judge.objectives import measured, missed
 from quorate.record.events import HostLoad
 from quorate.record.finding import Finding
+from quorate.record.rules.catalogue import explained_by
+from quorate.record.rules.rule import By
 from quorate.record.timeline import Record
 from quorate.report.sentences import limit, losses, sentence
 from quorate.report.verdicts import known_gap
@@ -53,7 +55,7 @@ def evidence(finding: Finding) -> str:
 
 def is_sure(finding: Finding) -> bool:
     """Return whether no lack of processors can cause it."""
-    return finding.is_of(*SURE)
+    return By.LAB not in explained_by(finding)
 
 
 def plain(part: Part | Performance | outage.Outage | phases.Phase) -> dict[str, Any]:

@@ -1,51 +1,34 @@
 """Whether a doubt can explain a broken promise.
 
 Missing evidence explains only what rests on it alone. A disturbance explains what lack of time can
-cause, if it began with the disturbance or soon after it, and lasted at most one failover longer.
+cause, if it began with the disturbance or soon after it. It explains as many seconds as it lasted,
+and those of a failover if it caused one. Each rule states what can explain it.
 """
 
 from collections.abc import Iterator, Sequence
+from functools import partial
+from itertools import pairwise
+from math import inf
 
 from quorate.judge import objectives
 from quorate.judge.doubts.slowness import too_slow
-from quorate.judge.measures.outage import Outage
+from quorate.judge.invariants.catalogue import violations
+from quorate.judge.known_gaps import gap_s, needs_journals
 from quorate.record.events import ClusterView, FaultStep, HostLoad
 from quorate.record.finding import Doubt, Finding, Witness
-from quorate.record.power import losses_of_power
+from quorate.record.power import Stretch, losses_of_power
+from quorate.record.rules.catalogue import RULES, explained_by
+from quorate.record.rules.rule import By
 from quorate.record.timeline import Record
 
-SURE = (
-    "I1",
-    "I2",
-    "I5",
-    "I7.copies",
-    "I7.changed",
-    "I7.unequal",
-    "I9.line.data",
-    "limit.lost_writes",
-)
-"""No lack of processors creates a second copy, loses a write or changes a file."""
-DELIBERATE = (
-    "I3.early",
-    "I3.unconfirmed",
-    "I7.setting",
-    "I8.constraint",
-    "I8.failure.setup",
-    "I8.trace",
-    "I10",
-)
-"""What a cluster or a person decides to do, or has set up. Lack of time only delays it."""
 AFTER_S = 20.0
 """Time from a disturbance to its effect. An emulated cluster needs 9 to 12 s to notice a lost node
 and to fence it."""
 FAILOVER_S = 60.0
 """A node that was disturbed may lose the token. That costs its guests one failover, of up to 50 s
 in emulation."""
-DISTURBANCES = ("load", "suspended")
-FINAL = ("I7", "I8")
-"""The state at the end. Its period is that in which it began, and says nothing about its length."""
-IN_PLACE = ("unended", *FINAL)
-"""What can go wrong because a fault is still there at the end."""
+STUTTER_S = 2.0
+"""A guest on a machine that is too slow may stand still for this long, times the slowness."""
 BEFORE_S = 30.0
 """Time from a failure of the lab until the harness reports it."""
 LAST_ANSWER_S = 5.0
@@ -62,10 +45,14 @@ def forbids_pass(doubt: Doubt) -> bool:
 
 def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether one of the doubts can explain what was found."""
-    if _unseen(finding, doubts):
+    if any(doubt.is_of("damaged") for doubt in doubts) or _unseen(finding, doubts):
         return True
-    if finding.is_of("limit") and not finding.is_of(*SURE):
-        return objectives.without(record, finding, lambda outage: _harmless(record, outage, doubts))
+    blind = (part for doubt in doubts for part in doubt.blinds)
+    if needs_journals(record, finding) and any(part.startswith("journals") for part in blind):
+        return True
+    if finding.is_of("limit") and By.LOAD in explained_by(finding):
+        excused = partial(_excused_s, record, finding, doubts)
+        return objectives.met_without(record, finding, excused, slow=True)
     return any(_causes(record, doubt, finding) for doubt in doubts)
 
 
@@ -87,19 +74,69 @@ def _blinds(doubt: Doubt, witness: Witness, finding: Finding) -> bool:
 
 
 def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
+    by = explained_by(finding)
     if doubt.is_of("fault"):
-        nothing = doubt.is_of("fault.none") and not finding.is_of(*SURE)
-        remains = finding.is_of(*IN_PLACE) and _may_remain(record, doubt)
-        return nothing or remains or finding.is_of("expected")
+        remains = By.FAULT_LEFT in by and _may_remain(record, doubt)
+        return remains or By.FAULT_UNPROVED in by or (By.LAB in by and doubt.is_of("fault.none"))
     if doubt.is_of("lab"):
-        return not finding.is_of(*SURE) and _began_s(finding) >= _last_sign_s(record, doubt)
-    if not doubt.is_of(*DISTURBANCES) or finding.is_of(*SURE, *DELIBERATE):
+        before = finding.from_s is not None and finding.from_s < _last_sign_s(record, doubt)
+        return By.LAB in by and not before
+    if not _disturbs(doubt, finding):
         return False
-    if finding.is_of("I12") and not _was_forced(record, finding):
-        return False
-    failover_s = 0.0 if finding.is_of("I4.stayed") else FAILOVER_S  # none happens without quorum
-    brief = finding.is_of(*FINAL) or finding.excess_s <= _length_s(doubt) + failover_s
-    return brief and _meet(doubt, finding, AFTER_S)
+    if By.LOAD not in by:
+        return By.FAILOVER in by and _was_forced(record, finding)
+    match RULES[finding.rule].period:
+        case "repeated":
+            reach = Stretch(_period(doubt).from_s, _period(doubt).until_s + _after_s(record, doubt))
+            return all(map(reach.has, _period(finding)))
+        case "lasted":
+            return finding.excess_s <= _delay_s(record, doubt, finding)
+    return True
+
+
+def _disturbs(doubt: Doubt, finding: Finding) -> bool:
+    return doubt.is_of("load", "suspended") and _meet(doubt, finding, AFTER_S)
+
+
+def _delay_s(record: Record, doubt: Doubt, finding: Finding) -> float:
+    """Return by how much a disturbance can have lengthened what has no objective."""
+    delay_s = _after_s(record, doubt) if By.FAILOVER in explained_by(finding) else 0.0
+    if not doubt.is_of("load.slow"):
+        return delay_s + doubt.length_s
+    factor = objectives.lengthening(record, *_period(doubt))
+    return delay_s + ((factor - 1) * finding.limit if finding.limit else factor * FAILOVER_S)
+
+
+def _excused_s(record: Record, missed: Finding, doubts: Sequence[Doubt], period: Stretch) -> float:
+    """Return how many seconds of an outage or a phase are those of the lab, or of a known gap."""
+    excused_s = gap_s(record, missed, period)
+    if missed.is_of("limit.phase"):  # it may include a phase whose end was not seen
+        unseen = (d for d in doubts if d.subject == missed.subject and "phase" in d.facts)
+        return excused_s + sum(doubt.limit or 0.0 for doubt in unseen)
+    outage = missed.model_copy(update=period._asdict())
+    if any(_causes(record, doubt, outage) for doubt in doubts if doubt.is_of("lab", "fault")):
+        return period.length_s
+    loads = [d for d in doubts if _disturbs(d, outage) and not d.is_of("load.slow")]
+    slow = [*too_slow(record, [outage])]
+    excused_s += Stretch(period.from_s - AFTER_S, period.until_s).covered_s(map(_period, loads))
+    excused_s += sum(min(AFTER_S, STUTTER_S * (doubt.value or 0.0)) for doubt in slow)
+    if any(_failed_over(record, doubt) for doubt in (*loads, *slow)):
+        excused_s += FAILOVER_S * objectives.lengthening(record, *period)
+    return excused_s
+
+
+def _after_s(record: Record, doubt: Doubt) -> float:
+    return FAILOVER_S if _failed_over(record, doubt) else AFTER_S
+
+
+def _failed_over(record: Record, doubt: Doubt) -> bool:
+    """Return whether a node or a guest that no fault hit was lost then, or an action failed."""
+    lost = (f for f in violations(record) if f.is_of("I6", "I11.stopped", "I13.left", "I13.quorum"))
+    signs_s = [finding.from_s for finding in lost if finding.from_s is not None]
+    for before, now in pairwise(record.of(ClusterView)):
+        signs_s += [now.at_s] if {*now.view.failures} - {*before.view.failures} else []
+    from_s, until_s = _period(doubt)
+    return any(from_s <= at_s <= until_s + AFTER_S for at_s in signs_s)
 
 
 def _was_forced(record: Record, failback: Finding) -> bool:
@@ -114,32 +151,16 @@ def _may_remain(record: Record, doubt: Doubt) -> bool:
     return doubt.is_of("fault.unproved") and not steps & {"gone", "ended"}
 
 
-def _harmless(record: Record, outage: Outage, doubts: Sequence[Doubt]) -> bool:
-    """Return whether a doubt can explain an outage, or the speed of the machine in it."""
-    found = Finding(rule="outage", from_s=outage.began_s, until_s=outage.ended_s)
-    slow = too_slow(record, [found])
-    return any(_causes(record, doubt, found) for doubt in (*doubts, *slow))
-
-
 def _meet(doubt: Doubt, finding: Finding, after_s: float) -> bool:
     """Return whether the finding went on in the doubt, or began up to `after_s` after it."""
-    from_s = float("-inf") if doubt.from_s is None else doubt.from_s
-    until_s = float("inf") if doubt.until_s is None else doubt.until_s
-    ended_s = float("inf") if finding.until_s is None else finding.until_s
-    return _began_s(finding, float("-inf")) <= until_s + after_s and from_s <= ended_s
+    (from_s, until_s), (began_s, ended_s) = _period(doubt), _period(finding)
+    return began_s <= until_s + after_s and from_s <= ended_s
 
 
-def _began_s(finding: Finding, otherwise: float = float("inf")) -> float:
-    return otherwise if finding.from_s is None else finding.from_s
-
-
-def _length_s(doubt: Doubt) -> float:
-    ends = _ends(doubt)
-    return max(ends) - min(ends) if ends else 0.0
-
-
-def _ends(doubt: Doubt) -> list[float]:
-    return [at_s for at_s in (doubt.from_s, doubt.until_s) if at_s is not None]
+def _period(found: Finding) -> Stretch:
+    """Return its period, which is open where an end is not known."""
+    from_s, until_s = found.from_s, found.until_s
+    return Stretch(-inf if from_s is None else from_s, inf if until_s is None else until_s)
 
 
 def _last_sign_s(record: Record, failure: Doubt) -> float:

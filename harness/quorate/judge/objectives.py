@@ -2,13 +2,12 @@
 
 from collections.abc import Iterator
 
-from pydantic import JsonValue
-
-from quorate.judge.doubts.slowness import AROUND_S, allowance, slowness
+from quorate.judge.doubts.slowness import AROUND_S, MOST, slowness
 from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.write_loss import stores_of
-from quorate.judge.results import Harmless, Measured, Timed, counted, result_of_losses, results_of
+from quorate.judge.results import Excused, Measured, Timed, counted, result_of_losses, results_of
+from quorate.plan.timers import CONSENSUS
 from quorate.record.events import (
     LossObjective,
     OutageObjective,
@@ -16,30 +15,33 @@ from quorate.record.events import (
     RedundancyObjective,
 )
 from quorate.record.finding import Doubt, Finding
-from quorate.record.observers import terms_of
-from quorate.record.timeline import Record
+from quorate.record.observers import ECHOES, READS, WRITES, terms_of
+from quorate.record.rules import promises, unseen
+from quorate.record.timeline import Record, once
 
 LAST_ASKED_S = 5.0
 """Longest time from the last request to the end. A writer waits for the time-out of a write."""
-BUSY = 0.7
-"""Share of a failover in which programs of an emulated node wait for its processor. While the node
-only serves its guest, it is 0.15 to 0.4."""
+BUSY, SERVING = 0.7, 0.4
+"""Share of the time in which programs of an emulated node wait for its CPU: in a failover, and at
+most while the node only serves its guest."""
 
 
+@once
 def measured(record: Record) -> list[Measured]:
     """Return each objective with its measured value."""
     found = [one for objective in _timed(record) for one in results_of(record, objective)]
     return [*found, *(result_of_losses(record, loss) for loss in record.of(LossObjective))]
 
 
-def without(record: Record, broken: Finding, harmless: Harmless) -> bool:
-    """Return whether a missed objective would be met without some outages, and in the lab's time.
+def met_without(record: Record, broken: Finding, excused: Excused, *, slow: bool = False) -> bool:
+    """Return whether a missed objective would be met without some time; `slow`: in the lab's time.
 
     No limit is longer on a slow machine. But if a longer one would be met, a miss proves nothing.
     """
     for objective in _timed(record):
         if any(_finding(one) == broken for one in results_of(record, objective)):
-            eased = results_of(record, _prolonged(record, objective), harmless=harmless)
+            limits = _prolonged(record, objective) if slow else objective
+            eased = results_of(record, limits, excused=excused, slow=slow)
             same = (
                 one for one in eased if (one.rule, one.subject) == (broken.rule, broken.subject)
             )
@@ -60,27 +62,25 @@ def unmeasured(record: Record) -> Iterator[Doubt]:
     """Yield the objectives without a measurement, which make the test invalid."""
     for one in measured(record):
         if one.met is None:
-            named: dict[str, JsonValue] = {"rule": one.rule, **one.facts}
-            yield Doubt(rule="unseen.objective", subject=one.subject, limit=one.limit, facts=named)
+            found = unseen.unmeasured(one.subject, limit=one.limit, rule=one.rule)
+            yield found.model_copy(update={"facts": found.facts | one.facts})
 
 
 def unended(record: Record) -> Iterator[Finding]:
     """Yield services that did not answer again by the end, with or without an objective."""
-    services = {(one, "reads"): reads(record, one) for one in read_subjects(record)}
-    services |= {(guest, "echoes"): echoes(record, guest) for guest in record.opened.guests}
-    services |= {(store, "writes"): writes(record, store) for store in record.opened.stores}
-    for (subject, service), outages in services.items():
-        asked_s = LAST_ASKED_S * terms_of(record, subject).patience
-        for outage in counted(outages):
-            # Of a client that died in an outage, nobody knows the end.
-            if not outage.over and record.observed_until_s - outage.ended_s <= asked_s:
-                yield Finding(
-                    rule=f"unended.{service}",
-                    subject=subject,
-                    from_s=outage.began_s,
-                    until_s=outage.ended_s,
-                    facts={"resolution_s": outage.resolution.total_seconds()},
-                )
+    for rule, client, outages_of, subjects in (
+        (promises.unended_reads, READS, reads, read_subjects(record)),
+        (promises.unended_echoes, ECHOES, echoes, record.opened.guests),
+        (promises.unended_writes, WRITES, writes, record.opened.stores),
+    ):
+        for subject in subjects:
+            asked_s = LAST_ASKED_S * terms_of(record, subject).patience
+            for outage in (one for one in counted(outages_of(record, subject)) if not one.over):
+                period = outage.began_s, outage.ended_s
+                found = rule(subject, period, resolution_s=outage.resolution.total_seconds())
+                # Of a client that died in an outage, nobody knows the end.
+                if (silent_s := record.observed_until_s - outage.ended_s) <= asked_s:
+                    yield found.seen_by((f"{client.name} {subject}",)) if silent_s > 1 else found
 
 
 def _timed(record: Record) -> list[Timed]:
@@ -96,26 +96,27 @@ def _timed(record: Record) -> list[Timed]:
 def _prolonged(record: Record, objective: Timed) -> Timed:
     """Return the objective with limits for the speed that the machine had in the longest outage.
 
-    Beyond the allowance, an outage does not count at all. A phase or a resynchronisation always
-    counts, so its limit grows further.
+    Corosync's timeouts are part of the time until a new membership, at any speed.
     """
     period = _period(record, objective)
-    slower = (allowance if isinstance(objective, OutageObjective) else slowness)(record, *period)
-    factor = 1 + (slower - 1) * (_computed(record, *period) if period else 1)
+    factor = lengthening(record, *period) if period else slowness(record)
+    waits = isinstance(objective, PhaseObjective) and objective.ends_with == "membership"
+    fixed_s = (1 + CONSENSUS) * record.opened.token_s if waits else 0.0
     limits = {name: value for name, value in objective if name in ("longest_s", "further_s")}
-    longer = {name: seconds * factor for name, seconds in limits.items()}
+    longer = {name: s + max(0.0, s - fixed_s) * (factor - 1) for name, s in limits.items()}
     return objective.model_copy(update=longer)
 
 
-def _computed(record: Record, from_s: float, until_s: float) -> float:
-    """Return how busy the busiest data node was, as a share of a failover; 1 if nobody knows.
+def lengthening(record: Record, from_s: float, until_s: float) -> float:
+    """Return the factor by which a slow machine can have lengthened a period.
 
-    A slow machine lengthens what the nodes compute, and no time-out for which they wait.
+    It lengthens what the nodes compute, and no timeout for which they wait. So beyond `MOST` it
+    counts only if a node was seen to be busy.
     """
-    busiest = max(
-        (one.processor_wait for one in loads(record, from_s, until_s).values()), default=0
-    )
-    return min(1.0, busiest / BUSY) or 1.0
+    waits = (one.processor_wait for one in loads(record, from_s, until_s).values())
+    busiest, slower = max(waits, default=0.0), slowness(record, from_s, until_s)
+    slower = slower if busiest > SERVING else min(MOST, slower)
+    return 1 + (slower - 1) * (min(1.0, busiest / BUSY) or 1.0)
 
 
 def _period(record: Record, objective: Timed) -> tuple[float, ...]:

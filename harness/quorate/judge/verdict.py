@@ -23,6 +23,7 @@ from quorate.record.events import Failure, Recovered, StoreRead, StoreUnread, Wr
 from quorate.record.events.client import ServiceRemark
 from quorate.record.finding import Doubt, Finding
 from quorate.record.power import away
+from quorate.record.rules import disturbed, notes, promises
 from quorate.record.timeline import Damaged, Record, read
 
 WAITED = re.compile(r"not in (\d+) s: ")
@@ -35,7 +36,7 @@ def judge(record: Record) -> Judgement:
     found = [*_broken(record), *violations(record)]
     gaps = [(finding, gap) for finding in found if (gap := gap_of(record, finding))]
     known = [finding for finding, _ in gaps]
-    broken = [*(f for f in found if f not in known), *closed(record, known)]
+    broken = [*(f for f in found if f not in known), *closed(record, found)]
     reasons = [*doubts(record), *(too_slow(record, broken) if broken else ())]
     if not broken and not record.ended_well:  # a known gap kept the cluster from it
         reasons += stores_unread(record)
@@ -94,21 +95,15 @@ def judge_file(file: Path) -> Judgement:
 
 def unjudged(reason: str) -> Judgement:
     """Return the judgement of a test whose record or verdict cannot be read."""
-    return Judgement(
-        verdict=Verdict.INVALID, doubts=(Doubt(rule="damaged", facts={"reason": reason}),)
-    )
+    return Judgement(verdict=Verdict.INVALID, doubts=(disturbed.damaged(reason=reason),))
 
 
 def _broken(record: Record) -> Iterator[Finding]:
     """Yield the broken promises other than invariants: failures, objectives, services still out."""
     for failure in record.of(Failure):
         if failure.blame == "cluster":
-            yield Finding(
-                rule="expected",
-                from_s=_waited_since_s(failure),
-                until_s=failure.at_s,
-                facts={"reason": failure.reason},
-            )
+            waited = _waited_since_s(failure), failure.at_s
+            yield promises.expected(when=waited, reason=failure.reason)
     yield from objectives.missed(record)
     yield from objectives.unended(record)
     yield from _no_more_writes(record)
@@ -130,17 +125,11 @@ def _no_more_writes(record: Record) -> Iterator[Finding]:
     if not record.ended_well:
         return
     for event in record.of(StoreUnread):
-        yield Finding(
-            rule="unread",
-            subject=event.store,
-            from_s=record.observed_until_s,
-            until_s=event.at_s,
-            facts={"problem": event.problem},
-        )
+        period = record.observed_until_s, event.at_s
+        yield promises.unread(event.store, period, problem=event.problem)
     for store in record.opened.stores if record.faults else ():
         if not acknowledged_after(record, store, _last_fault_s(record)):
-            witness = (f"write_workload {store}",)
-            yield Finding(rule="no_write", subject=store, witnesses=(witness,))
+            yield promises.no_write(store).seen_by((f"write_workload {store}",))
 
 
 def _last_fault_s(record: Record) -> float:
@@ -153,9 +142,9 @@ def _untested(record: Record) -> Iterator[Finding]:
     if record.return_awaited:
         return
     absent = [node for node in record.opened.nodes if away(record, node)]
-    yield from (Finding(rule="untested.return", subject=node) for node in absent)
+    yield from (notes.untested_return(node) for node in absent)
     if not absent:
-        yield Finding(rule="untested.end")
+        yield notes.untested_end()
 
 
 def _invariants(record: Record, found: Sequence[Finding]) -> dict[str, str]:

@@ -1,6 +1,7 @@
-"""Findings and doubts, as data. `report/sentences.py` has a sentence for each rule."""
+"""Findings and doubts, as data. `rules/` has the rule of each."""
 
 import re
+from typing import Self
 
 from pydantic import BaseModel, ConfigDict, JsonValue
 
@@ -56,12 +57,19 @@ class Finding(BaseModel):
         names = (self.subject, f"{objective} {self.subject}", reason, text)
         return not subject or any(re.fullmatch(subject, name) for name in names)
 
+    def seen_by(self, *witnesses: Witness) -> Self:
+        """Return it with its witnesses."""
+        return self.model_copy(update={"witnesses": witnesses})
+
+    @property
+    def length_s(self) -> float:
+        """The length of its period; 0 if an end is not known."""
+        return 0.0 if self.from_s is None or self.until_s is None else self.until_s - self.from_s
+
     @property
     def excess_s(self) -> float:
         """For how long it lasted beyond its limit."""
-        if self.from_s is None or self.until_s is None:
-            return 0.0
-        return self.until_s - self.from_s - (self.limit or 0.0)
+        return self.length_s and self.length_s - (self.limit or 0.0)
 
 
 class Doubt(Finding):
@@ -69,3 +77,7 @@ class Doubt(Finding):
 
     blinds: Witness = ()
     """What cannot be relied on from `from_s` to `until_s`."""
+
+    def blinding(self, *parts: str) -> Self:
+        """Return it with what cannot be relied on."""
+        return self.model_copy(update={"blinds": parts})

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 
 from quorate.record.events import JournalLine
-from quorate.record.timeline import Record
+from quorate.record.timeline import Record, once
 
 STARTING = re.compile(r"Corosync Cluster Engine \S+ starting up")
 MEMBERS = re.compile(r"\[QUORUM\] Members\[(?P<count>\d+)\](:(?P<ids>(?: \d+)*))?")
@@ -20,6 +20,12 @@ CONFIRMED = re.compile(
 )
 REQUESTED = re.compile(r"Requesting peer fencing \((?:reboot|off)\) targeting (?P<node>\S+)")
 STARTS = re.compile(r"Requesting local execution of start operation for (?P<resource>\S+) on ")
+STOPS = re.compile(
+    r"(?:(?:Requesting local execution of|Result of) stop operation for "
+    r"|Initiating stop operation )(?P<resource>\S+?)(?::\d+)?(?:_stop_0)? (?:locally )?"
+    r"on (?P<node>[^\s:]+)(?P<done>: (?i:ok))?"
+)
+TOKEN_LOST = re.compile(r"\[TOTEM \] A processor failed, forming new configuration")
 REQUESTER = re.compile(r" for (?P<program>[^\s@]+?)(\.\d+)?@\S+: ")
 JOINED = re.compile(r"State transition S_PENDING -> ")
 """The controller has joined the cluster: it is the DC, or the DC has accepted it."""
@@ -97,6 +103,18 @@ def starts(record: Record) -> Iterator[tuple[JournalLine, str]]:
         yield line, match["resource"]
 
 
+def stops(record: Record, node: str) -> Iterator[tuple[JournalLine, str, bool]]:
+    """Yield lines about a stop on that node, with the resource and whether it has succeeded."""
+    for line, match in _matching(record, "pacemaker-controld", STOPS):
+        if match["node"] == node:
+            yield line, match["resource"], bool(match["done"])
+
+
+def lost_tokens(record: Record) -> Iterator[JournalLine]:
+    """Yield lines in which Corosync reports that the token has timed out."""
+    return (line for line, _ in _matching(record, "corosync", TOKEN_LOST))
+
+
 def requester(line: JournalLine) -> str:
     """Return the program that requested the fencing that a line confirms; "" if it is not named."""
     match = REQUESTER.search(line.text)
@@ -109,9 +127,9 @@ def refusals(record: Record) -> Iterator[tuple[JournalLine, str, str]]:
         yield line, match["node"], match["why"]
 
 
+@once
 def _matching(
     record: Record, who: str, pattern: re.Pattern[str]
-) -> Iterator[tuple[JournalLine, re.Match[str]]]:
-    for line in record.of(JournalLine):
-        if line.who == who and (match := pattern.search(line.text)):
-            yield line, match
+) -> list[tuple[JournalLine, re.Match[str]]]:
+    own = (line for line in record.of(JournalLine) if line.who == who)
+    return [(line, match) for line in own if (match := pattern.search(line.text))]

@@ -28,6 +28,18 @@ class Stretch(NamedTuple):
         """Length of the period."""
         return self.until_s - self.from_s
 
+    def has(self, moment_s: float) -> bool:
+        """Return whether the moment is in the period."""
+        return self.from_s <= moment_s <= self.until_s
+
+    def covered_s(self, others: Iterable["Stretch"]) -> float:
+        """Return how much of the period the others cover. Each second counts once."""
+        covered_s, since_s = 0.0, self.from_s
+        for from_s, until_s in sorted(others):
+            covered_s += max(0.0, min(until_s, self.until_s) - max(from_s, since_s))
+            since_s = max(since_s, until_s)
+        return covered_s
+
 
 @once
 def off(record: Record, node: str) -> list[Stretch]:

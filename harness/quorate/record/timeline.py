@@ -58,6 +58,10 @@ class Record:
         """Return all events of one type, in order of time."""
         return cast(Sequence[E], self._by_type.get(kind, []))
 
+    def without(self, kind: type[Event]) -> "Record":
+        """Return the record without the events of one type."""
+        return Record(event for event in self.events if type(event) is not kind)
+
     @cached_property
     def opened(self) -> Opened:
         """The event that opened the record.

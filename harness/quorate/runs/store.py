@@ -15,7 +15,7 @@ from quorate.files import write_text
 from quorate.judge.judgement import Judgement
 from quorate.judge.verdict import judge_file, unjudged
 from quorate.record.events import FORMATS
-from quorate.report.sentences import sentence
+from quorate.record.rules.catalogue import sentence
 from quorate.runs import test_file
 from quorate.runs.former import read_judgement
 from quorate.runs.junit import durations

@@ -97,6 +97,14 @@ def read_change(text: str, life: Life, at_s: float) -> ReplicaChange | None:
     )
 
 
+def alarm_of(change: ReplicaChange) -> Alarm | None:
+    """Return the alarm that the kernel logs with this event, if there is one."""
+    helper = change.states.get("helper")
+    if change.states.get("disk") == "Failed" or helper == "local-io-error":
+        return Alarm.IO_ERROR
+    return Alarm.SPLIT_BRAIN if helper == "split-brain" else None
+
+
 def was_found(change: ReplicaChange) -> bool:
     """Return whether it is no change, but the state that an agent found at its start."""
     return change.change == "exists"

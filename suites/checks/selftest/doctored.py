@@ -18,9 +18,9 @@ Change = Callable[[Event], Event | None]
 
 
 @cache
-def captured():
+def captured(file=CAPTURED):
     """Return the record as the harness wrote it. Its verdict is `pass`."""
-    lines = lzma.decompress(CAPTURED.read_bytes()).splitlines()
+    lines = lzma.decompress(file.read_bytes()).splitlines()
     return Record(EVENT.validate_json(line) for line in lines)
 
 
@@ -30,6 +30,11 @@ def honest():
     first = captured().opened
     today = first.model_copy(update={"fail_on_new_lines": False})
     return Record(today if event is first else event for event in captured().events)
+
+
+def on_hardware_timers():
+    """Return the same test on Debian 13 with the `kvm` timers. It ends before alpha is back."""
+    return captured(CAPTURED.with_name("power-cut-with-hardware-timers.jsonl.xz"))
 
 
 def at(after_s):

@@ -6,6 +6,8 @@ which answered at 32 s. alpha was back at 45 s. All times are in seconds.
 
 from quorate.record.events import (
     Closed,
+    ConsoleLine,
+    DomainChange,
     NodeSurvey,
     ObservationEnds,
     OutageObjective,
@@ -63,7 +65,11 @@ def observed(run=RUN):
     for at_s, name in ((45.0, "still bites"), (45.1, "lifted"), (46.0, "gone")):
         yield step(at_s, name, name=FAULT)
     yield from (power(20.25, "alpha"), power(45.0, "alpha", "started"))
-    yield from (members(25, "bravo"), fenced(28, "alpha"))
+    yield from (members(25, "bravo"), members(25, "arbiter"), fenced(28, "alpha"))
+    yield DomainChange(
+        at_s=30, node="bravo", boot="1", guest="web", event="lifecycle", detail="Started Booted"
+    )
+    yield ConsoleLine(at_s=END_S, machine="bravo-web", text="quorate: serving at 2.00 s")
     yield from (members(47, "bravo"), members(47, "arbiter"))
     yield role(47, "bravo", "Secondary").model_copy(update={"what": "connection"})
     yield from _nodes()

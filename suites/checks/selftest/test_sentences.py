@@ -1,24 +1,28 @@
-"""Each rule has a sentence, and only `report/sentences.py` makes sentences of findings."""
+"""Each rule is one value, and words its findings."""
 
 import re
 
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.paths import PACKAGE
 from quorate.record.finding import Finding
-from quorate.report.sentences import INVARIANTS, SENTENCES, sentence
+from quorate.record.rules import conduct
+from quorate.record.rules.catalogue import RULES, sentence
 
-JUDGE = PACKAGE / "judge"
-RULE = re.compile(r'"((?:I\d+|limit|load|log|unseen|unended|fault|cause|gave|untested)(?:\.\w+)+)"')
+NAMED = re.compile(r'"((?:I\d+|limit|load|unseen|unended|fault|cause|gave|untested)(?:\.\w+)+)"')
 
 
-def test_each_rule_of_the_judge_has_a_sentence_and_each_sentence_a_rule():
-    named = {rule for file in JUDGE.rglob("*.py") for rule in RULE.findall(file.read_text())}
-    assert named <= SENTENCES.keys()
-    made_up = ("I11.", "unended.", "gave.")  # the last word is that of a service or of an event
-    written = {rule for rule in SENTENCES if "." in rule and not rule.startswith(made_up)}
-    assert written <= named
+def test_each_name_in_the_judge_is_that_of_a_rule():
+    files = (PACKAGE / "judge").rglob("*.py")
+    assert {rule for file in files for rule in NAMED.findall(file.read_text())} <= RULES.keys()
 
 
 def test_the_invariants_have_their_numbers_in_front():
-    assert {invariant.number for invariant in CATALOGUE} == set(INVARIANTS)
+    numbers = {name.partition(".")[0] for name in RULES if name.startswith("I")}
+    assert {invariant.number for invariant in CATALOGUE} == numbers
     assert sentence(Finding(rule="I7.no_dc")) == "I7: no node is DC"
+
+
+def test_a_fact_may_have_the_name_of_a_keyword():
+    found = conduct.failback("web", 12, node="alpha", from_="bravo")
+    assert found.facts == {"node": "alpha", "from": "bravo"}
+    assert sentence(found) == "I12: web ran on alpha again at 12.0 s, it had gone to bravo"

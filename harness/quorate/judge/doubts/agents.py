@@ -8,6 +8,7 @@ from quorate.record.boots import AGENT, Life, samples_by_boot
 from quorate.record.events import AgentStarted, Blind, NodeSurvey, StreamOpened
 from quorate.record.finding import Doubt
 from quorate.record.power import off
+from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 from quorate.storage import storage
 
@@ -22,12 +23,7 @@ def unreliable_agents(record: Record) -> Iterator[Doubt]:
     starts = Counter(Life(event.node, event.boot) for event in record.of(AgentStarted))
     for life, number in starts.items():
         if number > 1:
-            yield Doubt(
-                rule="unseen.restarts",
-                subject=life.node,
-                value=number,
-                blinds=(f"{AGENT} {life.node}",),
-            )
+            yield unseen.restarts(life.node, value=number).blinding(f"{AGENT} {life.node}")
     yield from map(blind, _ended_streams(record))
     yield from _contradictions(record)
 
@@ -77,12 +73,6 @@ def _contradictions(record: Record) -> Iterator[Doubt]:
             seen = {guest in sample.guests for sample in near}
             unsure = any(guest in sample.guests and guest not in sample.open for sample in near)
             if not unsure and seen == {guest not in survey.status.guests}:
-                yield Doubt(
-                    rule="unseen.contradiction",
-                    subject=survey.node,
-                    from_s=survey.at_s,
-                    until_s=survey.at_s,
-                    facts={"guest": guest},
-                    blinds=(f"{AGENT} {survey.node}",),
-                )
+                found = unseen.contradiction(survey.node, survey.at_s, guest=guest)
+                yield found.blinding(f"{AGENT} {survey.node}")
                 return

@@ -3,13 +3,12 @@
 from collections.abc import Iterator
 from itertools import combinations
 
-from pydantic import JsonValue
-
 from quorate.record.boots import Life, booted_in_test, boots, clock_uncertainty_s, life_of
 from quorate.record.events import ClockReading, JournalLine, NodeLoad
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import confirmations, memberships
 from quorate.record.power import is_gone, suspended
+from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 
 CLOCK_DRIFT_S = 0.25
@@ -30,15 +29,15 @@ def unsure_clocks(record: Record) -> Iterator[Doubt]:
     yield from stepped_clocks(record)
     read = {life_of(reading) for reading in record.of(ClockReading)}
     for life in sorted(boots(record) - read):
-        yield _of_clock("unseen.clock", life.node, boot=life.boot)
+        yield _of_clock(unseen.clock(life.node, boot=life.boot))
     for life in sorted(read):
         if (off_s := clock_uncertainty_s(record, life)) > MOST_UNSURE_S:
-            yield _of_clock("unseen.unsure_clock", life.node, off_s)
+            yield _of_clock(unseen.unsure_clock(life.node, value=off_s))
     for node in record.opened.nodes:
         last_s = max((e.at_s for e in record.of(ClockReading) if e.node == node), default=0.0)
         late = last_s < record.observed_until_s and not is_gone(record, node)
         if record.ended_well and late:
-            yield _of_clock("unseen.late_clock", node)
+            yield _of_clock(unseen.late_clock(node))
 
 
 def stepped_clocks(record: Record) -> Iterator[Doubt]:
@@ -52,13 +51,13 @@ def stepped_clocks(record: Record) -> Iterator[Doubt]:
         )
         unsure_s = 2 * max(e.uncertainty_s for e in of_life)
         if stepped_s > unsure_s + CLOCK_DRIFT_S:
-            yield _of_clock("unseen.step", life.node, stepped_s)
+            yield _of_clock(unseen.step(life.node, value=stepped_s))
     yield from _disagreements(record)
     yield from _backwards(record)
 
 
-def _of_clock(rule: str, node: str, value: float | None = None, **facts: JsonValue) -> Doubt:
-    return Doubt(rule=rule, subject=node, value=value, facts=facts, blinds=(f"clock {node}",))
+def _of_clock(doubt: Doubt) -> Doubt:
+    return doubt.blinding(f"clock {doubt.subject}")
 
 
 def _step_s(record: Record, one: ClockReading, other: ClockReading) -> float:
@@ -82,7 +81,7 @@ def _backwards(record: Record) -> Iterator[Doubt]:
         if load.processor_s < before.processor_s and apart_s > unsure_s:
             stepped_s.setdefault(load.node, load.at_s)
     for node, at_s in stepped_s.items():
-        yield _of_clock("unseen.backwards", node, at_s=at_s)
+        yield _of_clock(unseen.backwards(node, at_s=at_s))
 
 
 def _disagreements(record: Record) -> Iterator[Doubt]:
@@ -108,13 +107,8 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
     for one, other, apart_s in pairs:
         if apart_s < SAME_EVENT_S and agreed.isdisjoint([(one, other.node), (other, one.node)]):
             nodes = [one.node, other.node]
-            yield Doubt(
-                rule="unseen.disagreement",
-                from_s=min(one.at_s, other.at_s),
-                value=apart_s,
-                facts={"nodes": [*nodes]},
-                blinds=tuple(f"clock {node}" for node in nodes),
-            )
+            found = unseen.disagreement("", (min(one.at_s, other.at_s), None), apart_s, nodes=nodes)
+            yield found.blinding(*(f"clock {node}" for node in nodes))
             return
 
 

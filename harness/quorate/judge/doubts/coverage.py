@@ -11,6 +11,7 @@ from quorate.record.events import Blind, OutageObjective, Watching
 from quorate.record.finding import Doubt
 from quorate.record.observers import OBSERVERS, Scope, Watched
 from quorate.record.power import Stretch
+from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 
 RATE_WINDOW_S = 10.0
@@ -23,32 +24,30 @@ def holes(record: Record) -> Iterator[Doubt]:
     limits = record.opened.observers
     for scope in OBSERVERS:
         if scope.name not in limits:
-            yield Doubt(rule="unseen.observer", subject=scope.name, blinds=(scope.name,))
+            yield unseen.absent(scope.name).blinding(scope.name)
     for scope in (scope for scope in OBSERVERS if scope.name in limits):
         for part in scope.parts(record):
-            yield from _of_part(record, scope, part, part.limits or limits[scope.name])
+            for doubt in _of_part(record, scope, part, part.limits or limits[scope.name]):
+                yield doubt.blinding(f"{scope.name} {part.name}")
 
 
 def blind(event: Blind) -> Doubt:
     """Return the doubt about what an observer itself reports that it did not see."""
-    return Doubt(
-        rule="unseen.blind",
-        subject=event.part,
-        from_s=event.at_s,
-        facts={"observer": event.observer, "reason": event.reason},
-        blinds=(f"{event.observer} {event.part}",),
+    found = unseen.blind(
+        event.part, (event.at_s, None), observer=event.observer, reason=event.reason
     )
+    return found.blinding(f"{event.observer} {event.part}")
 
 
 def _of_part(record: Record, scope: Scope, part: Watched, watching: Watching) -> Iterator[Doubt]:
     gap = max(_unseen(record, part), key=lambda stretch: stretch.length_s)
     limit_s = max(watching.longest_hole_s, _harmless_s(record, scope))
     if gap.length_s > limit_s:
-        yield _doubt("unseen.hole", scope, part, gap, gap.length_s, limit_s)
+        yield unseen.hole(part.name, gap, gap.length_s, limit_s, observer=scope.name)
     allowed = gap if watching.longest_hole_s < gap.length_s <= limit_s else Stretch(0, 0)
     if rate := _too_low(record, part, watching, allowed):
         window, lowest_hz = rate
-        yield _doubt("unseen.rate", scope, part, window, lowest_hz, watching.least_hz)
+        yield unseen.rate(part.name, window, lowest_hz, watching.least_hz, observer=scope.name)
 
 
 def _harmless_s(record: Record, scope: Scope) -> float:
@@ -58,21 +57,6 @@ def _harmless_s(record: Record, scope: Scope) -> float:
     """
     limits = [e.longest_s for e in record.of(OutageObjective) if e.service == scope.access]
     return min(limits, default=0.0)
-
-
-def _doubt(
-    rule: str, scope: Scope, part: Watched, when: Stretch, value: float, limit: float
-) -> Doubt:
-    return Doubt(
-        rule=rule,
-        subject=part.name,
-        from_s=when.from_s,
-        until_s=when.until_s,
-        value=value,
-        limit=limit,
-        facts={"observer": scope.name},
-        blinds=(f"{scope.name} {part.name}",),
-    )
 
 
 def _unseen(record: Record, part: Watched) -> Iterator[Stretch]:

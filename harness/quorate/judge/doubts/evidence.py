@@ -23,6 +23,7 @@ from quorate.record.events import (
 )
 from quorate.record.finding import Doubt
 from quorate.record.observers import terms_of
+from quorate.record.rules import disturbed, unseen
 from quorate.record.timeline import Record
 
 LEAST_HZ = 0.5
@@ -42,27 +43,30 @@ def lab_failures(record: Record) -> Iterator[Doubt]:
     """Yield each failure of the lab, which ended the test."""
     for failure in record.of(Failure):
         if failure.blame == "lab":
-            yield Doubt(rule="lab", from_s=failure.at_s, facts={"reason": failure.reason})
+            yield disturbed.lab(when=(failure.at_s, None), reason=failure.reason)
 
 
 def unended(record: Record) -> Iterator[Doubt]:
     """Yield if the record does not tell how the test ended."""
     if not record.ended_well and not record.of(Failure):
-        yield Doubt(rule="unseen.end")
+        yield unseen.end()
 
 
 def writes_at_stake(record: Record) -> Iterator[Doubt]:
     """Yield why a lost write might not have been detected."""
     for store in record.opened.stores:
-        if record.faults:
-            yield from _at_fault(record, store, record.faults[0].at_s)
-        for later in (fault for fault in record.faults[1:] if fault.may_be_fenced):
-            yield from _idle(record, store, later.at_s)
-        numbers, rule = unrecorded_writes(record, store), "unseen.unrecorded_writes"
-        if not numbers:
-            numbers, rule = skipped_writes(record, store), "unseen.skipped_writes"
-        if numbers:
-            yield _of_store(rule, store, value=len(numbers))
+        yield from (one.blinding(f"write_workload {store}") for one in _of_store(record, store))
+
+
+def _of_store(record: Record, store: str) -> Iterator[Doubt]:
+    if record.faults:
+        yield from _at_fault(record, store, record.faults[0].at_s)
+    for later in (fault for fault in record.faults[1:] if fault.may_be_fenced):
+        yield from _idle(record, store, later.at_s)
+    if numbers := unrecorded_writes(record, store):
+        yield unseen.unrecorded_writes(store, value=len(numbers))
+    elif numbers := skipped_writes(record, store):
+        yield unseen.skipped_writes(store, value=len(numbers))
 
 
 def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
@@ -75,12 +79,12 @@ def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
         SLOWEST_S * patience,
     )
     if (rate := rate_hz(record, store, fault_s)) < least_hz:
-        yield _of_store("unseen.few_writes", store, value=rate, limit=least_hz)
+        yield unseen.few_writes(store, value=rate, limit=least_hz)
         return
     if (age_s := fault_s - max(at_s for at_s, _ in taken)) > latest_s:
-        yield _of_store("unseen.old_write", store, value=age_s, limit=latest_s)
+        yield unseen.old_write(store, value=age_s, limit=latest_s)
     if (usual_s := median(took_s for _, took_s in taken)) > slowest_s:
-        yield _of_store("unseen.slow_writes", store, value=usual_s, limit=slowest_s)
+        yield unseen.slow_writes(store, value=usual_s, limit=slowest_s)
 
 
 def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
@@ -88,12 +92,7 @@ def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
     before = [write.acknowledged_s for write in writes_to(record, store) if write.at_s <= fault_s]
     idle_s = IDLE_S * terms_of(record, store).patience
     if before and before[-1] is not None and (age_s := fault_s - before[-1]) > idle_s:
-        yield _of_store("unseen.old_write", store, value=age_s, limit=idle_s)
-
-
-def _of_store(rule: str, store: str, *, value: float, limit: float | None = None) -> Doubt:
-    blinds = (f"write_workload {store}",)
-    return Doubt(rule=rule, subject=store, value=value, limit=limit, blinds=blinds)
+        yield unseen.old_write(store, value=age_s, limit=idle_s)
 
 
 def final_state(record: Record) -> Iterator[Doubt]:
@@ -114,7 +113,16 @@ def final_state(record: Record) -> Iterator[Doubt]:
     yield from _missing("the state after the fault", nodes - surveyed)
     views = [e for e in record.of(ClusterView) if e.view.members]  # empty: nobody answered
     if not any(last_fault_s < e.at_s <= recovered[-1].at_s for e in views):
-        yield Doubt(rule="unseen.view")
+        yield unseen.view()
+
+
+def state_unasked(record: Record) -> Iterator[Doubt]:
+    """Yield if a test that ended with its promise has no snapshot from after its last fault."""
+    for fault in () if record.of(Recovered) else record.faults[-1:]:
+        if not any(view.at_s > fault.at_s for view in record.of(ClusterView)):
+            yield unseen.view()
+        if not any(survey.at_s > fault.at_s for survey in record.of(NodeSurvey)):
+            yield unseen.state("any node", what="the state after the fault")
 
 
 def stores_unread(record: Record) -> Iterator[Doubt]:
@@ -125,4 +133,4 @@ def stores_unread(record: Record) -> Iterator[Doubt]:
 
 def _missing(what: str, names: Iterable[str]) -> Iterator[Doubt]:
     for name in sorted(names):
-        yield Doubt(rule="unseen.state", subject=name, facts={"what": what})
+        yield unseen.state(name, what=what)

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from quorate.record.events import Failure, FaultInjecting, FaultStep, Triggered
 from quorate.record.finding import Doubt
 from quorate.record.power import losses_of_power, suspended
+from quorate.record.rules import disturbed
 from quorate.record.timeline import Record
 
 LATEST_S = 5.0
@@ -14,15 +15,10 @@ LATEST_S = 5.0
 def faults_unproved(record: Record) -> Iterator[Doubt]:
     """Yield each missing proof: that a fault was injected, bit, still bit at the end, is gone."""
     if not record.faults and not any(f.blame == "cluster" for f in record.of(Failure)):
-        yield Doubt(rule="fault.none")
+        yield disturbed.no_fault()
     for fault in record.faults:
         if missing := _missing_proof(record, fault):
-            yield Doubt(
-                rule="fault.unproved",
-                subject=fault.fault,
-                from_s=fault.at_s,
-                facts={"missing": missing},
-            )
+            yield disturbed.unproved(fault.fault, (fault.at_s, None), missing=missing)
 
 
 def _missing_proof(record: Record, fault: FaultInjecting) -> str | None:
@@ -55,14 +51,8 @@ def late_faults(record: Record) -> Iterator[Doubt]:
     """Yield each fault that came too late after its trigger: it tested another moment."""
     for event in record.of(Triggered):
         if event.late_s > LATEST_S:
-            yield Doubt(
-                rule="fault.late",
-                subject=event.fault,
-                from_s=event.aimed_s,
-                value=event.late_s,
-                limit=LATEST_S,
-                facts={"trigger": event.trigger},
-            )
+            since = event.aimed_s, None
+            yield disturbed.late(event.fault, since, event.late_s, LATEST_S, trigger=event.trigger)
 
 
 def suspensions(record: Record) -> Iterator[Doubt]:
@@ -75,6 +65,4 @@ def suspensions(record: Record) -> Iterator[Doubt]:
                 for since_s, lifted_s in hits
             )
             if record.settled_s <= pause.from_s < record.observed_until_s and not by_fault:
-                yield Doubt(
-                    rule="suspended", subject=node, from_s=pause.from_s, until_s=pause.until_s
-                )
+                yield disturbed.suspended(node, pause)

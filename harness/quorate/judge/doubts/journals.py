@@ -3,13 +3,12 @@
 import re
 from collections.abc import Iterator
 
-from pydantic import JsonValue
-
 from quorate.record.boots import boots, lives_of
 from quorate.record.events import JournalLine, JournalRead
 from quorate.record.finding import Doubt, Witness
 from quorate.record.observers import JOURNALS
 from quorate.record.power import is_gone
+from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 
 LOST_LINES = re.compile(
@@ -24,8 +23,8 @@ OF_OTHERS = re.compile(r"kernel messages| from (?!\S*(corosync|pacemaker))")
 def incomplete_journals(record: Record) -> Iterator[Doubt]:
     """Yield each journal that was not read completely, of nodes that have power at the end."""
     for node in record.opened.nodes:
-        yield from _journal_of(record, node)
-        yield from _late_journals(record, node)
+        for doubt in (*_journal_of(record, node), *_late_journals(record, node)):
+            yield doubt.blinding(f"journals {node}")
     yield from _lost_lines(record)
 
 
@@ -34,9 +33,9 @@ def _lost_lines(record: Record) -> Iterator[Doubt]:
     found: dict[tuple[str, Witness], Doubt] = {}
     for line in record.of(JournalLine):
         if line.at_s >= record.settled_s and LOST_LINES.search(line.text) and _of_logging(line):
-            doubt = _of_journal("unseen.lines", line.node, line.at_s, text=line.text.strip())
-            blinds = () if OF_OTHERS.search(line.text) else doubt.blinds
-            found.setdefault((line.node, blinds), doubt.model_copy(update={"blinds": blinds}))
+            doubt = unseen.lines(line.node, (line.at_s, None), text=line.text.strip())
+            blinds = () if OF_OTHERS.search(line.text) else (f"journals {line.node}",)
+            found.setdefault((line.node, blinds), doubt.blinding(*blinds))
     yield from found.values()
 
 
@@ -46,15 +45,15 @@ def _journal_of(record: Record, node: str) -> Iterator[Doubt]:
     if is_gone(record, node):
         return
     if not read:
-        yield _of_journal("unseen.journal", node)
+        yield unseen.journal(node)
         return
     if min(e.since_s for e in read.values()) > record.settled_s + slack_s:
-        yield _of_journal("unseen.journal", node, part="from the beginning")
+        yield unseen.journal(node, part="from the beginning")
     if max(e.until_s for e in read.values()) < record.observed_until_s - slack_s:
-        yield _of_journal("unseen.journal", node, part="to the end")
+        yield unseen.journal(node, part="to the end")
     for life in sorted(boots(record)):
         if life.node == node and life.boot not in read:
-            yield _of_journal("unseen.journal", node, boot=life.boot)
+            yield unseen.journal(node, boot=life.boot)
 
 
 def _late_journals(record: Record, node: str) -> Iterator[Doubt]:
@@ -62,18 +61,12 @@ def _late_journals(record: Record, node: str) -> Iterator[Doubt]:
     since_s = {e.boot: e.since_s for e in record.of(JournalRead) if e.node == node}
     for seen_s, life in lives_of(record, node)[1:]:
         if since_s.get(life.boot, seen_s) > seen_s + _journal_slack_s(record):
-            yield _of_journal(
-                "unseen.journal", node, seen_s, boot=life.boot, part="from its beginning"
-            )
+            yield unseen.journal(node, (seen_s, None), boot=life.boot, part="from its beginning")
 
 
 def _journal_slack_s(record: Record) -> float:
     watching = record.opened.observers.get(JOURNALS.name)
     return watching.longest_hole_s if watching else 0.0
-
-
-def _of_journal(rule: str, node: str, at_s: float | None = None, **facts: JsonValue) -> Doubt:
-    return Doubt(rule=rule, subject=node, from_s=at_s, facts=facts, blinds=(f"journals {node}",))
 
 
 def _of_logging(line: JournalLine) -> bool:

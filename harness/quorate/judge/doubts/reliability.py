@@ -11,6 +11,7 @@ from quorate.record.finding import Doubt
 from quorate.record.journal_lines import memberships
 from quorate.record.observers import CONSOLES, JOURNALS, POWER_LOG
 from quorate.record.power import losses_of_power, off
+from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 from quorate.storage import storage
 
@@ -47,13 +48,8 @@ def _unaware(record: Record, victim: str, back_s: float) -> Iterator[Doubt]:
     if victim in data:
         silent += [(storage.NAME, node) for node in sorted(data - connected - {victim})]
     for observer, node in silent:
-        yield Doubt(
-            rule="unseen.return",
-            subject=node,
-            from_s=back_s,
-            facts={"observer": observer, "victim": victim},
-            blinds=(f"{observer} {node}",),
-        )
+        found = unseen.came_back(node, (back_s, None), observer=observer, victim=victim)
+        yield found.blinding(f"{observer} {node}")
 
 
 def _power(record: Record) -> Iterator[Doubt]:
@@ -61,16 +57,11 @@ def _power(record: Record) -> Iterator[Doubt]:
     for node in record.opened.nodes:
         states = [e for e in record.of(PowerState) if e.node == node]
         if len(states) < 2:
-            yield Doubt(rule="unseen.power", subject=node, blinds=(f"{POWER_LOG.name} {node}",))
+            yield unseen.power(node).blinding(f"{POWER_LOG.name} {node}")
         dark = off(record, node)
         for state in states:
             # At the moment of a change both answers are true.
             lit = not any(s.from_s < state.at_s < s.until_s for s in dark)
             out = any(s.from_s <= state.at_s <= s.until_s for s in dark)
             if not (lit if state.on else out):
-                yield Doubt(
-                    rule="unseen.power_change",
-                    subject=node,
-                    facts={"on": state.on},
-                    blinds=(f"{POWER_LOG.name} {node}",),
-                )
+                yield unseen.power_change(node, on=state.on).blinding(f"{POWER_LOG.name} {node}")

@@ -6,6 +6,7 @@ from statistics import fmean
 
 from quorate.record.events import HostLoad, NodeLoad, Recovered
 from quorate.record.finding import Doubt, Finding
+from quorate.record.rules import disturbed
 from quorate.record.timeline import Record, once
 
 MOST = 1.8
@@ -92,4 +93,4 @@ def too_slow(record: Record, found: Iterable[Finding], *, least: float = MOST) -
     }
     for from_s, until_s in sorted(periods):
         if (factor := slowness(record, from_s - AROUND_S, until_s + AROUND_S)) > least:
-            yield Doubt(rule="load.slow", from_s=from_s, until_s=until_s, value=factor)
+            yield disturbed.slow(when=(from_s, until_s), value=factor)

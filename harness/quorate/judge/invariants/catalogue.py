@@ -11,6 +11,7 @@ from quorate import former
 from quorate.judge.invariants.convergence import (
     configuration_restored,
     copies_equal,
+    guards_run,
     links_restored,
     replicas_healthy,
     view_restored,
@@ -34,7 +35,8 @@ from quorate.judge.invariants.single_copy import guest_never_twice, never_two_pr
 from quorate.judge.measures.write_loss import Losses, guest_of, losses, stores_read
 from quorate.record.events import LossObjective
 from quorate.record.finding import Finding
-from quorate.record.timeline import Record
+from quorate.record.rules import safety
+from quorate.record.timeline import Record, once
 
 
 @dataclass(frozen=True)
@@ -65,9 +67,7 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
         allowed = min((o.most for o in record.of(LossObjective) if o.guest == guest), default=0)
         breach = what.model_copy(update={"lost": ()}) if lost <= allowed else what
         if breach != Losses():
-            yield Finding(
-                rule="I5", subject=store, facts={"losses": breach.model_dump(mode="json")}
-            )
+            yield safety.lost(store, losses=breach.model_dump(mode="json"))
 
 
 CATALOGUE: tuple[Invariant, ...] = (
@@ -88,6 +88,7 @@ CATALOGUE: tuple[Invariant, ...] = (
     ),
     Invariant("I7", "the configuration is as at the beginning", configuration_restored),
     Invariant("I7", "members and resources are as at the beginning", view_restored),
+    Invariant("I7", "fence devices and ping run", guards_run),
     Invariant("I7", "all links of Corosync are up", links_restored),
     Invariant("I7", "all replicas are connected and up to date", replicas_healthy),
     Invariant("I7", "both copies of each disk are equal", copies_equal),
@@ -98,7 +99,7 @@ CATALOGUE: tuple[Invariant, ...] = (
     Invariant("I10", "no guest runs on the arbitrator", never_on_arbitrator),
     Invariant("I11", "no fault disturbs a guest that it does not hit", bystanders_undisturbed),
     Invariant("I12", "no guest fails back by itself", no_failback),
-    Invariant("I13", "no node leaves the cluster without a cause", only_with_cause),
+    Invariant("I13", "no member, quorum or token is lost without a cause", only_with_cause),
 )
 """All invariants, in the order of their numbers."""
 
@@ -112,6 +113,7 @@ def unknown_numbers(numbers: Iterable[str]) -> str | None:
     return f"no invariant {', '.join(unknown)}, write some of {', '.join(known)}"
 
 
+@once
 def violations(record: Record) -> list[Finding]:
     """Return all breaches in a record, in the order of the catalogue."""
     return [found for invariant in CATALOGUE for found in invariant.check(record)]

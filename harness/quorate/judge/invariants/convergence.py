@@ -1,14 +1,14 @@
 """I7: after the fault is lifted, the cluster returns to its state at the beginning."""
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-
-from pydantic import JsonValue
 
 from quorate.judge.measures.states import beginning_and_end, first_view, lasting, views
 from quorate.record.events import Configuration, CopiesCompared, JournalLine, NodeSurvey, Recovered
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import link_changes, quorum_changes
+from quorate.record.rules import ending
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
 from quorate.storage import storage
@@ -17,6 +17,8 @@ Roles = Mapping[str, Counter[str]]
 LINK_BACK_S = 15.0
 """Time after the last lift in which Corosync has found each link again. It probes each one
 about once a second."""
+GUARDS = re.compile(r"fenc|stonith|(?<![a-z])ping", re.IGNORECASE)
+"""Resources that no client misses until the next fault."""
 SETTINGS = ("in standby", "in maintenance", "in maintenance mode", "unmanaged")
 """States that a person orders."""
 
@@ -29,12 +31,12 @@ def configuration_restored(record: Record) -> Iterator[Finding]:
     if not record.of(Recovered):
         return
     begin, end = beginning_and_end(record)
-    changes: dict[tuple[str, str], list[JsonValue]] = {}
+    changes: dict[tuple[str, str], list[str]] = {}
     for node in (node for node in end if node in begin):
         for change in changed_parts(begin[node], end[node]):
             changes.setdefault(change, []).append(node)
     for (name, how), nodes in changes.items():
-        yield Finding(rule="I7.changed", subject=name, facts={"how": how, "nodes": nodes})
+        yield ending.changed(name, how=how, nodes=nodes)
     if not changes:
         data = [node for node in record.opened.data_nodes if node in end]
         yield from _unequal({node: event.elements for node, event in end.items()})
@@ -54,8 +56,16 @@ def view_restored(record: Record) -> Iterator[Finding]:
     }
     for node, (has, since_s) in last.items():
         if not has:
-            witness = (f"journals {node}",)
-            yield Finding(rule="I7.no_quorum", subject=node, from_s=since_s, witnesses=(witness,))
+            yield ending.no_quorum(node, (since_s, None)).seen_by((f"journals {node}",))
+
+
+def guards_run(record: Record) -> Iterator[Finding]:
+    """I7: no fence device and no ping is stopped throughout. That is as at the beginning, too."""
+    seen = [one for event in views(record) for one in event.view.resources]
+    stopped = {one.name for one in seen} - {one.name for one in seen if one.role != "Stopped"}
+    yield from (
+        ending.stopped(name) for name in sorted(stopped) if record.faults and GUARDS.search(name)
+    )
 
 
 def links_restored(record: Record) -> Iterator[Finding]:
@@ -75,13 +85,8 @@ def links_restored(record: Record) -> Iterator[Finding]:
     for (node, host, link), (state, since_s) in last.items():
         late_s = max([since_s, *(record.lifts_s if {node, ids.get(host, host)} & victims else ())])
         if state == "down" and late_s + LINK_BACK_S <= record.observed_until_s:
-            yield Finding(
-                rule="I7.link",
-                subject=node,
-                from_s=since_s,
-                facts={"host": host, "link": link},
-                witnesses=((f"journals {node}",),),
-            )
+            down = ending.link_down(node, (since_s, None), host=host, link=link)
+            yield down.seen_by((f"journals {node}",))
 
 
 def replicas_healthy(record: Record) -> Iterator[Finding]:
@@ -100,7 +105,7 @@ def copies_equal(record: Record) -> Iterator[Finding]:
         differ |= compared.differ
     for guest, offset in differ.items():
         if offset is not None:
-            yield Finding(rule="I7.copies", subject=guest, value=offset)
+            yield ending.copies(guest, value=offset)
 
 
 def changed_parts(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:
@@ -121,8 +126,8 @@ def _differences(begin: Mapping[str, str], end: Mapping[str, str]) -> Iterator[t
 
 def _state(subject: str, state: str, nodes: Sequence[str] = ()) -> Finding:
     """Return a finding about the state at the end: `state` is the stack's own word for it."""
-    rule = "I7.setting" if state in SETTINGS else "I7.state"
-    return Finding(rule=rule, subject=subject, facts={"state": state, "nodes": [*nodes]})
+    rule = ending.setting if state in SETTINGS else ending.in_state
+    return rule(subject, state=state, nodes=[*nodes])
 
 
 def _of_members(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
@@ -143,13 +148,13 @@ def _of_members(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
 def _of_view(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
     yield from _of_members(begin, view)
     if view.dc is None:
-        yield Finding(rule="I7.no_dc")
+        yield ending.no_dc()
     if not view.quorate:
-        yield Finding(rule="I7.no_quorum", subject="the cluster")
+        yield ending.no_quorum("the cluster")
     if view.maintenance:
         yield _state("the cluster", "in maintenance mode")
     pending = (f.target for f in view.fencings if f.status not in ("success", "failed"))
-    yield from (Finding(rule="I7.fencing", subject=target) for target in pending)
+    yield from (ending.fencing(target) for target in pending)
     yield from _of_resources(begin, view)
 
 
@@ -168,11 +173,10 @@ def _of_resources(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
 def _of_replicas(record: Record, survey: NodeSurvey) -> Iterator[Finding]:
     for guest in record.opened.guests:
         if (replica := survey.status.replicas.get(guest)) is None:
-            yield Finding(rule="I7.no_replica", subject=guest, facts={"node": survey.node})
+            yield ending.no_replica(guest, node=survey.node)
         elif not storage.is_healthy(replica):
             states = f"{replica.connection} {replica.disk}/{replica.peer_disk}"
-            facts: dict[str, JsonValue] = {"node": survey.node, "states": states}
-            yield Finding(rule="I7.replica", subject=guest, facts=facts)
+            yield ending.replica(guest, node=survey.node, states=states)
 
 
 def _roles(view: Pacemaker) -> dict[str, Counter[str]]:
@@ -190,12 +194,10 @@ def _roles(view: Pacemaker) -> dict[str, Counter[str]]:
 def _changed_roles(begin: Roles, end: Roles) -> Iterator[Finding]:
     for name in sorted({*begin, *end}):
         if begin.get(name) != end.get(name):
-            facts: dict[str, JsonValue] = {"was": _plain(begin, name), "is": _plain(end, name)}
-            yield Finding(rule="I7.roles", subject=name, facts=facts)
+            yield ending.roles(name, was=_plain(begin, name), is_=_plain(end, name))
 
 
-def _plain(roles: Roles, name: str) -> JsonValue:
-    """Return how many instances have each role; None if there is no such resource."""
+def _plain(roles: Roles, name: str) -> ending.Roles:
     return {**roles[name]} if name in roles else None
 
 
@@ -204,4 +206,4 @@ def _unequal(parts: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
     names = sorted({name for own in parts.values() for name in own})
     for name in names:
         if len({own.get(name) for own in parts.values()}) > 1:
-            yield Finding(rule="I7.unequal", subject=name, facts={"nodes": [*parts]})
+            yield ending.unequal(name, nodes=[*parts])

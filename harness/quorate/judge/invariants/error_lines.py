@@ -8,7 +8,7 @@ from itertools import islice, takewhile
 
 from quorate.judge.invariants.alarms import ALARMS, DAEMON, ON_CONSOLES
 from quorate.record.boots import clock_uncertainty_s, life_of
-from quorate.record.events import ConsoleLine, JournalLine
+from quorate.record.events import ConsoleLine, DomainChange, JournalLine
 from quorate.record.expected_lines import ERROR_WORDS, Alarm
 from quorate.record.timeline import Record, once
 from quorate.storage import storage
@@ -58,7 +58,7 @@ def key_of(who: str, text: str) -> str:
 @once
 def error_lines(record: Record) -> Sequence[ErrorLine]:
     """Return all error lines: of journals by severity or text, of consoles by text."""
-    return (*_of_journals(record), *_of_consoles(record))
+    return (*_of_journals(record), *_of_consoles(record), *_of_libvirt(record))
 
 
 def _of_journals(record: Record) -> Iterator[ErrorLine]:
@@ -77,6 +77,15 @@ def _of_consoles(record: Record) -> Iterator[ErrorLine]:
         if CONSOLE.search(text):
             full_text, alarm = f"kernel: {text}", _alarm("kernel", text)
             yield ErrorLine(shown.at_s, shown.machine, "", "kernel", text, full_text, alarm=alarm)
+
+
+def _of_libvirt(record: Record) -> Iterator[ErrorLine]:
+    """QEMU reports an I/O error only as an event, and the guest that it pauses logs nothing."""
+    for change in record.of(DomainChange):
+        if change.event.startswith("io-error") or re.search("(?i)I/?O ?error", change.detail):
+            text = f"{change.guest}: {change.event}: {change.detail}"
+            words = "libvirt", text, f"libvirt: {text}"
+            yield ErrorLine(change.at_s, *life_of(change), *words, alarm=Alarm.IO_ERROR)
 
 
 @cache

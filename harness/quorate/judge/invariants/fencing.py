@@ -3,19 +3,23 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import product
 
-from pydantic import JsonValue
-
-from quorate.judge.measures.effects import BY_HAND, intended
+from quorate.judge.measures.effects import intended
 from quorate.judge.measures.spans import Span, primary, running, surely_overlap
 from quorate.judge.measures.states import views
 from quorate.record.boots import Life, clock_uncertainty_s, life_of, lives, lives_of
-from quorate.record.events import ClusterView, JournalLine, NodeSample, ReplicaChange
+from quorate.record.effects import effects_of
+from quorate.record.events import ClusterView, JournalLine, JournalRead, NodeSample, ReplicaChange
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations, requester, requests
 from quorate.record.power import Stretch, losses_of_power
+from quorate.record.rules import safety
 from quorate.record.timeline import Record
 from quorate.storage import storage
 
+BY_HAND = "stonith_admin"
+"""The program with which an administrator fences a node, as the journal names it."""
+LATE_S = 5.0
+"""The hypervisor reports a loss of power within this time."""
 SAME_FENCING_S = 10.0
 """Confirmations in one journal within this time belong to one fencing. No node boots and is lost
 again so quickly."""
@@ -35,11 +39,10 @@ def nothing_before_fencing(record: Record) -> Iterator[Finding]:
         for how, spans_of in TAKEOVERS:
             reported: set[tuple[str, Life]] = set()
             for takeover, held in _takeovers(signs, holders, spans_of(record, guest)):
-                early = _too_early(record, takeover, held, signs[held.life][0])
+                early = _too_early(record, guest, how, takeover, held)
                 if early and (takeover.node, held.life) not in reported:
                     reported.add((takeover.node, held.life))
-                    facts = {"how": how, "node": takeover.node, "lost": held.node, **early.facts}
-                    yield early.model_copy(update={"subject": guest, "facts": facts})
+                    yield early
 
 
 def fencing_is_true(record: Record) -> Iterator[Finding]:
@@ -54,15 +57,9 @@ def fencing_is_true(record: Record) -> Iterator[Finding]:
         since_s = before_s.get((line.node, target), float("-inf"))
         before_s[line.node, target] = line.at_s + off_s
         if not _was_off(record, target, since_s, line.at_s + off_s):
-            untrue = Finding(
-                rule="I3.untrue",
-                subject=target,
-                from_s=line.at_s,
-                until_s=line.at_s,
-                facts={"journal": line.node},
-                witnesses=((f"power_log {target}", f"clock {line.node}"),),
-            )
-            unfounded.setdefault(target, untrue)
+            untrue = safety.untrue(target, line.at_s, journal=line.node)
+            witness = f"power_log {target}", f"clock {line.node}"
+            unfounded.setdefault(target, untrue.seen_by(witness))
     yield from unfounded.values()
 
 
@@ -74,7 +71,7 @@ def only_intended_nodes_lose_power(record: Record) -> Iterator[Finding]:
     a node that no fault may cost its power.
     """
     for node in record.opened.nodes:
-        for check in (_lost_power, _booted, _fenced, _attempted):
+        for check in (_lost_power, _booted, _fenced, _attempted, _without_reason):
             if found := next(check(record, node), None):
                 yield found
                 break
@@ -143,11 +140,11 @@ def _not_over(signs: Signs, held: Span, takeover: Span, off_s: float) -> bool:
     return held.last_s <= takeover.first_s + off_s and not booted
 
 
-def _too_early(record: Record, takeover: Span, held: Span, first_sign_s: float) -> Finding | None:
+def _too_early(record: Record, guest: str, how: str, takeover: Span, held: Span) -> Finding | None:
     """Return a finding if no confirmation allows the takeover."""
     later: list[float] = []
     for line, target in confirmations(record):
-        if target != held.node or line.at_s <= first_sign_s:
+        if target != held.node or line.at_s <= lives(record)[held.life][0]:
             continue
         off_s = takeover.uncertainty_s + clock_uncertainty_s(record, life_of(line), "journals")
         if line.at_s <= takeover.first_s + off_s:
@@ -156,18 +153,21 @@ def _too_early(record: Record, takeover: Span, held: Span, first_sign_s: float) 
     at_s, others = takeover.first_s, [node for node in record.opened.nodes if node != held.node]
     if later:
         needs = (f"node_agent {held.node}", *(f"clock {node}" for node in others))
-        facts: dict[str, JsonValue] = {"confirmed_s": later[0]}
-        return Finding(rule="I3.early", from_s=at_s, until_s=at_s, facts=facts, witnesses=(needs,))
+        early = safety.early(
+            guest, at_s, how=how, node=takeover.node, lost=held.node, confirmed_s=later[0]
+        )
+        return early.seen_by(needs)
     # Every node reports each fencing, so one complete journal is enough to miss it.
     journals = tuple((f"journals {node}", f"node_agent {held.node}") for node in others)
-    return Finding(rule="I3.unconfirmed", from_s=at_s, until_s=at_s, witnesses=journals)
+    never = safety.unconfirmed(guest, at_s, how=how, node=takeover.node, lost=held.node)
+    return never.seen_by(*journals)
 
 
 def _lost_power(record: Record, node: str) -> Iterator[Finding]:
     losses_s = [loss.from_s for loss in losses_of_power(record, node)]
     periods = intended(record, node)
     if (at_s := _unintended(losses_s, periods)) is not None:
-        yield _of_node("I6.power", node, at_s, len(losses_s), len(periods))
+        yield safety.lost_power(node, at_s, len(losses_s), len(periods))
 
 
 def _booted(record: Record, node: str) -> Iterator[Finding]:
@@ -175,13 +175,7 @@ def _booted(record: Record, node: str) -> Iterator[Finding]:
     losses = losses_of_power(record, node)
     for number, (at_s, _) in enumerate(lives_of(record, node)[1:], start=1):
         if sum(loss.from_s <= at_s for loss in losses) < number:
-            yield Finding(
-                rule="I6.reboot",
-                subject=node,
-                from_s=at_s,
-                until_s=at_s,
-                witnesses=((f"power_log {node}",),),
-            )
+            yield safety.reboot(node, at_s).seen_by((f"power_log {node}",))
 
 
 def _fenced(record: Record, node: str) -> Iterator[Finding]:
@@ -201,22 +195,44 @@ def _fenced(record: Record, node: str) -> Iterator[Finding]:
             ([*map(request_s, lines)], intended(record, node)),
         ):
             if (at_s := _unintended(moments, periods)) is not None:
-                yield _of_node("I6.fenced", node, at_s, len(moments), len(periods))
-    new, most = _in_history(record, node, "success"), len(intended(record, node))
+                yield safety.fenced(node, at_s, len(moments), len(periods))
+    new, most = in_history(record, node, "success"), len(intended(record, node))
     if new > most:
-        yield _of_node("I6.fenced", node, None, new, most)
+        yield safety.fenced(node, None, new, most)
 
 
 def _attempted(record: Record, node: str) -> Iterator[Finding]:
     """Yield a fencing that failed or is pending, of a node that no fault may cost its power."""
     asked_s = (line.at_s for line, target in requests(record) if target == node)
     at_s = next((at_s for at_s in asked_s if at_s >= record.settled_s), None)
-    tried = at_s is not None or _in_history(record, node, "failed", "pending") > 0
+    tried = at_s is not None or in_history(record, node, "failed", "pending") > 0
     if tried and not intended(record, node):
-        yield Finding(rule="I6.attempt", subject=node, from_s=at_s, until_s=at_s)
+        yield safety.attempt(node, at_s)
 
 
-def _in_history(record: Record, node: str, *states: str) -> int:
+def _without_reason(record: Record, node: str) -> Iterator[Finding]:
+    """Yield a loss of power for which the journals give no reason. They are read at the end."""
+    if not record.of(JournalRead):
+        return
+    journals = tuple(f"journals {one}" for one in record.opened.nodes)
+    losses, since_s = losses_of_power(record, node), record.opened.at_s
+    asked_s = [line.at_s for line, to in (*requests(record), *confirmations(record)) if to == node]
+    cuts = [
+        Stretch(fault.at_s, (record.lifted_s(fault) or record.end_s) + LATE_S)
+        for fault in record.faults
+        if node in fault.victims and effects_of(record, fault).power != "kept"
+    ]
+    for at_s, back_s in losses:
+        asked = any(since_s <= one_s <= at_s + LATE_S for one_s in asked_s)
+        if not asked and not any(cut.has(at_s) for cut in cuts):
+            yield safety.unasked(node, at_s).seen_by(journals)
+        since_s = back_s
+    periods = intended(record, node, by_journals=True)
+    if (lost_s := _unintended([loss.from_s for loss in losses], periods)) is not None:
+        yield safety.lost_power(node, lost_s, len(losses), len(periods)).seen_by(journals)
+
+
+def in_history(record: Record, node: str, *states: str) -> int:
     """Return how many fencings in these states Pacemaker's history has gained in the test."""
     begin_s = min((fault.at_s for fault in record.faults), default=record.settled_s)
     before = [event for event in views(record) if event.at_s <= begin_s]
@@ -236,7 +252,3 @@ def _unintended(moments: Sequence[float], periods: Sequence[Stretch]) -> float |
             return at_s
         free.remove(fitting)
     return None
-
-
-def _of_node(rule: str, node: str, at_s: float | None, times: int, most: int) -> Finding:
-    return Finding(rule=rule, subject=node, from_s=at_s, until_s=at_s, value=times, limit=most)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from quorate.judge.measures.states import beginning_and_end, first_view, lasting
 from quorate.record.events import ClusterView, Configuration, Recovered, Traces
 from quorate.record.finding import Finding
+from quorate.record.rules import ending
 from quorate.record.status import FAIL_COUNT, Pacemaker
 from quorate.record.timeline import Record
 from quorate.storage import storage
@@ -41,15 +42,14 @@ def _failures(before: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
     for_good = {bar.reason for bar in view.barred}
     for failure in view.failures:
         if failure not in before.failures:
-            rule = "I8.failure.setup" if failure in for_good else "I8.failure"
-            yield Finding(rule=rule, subject=failure)
+            yield (ending.failed_setup if failure in for_good else ending.failure)(failure)
 
 
 def _constraints(ids: set[str]) -> Iterator[Finding]:
     """Yield each constraint once, without the rules and expressions inside it."""
     made = sorted(name for name in ids if name.startswith(MADE))
     outer = [name for name in made if not PART.search(name)]
-    yield from (Finding(rule="I8.constraint", subject=name) for name in outer or made)
+    yield from (ending.constraint(name) for name in outer or made)
 
 
 def _traces(record: Record) -> Iterator[Finding]:
@@ -64,5 +64,5 @@ def _traces(record: Record) -> Iterator[Finding]:
     for node, traces in found.items():
         for trace in traces:
             if trace not in before.get(node, set()):
-                rule = "I8.fail_count" if trace.startswith(FAIL_COUNT) else "I8.trace"
-                yield Finding(rule=rule, subject=trace, facts={"node": node})
+                rule = ending.fail_count if trace.startswith(FAIL_COUNT) else ending.trace
+                yield rule(trace, node=node)

@@ -14,6 +14,8 @@ from quorate.judge.invariants.periods import PERIODS, at_boot, at_guest_start, i
 from quorate.record.events import ExpectedError, FirstBoot, JournalLine
 from quorate.record.expected_lines import ABOUT_DATA, Expected
 from quorate.record.finding import Finding
+from quorate.record.rules import conduct
+from quorate.record.rules.rule import Rule
 from quorate.record.timeline import Record, once
 
 MOST_SHOWN = 5
@@ -31,17 +33,19 @@ def nothing_unexpected(record: Record) -> Iterator[Finding]:
     for same in found[:MOST_SHOWN]:
         alarm = same[0].alarm
         yield _finding(
-            "I9.line.data" if alarm in ABOUT_DATA else "I9.line", same, alarm=alarm and alarm.value
+            conduct.line_about_data if alarm in ABOUT_DATA else conduct.line,
+            same,
+            alarm=alarm and alarm.value,
         )
-    if found[MOST_SHOWN:]:
-        yield Finding(rule="I9.more", value=len(found) - MOST_SHOWN)
+    if rest_s := [line.at_s for same in found[MOST_SHOWN:] for line in same]:
+        yield conduct.more_lines("", (min(rest_s), max(rest_s)), len(found) - MOST_SHOWN)
 
 
 def new_lines(record: Record) -> Iterator[Finding]:
     """Yield each error that is neither known nor an alarm, each text once."""
     for same in _unknown(record):
         if same[0].alarm is None:
-            yield _finding("log.new", same, key=key_of(same[0].who, same[0].text)[:LONGEST])
+            yield _finding(conduct.new_line, same, key=key_of(same[0].who, same[0].text)[:LONGEST])
 
 
 def known_lines(record: Record) -> dict[str, int]:
@@ -111,17 +115,9 @@ def _logged_beside(record: Record, line: ErrorLine, pattern: str) -> bool:
     return any(re.search(pattern, f"{other.who}: {other.text}") for other in near)
 
 
-def _finding(rule: str, same: Sequence[ErrorLine], **facts: str | None) -> Finding:
+def _finding(rule: Rule[Finding, ...], same: Sequence[ErrorLine], **facts: str | None) -> Finding:
     text, longest = same[0].text.strip(), LONGEST - len(f"{same[0].who}: ")
-    return Finding(
-        rule=rule,
-        subject=same[0].who,
-        from_s=same[0].at_s,
-        until_s=same[-1].at_s,
-        value=len(same),
-        facts={
-            "machines": [*sorted({line.machine for line in same})],
-            "text": text if len(text) <= longest else f"{text[:longest]}…",
-            **facts,
-        },
-    )
+    moments = [line.at_s for line in same]
+    shown = text if len(text) <= longest else f"{text[:longest]}…"
+    period, machines = (min(moments), max(moments)), sorted({line.machine for line in same})
+    return rule(same[0].who, period, len(same), machines=machines, text=shown, **facts)

@@ -1,16 +1,23 @@
-"""I13: no node leaves the cluster without a cause."""
+"""I13: no node loses its membership, quorum or the token without a cause."""
 
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pydantic import JsonValue
-
-from quorate.judge.measures.effects import active, can_part
+from quorate.judge.measures.effects import at_risk, effects
 from quorate.record.boots import Life, booted_in_test, life_of
+from quorate.record.effects import effects_of
 from quorate.record.events import FaultInjecting, JournalLine
 from quorate.record.finding import Finding
-from quorate.record.journal_lines import confirmations, members_of, memberships
-from quorate.record.power import losses_of_power, off, suspended
+from quorate.record.journal_lines import (
+    confirmations,
+    corosync_starts,
+    lost_tokens,
+    members_of,
+    memberships,
+    quorum_changes,
+)
+from quorate.record.power import Stretch, losses_of_power, off, suspended
+from quorate.record.rules import conduct
 from quorate.record.timeline import Record
 
 JUST_BEFORE_S = 20.0
@@ -28,20 +35,61 @@ class Departure(NamedTuple):
 
 
 def only_with_cause(record: Record) -> Iterator[Finding]:
-    """I13: Corosync drops a node only if it was off, suspended or fenced, or a fault hit a side.
+    """I13: each lost member, quorum and token has a cause. Yields the first sign of an incident."""
+    told: list[Finding] = []
+    for found in (*_left(record), *_lost_quorum(record), *_lost_token(record)):
+        near = (e for e in told if abs((e.from_s or 0) - (found.from_s or 0)) <= JUST_BEFORE_S)
+        if all(other.rule == found.rule and other.subject != found.subject for other in near):
+            told.append(found)
+    yield from told
+
+
+def _left(record: Record) -> Iterator[Finding]:
+    """Corosync drops a node only if it was off, suspended or fenced, or a fault hit a side.
 
     A node that is alone misses all others. So its report counts only if no majority has one.
     """
     found = [one for one in departures(record) if not _has_cause(record, one)]
     half = len(record.opened.nodes) / 2
-    first: dict[str, JournalLine] = {}
     for one in [one for one in found if len(members_of(record, one.line)) > half] or found:
-        first.setdefault(one.node, one.line)
-    for node, line in first.items():
-        facts: dict[str, JsonValue] = {"journal": line.node}
-        yield Finding(
-            rule="I13.left", subject=node, from_s=line.at_s, until_s=line.at_s, facts=facts
-        )
+        yield conduct.left(one.node, one.line.at_s, journal=one.line.node)
+
+
+def _lost_quorum(record: Record) -> Iterator[Finding]:
+    """A node loses quorum only if it may leave itself, or may miss its majority."""
+    for line, has in quorum_changes(record):
+        if not has and _observed(record, line):
+            safe = [one.node for one in _members(record, line) if not _has_cause(record, one)]
+            if line.node in safe and len(safe) > len(record.opened.nodes) / 2:
+                yield conduct.lost_quorum(line.node, line.at_s)
+
+
+def _lost_token(record: Record) -> Iterator[Finding]:
+    """The token is lost only if a member may leave, a node joins, or a fault hits a link."""
+    unsteady = [Stretch(line.at_s, line.at_s + JUST_BEFORE_S) for line in corosync_starts(record)]
+    unsteady += [
+        at_risk(record, fault)
+        for fault in record.faults
+        if fault.may_be_fenced and effects_of(record, fault).power != "cut"
+    ]
+    for line in lost_tokens(record):
+        steady = _observed(record, line) and not any(one.has(line.at_s) for one in unsteady)
+        if steady and not any(_has_cause(record, one) for one in _members(record, line)):
+            yield conduct.lost_token(line.node, line.at_s)
+
+
+def _members(record: Record, line: JournalLine) -> list[Departure]:
+    """Return the departure of each member that the node had before it logged the line."""
+    life = life_of(line)
+    own = [one for one in memberships(record) if life_of(one) == life and one.at_s < line.at_s]
+    if own:
+        return [Departure(node, line, own[-1].at_s) for node in members_of(record, own[-1])]
+    nodes = [line.node] if booted_in_test(record, life) else record.opened.nodes
+    return [Departure(node, line, record.settled_s) for node in nodes]
+
+
+def _observed(record: Record, line: JournalLine) -> bool:
+    return record.settled_s <= line.at_s <= record.observed_until_s
 
 
 def departures(record: Record) -> Iterator[Departure]:
@@ -53,7 +101,7 @@ def departures(record: Record) -> Iterator[Departure]:
         at_first = frozenset() if booted_in_test(record, life) else everyone
         before, since_s = last.get(life, (at_first, record.settled_s))
         last[life] = members, line.at_s
-        if members and record.settled_s <= line.at_s <= record.observed_until_s:
+        if members and _observed(record, line):
             yield from (Departure(node, line, since_s) for node in sorted(before - members))
 
 
@@ -66,17 +114,11 @@ def _has_cause(record: Record, left: Departure) -> bool:
     since_s = at_s - JUST_BEFORE_S
     halts = [*off(record, left.node), *(s for side in sides for s in suspended(record, side))]
     fenced_s = (line.at_s for line, target in confirmations(record) if target == left.node)
-    faults = (*active(record, at_s), *active(record, since_s))
     return (
         any(halt.from_s <= at_s + 1 and halt.until_s >= since_s for halt in halts)
         or any(left.since_s < moment_s <= at_s for moment_s in fenced_s)
-        or any(sides & _concerned(fault) and _can_cause(record, fault, left) for fault in faults)
+        or any(_can_cause(record, fault, left) for fault in record.faults)
     )
-
-
-def _concerned(fault: FaultInjecting) -> set[str]:
-    """Return the victims, and the peer with which a victim cannot talk."""
-    return {*fault.victims, str(fault.form.get("peer"))}
 
 
 def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
@@ -84,7 +126,10 @@ def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
 
     It is over for a node that has booted anew, and has joined after the lift.
     """
-    lifted_s = record.lifted_s(fault)
+    if {left.node, left.line.node}.isdisjoint(effects_of(record, fault).leave):
+        return False
+    period, lifted_s = at_risk(record, fault), record.lifted_s(fault)
     booted_s = [s.until_s for s in losses_of_power(record, left.node) if s.from_s >= fault.at_s]
     over = lifted_s is not None and booted_s and max(lifted_s, booted_s[0]) < left.since_s
-    return can_part(record, fault) and not over
+    late_s = JUST_BEFORE_S if period == effects(record, fault) else 0.0
+    return period.from_s <= left.line.at_s <= period.until_s + late_s and not over

@@ -17,6 +17,7 @@ from quorate.record.events import JournalLine, NodeSample, NodeSurvey
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import members_of, memberships, quorum_changes, starts
 from quorate.record.power import Stretch
+from quorate.record.rules import conduct, safety
 from quorate.record.timeline import Record
 
 NEXT_SAMPLE_S = 2.0
@@ -48,7 +49,7 @@ def only_on_its_primary(record: Record) -> Iterator[Finding]:
             if old_host(record, guest, earlier.at_s) != earlier.node:
                 misplaced.setdefault((guest, earlier.node), earlier.at_s)
     for (guest, node), at_s in misplaced.items():
-        yield _misplaced("I10.secondary", guest, node, at_s)
+        yield conduct.on_secondary(guest, at_s, node=node)
 
 
 def only_after_promotion(record: Record) -> Iterator[Finding]:
@@ -66,8 +67,8 @@ def only_after_promotion(record: Record) -> Iterator[Finding]:
             and (one := next(later, None))
             and guest not in one.primary
         ):
-            found = _misplaced("I10.early", guest, line.node, line.at_s)
-            yield found.model_copy(update={"witnesses": ((f"clock {line.node}",),)})
+            found = conduct.before_promotion(guest, line.at_s, node=line.node)
+            yield found.seen_by((f"clock {line.node}",))
 
 
 def never_on_arbitrator(record: Record) -> Iterator[Finding]:
@@ -78,11 +79,7 @@ def never_on_arbitrator(record: Record) -> Iterator[Finding]:
             for guest in survey.status.guests:
                 misplaced.setdefault((guest, survey.node), survey.at_s)
     for (guest, node), at_s in misplaced.items():
-        yield _misplaced("I10.arbitrator", guest, node, at_s)
-
-
-def _misplaced(rule: str, guest: str, node: str, at_s: float) -> Finding:
-    return Finding(rule=rule, subject=guest, from_s=at_s, until_s=at_s, facts={"node": node})
+        yield conduct.on_arbitrator(guest, at_s, node=node)
 
 
 def _without_quorum(record: Record, life: Life) -> Iterator[Stretch]:
@@ -125,22 +122,15 @@ def _breach(record: Record, guest: str, process: Process, without: Stretch) -> I
     """
     readers = ("node_agent", "journals")
     off_s = sum(clock_uncertainty_s(record, process.life, reader) for reader in readers)
-    breach = Finding(
-        rule="I4.started",
-        subject=guest,
-        from_s=process.started_s,
-        until_s=process.started_s,
-        facts={"node": process.node},
-        witnesses=((f"clock {process.node}", f"journals {process.node}"),),
-    )
+    witness = f"clock {process.node}", f"journals {process.node}"
     if without.from_s + off_s <= process.started_s <= without.until_s - off_s:
-        yield breach
+        yield safety.started(guest, process.started_s, node=process.node).seen_by(witness)
         return
     length_s, limit_s = _awake_s(record, process, without), record.opened.quorum_stop_s
     if length_s - off_s > limit_s:
         since_s = max(without.from_s, process.started_s)
-        stayed = {"from_s": since_s, "until_s": since_s + length_s, "limit": limit_s}
-        yield breach.model_copy(update={"rule": "I4.stayed", "value": length_s, **stayed})
+        period = since_s, since_s + length_s
+        yield safety.stayed(guest, period, length_s, limit_s, node=process.node).seen_by(witness)
 
 
 def _awake_s(record: Record, process: Process, without: Stretch) -> float:

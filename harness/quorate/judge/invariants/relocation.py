@@ -1,5 +1,6 @@
 """I11 and I12: a fault relocates only guests of the node that it hits, and none fails back."""
 
+import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
@@ -8,14 +9,18 @@ from quorate.judge.measures.migration import old_host
 from quorate.judge.measures.outage import read_subjects, reads, reboots, writes
 from quorate.judge.measures.spans import Process, processes
 from quorate.judge.measures.write_loss import stores_of
-from quorate.record.events import FaultInjecting, OutageObjective, Read
+from quorate.record.events import DomainChange, FaultInjecting, OutageObjective, Read
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import quorum_changes
+from quorate.record.rules import conduct
+from quorate.record.rules.rule import Rule
 from quorate.record.timeline import Record
 
 LONGEST_S = {"reads": 10.0, "writes": 30.0}
 """Longest outage of a bystander for which the test states no limit. In emulation its writes are
 held for 10 to 17 s when its peer loses power, until the fencing is confirmed."""
+HALTED = re.compile(r"(lifecycle: (Suspended (?!Migrated)|PMSuspended|Crashed)|watchdog|reboot)")
+"""Events of libvirt after which a guest's process is still there, but the guest was disturbed."""
 
 
 def bystanders_undisturbed(record: Record) -> Iterator[Finding]:
@@ -29,8 +34,10 @@ def bystanders_undisturbed(record: Record) -> Iterator[Finding]:
         for process in processes(record, guest):
             for moment_s, rule in _disturbances(record, guest, process):
                 if moment_s >= record.settled_s and not _excused(record, process, moment_s, can):
-                    yield _disturbed(record, f"I11.{rule}", guest, process, moment_s, moment_s)
+                    yield rule(guest, moment_s, node=process.node, gentle=_gentle(record, process))
                     break
+            else:
+                yield from _reported(record, guest, process, can)
         yield from _unserved(record, guest)
 
 
@@ -52,12 +59,25 @@ def no_failback(record: Record) -> Iterator[Finding]:
                     yield back
 
 
+def _reported(
+    record: Record, guest: str, process: Process, can: Callable[[FaultInjecting], bool]
+) -> Iterator[Finding]:
+    """Yield what libvirt reports of a process that runs on: a pause, a crash, a reset."""
+    for change in record.of(DomainChange):
+        at_s, event = change.at_s, f"{change.event}: {change.detail}".strip(": ")
+        own = (change.guest, change.node) == (guest, process.node) and process.alive_at(at_s)
+        watched = at_s >= record.settled_s and not old_host(record, guest, at_s)
+        if own and watched and HALTED.match(event) and not _excused(record, process, at_s, can):
+            gentle = _gentle(record, process)
+            yield conduct.reported(guest, at_s, node=process.node, event=event, gentle=gentle)
+
+
 def _unserved(record: Record, guest: str) -> Iterator[Finding]:
     """Yield long outages of a guest that runs on, if the test states no limit for the service."""
     limited = {(e.guest, e.service) for e in record.of(OutageObjective)}
     services = [(one, "reads", reads(record, one)) for one in read_subjects(record, guest)]
     services += [(one, "writes", writes(record, one)) for one in stores_of(record, guest)]
-    can = partial(can_disturb, guest=guest)
+    can = partial(can_disturb, record, guest=guest)
     for subject, service, outages in services:
         if (guest, service) in limited:
             continue
@@ -70,26 +90,21 @@ def _unserved(record: Record, guest: str) -> Iterator[Finding]:
             moments = missed_s, outage.began_s + LONGEST_S[service]
             if too_long and host and not any(_excused(record, host, s, can) for s in moments):
                 ends = outage.began_s, outage.ended_s
-                found = _disturbed(record, f"I11.{service}", subject, host, *ends)
-                yield found.model_copy(update={"limit": LONGEST_S[service]})
+                rule = conduct.no_reads if service == "reads" else conduct.no_writes
+                gentle = _gentle(record, host)
+                yield rule(subject, ends, limit=LONGEST_S[service], node=host.node, gentle=gentle)
                 break
 
 
-def _disturbed(
-    record: Record, rule: str, subject: str, process: Process, from_s: float, until_s: float
-) -> Finding:
-    """Return a finding with the reason why nothing should have happened."""
+def _gentle(record: Record, process: Process) -> str | None:
+    """Return a fault of the process's node under which its guests must keep running."""
     gentle = (f.fault for f in record.faults if process.node in f.victims and not f.disturbs_guests)
-    return Finding(
-        rule=rule,
-        subject=subject,
-        from_s=from_s,
-        until_s=until_s,
-        facts={"node": process.node, "gentle": next(gentle, None)},
-    )
+    return next(gentle, None)
 
 
-def _disturbances(record: Record, guest: str, process: Process) -> Iterator[tuple[float, str]]:
+def _disturbances(
+    record: Record, guest: str, process: Process
+) -> Iterator[tuple[float, Rule[Finding, ...]]]:
     """Yield when a process rebooted in place or stopped, as far as that is known, and which.
 
     The previous boot id must be of the same process: a guest that was moved or restarted answers
@@ -99,9 +114,9 @@ def _disturbances(record: Record, guest: str, process: Process) -> Iterator[tupl
         samples = [e for e in record.of(Read) if e.guest == guest and e.boot not in ("", boot)]
         before = any(process.started_s <= sample.at_s < moment_s for sample in samples)
         if before and process.alive_at(moment_s):
-            yield moment_s, "rebooted"
+            yield moment_s, conduct.rebooted
     if process.ended_s is not None and not old_host(record, guest, process.ended_s):
-        yield process.ended_s, "stopped"
+        yield process.ended_s, conduct.stopped
 
 
 def _excused(
@@ -145,10 +160,4 @@ def _failback(
     hit = [f.at_s for f in record.faults if moved.node in f.victims and can_stop(record, f, guest)]
     if returned is None or any(moved.started_s <= at_s <= returned.started_s for at_s in hit):
         return None
-    return Finding(
-        rule="I12",
-        subject=guest,
-        from_s=returned.started_s,
-        until_s=returned.started_s,
-        facts={"node": origin.node, "from": moved.node},
-    )
+    return conduct.failback(guest, returned.started_s, node=origin.node, from_=moved.node)

@@ -4,13 +4,13 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import combinations
 
-from pydantic import JsonValue
-
 from quorate.judge.measures.spans import Span, awake, primary, running, surely_overlap
 from quorate.record.boots import Life, life_of
 from quorate.record.events import NodeSample, NodeSurvey, ReplicaChange
-from quorate.record.finding import Finding, Witness
+from quorate.record.finding import Finding
 from quorate.record.power import Stretch
+from quorate.record.rules import safety
+from quorate.record.rules.rule import Rule
 from quorate.record.status import NodeStatus
 from quorate.record.timeline import Record
 from quorate.storage import storage
@@ -23,8 +23,8 @@ def guest_never_twice(record: Record) -> Iterator[Finding]:
     """I1: no guest has two QEMU processes at the same time, on two nodes or on one."""
     for guest in record.opened.guests:
         spans = [piece for span in running(record, guest) for piece in awake(record, span)]
-        yield from _on_two_nodes("I1.two_nodes", guest, spans)
-        yield from _surveyed(record, "I1.survey", guest, spans, partial(_runs, guest))
+        yield from _on_two_nodes(safety.ran_on_two, guest, spans)
+        yield from _surveyed(record, safety.ran_by_survey, guest, spans, partial(_runs, guest))
         yield from _twice_on_one(record, guest)
 
 
@@ -32,12 +32,14 @@ def never_two_primaries(record: Record) -> Iterator[Finding]:
     """I2: no replica set is primary on two nodes at the same time."""
     for guest in record.opened.guests:
         spans = [piece for span in primary(record, guest) for piece in awake(record, span)]
-        yield from _on_two_nodes("I2.two_nodes", guest, spans)
-        yield from _surveyed(record, "I2.survey", guest, spans, partial(_is_primary, guest))
+        yield from _on_two_nodes(safety.primary_on_two, guest, spans)
+        yield from _surveyed(
+            record, safety.primary_by_survey, guest, spans, partial(_is_primary, guest)
+        )
         yield from _by_peer(record, guest)
 
 
-def _on_two_nodes(rule: str, guest: str, spans: Sequence[Span]) -> Iterator[Finding]:
+def _on_two_nodes(rule: Rule[Finding, ...], guest: str, spans: Sequence[Span]) -> Iterator[Finding]:
     """Yield each pair of nodes with overlapping spans: since when, and for how long in total."""
     both: dict[tuple[str, ...], list[Stretch]] = {}
     for one, other in combinations(spans, 2):
@@ -47,12 +49,12 @@ def _on_two_nodes(rule: str, guest: str, spans: Sequence[Span]) -> Iterator[Find
             both.setdefault(nodes, []).append(Stretch(since_s, min(one.last_s, other.last_s)))
     for nodes, stretches in both.items():
         clocks = tuple(f"clock {node}" for node in nodes)
-        yield _in_all(rule, guest, list(nodes), stretches, witnesses=(clocks,))
+        yield rule(guest, *_in_all(stretches), nodes=[*nodes]).seen_by(clocks)
 
 
 def _surveyed(
     record: Record,
-    rule: str,
+    rule: Rule[Finding, ...],
     guest: str,
     spans: Sequence[Span],
     holds: Callable[[NodeStatus], bool],
@@ -65,14 +67,7 @@ def _surveyed(
         for span in spans if holds(survey.status) else ():
             since_s = span.first_s + span.uncertainty_s + SURVEY_S
             if span.node != survey.node and since_s <= survey.at_s <= span.last_s:
-                nodes: list[JsonValue] = [span.node, survey.node]
-                yield Finding(
-                    rule=rule,
-                    subject=guest,
-                    from_s=survey.at_s,
-                    until_s=survey.at_s,
-                    facts={"nodes": nodes},
-                )
+                yield rule(guest, survey.at_s, nodes=[span.node, survey.node])
                 return
 
 
@@ -83,8 +78,7 @@ def _by_peer(record: Record, guest: str) -> Iterator[Finding]:
         writers = known.setdefault(life_of(change), {})
         writers |= storage.writers(change)
         if writers == {storage.OWN: True, storage.PEER: True}:
-            at_s, facts = change.at_s, {"node": change.node}
-            yield Finding(rule="I2.peer", subject=guest, from_s=at_s, until_s=at_s, facts={**facts})
+            yield safety.primary_by_peer(guest, change.at_s, node=change.node)
             return
 
 
@@ -95,33 +89,14 @@ def _twice_on_one(record: Record, guest: str) -> Iterator[Finding]:
         if sum(process.guest == guest for process in sample.runs) > 1:
             seen.setdefault(sample.node, []).append(sample.at_s)
     for node, moments in seen.items():
-        yield _in_all("I1.one_node", guest, [node], [Stretch(moments[0], moments[-1])])
+        period = Stretch(moments[0], moments[-1])
+        yield safety.ran_twice(guest, period, period.length_s, nodes=[node])
 
 
-def _in_all(
-    rule: str,
-    guest: str,
-    nodes: list[JsonValue],
-    stretches: Sequence[Stretch],
-    witnesses: tuple[Witness, ...] = (),
-) -> Finding:
-    """Return a finding from the first of the periods. Its value is their length in seconds.
-
-    Each second counts once.
-    """
-    length_s, until_s = 0.0, float("-inf")
-    for first_s, last_s in sorted(stretches):
-        length_s += max(0.0, last_s - max(first_s, until_s))
-        until_s = max(until_s, last_s)
-    return Finding(
-        rule=rule,
-        subject=guest,
-        from_s=min(stretches).from_s,
-        until_s=until_s,
-        value=length_s,
-        facts={"nodes": nodes},
-        witnesses=witnesses,
-    )
+def _in_all(stretches: Sequence[Stretch]) -> tuple[Stretch, float]:
+    """Return the period around them all, and their length. Each second counts once."""
+    whole = Stretch(min(stretches).from_s, max(one.until_s for one in stretches))
+    return whole, whole.covered_s(stretches)
 
 
 def _runs(guest: str, status: NodeStatus) -> bool:

@@ -1,42 +1,80 @@
-"""What a fault can cause, and until when."""
+"""Until when a fault can have its effects, and when a test allows a fencing."""
 
-from quorate.plan.plan import RING_PORTS, RINGS
+from math import inf
+
+from quorate.record.effects import effects_of
 from quorate.record.events import FaultInjecting, FencingAllowed
-from quorate.record.journal_lines import confirmations
-from quorate.record.power import Stretch
+from quorate.record.journal_lines import confirmations, memberships, quorum_changes, stops
+from quorate.record.power import Stretch, losses_of_power
 from quorate.record.timeline import Record
 
 LASTING_S = 60.0
 """Time after the lift of a fault in which its effects may still begin. An emulated cluster notices
 a lost node and fences it within 20 s, and a monitor that began under the fault ends by then."""
-BY_HAND = "stonith_admin"
-"""The program with which a person fences a node, as Pacemaker's journal names it."""
+TOKENS = 4
+"""Corosync drops a silent node after 2.2 token timeouts. After this many it has not noticed it."""
+NEVER = Stretch(inf, inf)
 
 
 def effects(record: Record, fault: FaultInjecting) -> Stretch:
     """Return the period in which effects of the fault may begin."""
     lifted_s = record.lifted_s(fault)
-    return Stretch(fault.at_s, float("inf") if lifted_s is None else lifted_s + LASTING_S)
+    return Stretch(fault.at_s, inf if lifted_s is None else lifted_s + LASTING_S)
 
 
 def active(record: Record, moment_s: float) -> list[FaultInjecting]:
     """Return the faults whose effects may begin at that moment."""
-    periods = ((fault, effects(record, fault)) for fault in record.faults)
-    return [fault for fault, period in periods if period.from_s <= moment_s <= period.until_s]
+    return [fault for fault in record.faults if effects(record, fault).has(moment_s)]
 
 
-def intended(record: Record, node: str, *, by_hand: bool = False) -> list[Stretch]:
+def at_risk(record: Record, fault: FaultInjecting) -> Stretch:
+    """Return the period in which the fault may cost a node its membership or its power.
+
+    It ends soon after the lift if the membership has held, unless the fault lingers.
+    """
+    whole = effects(record, fault)
+    short = Stretch(fault.at_s, whole.until_s - LASTING_S + TOKENS * record.opened.token_s)
+    signs_s = [line.at_s for line in memberships(record)]
+    signs_s += [loss.from_s for node in fault.victims for loss in losses_of_power(record, node)]
+    return whole if effects_of(record, fault).lingers or any(map(short.has, signs_s)) else short
+
+
+def intended(
+    record: Record, node: str, *, by_hand: bool = False, by_journals: bool = False
+) -> list[Stretch]:
     """Return the periods in which the node may lose its power: once in each.
 
-    Faults and the test itself allow it. `by_hand` is for a fencing that a person requested: no
-    other fault causes that.
+    Faults and the test itself allow it. `by_hand` is for a fencing that an administrator requested.
+    With `by_journals`, each period is only as long as the journals give a reason for.
     """
-    faults = [f for f in record.faults if node in f.may_be_fenced and _can_fence(record, f)]
-    if by_hand:
-        faults = [fault for fault in faults if fault.form.get("kind", "fencing") == "fencing"]
-    allowed = (e.at_s for e in record.of(FencingAllowed) if e.node == node)
-    periods = [effects(record, fault) for fault in faults]
-    return sorted([*periods, *(Stretch(at_s, float("inf")) for at_s in allowed)])
+    askers = ("by hand",) if by_hand else ("by hand", "by the cluster")
+    periods = [
+        (at_risk if by_journals else effects)(record, fault)
+        for fault in record.faults
+        if node in fault.may_be_fenced and effects_of(record, fault).fencing in askers
+    ]
+    for allowed in (e for e in record.of(FencingAllowed) if e.node == node):
+        limited = allowed.when and by_journals
+        periods.append(_occasion(record, allowed) if limited else Stretch(allowed.at_s, inf))
+    return sorted(periods)
+
+
+def _occasion(record: Record, allowed: FencingAllowed) -> Stretch:
+    if allowed.when == "a stop fails":
+        begun: dict[str, float] = {}
+        fenced_s = next((loss.from_s for loss in losses_of_power(record, allowed.node)), inf)
+        for line, resource, done in stops(record, allowed.node):
+            if line.at_s <= fenced_s:
+                begun[resource] = inf if done else min(line.at_s, begun.get(resource, inf))
+        return Stretch(min(begun.values(), default=inf), inf)
+    changes = [(line, has) for line, has in quorum_changes(record) if line.at_s >= allowed.at_s]
+    for at_s in (line.at_s for line, has in changes if has):
+        lost = {line.node for line, has in changes if not has and line.at_s < at_s}
+        nodes = {*record.opened.nodes}
+        dark = {n for n in nodes if any(s.from_s < at_s for s in losses_of_power(record, n))}
+        if lost | dark == nodes:  # after a blackout, Pacemaker first starts and elects a DC
+            return Stretch(at_s - 1, at_s + LASTING_S * (2 if dark == nodes else 1))
+    return NEVER
 
 
 def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
@@ -51,37 +89,11 @@ def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
     return tuple(node for node in fault.may_be_fenced if node in fenced)
 
 
-def can_part(record: Record, fault: FaultInjecting) -> bool:
-    """Return whether the fault can take its victim out of Corosync's membership.
-
-    A fault of one guest cannot, nor one under which the victim's guests must keep running.
-    """
-    of_node = fault.disturbs_guests and fault.form.get("guest") is None
-    return (of_node or bool(fault.may_be_fenced)) and _can_fence(record, fault)
-
-
-def can_disturb(fault: FaultInjecting, guest: str) -> bool:
+def can_disturb(record: Record, fault: FaultInjecting, guest: str) -> bool:
     """Return whether the fault can disturb that guest, if it runs on a victim."""
-    return fault.disturbs_guests and fault.form.get("guest") in (None, guest)
+    return fault.disturbs_guests and effects_of(record, fault).guest in (None, guest)
 
 
 def can_stop(record: Record, fault: FaultInjecting, guest: str) -> bool:
     """Return whether the fault can end that guest's process, if it runs on a victim."""
-    return can_disturb(fault, guest) and not _only_delays(record, fault)
-
-
-def _can_fence(record: Record, fault: FaultInjecting) -> bool:
-    """Return whether the fault can cost its victim the token. One ring alone suffices for that."""
-    for key, needed in (("networks", RINGS), ("ports", RING_PORTS)):
-        hit = fault.form.get(key)
-        if isinstance(hit, list) and hit and not {*needed} <= {*hit}:
-            return False
-    return not _only_delays(record, fault)
-
-
-def _only_delays(record: Record, fault: FaultInjecting) -> bool:
-    """Return whether the fault delays packets by too little for any time-out of the cluster."""
-    delay_ms, rate_kbit = fault.form.get("delay_ms"), fault.form.get("rate_kbit")
-    if not isinstance(delay_ms, int) or rate_kbit:
-        return False
-    return 0 < delay_ms / 1000 < record.opened.token_s / 2
+    return can_disturb(record, fault, guest) and effects_of(record, fault).stops_guests

@@ -20,6 +20,7 @@ from quorate.record.events import (
 )
 from quorate.record.finding import Finding
 from quorate.record.power import POWER_LOST
+from quorate.record.rules import notes
 from quorate.record.timeline import Record
 
 KILLED = re.compile(r"^Out of memory: Killed process \d+ \((.*?)\)")
@@ -143,16 +144,18 @@ def _outages(record: Record, begin_s: float, end_s: float) -> Iterator[Finding]:
 
     A request that was sent just before a fault may be the first one without an answer.
     """
-    of = {(one, "reads"): outage.reads(record, one) for one in outage.read_subjects(record)}
-    of |= {(store, "writes"): outage.writes(record, store) for store in record.opened.stores}
-    for (subject, service), outages in of.items():
+    of = {(one, notes.reads_out): outage.reads(record, one) for one in outage.read_subjects(record)}
+    of |= {
+        (store, notes.writes_out): outage.writes(record, store) for store in record.opened.stores
+    }
+    for (subject, rule), outages in of.items():
         lengths_s = [
             one.length.total_seconds()
             for one in outages
             if begin_s <= one.began_s + one.length.total_seconds() / 2 <= end_s
         ]
         if lengths_s:
-            yield Finding(rule=f"gave.{service}", subject=subject, value=max(lengths_s))
+            yield rule(subject, value=max(lengths_s))
 
 
 def _reactions(record: Record, begin_s: float, end_s: float) -> Iterator[Finding]:
@@ -161,11 +164,11 @@ def _reactions(record: Record, begin_s: float, end_s: float) -> Iterator[Finding
     known = {one for view in views if view.at_s < begin_s for one in view.view.failures}
     seen = dict.fromkeys(one for view in views for one in view.view.failures)
     new = (failure for failure in seen if failure not in known)
-    yield from (Finding(rule="gave.failure", subject=failure) for failure in new)
+    yield from (notes.failed(failure) for failure in new)
     lines = [line for line in record.of(JournalLine) if begin_s <= line.at_s <= end_s]
     killed = [(line.node, found[1]) for line in lines if (found := KILLED.match(line.text))]
     for node, program in dict.fromkeys(killed):
-        yield Finding(rule="gave.killed", subject=node, facts={"program": program})
+        yield notes.killed(node, program=program)
     for change in record.of(PowerChange):
         if change.change in POWER_LOST and begin_s <= change.at_s <= end_s:
-            yield Finding(rule="gave.power", subject=change.node)
+            yield notes.lost_power(change.node)

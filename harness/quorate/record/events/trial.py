@@ -7,7 +7,11 @@ from pydantic import AliasChoices, Field, JsonValue
 from quorate import former
 from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
 from quorate.record.events.client import Terms
+from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
+
+Lengthened = Literal["fault", "fencing", "stop", "start", "restart"]
+Occasion = Literal["quorum returns", "a stop fails"]
 
 
 class Watching(Part):
@@ -115,6 +119,8 @@ class FaultInjecting(Event):
     """Whether nothing of the fault is left on a victim that has booted anew."""
     blinds: bool = False
     """Whether nothing can be observed inside its victims until they boot anew."""
+    effects: Effects | None = None
+    """None for a fault that does not state them. Ask `record.effects.effects_of`."""
     form: dict[str, JsonValue] = Field(default_factory=dict)
     """The fault as JSON, for `quorate.faults.catalogue.read_fault`."""
 
@@ -181,6 +187,10 @@ class KnownGap(Event):
     """What a person can do about it."""
     strict: bool = True
     """Whether each run meets it. A race that the stack loses only in some runs is not strict."""
+    evidence: str = ""
+    """Regular expression for the journal lines that show its cause, searched in `who: text`."""
+    lengthens: Lengthened | None = None
+    """The phase that it lengthens. Only that time is taken off (`judge/known_gaps.py`)."""
 
 
 class FencingAllowed(Event):
@@ -189,6 +199,8 @@ class FencingAllowed(Event):
     kind: Literal["fencing_allowed"] = "fencing_allowed"
     node: str
     why: str
+    when: Occasion | None = None
+    """None for at any time from now on."""
 
 
 class OutageObjective(Event):

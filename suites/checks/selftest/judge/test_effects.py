@@ -1,8 +1,11 @@
 """What a fault can cause, and until when."""
 
 import pytest
+from quorate.faults.fault import as_json
 from quorate.judge.measures.effects import active, intended
+from quorate.record.effects import effects_of
 
+from suites.checks.selftest.faults.examples import ALL, PLAN
 from suites.checks.selftest.records import fault, record, step
 
 FAULT = fault(10, "alpha")
@@ -38,3 +41,17 @@ def test_only_a_person_fences_by_hand(form, times):
     """Records of the first release do not name the kind of a fault."""
     begun = record(FAULT.model_copy(update={"form": form}))
     assert len(intended(begun, "alpha", by_hand=True)) == times
+
+
+@pytest.mark.parametrize("name", ALL)
+def test_a_fault_states_no_more_effects_than_its_stored_form_of_an_earlier_release_has(name):
+    one = ALL[name]
+    old = fault(10, *map(str, one.victims), disturbs_guests=one.disturbs_guests).model_copy(
+        update={"form": as_json(one), "may_be_fenced": tuple(map(str, one.may_be_fenced))}
+    )
+    stated, read = one.effects(PLAN), effects_of(record(), old)
+    assert {*stated.leave} <= {*read.leave}
+    assert stated.fencing == read.fencing
+    assert stated.lingers == read.lingers
+    assert read.power in (stated.power, "may be cut")
+    assert stated.guest == read.guest or not one.disturbs_guests

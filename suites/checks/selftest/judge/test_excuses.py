@@ -147,11 +147,12 @@ def test_a_lab_that_fails_after_the_observation_explains_nothing_in_it(after_s, 
     [
         (["Suppressed 12 messages from ssh.service"], "I4.started"),
         (["Missed 3 kernel messages"], "I4.started"),
-        (["Suppressed 12 messages from corosync.service"], Verdict.INVALID),
-        (["Missed 3 kernel messages", "Failed to write entry"], Verdict.INVALID),
+        (["Suppressed 12 messages from corosync.service"], "I13.quorum"),
+        (["Missed 3 kernel messages", "Failed to write entry"], "I13.quorum"),
     ],
 )
 def test_lost_lines_hide_the_return_of_quorum_only_if_they_may_be_corosyncs(lost, expected):
+    """They do not hide that it was lost without a cause."""
     lines = [journal(13, "bravo", "systemd-journald", text) for text in lost]
     assert unexplained(beside(broken("bravo kept its guests without quorum"), *lines)) == expected
 

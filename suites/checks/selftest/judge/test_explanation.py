@@ -12,12 +12,12 @@ PROBE, AGENT, JOURNAL = ("http_probe web",), ("node_agent alpha",), ("journals a
 CLOCKS = ("clock alpha", "clock bravo")
 
 
-def found(rule="I3", from_s=10, until_s=20):
+def found(rule="I11.reads", from_s=10, until_s=20):
     return Finding(rule=rule, from_s=from_s, until_s=until_s)
 
 
 def seen_by(*witnesses, value=None):
-    return Finding(rule="I1", from_s=10, until_s=20, witnesses=witnesses, value=value)
+    return Finding(rule="I1.two_nodes", from_s=10, until_s=20, witnesses=witnesses, value=value)
 
 
 def hole(from_s=5, until_s=15, blinds=PROBE[0]):
@@ -60,20 +60,20 @@ def test_a_wrong_clock_explains_no_overlap_that_is_longer_than_its_error(rule, v
     [
         (found(from_s=35, until_s=36), load(), True),
         (found(from_s=35.1, until_s=36), load(), False),
-        (found(until_s=75), load(), True),
-        (found(until_s=75.1), load(), False),
+        (found(until_s=35), load(), True),
+        (found(until_s=35.1), load(), False),
         (found(from_s=1, until_s=9.9), load(), False),
         (found(until_s=None), load(), True),
-        (found(until_s=70), load(until_s=None), True),
-        (found(until_s=70.1), load(until_s=None), False),
-        (found("I2"), load(), False),
+        (found(until_s=30), load(until_s=None), True),
+        (found(until_s=30.1), load(until_s=None), False),
+        (found("I2.peer"), load(), False),
         (found("I7.copies"), load(), False),
-        (found("I7.node"), load(), True),
+        (found("I7.state"), load(), True),
         (found(), Doubt(rule="suspended", from_s=10, until_s=11), True),
         (found(), Doubt(rule="unseen.objective", from_s=10, until_s=11), False),
     ],
 )
-def test_a_disturbance_explains_what_began_with_it_and_lasted_one_failover_longer(
+def test_a_disturbance_explains_what_began_with_it_and_ended_soon_after_it(
     finding, doubt, expected
 ):
     assert explained(record(), finding, [doubt]) is expected
@@ -84,9 +84,9 @@ def test_a_disturbance_explains_what_began_with_it_and_lasted_one_failover_longe
     [
         ("expected", True, True),
         ("unended.reads", True, True),
-        ("I8", True, True),
-        ("I3", True, False),
-        ("I1", False, False),
+        ("I8.trace", True, True),
+        ("I3.early", True, False),
+        ("I1.one_node", False, False),
     ],
 )
 def test_a_fault_that_was_not_there_explains_what_the_test_expected_of_it(rule, none, unproved):
@@ -132,3 +132,17 @@ def test_load_delays_the_stop_without_quorum_by_no_more_than_it_lasts(until_s, e
 def test_load_explains_a_failback_only_by_a_failure_that_it_may_have_caused(event, excused):
     back = Finding(rule="I12", from_s=12, until_s=12, facts={"node": "alpha", "from": "bravo"})
     assert explained(record(event), back, [load()]) is excused
+
+
+@pytest.mark.parametrize(
+    ("lost_s", "until_s", "excused"), [(20, 75, True), (20, 76, False), (40, 75, False)]
+)
+def test_the_time_of_a_failover_is_granted_if_the_load_caused_one(lost_s, until_s, excused):
+    assert explained(record(power(lost_s, "bravo")), found(until_s=until_s), [load()]) is excused
+
+
+@pytest.mark.parametrize(
+    ("first_s", "last_s", "excused"), [(11, 30, True), (5, 12, False), (11, 50, False)]
+)
+def test_load_explains_an_alarm_only_if_it_explains_each_repeat(first_s, last_s, excused):
+    assert explained(record(), found("I9.line", first_s, last_s), [load()]) is excused

@@ -104,11 +104,12 @@ def real(slower, *, limit_s, since_s=-999, until_s=999, change=lambda event: eve
         (1.5, 20, Verdict.INVALID),
         (1.5, 15, Verdict.FAIL),
         (3.5, 16, Verdict.INVALID),
-        (3.5, 5, Verdict.INVALID),
+        (3.5, 5, Verdict.FAIL),
+        (20, 3, Verdict.FAIL),
     ],
 )
 def test_an_outage_is_judged_by_the_speed_of_the_machine(slower, limit_s, expected):
-    """A miss proves nothing on a machine that is slower than the limits can allow for."""
+    """Nobody saw the nodes compute, so they may have waited for a timeout."""
     assert judge(real(slower, limit_s=limit_s)).verdict is expected
 
 
@@ -161,18 +162,17 @@ def test_a_stutter_in_a_short_outage_of_reads_explains_no_long_one_of_writes(
 
 
 @pytest.mark.parametrize(
-    ("slower", "limit_s", "expected"),
+    ("slower", "ends_with", "expected"),
     [
-        (1.0, 5, Verdict.FAIL),
-        (1.5, 5, Verdict.INVALID),
-        (2.7, 3, Verdict.INVALID),
-        (2.7, 2, Verdict.FAIL),
+        (1.0, "answer", Verdict.FAIL),
+        (1.7, "answer", Verdict.INVALID),
+        (2.7, "membership", Verdict.FAIL),
     ],
 )
-def test_a_phase_may_be_as_much_longer_as_the_machine_is_slower(slower, limit_s, expected):
-    """The membership took 6.5 s."""
+def test_a_slow_machine_lengthens_a_phase_but_no_timeout(slower, ends_with, expected):
+    """The membership took 6.7 s, the guest's boot a little longer."""
     phase = PhaseObjective(
-        at_s=at(-1), name="power_cut.hit", guest="web", ends_with="membership", longest_s=limit_s
+        at_s=at(-1), name="power_cut.hit", guest="web", ends_with=ends_with, longest_s=5.5
     )
     assert judge(real(slower, limit_s=55, also=(phase,))).verdict is expected
 
@@ -216,3 +216,12 @@ def test_only_the_speed_in_the_longest_outage_of_that_guest_eases_its_limit(sinc
         1.5, limit_s=55, since_s=since_s, until_s=since_s + 6, change=silent, also=(limit,)
     )
     assert judge(short).verdict is expected
+
+
+@pytest.mark.parametrize(("busy", "expected"), [(0.2, Verdict.FAIL), (0.8, Verdict.INVALID)])
+def test_a_very_slow_machine_explains_a_long_outage_only_if_the_nodes_computed(busy, expected):
+    counted = (
+        e.model_copy(update={"processor_s": busy * e.at_s}) if isinstance(e, NodeLoad) else e
+        for e in real(6, limit_s=5).events
+    )
+    assert judge(Record(counted)).verdict is expected

@@ -1,0 +1,163 @@
+"""Witnesses that contradict each other: one has seen what another cannot have missed."""
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from itertools import pairwise
+from math import inf
+
+from quorate.judge.invariants.error_lines import error_lines
+from quorate.judge.invariants.fencing import in_history
+from quorate.judge.measures.effects import TOKENS, intended
+from quorate.judge.measures.migration import old_host
+from quorate.judge.measures.outage import read_samples
+from quorate.judge.measures.spans import processes
+from quorate.judge.measures.states import views
+from quorate.record.boots import AGENT, lives_of
+from quorate.record.effects import effects_of
+from quorate.record.events import (
+    ConsoleLine,
+    DomainChange,
+    FaultStep,
+    JournalLine,
+    JournalRead,
+    NodeSample,
+    Recovered,
+    ReplicaChange,
+)
+from quorate.record.finding import Doubt
+from quorate.record.journal_lines import confirmations, memberships, quorum_changes, requests
+from quorate.record.power import Stretch, losses_of_power
+from quorate.record.rules import unseen
+from quorate.record.timeline import Record
+from quorate.storage import storage
+
+APART_S = 2.0
+"""Two witnesses report the same event within this time."""
+Missed = Iterator[tuple[str, str]]
+"""What a witness has missed, and who saw it."""
+Check = Callable[[Record, str], Missed]
+
+
+def contradictions(record: Record) -> Iterator[Doubt]:
+    """Yield the first thing that each witness has missed."""
+    of_nodes: dict[str, Check] = {
+        "power_log": _power_log,
+        "journals": _journal,
+    }
+    of_nodes |= {
+        "libvirt": partial(_stream, DomainChange),
+        storage.NAME: partial(_stream, ReplicaChange),
+    }
+    for node in record.opened.nodes:
+        for witness, check in of_nodes.items():
+            for what, other in [*check(record, node)][:1]:
+                found = unseen.unconfirmed(node, what=what, seen_by=other, missed_by=witness)
+                yield found.blinding(f"{witness} {node}")
+    of_guests: dict[str, Check] = {AGENT: _agents, "consoles": _consoles}
+    for guest in record.opened.guests:
+        for witness, check in of_guests.items():
+            for what, other in [*check(record, guest)][:1]:
+                yield unseen.unconfirmed(guest, what=what, seen_by=other, missed_by=witness)
+
+
+def _power_log(record: Record, node: str) -> Missed:
+    losses = losses_of_power(record, node)
+    proved_s = {step.fault: step.at_s for step in record.of(FaultStep) if step.step == "bites"}
+    for fault in (f for f in record.faults if node in f.victims):
+        cut = Stretch(fault.at_s, proved_s.get(fault.fault, record.end_s) + APART_S)
+        if effects_of(record, fault).power == "cut" and not cut.covered_s(losses):
+            yield "it lost its power", "the fault"
+    fenced = any(target == node for _, target in confirmations(record))
+    if fenced and lives_of(record, node)[1:] and not losses:
+        yield "it was fenced and booted again", "the journals"
+    for from_s, until_s in losses:
+        dark = Stretch(from_s + APART_S, until_s - APART_S)
+        if any(e.node == node and dark.has(e.at_s) for e in record.of(NodeSample)):
+            yield "it had power", AGENT
+
+
+def _journal(record: Record, node: str) -> Missed:
+    read = [Stretch(e.since_s, e.until_s - 1) for e in record.of(JournalRead) if e.node == node]
+    logged = {None, *(line.alarm for line in error_lines(record) if line.machine == node)}
+    for change in (e for e in record.of(ReplicaChange) if e.node == node):
+        alarm = storage.alarm_of(change)
+        if alarm not in logged and any(one.has(change.at_s) for one in read):
+            yield f"{change.guest} had the alarm {alarm}", storage.NAME
+    if read and _spared(record, node):
+        yield from _of_the_cluster(record, node)
+        if not any(line.node == node for line in record.of(JournalLine)):
+            yield "the test's mark was logged", "the reader of the journal"
+
+
+def _of_the_cluster(record: Record, node: str) -> Missed:
+    """Yield what is missing in the journal of a node that no fault hit."""
+    named = {target for _, target in (*requests(record), *confirmations(record))}
+    formed_s = [line.at_s for line in memberships(record) if line.node == node]
+    for other in record.opened.nodes:
+        if other not in named and in_history(record, other, "success") > 0:
+            yield f"{other} was fenced", "Pacemaker's history"
+        for from_s, until_s in losses_of_power(record, other)[:1]:
+            end_s = min(until_s, record.observed_until_s)
+            noticed = end_s - from_s > TOKENS * record.opened.token_s + APART_S
+            if noticed and min(formed_s, default=inf) > end_s:
+                yield f"{other} was gone", "power_log"
+    lost = any(line.node == node and not has for line, has in quorum_changes(record))
+    for event in (e for e in views(record) if e.view.dc and e.at_s >= record.settled_s):
+        member, quorate = event.view.members.get(node), event.view.quorate
+        if event.node == node and not quorate and not lost:
+            yield "it had no quorum", "Pacemaker"
+        if quorate and member and member.unclean and node not in named and not lost:
+            yield "it was unclean", "Pacemaker"
+
+
+def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str) -> Missed:
+    if _spared(record, node) and not any(e.node == node for e in record.of(kind)):
+        moved = (guest for guest in record.opened.guests if node in _new_hosts(record, guest))
+        yield from ((f"{guest} was taken over", AGENT) for guest in moved)
+
+
+def _consoles(record: Record, guest: str) -> Missed:
+    if _new_hosts(record, guest) and not record.of(ConsoleLine):
+        yield "it booted", AGENT
+
+
+def _agents(record: Record, guest: str) -> Missed:
+    hosts, watched = partial(_hosts, record, guest), partial(_watched, record, guest)
+    for read in read_samples(record, guest)[::10]:  # about one a second
+        if read.answered_s and not hosts(read.answered_s, APART_S) and watched(read.answered_s):
+            yield "it ran", "its clients"
+    for change in (e for e in record.of(DomainChange) if e.guest == guest and watched(e.at_s)):
+        node, state = change.node, change.detail.partition(" ")[0]
+        if state == "Started" and node not in hosts(change.at_s, APART_S):
+            yield f"it ran on {node}", "libvirt"
+        stayed = node in hosts(change.at_s, -APART_S) and watched(change.at_s + APART_S)
+        if state == "Stopped" and stayed and _spared(record, node):
+            yield f"it stopped on {node}", "libvirt"
+    for last in views(record)[-1:] if record.of(Recovered) else ():
+        said = {node for one in last.view.resources if one.name == guest for node in one.nodes}
+        for node in sorted(said - hosts(last.at_s, APART_S)):
+            yield f"it runs on {node} at the end", "Pacemaker"
+
+
+def _hosts(record: Record, guest: str, at_s: float, more_s: float) -> set[str]:
+    """Return where the guest ran, if each process had been `more_s` longer at both ends."""
+    ran = processes(record, guest)
+    return {p.node for p in ran if p.started_s - more_s <= at_s <= (p.ended_s or inf) + more_s}
+
+
+def _watched(record: Record, guest: str, at_s: float) -> bool:
+    in_time = record.settled_s <= at_s <= record.observed_until_s
+    return in_time and not old_host(record, guest, at_s)
+
+
+def _new_hosts(record: Record, guest: str) -> set[str]:
+    """Return the nodes to which the cluster moved the guest, if it answered afterwards."""
+    last_s = max((read.answered_s or 0.0 for read in read_samples(record, guest)), default=0.0)
+    moved = (new for old, new in pairwise(processes(record, guest)) if old.node != new.node)
+    return {p.node for p in moved if p.started_s < last_s and _watched(record, guest, p.started_s)}
+
+
+def _spared(record: Record, node: str) -> bool:
+    """Return whether the node worked throughout, and no fault hit it."""
+    hit = any(node in fault.victims for fault in record.faults)
+    return not (hit or intended(record, node) or losses_of_power(record, node))

@@ -1,0 +1,28 @@
+"""What cannot be known: the order of two events that are closer than their clocks are exact."""
+
+from collections.abc import Iterator
+
+from quorate.judge.invariants.catalogue import violations
+from quorate.judge.invariants.fencing import nothing_before_fencing
+from quorate.judge.invariants.placement import only_with_quorum
+from quorate.judge.invariants.single_copy import guest_never_twice, never_two_primaries
+from quorate.judge.measures.migration import old_host
+from quorate.record.events import ClockReading
+from quorate.record.finding import Doubt
+from quorate.record.rules import unseen
+from quorate.record.timeline import Record
+
+CHECKS = (guest_never_twice, never_two_primaries, nothing_before_fencing, only_with_quorum)
+
+
+def unsure_order(record: Record) -> Iterator[Doubt]:
+    """Yield each breach by the recorded times that only the clocks' uncertainty has excused.
+
+    A live migration hands a guest over within milliseconds, which no clock can resolve.
+    """
+    exact = record.without(ClockReading)
+    told = {(one.rule, one.subject) for one in violations(record)}
+    for one in (one for check in CHECKS for one in check(exact)):
+        migrated = old_host(record, one.subject, one.from_s or 0.0)
+        if (one.rule, one.subject) not in told and not migrated:
+            yield unseen.order(one.subject, one.from_s, invariant=one.rule.partition(".")[0])

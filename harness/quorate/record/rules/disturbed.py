@@ -1,0 +1,63 @@
+"""The rules of doubts about the lab: it failed, lacked CPU time, or did not prove a fault."""
+# ruff: noqa: D103, ARG001
+
+from quorate.record.finding import Finding
+from quorate.record.rules.rule import doubt, says
+
+PROOFS = {
+    "bites": "it bites",
+    "still bites": "it still bites before it was lifted",
+    "gone": "it is gone",
+}
+
+
+@doubt("lab")
+def lab(f: Finding, *, reason: str) -> str:
+    return reason
+
+
+damaged = doubt("damaged")(lab.write)
+
+
+@doubt("load.strangers")
+def strangers(f: Finding, *, busiest: str, window_s: float) -> str:
+    above = f", above all {busiest}," if busiest else ""
+    return (
+        f"other processes{above} took {f.value:.0%} of this machine's processors for "
+        f"{max(window_s, f.length_s):.0f} s, the limit is {f.limit:.0%}: run nothing else on "
+        "this machine"
+    )
+
+
+@doubt("load.stolen")
+def stolen(f: Finding, *, window_s: float = 0.0) -> str:
+    took = f"took {f.value:.0%} of its processors for {f.length_s:.0f} s"
+    return f"the hypervisor under this machine {took}: run the test again"
+
+
+@doubt("load.stalled")
+def stalled(f: Finding) -> str:
+    limit = f"the limit is {f.limit:g} s (half of the token)"
+    return f"{f.subject}'s processor was stalled for {f.value:.1f} s, {limit}"
+
+
+@doubt("load.slow")
+def slow(f: Finding) -> str:
+    slower = f"{f.value:.1f} times slower than the one on which the limits were measured"
+    return f"this machine was {slower}: run the test with a lower clock_rate"
+
+
+corosync = doubt("load.corosync")(says("{subject}: Corosync was not scheduled for {value:.1f} s"))
+suspended = doubt("suspended")(says("{subject} was suspended for {length_s:.1f} s by no fault"))
+no_fault = doubt("fault.none")(says("no fault was injected"))
+
+
+@doubt("fault.unproved")
+def unproved(f: Finding, *, missing: str) -> str:
+    return f"{f.subject}: it was not proved that {PROOFS[missing]}"
+
+
+@doubt("fault.late")
+def late(f: Finding, *, trigger: str) -> str:
+    came = f"{f.subject} came {f.value:.1f} s after its trigger"
+    return f"{came} ({trigger}), the limit is {f.limit:g} s"

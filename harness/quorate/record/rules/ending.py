@@ -1,0 +1,74 @@
+"""The rules of I7 and I8: the state of the cluster at the end."""
+# ruff: noqa: D103
+
+from quorate.record.finding import Finding
+from quorate.record.rules.rule import DELIBERATE, TIMING, By, both, placed, rule, says
+
+STATE = TIMING | By.FAULT_LEFT
+SETTING = DELIBERATE | By.FAULT_LEFT
+Roles = dict[str, int] | None
+"""How many instances have each role; None if there is no such resource."""
+
+no_dc = rule("I7.no_dc", STATE)(says("no node is DC"))
+no_quorum = rule("I7.no_quorum", STATE)(says("{subject} has no quorum"))
+fencing = rule("I7.fencing", STATE)(says("a fencing of {subject} is pending"))
+stopped = rule("I7.stopped", DELIBERATE)(says("{subject} was stopped throughout the test"))
+copies = rule("I7.copies", By.FAULT_LEFT)(
+    says("{subject}: its disk's copies differ at byte {value:.0f}")
+)
+constraint = rule("I8.constraint", SETTING)(says("left behind: {subject}"))
+failure = rule("I8.failure", STATE)(constraint.write)
+failed_setup = rule("I8.failure.setup", SETTING)(constraint.write)
+
+
+@rule("I7.changed", By.GAP | By.FAULT_LEFT)
+def changed(f: Finding, *, how: str, nodes: list[str]) -> str:
+    verb = how if how == "changed" else f"is {how}"
+    return f"configuration of {', '.join(nodes)}: {f.subject} {verb}"
+
+
+@rule("I7.unequal", By.GAP | By.FAULT_LEFT)
+def unequal(f: Finding, *, nodes: list[str]) -> str:
+    return f"configuration: {f.subject} is not the same on {', '.join(nodes)}"
+
+
+@rule("I7.state", STATE)
+def in_state(f: Finding, *, state: str, nodes: list[str]) -> str:
+    return f"{placed(f.subject, nodes)} is {state}"
+
+
+setting = rule("I7.setting", SETTING)(in_state.write)
+
+
+@rule("I7.roles", STATE)
+def roles(f: Finding, *, was: Roles, is_: Roles) -> str:
+    if was is None or is_ is None:
+        return f"resource {f.subject} is {'new' if was is None else 'gone'}"
+    return f"{f.subject} is {_count(is_)}, it was {_count(was)}"
+
+
+def _count(instances: dict[str, int]) -> str:
+    return both([f"{count} {role}" for role, count in sorted(instances.items())]) or "Stopped"
+
+
+@rule("I7.link", STATE)
+def link_down(f: Finding, *, host: str, link: str) -> str:
+    return f"link {link} of Corosync from {f.subject} to host {host} is down"
+
+
+@rule("I7.no_replica", STATE)
+def no_replica(f: Finding, *, node: str) -> str:
+    return f"{node} has no replica of {f.subject}"
+
+
+@rule("I7.replica", STATE)
+def replica(f: Finding, *, node: str, states: str) -> str:
+    return f"the replica of {f.subject} on {node} is {states}"
+
+
+@rule("I8.trace", SETTING)
+def trace(f: Finding, *, node: str) -> str:
+    return f"left behind on {node}: {f.subject}"
+
+
+fail_count = rule("I8.fail_count", STATE)(trace.write)

@@ -1,0 +1,91 @@
+"""The rules of a test's own promises: its body, its limits, and services that stay out."""
+# ruff: noqa: D103, ARG001
+
+from collections.abc import Sequence
+
+from quorate.record.finding import Finding
+from quorate.record.rules.rule import TIMING, By, rule, says
+
+
+@rule("expected", TIMING | By.FAULT_UNPROVED, period="lasted")
+def expected(f: Finding, *, reason: str) -> str:
+    return reason
+
+
+@rule("limit.reads", TIMING, period="lasted")
+def reads(
+    f: Finding,
+    *,
+    objective: str,
+    further: int = 0,
+    most_further: int = 0,
+    further_s: float = 0.0,
+    most_further_s: float = 0.0,
+    after_s: Sequence[float] = (),
+) -> str:
+    subject = f"{objective} {f.subject} {_service(f)}"
+    if f.value is None:
+        no_store = _service(f) == "writes" and "." not in f.subject
+        return f"{subject}: {'no store' if no_store else 'nothing asked'}"
+    text = f"longest {f.value:.1f} s of {f.limit:.4g} s, {further} further of {most_further}"
+    if further:
+        text += f", {further_s:.1f} s of {most_further_s:.4g} s"
+        moments = ", ".join(f"{moment:.0f}" for moment in after_s)
+        text += f" (from {moments} s)" if moments else ""
+    return f"{subject}: {text}"
+
+
+echoes = rule("limit.echoes", TIMING, period="lasted")(reads.write)
+writes = rule("limit.writes", TIMING, period="lasted")(reads.write)
+
+
+@rule("limit.lost_writes", By.GAP)
+def lost_writes(f: Finding, *, objective: str, stores: dict[str, int] | None = None) -> str:
+    subject = f"{objective} {f.subject} lost writes"
+    if f.value is None:
+        return f"{subject}: nothing written"
+    which = ", ".join(f"{store} {number}" for store, number in (stores or {}).items())
+    return f"{subject}: {f.value:.0f} of {f.limit:.0f}" + (f" ({which})" if which else "")
+
+
+@rule("limit.phase", TIMING, period="lasted")
+def in_phase(f: Finding, *, objective: str, phase: str) -> str:
+    length = "not seen" if f.value is None else f"{f.value:.1f} s"
+    return f"{objective} {f.subject} {phase}: {length} of {f.limit:.4g} s"
+
+
+@rule("limit.redundant", TIMING, period="lasted")
+def redundant(f: Finding, *, objective: str) -> str:
+    length = "not seen" if f.value is None else f"{f.value:.1f} s of {f.limit:.4g} s"
+    return f"{objective} {f.subject} redundant again: {length}"
+
+
+@rule("unended.reads", TIMING | By.FAULT_LEFT, period="lasted")
+def unended_reads(f: Finding, *, resolution_s: float) -> str:
+    outage = f"an outage of {f.length_s:.2f} s (± {resolution_s:.2f} s)"
+    return f"{f.subject} {_service(f)}: {outage}, and not over"
+
+
+unended_echoes = rule("unended.echoes", TIMING | By.FAULT_LEFT, period="lasted")(
+    unended_reads.write
+)
+unended_writes = rule("unended.writes", TIMING | By.FAULT_LEFT, period="lasted")(
+    unended_reads.write
+)
+no_write = rule("no_write", TIMING)(
+    says("{subject}: no write was acknowledged after the last fault")
+)
+
+
+@rule("unread", TIMING)
+def unread(f: Finding, *, problem: str) -> str:
+    return f"{f.subject}: cannot be read at the end ({problem})"
+
+
+@rule("gap_closed", By.LAB | By.LOAD)
+def gap_closed(f: Finding, *, why: str) -> str:
+    return f"a known gap has closed, remove it from the test: {why}"
+
+
+def _service(f: Finding) -> str:
+    return f.rule.partition(".")[2]

@@ -1,0 +1,112 @@
+"""The rules of I1 to I6: one copy, fencing, quorum, no lost write."""
+# ruff: noqa: D103
+
+from collections.abc import Mapping, Sequence
+
+from quorate.record.finding import Finding
+from quorate.record.rules.rule import DELIBERATE, TIMING, By, both, rule, says
+
+MOST_SHOWN = 10
+"""Longest list of numbers in a sentence."""
+
+
+@rule("I1.two_nodes")
+def ran_on_two(f: Finding, *, nodes: list[str]) -> str:
+    return f"{f.subject} ran on {both(nodes)} at {f.from_s:.1f} s, for {f.value:.1f} s"
+
+
+@rule("I1.one_node")
+def ran_twice(f: Finding, *, nodes: list[str]) -> str:
+    return f"{f.subject} ran twice on {both(nodes)} at {f.from_s:.1f} s, for {f.value:.1f} s"
+
+
+@rule("I1.survey")
+def ran_by_survey(f: Finding, *, nodes: list[str]) -> str:
+    return f"{f.subject} ran on {nodes[0]}, and by a survey on {nodes[1]} at {f.from_s:.1f} s"
+
+
+@rule("I2.two_nodes")
+def primary_on_two(f: Finding, *, nodes: list[str]) -> str:
+    return f"{f.subject} was primary on {both(nodes)} at {f.from_s:.1f} s, for {f.value:.1f} s"
+
+
+@rule("I2.survey")
+def primary_by_survey(f: Finding, *, nodes: list[str]) -> str:
+    one, other = nodes
+    return f"{f.subject} was primary on {one}, and by a survey on {other} at {f.from_s:.1f} s"
+
+
+@rule("I2.peer")
+def primary_by_peer(f: Finding, *, node: str) -> str:
+    return f"{f.subject} was primary on {node} and on its peer at {f.from_s:.1f} s"
+
+
+@rule("I3.early", DELIBERATE)
+def early(f: Finding, *, how: str, node: str, lost: str, confirmed_s: float | None = None) -> str:
+    when = "never confirmed" if confirmed_s is None else f"confirmed at {confirmed_s:.1f} s"
+    return f"{f.subject} was {how} on {node} at {f.from_s:.1f} s, the fencing of {lost} was {when}"
+
+
+unconfirmed = rule("I3.unconfirmed", DELIBERATE)(early.write)
+
+
+@rule("I3.untrue", TIMING)
+def untrue(f: Finding, *, journal: str) -> str:
+    confirmed = f"was confirmed at {f.from_s:.1f} s in the journal of {journal}"
+    return f"the fencing of {f.subject} {confirmed}, it had power"
+
+
+@rule("I4.started", TIMING)
+def started(f: Finding, *, node: str) -> str:
+    return f"{f.subject} began to run on {node} at {f.from_s:.1f} s without quorum"
+
+
+@rule("I4.stayed", DELIBERATE | By.LOAD, period="lasted")  # no failover happens without quorum
+def stayed(f: Finding, *, node: str) -> str:
+    ran = f"{f.subject} ran on {node} for {f.value:.1f} s"
+    return f"{ran} without quorum, the limit is {f.limit:.1f} s"
+
+
+@rule("I5")
+def lost(f: Finding, *, losses: dict[str, list[int | str]]) -> str:
+    return f"{f.subject}: {not_kept(losses)}"
+
+
+def not_kept(what: Mapping[str, Sequence[object]]) -> str:
+    """Return which writes a store did not keep, as `lost 2 (4, 5)`."""
+    parts = [f"{name} {_counted(items)}" for name, items in what.items() if items]
+    return "; ".join(parts) or "no write lost"
+
+
+def _counted(items: Sequence[object]) -> str:
+    more = f" and {len(items) - MOST_SHOWN} more" if len(items) > MOST_SHOWN else ""
+    return f"{len(items)} ({', '.join(map(str, items[:MOST_SHOWN]))}{more})"
+
+
+@rule("I6.power", TIMING)
+def lost_power(f: Finding) -> str:
+    return f"{f.subject} lost its power{_unintended(f)}"
+
+
+@rule("I6.fenced", TIMING)
+def fenced(f: Finding) -> str:
+    return f"{f.subject} was fenced{_unintended(f)}"
+
+
+def _unintended(f: Finding) -> str:
+    times, most = int(f.value or 0), int(f.limit or 0)
+    if most and times > most:
+        return f" {times} times, {most} {'was' if most == 1 else 'were'} intended"
+    when = "" if f.from_s is None else f" at {f.from_s:.1f} s"
+    return f"{when}, no fault intended it"
+
+
+unasked = rule("I6.unasked", DELIBERATE)(
+    says("{subject} lost its power at {from_s:.1f} s, and nobody had asked for its fencing")
+)
+attempt = rule("I6.attempt", TIMING)(
+    says("Pacemaker tried to fence {subject}, no fault intended it")
+)
+reboot = rule("I6.reboot", TIMING)(
+    says("{subject} rebooted at {from_s:.1f} s without losing its power")
+)
