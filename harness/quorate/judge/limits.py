@@ -106,6 +106,7 @@ class AccelerationLimits(StrictModel):
     precopied_migration: FaultLimits
     stopped_migration: FaultLimits
     converted_migration: FaultLimits
+    converted_power_cut: FaultLimits
     own: dict[str, FaultLimits] = Field(default={}, description="your own classes of fault by name")
 
 
@@ -195,6 +196,7 @@ class Objectives:
     precopied_migration: FaultObjectives
     stopped_migration: FaultObjectives
     converted_migration: FaultObjectives
+    converted_power_cut: FaultObjectives
     own: Mapping[str, FaultObjectives]
     """The classes that your file of objectives has under `own`."""
 
