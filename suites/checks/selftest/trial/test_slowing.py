@@ -29,8 +29,9 @@ def test_a_test_that_passed_changes_nothing(begun, slowdowns):
 
 
 def test_slower_clocks_are_no_remedy_for_other_programs(begun, slowdowns, monkeypatch):
-    busy = Doubt(rule="load.strangers", from_s=0, until_s=5, value=0.8, limit=0.4)
-    monkeypatch.setattr("quorate.judge.verdict.doubts", lambda _: [busy, Doubt(rule="lab")])
+    busy = Doubt(rule="load.strangers", value=0.8, limit=0.4, facts={"busiest": "", "window_s": 5})
+    other = Doubt(rule="lab", facts={"reason": "no way in"})
+    monkeypatch.setattr("quorate.judge.verdict.doubts", lambda _: [busy, other])
     assert begun.judge().verdict == "invalid"
     assert slowdowns == []
 
