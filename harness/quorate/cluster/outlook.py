@@ -10,6 +10,7 @@ from quorate.cluster import scheduler
 from quorate.cluster.condition import Awaited
 from quorate.cluster.conditions import idle
 from quorate.cluster.status import ClusterStatus
+from quorate.judge.recovery import NOWHERE
 from quorate.judge.scheduling import NoAnswer, may_start
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
@@ -96,7 +97,7 @@ class Outlook:
         with suppress(NoAnswer):
             for guest in stopped:
                 if not may_start(cib, guest, schedule, may_resync=may_resync):
-                    return f"Pacemaker's scheduler can place {guest} nowhere"
+                    return NOWHERE.format(guest=guest)
         return None
 
     def _idle(self, view: Pacemaker) -> str | None:

@@ -6,12 +6,16 @@ from typing import Literal
 from quorate.judge.measures.phases import exclusions
 from quorate.judge.measures.spans import primary, running
 from quorate.record.events import ClusterView
+from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations, requests
 from quorate.record.power import off, suspended
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
+from quorate.storage import storage
 
 Step = Literal["detection", "fencing", "stop", "promotion", "start", "answer"]
+NOWHERE = "Pacemaker's scheduler can place {guest} nowhere"
+"""Why a wait was given up."""
 RECENT_S = 3.0
 """What a node's agent saw this shortly before the end of the observation was still there."""
 
@@ -46,6 +50,17 @@ def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
         return Recovery(guest, "start", min(ready, key=lambda s: s.first_s).node, fenced)
     peer = next((node for node in record.opened.data_nodes if node != host), host)
     return Recovery(guest, "promotion", peer, fenced)
+
+
+def is_dead_end(record: Record, finding: Finding) -> bool:
+    """Return whether a wait ended early because of the configuration, so more time had not helped.
+
+    Lack of CPU can bar a guest too: by a failed action, or by a ban of the fence-peer handler.
+    """
+    reason, view = str(finding.facts.get("reason")), last_view(record)
+    bans = " ".join(ban for ban in view.bans if ban.startswith(storage.CONSTRAINT))
+    guests = (guest for guest in record.opened.guests if NOWHERE.format(guest=guest) in reason)
+    return not view.failures and any(storage.resource_of(guest) not in bans for guest in guests)
 
 
 def last_view(record: Record) -> Pacemaker:
