@@ -95,14 +95,15 @@ def clock_uncertainty_s(record: Record, life: Life, reader: str = AGENT) -> floa
 
 
 def _signs(record: Record) -> Iterator[tuple[Life, float]]:
-    events: list[NodeSample | AgentStarted | ClockReading | JournalLine] = [
-        *record.of(NodeSample),
-        *record.of(AgentStarted),
-        *record.of(ClockReading),
-        *record.of(JournalLine),
+    kinds: list[Sequence[NodeSample | AgentStarted | ClockReading | JournalLine]] = [
+        record.of(NodeSample),
+        record.of(AgentStarted),
+        record.of(ClockReading),
+        record.of(JournalLine),
     ]
-    for event in events:
-        yield Life(event.node, event.boot), event.at_s
+    for events in kinds:
+        first_s = {(event.node, event.boot): event.at_s for event in reversed(events)}
+        yield from ((Life(*life), at_s) for life, at_s in first_s.items())
     for stretch in record.of(JournalRead):
         yield Life(stretch.node, stretch.boot), stretch.since_s
     for survey in record.of(NodeSurvey):

@@ -131,5 +131,10 @@ def refusals(record: Record) -> Iterator[tuple[JournalLine, str, str]]:
 def _matching(
     record: Record, who: str, pattern: re.Pattern[str]
 ) -> list[tuple[JournalLine, re.Match[str]]]:
-    own = (line for line in record.of(JournalLine) if line.who == who)
+    own = _lines_of(record, who)
     return [(line, match) for line in own if (match := pattern.search(line.text))]
+
+
+@once
+def _lines_of(record: Record, who: str) -> list[JournalLine]:
+    return [line for line in record.of(JournalLine) if line.who == who]

@@ -4,6 +4,7 @@ import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cached_property, wraps
+from operator import attrgetter
 from pathlib import Path
 from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
@@ -47,7 +48,7 @@ class Record:
     """
 
     def __init__(self, events: Iterable[Event]) -> None:
-        self.events: Sequence[Event] = sorted(events, key=lambda event: event.at_s)
+        self.events: Sequence[Event] = sorted(events, key=attrgetter("at_s"))
         self.measures: dict[Any, Any] = {}
         """Results of functions with `once`."""
         self._by_type: dict[type[Event], list[Event]] = {}
@@ -60,7 +61,10 @@ class Record:
 
     def without(self, kind: type[Event]) -> "Record":
         """Return the record without the events of one type."""
-        return Record(event for event in self.events if type(event) is not kind)
+        rest = Record(())  # the events are sorted and indexed already
+        rest.events = [event for event in self.events if type(event) is not kind]
+        rest._by_type = self._by_type | {kind: []}
+        return rest
 
     @cached_property
     def opened(self) -> Opened:

@@ -5,6 +5,7 @@ import re
 import pytest
 from quorate.cluster import snapshot
 from quorate.cluster.cluster import Broken, Cluster
+from quorate.cluster.condition import Condition
 from quorate.errors import OldName
 from quorate.record.events import (
     EVENT,
@@ -12,6 +13,7 @@ from quorate.record.events import (
     ClusterView,
     DomainChange,
     ExpectedError,
+    Failure,
     FencingAllowed,
     KnownGap,
     NodeSurvey,
@@ -19,8 +21,12 @@ from quorate.record.events import (
 )
 from quorate.record.status import NodeStatus, Pacemaker
 from quorate.record.timeline import Timeline
+from quorate.suites.quorum.held_writes import expect_failed_stop
 
 from suites.checks.selftest.answers import ALONE, WEB, answer
+from suites.checks.selftest.judge import log_lines
+from suites.checks.selftest.node_events import line
+from suites.checks.selftest.records import cut
 
 
 @pytest.fixture
@@ -196,3 +202,26 @@ def test_a_pattern_for_a_known_gap_works_with_a_warning(cluster, given):
         cluster.known_gap(why="DRBD holds its writes", remedy="a shorter timeout", **given)
     [gap] = cluster.timeline.of(KnownGap)
     assert (gap.rule, gap.pattern) == ("", "^I4: ")
+
+
+def test_a_check_that_fails_is_noted_and_the_test_goes_on(cluster):
+    cluster.check(Condition("all is well", lambda _: True))
+    cluster.check(Condition("web has moved", lambda _: False))
+    [noted] = cluster.timeline.of(Failure)
+    assert (noted.reason, noted.blame) == ("did not hold: web has moved", "cluster")
+
+
+def test_an_unknown_alarm_is_refused_with_the_known_ones(cluster):
+    with pytest.raises(ValueError, match="no alarm hung, write some of split_brain "):
+        cluster.expects("", "a slip of the pen", alarms="hung")
+
+
+@pytest.mark.parametrize(
+    ("node", "task", "breaches"),
+    [("bravo", "worker", 0), ("bravo", "corosync", 1), ("arbiter", "worker", 1)],
+)
+def test_held_writes_explain_only_the_hung_tasks_that_wait_for_them(cluster, node, task, breaches):
+    expect_failed_stop(cluster, cluster.target.plan.nodes["bravo"])
+    stated = [one.model_copy(update={"at_s": 1.0}) for one in cluster.timeline.of(ExpectedError)]
+    hung = line(130, node, "kernel", log_lines.HUNG.replace("drbd_w_web", task))
+    assert len(log_lines.found(stated, cut(5, "alpha"), hung)) == breaches

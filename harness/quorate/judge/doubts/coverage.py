@@ -40,7 +40,7 @@ def blind(event: Blind) -> Doubt:
 
 
 def _of_part(record: Record, scope: Scope, part: Watched, watching: Watching) -> Iterator[Doubt]:
-    gap = max(_unseen(record, part), key=lambda stretch: stretch.length_s)
+    gap = _longest_gap(record, part)
     limit_s = max(watching.longest_hole_s, _harmless_s(record, scope))
     if gap.length_s > limit_s:
         yield unseen.hole(part.name, gap, gap.length_s, limit_s, observer=scope.name)
@@ -59,13 +59,16 @@ def _harmless_s(record: Record, scope: Scope) -> float:
     return min(limits, default=0.0)
 
 
-def _unseen(record: Record, part: Watched) -> Iterator[Stretch]:
-    """Yield all periods between two observations or exempt periods. Some are empty or negative."""
+def _longest_gap(record: Record, part: Watched) -> Stretch:
+    """Return the longest period between two observations or exempt periods."""
     since_s, until_s = record.settled_s, record.observed_until_s
-    for known in sorted([*(Stretch(s, s) for s in part.seen_s), *part.exempt]):
-        yield Stretch(since_s, min(known.from_s, until_s))
-        since_s = max(since_s, known.until_s)
-    yield Stretch(since_s, until_s)
+    known = sorted([*zip(part.seen_s, part.seen_s, strict=True), *part.exempt])
+    begin_s = end_s = since_s
+    for first_s, last_s in (*known, (until_s, until_s)):
+        if min(first_s, until_s) - since_s > end_s - begin_s:
+            begin_s, end_s = since_s, min(first_s, until_s)
+        since_s = max(since_s, last_s)
+    return Stretch(begin_s, end_s)
 
 
 def _too_low(

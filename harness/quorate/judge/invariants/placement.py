@@ -89,8 +89,8 @@ def _without_quorum(record: Record, life: Life) -> Iterator[Stretch]:
     journal yields nothing.
     """
     booted = booted_in_test(record, life)
-    journal_read = any(life_of(line) == life for line in record.of(JournalLine))
-    begin_s = float("-inf") if booted and journal_read else None
+    journal_read = booted and any((e.node, e.boot) == life for e in record.of(JournalLine))
+    begin_s = float("-inf") if journal_read else None
     for at_s, has in _quorum(record, life):
         if has and begin_s is not None:
             yield Stretch(begin_s, at_s)
