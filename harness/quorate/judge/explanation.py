@@ -14,6 +14,7 @@ from quorate.judge import objectives
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.invariants.catalogue import violations
 from quorate.judge.known_gaps import gap_s, needs_journals
+from quorate.judge.recovery import is_dead_end
 from quorate.record.events import ClusterView, FaultStep, HostLoad
 from quorate.record.finding import Doubt, Finding, Witness
 from quorate.record.power import Stretch, losses_of_power
@@ -81,7 +82,13 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
     if doubt.is_of("lab"):
         before = finding.from_s is not None and finding.from_s < _last_sign_s(record, doubt)
         return By.LAB in by and not before
-    if not _disturbs(doubt, finding):
+    return _disturbs(doubt, finding) and _by_load(record, doubt, finding)
+
+
+def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
+    """Return whether a disturbance at the time of the finding can be its cause."""
+    by = explained_by(finding)
+    if is_dead_end(record, finding) and not _failed_over(record, doubt):
         return False
     if By.LOAD not in by:
         return By.FAILOVER in by and _was_forced(record, finding)

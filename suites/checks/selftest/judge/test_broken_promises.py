@@ -35,7 +35,7 @@ UNSURE: dict[str, tuple[Callable[[], Record], str]] = {
     "objective": (lambda: good(allowed(10)), "power_cut.hit web reads: longest 12.1 s of 10 s"),
     "no end": (lambda: without_answers(57), "web reads: an outage of 3.05 s"),
     "unread": (lambda: good(unread(), drop=of_store), UNREAD),
-    "no quorum": (lambda: good(quorum(22, "bravo", lost=True)), "I4: web began to run on bravo"),
+    "no quorum": (lambda: good(quorum(26, "bravo", lost=True)), "I4: web began to run on bravo"),
     "power": (lambda: good(power(40, "arbiter"), power(41, "arbiter", "started")), "I6: arbiter"),
     "left": (lambda: good(LEFT), "I8: left behind on bravo: tc: netem"),
     "trouble": (lambda: good(OOPS), "I9: bravo: kernel: Oops: 0002"),
