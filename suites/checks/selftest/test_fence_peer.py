@@ -17,7 +17,7 @@ def handler(lab, tmp_path):
     The node is the primary of drbd1, and has lost its peer.
     """
     inner, states = tmp_path / "crm-fence-peer.sh", tmp_path / "drbd"
-    text = render(lab, "fence-peer.sh").replace("/usr/lib/drbd/crm-fence-peer.sh", str(inner))
+    text = render(lab, "fence-peer.sh").replace("/usr/lib/drbd", str(tmp_path))
     program(tmp_path / "fence-peer", text.replace("/proc/drbd", str(states)))
     states.write_text(f" 1: {LOST.format('Primary')}\n11: {LOST.format('Secondary')}\n")
     program(inner, f'#!/bin/sh\necho "$*" >> {tmp_path}/asked; exit $(cat {tmp_path}/told)\n')
@@ -64,6 +64,25 @@ def test_the_script_leaves_the_processor_to_guests(handler, minor):
     (handler.parent / "quorate").write_text("Yes\n")
     program(handler.parent / "crm-fence-peer.sh", "#!/bin/sh\nexit $(nice)\n")
     assert run(handler, minor=minor).returncode in range(5, 20)
+
+
+@pytest.mark.parametrize(
+    ("replica", "lifted"),
+    [
+        ("cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C", b"lifted"),
+        ("cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C", b""),
+        (LOST.format("Primary"), b""),
+    ],
+)
+def test_a_ban_is_lifted_if_the_replicas_connect_without_a_resync(handler, replica, lifted):
+    (handler.parent / "quorate").write_text("Yes\n")
+    (handler.parent / "told").write_text("4")
+    (handler.parent / "drbd").write_text(f" 1: {replica}\n")
+    program(handler.parent / "crm-unfence-peer.sh", "#!/bin/sh\nprintf lifted >&3\n")
+    # The pipe stays open until the handler's last child has ended.
+    program(handler.parent / "piped", f"#!/bin/sh\n{handler} 3>&1 | cat > {handler}.out\n")
+    run(handler.parent / "piped")
+    assert handler.with_suffix(".out").read_bytes() == lifted
 
 
 def test_a_node_that_has_no_quorum_waits(handler):
