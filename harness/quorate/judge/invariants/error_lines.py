@@ -63,8 +63,13 @@ def error_lines(record: Record) -> Sequence[ErrorLine]:
 
 def _of_journals(record: Record) -> Iterator[ErrorLine]:
     lines = record.of(JournalLine)
+    errors: dict[str, set[str]] = {}
+    for line in lines:
+        errors.setdefault(line.who, set()).add(line.text)
+    for who, texts in errors.items():  # each text once, though several nodes log it
+        errors[who] = {text for one in _errors_of(who) for text in filter(one.search, texts)}
     for number, line in enumerate(lines):
-        if line.priority <= ERROR or any(one.search(line.text) for one in _errors_of(line.who)):
+        if line.priority <= ERROR or line.text in errors[line.who]:
             off_s = clock_uncertainty_s(record, life_of(line), "journals")
             full_text = " ".join([f"{line.who}: {line.text}", *_trace(lines, number)])
             alarm = _alarm(line.who, line.text, line.priority)

@@ -31,8 +31,9 @@ def bystanders_undisturbed(record: Record) -> Iterator[Finding]:
     """
     for guest in record.opened.guests:
         can = partial(can_stop, record, guest=guest)
+        boots = reboots(record, guest)
         for process in processes(record, guest):
-            for moment_s, rule in _disturbances(record, guest, process):
+            for moment_s, rule in _disturbances(record, guest, process, boots):
                 if moment_s >= record.settled_s and not _excused(record, process, moment_s, can):
                     yield rule(guest, moment_s, node=process.node, gentle=_gentle(record, process))
                     break
@@ -103,15 +104,15 @@ def _gentle(record: Record, process: Process) -> str | None:
 
 
 def _disturbances(
-    record: Record, guest: str, process: Process
+    record: Record, guest: str, process: Process, boots: Sequence[tuple[float, str]]
 ) -> Iterator[tuple[float, Rule[Finding, ...]]]:
     """Yield when a process rebooted in place or stopped, as far as that is known, and which.
 
     The previous boot id must be of the same process: a guest that was moved or restarted answers
     with another boot id too.
     """
-    for moment_s, boot in reboots(record, guest):
-        samples = [e for e in record.of(Read) if e.guest == guest and e.boot not in ("", boot)]
+    for moment_s, boot in boots:
+        samples = (e for e in record.of(Read) if e.guest == guest and e.boot not in ("", boot))
         before = any(process.started_s <= sample.at_s < moment_s for sample in samples)
         if before and process.alive_at(moment_s):
             yield moment_s, conduct.rebooted
