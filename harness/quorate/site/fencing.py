@@ -174,6 +174,9 @@ def _attempts(site: Site, node: str) -> list[tuple[Place, list[str]]]:
         ]
     able = [d for d in devices(site) if accepts(site, d, node) and d.type != "fence_watchdog"]
     meant = [one for one in able if node in targets(site, one)]
+    # Of devices without a host list, the locations tell which one is for this node.
+    placed = [one for one in meant if {*locations.allowed(site, one.id)} - {node}]
+    meant = [one for one in meant if one in placed or fence_device.listed(one) or not placed]
     return [(one.place, [one.id]) for one in meant or able]
 
 

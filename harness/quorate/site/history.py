@@ -39,6 +39,20 @@ def running(root: Element) -> set[Copy]:
     return found
 
 
+def failing(root: Element) -> set[str]:
+    """Return the resources with an operation that has failed."""
+    return {
+        own.get("id", "").partition(":")[0]
+        for own in root.iterfind("status//lrm_resource")
+        if not all(map(_went_well, own))
+    }
+
+
+def _went_well(result: Element) -> bool:
+    code = result.get("rc-code")
+    return code in ("0", "8") or (code == "7" and result.get("interval") == "0")
+
+
 def synapses(graph: bytes) -> Iterator[Element]:
     """Yield each action of a transition with those that it waits for. Only one is in memory."""
     for _, synapse in etree.iterparse(BytesIO(graph), tag="synapse"):
@@ -94,13 +108,10 @@ def _new_history(root: Element, name: str, resource: dict[str, str]) -> Element:
 
 def _note(history: Element, role: str) -> None:
     """Replace the history of a resource on a node. Failures stay, because they may ban it."""
-    for one in [*history]:
-        if one.get("rc-code") in ("0", "8") or (one.get("rc-code"), one.get("interval")) == (
-            "7",
-            "0",
-        ):
-            history.remove(one)
-    for call, step in enumerate(dict.fromkeys(("stopped", role)), start=2**30):
+    for one in [*filter(_went_well, history)]:
+        history.remove(one)
+    steps = ("stopped", role) if len(history) else (role,)  # only a stop ends a failure
+    for call, step in enumerate(dict.fromkeys(steps), start=2**30):
         operation, interval, code = map(str, HISTORY[step])
         values = {"call-id": str(call), "rc-code": code, "op-status": "0", "interval": interval}
         values["transition-key"] = f"1:1:{code}:{'0' * 36}"

@@ -65,34 +65,45 @@ def stale(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
     """Yield the replicas that do not get today's writes."""
     for replica in (one for one in site.replicas if one.id in promoted):
         drbd = site.drbd_of(replica)
-        if drbd and drbd.section["floating"]:  # its disk moves between the nodes
+        if replication.disk_moves(site, replica):
             continue
         hosts = replication.hosts_by_node(site, drbd) if drbd else {}
         primaries = {hosts[node] for node in promoted[replica.id] if node in hosts}
         for node in hosts or site.nodes:
-            if node not in active[replica.id]:
+            host = hosts.get(node, "")
+            if node not in active[replica.id] and not (drbd and host in drbd.diskless):
                 yield Obstacle("promotion", replica, node, f"{node} has no replica in sync")
-            elif drbd and primaries - {host := hosts.get(node, ""), *replication.peers(drbd, host)}:
-                yield Obstacle(
-                    "promotion", replica, node, f"{node} has no connection to the primary"
-                )
+            elif drbd and primaries - {host, *replication.peers(drbd, host)}:
+                yield Obstacle("promotion", replica, node, f"{node} does not reach the primary")
 
 
-def without(site: Site, lost: Collection[str]) -> Iterator[Obstacle]:
+def without(
+    site: Site, lost: Collection[str], online: Collection[str], active: Nodes
+) -> Iterator[Obstacle]:
     """Yield the replicas that cannot be primary after some nodes have lost power."""
     for user, drbd in needs.promoters(site) if lost else ():
         hosts = replication.hosts_by_node(site, drbd)
         gone = {hosts[node] for node in lost if node in hosts}
+        started = active.get(user.id, ()) if user.is_promotable else online
+        # A tiebreaker may be brought up outside Pacemaker.
+        down = {h for n, h in hosts.items() if n not in (online if h in drbd.diskless else started)}
         for node in (node for node in hosts if gone and node not in lost):
-            for why in _refusals(site, user, drbd, hosts[node], gone):
-                yield Obstacle("promotion", user, node, f"DRBD on {node} {why}")
+            host = hosts[node]
+            whys = (
+                *_alone(drbd, host, (gone | down) - {host}),
+                *_unfenced(site, user, drbd, host, gone),
+            )
+            yield from (Obstacle("promotion", user, node, f"DRBD on {node} {why}") for why in whys)
 
 
-def _refusals(site: Site, user: Resource, drbd: Drbd, host: str, gone: set[str]) -> Iterator[str]:
+def _alone(drbd: Drbd, host: str, gone: set[str]) -> Iterator[str]:
     if {host, *replication.peers(drbd, host)} - gone <= drbd.diskless:
         yield "reaches no disk"
     if lack := replication.lacks_quorum(drbd, host, gone):
         yield f"has no quorum: {lack}"
+
+
+def _unfenced(site: Site, user: Resource, drbd: Drbd, host: str, gone: set[str]) -> Iterator[str]:
     for link in replication.links(site, drbd):
         if host in link.hosts and gone & {*link.hosts} and link.fences:
             if not _has_handler(site, link, host):

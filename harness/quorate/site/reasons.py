@@ -29,7 +29,8 @@ def why_down(site: Site, one: Resource, state: State) -> str:
     if not state.usable:
         return "no other node is online and out of standby"
     ends = [End(one.id, one.is_promotable), *site.constraints.firm_colocations.leaders(one.id)]
-    bars = {node: next(_bars(site, ends, node, state), "") for node in state.usable}
+    members = [node for node in state.usable if node in site.nodes] or state.usable
+    bars = {node: next(_bars(site, ends, node, state), "") for node in members}
     if not (free := [node for node, bar in bars.items() if not bar]):
         return ", ".join(dict.fromkeys(bars.values()))
     if not any(_fits(site, one, node, state) for node in free):

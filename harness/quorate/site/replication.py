@@ -3,6 +3,7 @@
 from quorate.site import versions
 from quorate.site.names import node_named
 from quorate.site.once import once
+from quorate.site.read.cib import Resource
 from quorate.site.read.drbd import Drbd, Options
 from quorate.site.site import Site
 
@@ -42,6 +43,13 @@ def _links(site: Site) -> dict[Drbd, list[Options]]:
 def links(site: Site, *drbds: Drbd) -> list[Options]:
     """Return the connections between data hosts: of some resources, or else of all."""
     return [link for drbd in drbds or site.drbds for link in _links(site)[drbd]]
+
+
+def disk_moves(site: Site, replica: Resource) -> bool:
+    """Return whether one copy moves between the nodes: on shared storage, or on another replica."""
+    if drbd := site.drbd_of(replica):
+        return bool(drbd.section["floating"] or drbd.section["stacked-on-top-of"])
+    return any(not link.follower.promoted for link in site.constraints.colocations.of(replica.id))
 
 
 def peers(drbd: Drbd, host: str) -> set[str]:

@@ -36,6 +36,8 @@ def prepared(site: Site, *, with_state: bool = True) -> bytes:
             if not all(map(site.cib.members, references(constraint))):
                 section.remove(constraint)
     _set_options(site, root)
+    for pair in root.iterfind("configuration//meta_attributes/nvpair[@name='notify']"):
+        pair.set("value", "false")  # notifications move nothing, and are most of a transition
     for state in root.iterfind("status/node_state"):
         _modernize_state(site, state)
     if not (with_state and reported.has_state(site)):

@@ -12,7 +12,7 @@ from quorate.site.once import once
 from quorate.site.read.cib import PROMOTED
 from quorate.site.read.xml import Element
 from quorate.site.reported import has_state
-from quorate.site.scheduler_input import child, prepared, set_value
+from quorate.site.scheduler_input import child, prepared, set_option, set_value
 from quorate.site.site import Site
 
 TRANSITIONS = 4
@@ -69,7 +69,7 @@ def after(
         if node.get("uname") in lost:
             node.attrib.update(LOST)
     stale = obstacles.stale(site, now.active, now.running)
-    barred = _ban(root, (*stale, *obstacles.without(site, lost)))
+    barred = _ban(root, (*stale, *obstacles.without(site, lost, now.online, now.active)))
     state = _settle(site, root)
     state.obstacles = barred | now.obstacles
     return state
@@ -99,13 +99,23 @@ def _ban(root: Element, found: Iterable[obstacles.Obstacle]) -> dict[Copy, str]:
 def settle(site: Site, cib: bytes) -> State:
     """Let Pacemaker work until all runs that should, or until nothing changes."""
     root = etree.fromstring(cib)
-    for pair in root.iterfind("configuration//meta_attributes/nvpair[@name='notify']"):
-        pair.set("value", "false")  # notifications move nothing, and are most of a transition
+    _drop_monitors(root)
     runs = history.running(root)
     barred = _ban(root, (o for o in obstacles.lasting(site) if (o.resource.id, o.node) not in runs))
     state = _settle(site, root)
     state.obstacles = barred
     return state
+
+
+def _drop_monitors(root: Element) -> None:
+    """Monitors that have not failed move nothing, and take a quarter of the time."""
+    set_option(root, "stop-orphan-actions", "false")
+    failing = history.failing(root)
+    for one in root.findall("configuration/resources//primitive"):
+        if one.get("id") not in failing and one.get("type") != "remote":
+            for op in one.findall("operations/op[@name='monitor']"):
+                if not len(op) and not op.get("on-fail"):
+                    next(op.iterancestors()).remove(op)
 
 
 def _settle(site: Site, root: Element) -> State:

@@ -2,6 +2,7 @@
 
 from itertools import product
 
+from quorate.site.names import quotable
 from quorate.site.read.cib import (
     OLD_DEFAULTS,
     PROMOTED,
@@ -92,4 +93,6 @@ def resources_collide(site: Site) -> Hits:
     """
     keys = {"VirtualDomain": "config", "Xen": "xmfile", "drbd": "drbd_resource", "IPaddr2": "ip"}
     own = ((one.id, one.params[keys[one.type]]) for one in site.cib.of_type(*keys))
-    yield from shared((value.text, name, value.place) for name, value in own)
+    yield from shared(
+        (value.text, name, value.place) for name, value in own if quotable(value.text) == value.text
+    )

@@ -5,6 +5,9 @@ from quorate.site.read.xml import Element
 from quorate.site.rules.rule import Hits, meant, rule
 from quorate.site.site import Site
 
+NAME_NODES = {"constraints/rsc_location": "node", "fencing-topology/*": "target"}
+"""The elements that name a node, and their attribute."""
+
 
 @rule("warning")
 def move_not_cleared(site: Site) -> Hits:
@@ -39,7 +42,7 @@ def guest_cannot_fail_over(site: Site) -> Hits:
 
 @rule("warning")
 def node_unknown(site: Site) -> Hits:
-    """A location names a node that does not exist.
+    """A location or a fencing level names a node that does not exist.
 
     Pacemaker ignores it.
 
@@ -47,9 +50,10 @@ def node_unknown(site: Site) -> Hits:
     """
     remote = (name for one in site.resources for name in (one.id, one.meta["remote-node"].text))
     known = {name.lower() for name in (*site.cib.nodes, *remote)}
-    for one in site.cib.find("constraints/rsc_location[@node]") if site.cib.nodes else ():
-        if (node := one.get("node", "")).lower() not in known:
-            yield site.cib.at(one), f"{node}{meant(node, site.nodes)}"
+    for path, name in NAME_NODES.items() if site.cib.nodes else ():
+        for one in site.cib.find(f"{path}[@{name}]"):
+            if (node := one.get(name, "")).lower() not in (*known, "*"):
+                yield site.cib.at(one), f"{node}{meant(node, site.nodes)}"
 
 
 @rule("warning")

@@ -69,7 +69,7 @@ def replica_not_started(site: Site) -> Hits:
     """
     for one in (one for one in site.replicas if one.is_promotable):
         drbd, most = site.drbd_of(one), one.meta["clone-max"]
-        if drbd and (drbd.section["floating"] or drbd.section["stacked-on-top-of"]):
+        if replication.disk_moves(site, one):
             continue
         nodes = replication.hosts_by_node(site, drbd) if drbd else {}
         if most and most.number < (wanted := len(nodes) or 2):
