@@ -3,6 +3,7 @@
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
+from weakref import WeakKeyDictionary
 
 from lxml import etree
 
@@ -38,6 +39,10 @@ class State:
     """Why a resource was kept from a node, beside its constraints."""
 
 
+STARTS_FROM = WeakKeyDictionary[Site, State]()
+"""The state of a site whose configuration was applied to a running cluster."""
+
+
 @once
 def present(site: Site) -> State:
     """Return the state in the CIB, or else that after a boot and before any maintenance.
@@ -45,6 +50,8 @@ def present(site: Site) -> State:
     Raises:
         tools.Failed: crm_simulate is not installed, or refuses the CIB.
     """
+    if site in STARTS_FROM:
+        return STARTS_FROM[site]
     cib = prepared(site)
     if has_state(site):
         return settle(site, cib)
