@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from itertools import pairwise
 from statistics import median_low
+from typing import NamedTuple
 
 from quorate import former
 from quorate.judge.doubts.slowness import allowance
@@ -19,8 +20,7 @@ SLOW_WRITE = timedelta(seconds=1.5)
 emulation, and clients of these stores give up after 2 s."""
 
 
-@dataclass(frozen=True)
-class Sample:
+class Sample(NamedTuple):
     """One request or write to a service. Times are monotonic seconds of this machine."""
 
     sent_s: float

@@ -17,7 +17,7 @@ from quorate.record.events import NodeSample, PowerChange, ReplicaChange, StoreR
 from quorate.record.events.client import entry
 from quorate.record.observers import terms_of
 from quorate.record.power import POWER_LOST
-from quorate.record.timeline import Record
+from quorate.record.timeline import Record, once
 from quorate.storage import storage
 
 BEFORE_S = 4.0
@@ -43,6 +43,7 @@ class Losses(BaseModel):
     and holds at the end."""
 
 
+@once
 def losses(record: Record, store: str) -> Losses:
     """Compare the acknowledged writes with the content of the store at the end.
 
@@ -67,6 +68,7 @@ def stores_read(record: Record) -> list[str]:
     return sorted({event.store for event in record.of(StoreRead)})
 
 
+@once
 def writes_to(record: Record, store: str) -> list[Write]:
     """Return all writes to a store, in the order in which they were sent."""
     return [write for write in record.of(Write) if write.store == store]
