@@ -6,7 +6,7 @@
     mount -t securityfs none /sys/kernel/security
     mount -t cgroup2 none /sys/fs/cgroup
     mount -t tmpfs none /run
-    mkdir /dev/shm
+    mkdir /dev/shm /run/mount # as after any boot
     ln -s /proc/self/fd /dev/fd
     hostname localhost
     modprobe tun
