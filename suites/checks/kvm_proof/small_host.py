@@ -25,6 +25,7 @@ from suites.checks.kvm_proof import hypervisor
 PACKAGES = (
     *("apparmor", "dnsmasq-base", "iptables", "libfaketime", "libvirt-daemon-system"),
     *("python3-libvirt", "qemu-system-x86"),
+    "python3-async-timeout",  # redis needs it with Debian 12's Python; a later one's .venv lacks it
 )
 UNUSED = shutil.ignore_patterns("libvirt*", "scipy*", "numpy*", "matplotlib*", "mypy", "pip")
 """Libraries that stay out: large ones, and the binding that must fit the host's own libvirt."""
