@@ -44,6 +44,8 @@ def statement_of(test: Path, judged: Judgement) -> Statement | None:
         return None
     if stored := read_statement(test):
         return stored
+    if not judged.reads:  # nobody observed it, so pytest has said all
+        return None
     with suppress(Damaged, OSError):
         return state(judged, read(test / TIMELINE), test)
     return Statement(what=_broken(judged, min(judged.broken, key=_rank)))

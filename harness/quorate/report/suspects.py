@@ -24,7 +24,7 @@ EXPLAIN = {
     "fencing": FENCING,
     "stop": "failed-stop-not-fenced timeout-short not-managed",
     "promotion": "replica-not-promotable fence-handler-missing handler-outlasts-promotion "
-    "lost-peer-noticed-late colocation-missing",
+    "lost-peer-noticed-late colocation-missing service-runs-nowhere",
     "start": f"{ORDER} order-loop memory-short",
     "I1": TWICE,
     "I2": TWICE,
@@ -40,6 +40,13 @@ EXPLAIN = {
     "limit.redundant": "resync-slow",
 }
 """The rules of `quorate check` that can explain a step or a broken promise, the likeliest first."""
+OLDER = {
+    rb'validate-with="[^"]*"': b'validate-with="none"',
+    rb'crm_feature_set="[^"]*"': b'crm_feature_set="3.0.14"',
+    rb'in_ccm="[1-9]\d*"': b'in_ccm="true"',
+    rb'crmd="[1-9]\d*"': b'crmd="online"',
+}
+"""What this machine's scheduler needs instead, if it is older than that of the nodes."""
 
 
 class Cause(NamedTuple):
@@ -94,11 +101,10 @@ def _cibs(test: Path) -> list[Path]:
 
 
 def _schedule(cib: bytes) -> bytes:
-    """Ask the scheduler of this machine, which refuses a CIB that names a newer version."""
     from quorate.site import tools
 
-    cib = re.sub(rb'validate-with="[^"]*"', b'validate-with="none"', cib, count=1)
-    cib = re.sub(rb'crm_feature_set="[^"]*"', b'crm_feature_set="3.0.14"', cib, count=1)
+    for pattern, older in OLDER.items():
+        cib = re.sub(pattern, older, cib)
     try:
         return tools.schedule(cib)[1]
     except tools.Failed:

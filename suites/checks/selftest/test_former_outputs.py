@@ -51,7 +51,9 @@ def test_so_are_limits_losses_and_the_results_of_single_checks():
     assert old.limits[0].endswith(": missed")
     assert old.limits[0] in [*resolve_name("harness.judge.objectives:missed")(record)]
     assert (old.losses["web.file"], old.losses["web.file"].lost) == ("no write lost", ())
-    assert old.reads["web"].outages[0].length.total_seconds() > 100
+    assert (
+        old.reads["web"].outages[0].length.total_seconds() == new.reads["web"].outages[0].length_s
+    )
     assert (old.plain(), [*describe(old)]) == (new.plain(), [*describe(new)])
 
 
