@@ -120,4 +120,4 @@ def _finding(rule: Rule[Finding, ...], same: Sequence[ErrorLine], **facts: str |
     moments = [line.at_s for line in same]
     shown = text if len(text) <= longest else f"{text[:longest]}…"
     period, machines = (min(moments), max(moments)), sorted({line.machine for line in same})
-    return rule(same[0].who, period, len(same), machines=machines, text=shown, **facts)
+    return rule(same[0].who, period, len(same), None, machines=machines, text=shown, **facts)

@@ -114,7 +114,7 @@ def doubt(name: str) -> Callable[[Callable[Concatenate[Finding, P], str]], Rule[
 
 def says(text: str) -> Callable[[Finding], str]:
     """Return the words of a rule without facts. `text` is a format with the finding's fields."""
-    return lambda finding: text.format(**dict(finding), length_s=finding.length_s)
+    return lambda finding: text.format(**vars(finding), length_s=finding.length_s)
 
 
 def both(names: list[str]) -> str:
