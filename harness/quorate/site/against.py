@@ -5,13 +5,15 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
-from quorate.site import tools, transition
-from quorate.site.check import BrokenRule, Checked, check
-from quorate.site.forecast import Fate, Forecast
+from quorate.site import simulation, tools, transition
+from quorate.site.check import BrokenRule, Checked, check, check_site
+from quorate.site.forecast import Fate, Forecast, is_possible
 from quorate.site.read.configuration import Configuration
 from quorate.site.read.files import Files
 from quorate.site.read.source import PACEMAKER, Remark
 from quorate.site.rules.files import NOT_READ
+from quorate.site.site import Site
+from quorate.site.unchecked import NO_STATE
 
 FENCED = ("", "device", "watchdog", "unknown")
 NO_TRANSITION = (
@@ -49,17 +51,24 @@ def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Dif
     Raises:
         InputError: as `check`.
     """
-    old = check(old_files, forecast=forecast)
-    new = check(new_files, forecast=False)
+    old, site = check(old_files, forecast=forecast), Site(new_files)
+    try:
+        actions, failed = _apply(site, old.site), old.failed
+    except tools.Failed as error:
+        actions, failed = None, [*old.failed, old.secrets.hide(str(error))]
+    new = check_site(site, forecast=forecast)
+    for line in failed:
+        new.note_failure(line)
     added, unchanged = _split(new, old)
     gone = [] if new.not_read else _split(old, new)[0]
-    difference = Difference(replace(new, findings=added), old, unchanged, gone)
-    if forecast:
-        try:
-            _apply(difference)
-        except tools.Failed as error:
-            difference.new.note_failure(error)
-    return difference
+    if actions is None:
+        new.unchecked.insert(0, NO_TRANSITION)
+    elif forecast:  # the state is that of the old side
+        new.unchecked = [line for line in new.unchecked if line != NO_STATE]
+        new.unchecked += [line for line in old.unchecked if line == NO_STATE]
+        worse = [*_worse(new.forecasts, old.forecasts)]
+        return Difference(replace(new, findings=added), old, unchanged, gone, actions, worse)
+    return Difference(replace(new, findings=added), old, unchanged, gone)
 
 
 def completed(new: Files, old: Files) -> Files:
@@ -113,23 +122,17 @@ def _keys(checked: Checked) -> Callable[[BrokenRule, Remark], tuple[str, str]]:
     return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
 
 
-def _apply(difference: Difference) -> None:
-    new, old = difference.new, difference.old
-    for line in old.failed:
-        new.note_failure(line)
-    given = {source.name for source in new.site.files.of(*PACEMAKER)}
-    is_damaged = any(remark.place.file in given for remark in new.site.unread)
-    if old.now is None or not new.site.cibs or is_damaged:
-        new.unchecked.insert(0, NO_TRANSITION)
-        return
-    if old.site.cib.whole and not new.site.cib.whole:  # all that it lacks would seem to stop
-        new.note_failure(NO_TRANSITION)
-        return
-    then = transition.applied(new.site, old.site, old.now)
-    difference.actions = [*transition.actions(new.site, old.site, old.now, then)]
-    new.forecast_from(then)
-    new.unchecked[:0] = [line for line in old.unchecked if line.startswith("The present state")]
-    difference.worse = [*_worse(new.forecasts, old.forecasts)]
+def _apply(new: Site, old: Site) -> list[transition.Action] | None:
+    """Let the new site start from the state of the old one, and return what happens then."""
+    given = {source.name for source in new.files.of(*PACEMAKER)}
+    is_damaged = any(remark.place.file in given for remark in new.unread)
+    if is_damaged or not (new.cibs and is_possible(old)):
+        return None
+    if old.cib.whole and not new.cib.whole:  # all that it lacks would seem to stop
+        raise tools.Failed(f"{new.cib.file} is only a part; name the whole new configuration")
+    now = simulation.present(old)
+    then = simulation.STARTS_FROM[new] = transition.applied(new, old, now)
+    return [*transition.actions(new, old, now, then)]
 
 
 def _worse(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:

@@ -118,10 +118,19 @@ def check(files: Files, *, forecast: bool = True) -> Checked:
     Raises:
         InputError: a rule is switched off without a reason, or there is no such rule.
     """
-    ignored, site = dict(_ignored(files)), Site(files)
+    return check_site(Site(files), forecast=forecast)
+
+
+def check_site(site: Site, *, forecast: bool) -> Checked:
+    """Check a site that has been read.
+
+    Raises:
+        InputError: as `check`.
+    """
+    ignored = dict(_ignored(site.files))
     checked = Checked(site, _secrets(site))
     hide = checked.secrets.hide
-    for line in (*site.failed, *_not_collected(files)):
+    for line in (*site.failed, *_not_collected(site.files)):
         checked.note_failure(line)
     for rule in rules_for(site):
         try:

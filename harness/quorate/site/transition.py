@@ -1,6 +1,7 @@
 """What Pacemaker's scheduler does when a running cluster gets another configuration."""
 
 from collections.abc import Iterator
+from copy import deepcopy
 from dataclasses import dataclass
 from typing import Literal
 
@@ -8,6 +9,7 @@ from lxml import etree
 
 from quorate.site.read.cib import Resource, score
 from quorate.site.read.xml import Element
+from quorate.site.reported import has_state
 from quorate.site.scheduler_input import add_set, prepared
 from quorate.site.secrets import MASK
 from quorate.site.simulation import State, settle
@@ -36,6 +38,8 @@ def applied(new: Site, old: Site, now: State) -> State:
     root, running = etree.fromstring(prepared(new, with_state=False)), etree.fromstring(now.cib)
     root.set("have-quorum", running.get("have-quorum", "1"))
     _take_status(root, running, _attributes(etree.fromstring(prepared(old, with_state=False))))
+    if has_state(old):
+        _restore_rules(root, new)
     changed = {one.id for one in new.resources if _has_changed(one, old.cib.resources.get(one.id))}
     for history in root.iterfind("status//lrm_resource"):
         name = history.get("id", "").partition(":")[0]
@@ -93,6 +97,13 @@ def _take_status(root: Element, running: Element, known: dict[str, str]) -> None
     for node in running.findall("configuration/nodes/node"):
         if node.get("uname") not in booted and node.get("type") != "remote":
             _drain(root, node)
+
+
+def _restore_rules(root: Element, new: Site) -> None:
+    """After a boot, a rule on an unknown attribute bans nothing. A real state has the attribute."""
+    for location in root.iterfind("configuration/constraints/rsc_location"):
+        for rule in location.findall("rule"):
+            location.replace(rule, deepcopy(new.cib.by_id.get(rule.get("id", ""), rule)))
 
 
 def _drain(root: Element, node: Element) -> None:

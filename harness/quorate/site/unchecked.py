@@ -6,16 +6,17 @@ from quorate.site.reported import has_state
 from quorate.site.site import Site
 
 ADD_CIB = "add the output of `cibadmin -Q`"
+NO_STATE = (
+    "The present state: the forecast starts from nodes that have just booted, with good replicas; "
+    f"{ADD_CIB}"
+)
 
 
 def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
     """Yield what was not checked, although all files were read."""
     yield from (line for line in site.unchecked if line not in site.failed)
     if forecast and not has_state(site):
-        yield (
-            "The present state: the forecast starts from nodes that have just booted, with good "
-            f"replicas; {ADD_CIB}"
-        )
+        yield NO_STATE
     yield from _of_pacemaker(site)
     yield from _of_nodes(site)
     yield "Whether fence devices, agents and handlers work: only a test shows that"

@@ -81,6 +81,17 @@ def test_a_change_starts_from_the_state_in_a_real_cib(tmp_path):
     assert done(new, old) == NOTHING
     new.write_text(cib.replace("/web.xml", "/www.xml"))
     assert done(new, old) == ["Restarts on alpha: web"]
+    ban = """<constraints><rsc_location id="a" rsc="web"><rule id="b" score="-INFINITY">
+<expression id="c" attribute="licence" operation="not_defined"/></rule></rsc_location>"""
+    new.write_text(cib.replace("<constraints>", ban))
+    assert "Stops on alpha: web" in done(new, old)
+
+
+def test_the_rules_see_where_a_resource_runs_and_not_where_it_would_boot(tmp_path, quorate):
+    unfenced = "crm.txt | list=west | list=north"
+    old = edited(tmp_path / "old", unfenced)
+    new = edited(tmp_path / "new", unfenced, "crm.txt | 50: east | 50: west")
+    assert "mail, without west" not in quorate("check", new, "--against", old, "--no-forecast").out
 
 
 def test_only_new_findings_decide(tmp_path, quorate):
