@@ -35,7 +35,7 @@ PATTERNS = [
 ]
 """Each has the secret as a group."""
 DAMAGED = re.compile(
-    rf"shared[-_ ]?secret\s*(\S[^\n}}]*?)(?:;\s|;?$|}})|\bkey *:(.+)|^\s*key (.+)"
+    rf"shared[-_ ]?secret\s*(\S[^\n}}]*?)(?:;\s|;?$|}})|\bkey *:(.+)|^[ \t]*key (.+)"
     rf"|(?:passw(?:or)?d|secret|community)(?: *: *| += *|= +| +){VALUE}"
     rf"|{SECRET}[\"']?\s*value=?[\"']?([^\n\"]+)",
     re.IGNORECASE | re.MULTILINE,

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from lxml import html
 from quorate.errors import Exit
+from quorate.paths import CHECKOUT
 from quorate.report.site_words import actions
 from quorate.site import transition
 from quorate.site.check import clusters
@@ -137,3 +138,12 @@ def test_a_part_is_applied_to_the_old_configuration(tmp_path, quorate, text, lin
 def test_each_side_is_one_cluster(tmp_path, quorate):
     quorate("check", EXAMPLE, edited(tmp_path), "--against", EXAMPLE).refuses("two clusters")
     quorate("check", "-", "--against", "-").refuses("only one side")
+
+
+def test_the_manual_shows_real_output(quorate, monkeypatch):
+    monkeypatch.chdir(CHECKOUT)
+    example = r"(?s)check (?:FILES=)?(examples/[^\n]*)\n\n```text\n(.*?)```"
+    plain, against = re.findall(example, Path("docs/check.md").read_text(encoding="utf-8"))
+    for words, shown in (plain, against):
+        real = quorate("check", *words.split()).out
+        assert [part for part in shown.split("...\n") if part not in real] == []

@@ -14,6 +14,7 @@ SEEDS = int(os.environ.get("QUORATE_SEEDS", "4"))
 DRBD = """resource r {
     device /dev/drbd0; disk /dev/a; meta-disk internal;
     net {
+        fencing resource-and-stonith;
         protocol A;
         shared-secret "@@";
         after-sb-1pri discard-secondary;
@@ -38,6 +39,7 @@ node west
 primitive power stonith:fence_ipmilan params pcmk_host_list="north" passwd="@@" action=off \\
     community=@@
 primitive files Filesystem params device="https://me:@@@dav.example/" options="password=@@"
+primitive disk ocf:linbit:drbd params drbd_resource=r
 property stonith-enabled=true""",
     """<cib><configuration><crm_config/><nodes><node id="1" uname="east"/></nodes><resources>
 <primitive id="power" class="stonith" type="fence_ipmilan"><instance_attributes id="a">
