@@ -16,6 +16,7 @@ def main() -> NoReturn:
     from quorate.cli.run import load_installed, run
 
     status = load_installed()
+    gc.freeze()
     gc.enable()
     signal.signal(signal.SIGINT, handler or signal.default_int_handler)
     sys.exit(status or run())

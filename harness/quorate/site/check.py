@@ -56,7 +56,11 @@ class Checked:
     def not_read(self) -> list[str]:
         """The parts that were given, and not checked. With one of them, there is no pass."""
         refused = (one for one in self.of("error") if one.rule.name in NOT_READ)
-        return [*self.failed, *(f"{at}: {text}" for one in refused for at, text in one.remarks)]
+        remarks = (remark for one in refused for remark in one.remarks)
+        lines = (
+            text if text in self.site.files.damaged else f"{at}: {text}" for at, text in remarks
+        )
+        return [*self.failed, *lines]
 
     def note_failure(self, error: object) -> None:
         """Note once that a program gave no result."""
