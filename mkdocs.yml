@@ -2,7 +2,8 @@
 site_name: Quorate
 site_dir: build/docs
 use_directory_urls: false
-exclude_docs: /site/
+exclude_docs: "*.py*"
+extra_css: [site/wrap.css]
 hooks: [docs/site/hooks.py]
 
 # A dead link fails the build, and so does a page that `nav` lacks.
@@ -31,6 +32,7 @@ nav:
       - report.md
       - lab.md
       - plans.md
+      - services.md
       - changes.md
       - night.md
       - own-suite.md
