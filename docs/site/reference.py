@@ -53,15 +53,14 @@ def faults() -> Iterator[str]:
 
 def conditions() -> Iterator[str]:
     """Conditions and triggers"""
-    public = {name: getattr(quorate, name) for name in sorted(quorate.__all__)}
+    public = dict(inspect.getmembers(quorate, inspect.isfunction))
     for kind in (quorate.Condition, quorate.Trigger):
         yield f"## {kind.__name__}s\n\n{_markdown(inspect.getdoc(kind))}"
-        for name, one in public.items():
-            returns = (
-                inspect.get_annotations(one).get("return") if inspect.isfunction(one) else None
-            )
-            if returns in (kind, kind.__name__):
-                yield _function(name, one)
+        for name, one in [*public.items()]:
+            if inspect.get_annotations(one).get("return") in (kind, kind.__name__):
+                yield _function(name, public.pop(name))
+    yield "## Other functions"
+    yield from (_function(name, one) for name, one in public.items())
 
 
 def fixtures() -> Iterator[str]:

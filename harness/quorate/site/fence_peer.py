@@ -1,6 +1,6 @@
 """The lab's wrapper of DRBD's fence-peer handler, for the nodes of any cluster."""
 
-from jinja2 import StrictUndefined, Template
+from jinja2 import Environment, StrictUndefined
 
 from quorate.paths import FIXTURES
 
@@ -9,6 +9,6 @@ TEMPLATE = FIXTURES / "stack" / "templates" / "fence-peer.sh.j2"
 
 def wrapper(timeout_s: int) -> str:
     """Return the script. A promotion waits for it for at most `timeout_s`."""
-    template = Template(TEMPLATE.read_text(encoding="utf-8"), undefined=StrictUndefined)
+    template = Environment(undefined=StrictUndefined).from_string(TEMPLATE.read_text("utf-8"))
     plan = {"drbd": {"fence_peer_timeout_s": timeout_s}}
     return template.render(plan=plan, timings={"agent_scale": 1}, any_cluster=True)
