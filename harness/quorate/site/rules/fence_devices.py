@@ -16,7 +16,7 @@ def fence_race(site: Site) -> Hits:
     -v 15`. With one device for both, set pcmk_delay_max instead. priority-fencing-delay works only
     if a resource has a priority.
     """
-    first = {node: own.levels[0] for node, own in fencing.of_each(site).items() if own.levels}
+    first = {node: level for node in fencing.of_each(site) if (level := _first_level(site, node))}
     if site.votes != 2 or len(first) != 2 or site.corosync.quorum["auto_tie_breaker"].number(0):
         return
     devices = {one for level in first.values() for one in level}
@@ -32,6 +32,15 @@ def fence_race(site: Site) -> Hits:
     if len(delays) == 1 and not (varies or in_turn or _by_priority(site)):
         for one in devices if all(map(_races, devices)) else ():
             yield one.params["delay"].place, f"{one.id}: {max(delays):g} s"
+
+
+def _first_level(site: Site, node: str) -> list[Resource]:
+    """If no device works, a stopped one counts: it will race as soon as it is started."""
+    own = fencing.of_each(site)[node]
+    stopped = [
+        d for d in fencing.devices(site) if d.is_stopped and node in fencing.targets(site, d)
+    ]
+    return own.levels[0] if own.levels else stopped[:1]
 
 
 def _races(device: Resource) -> bool:
