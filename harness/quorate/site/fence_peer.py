@@ -11,4 +11,4 @@ def wrapper(timeout_s: int) -> str:
     """Return the script. A promotion waits for it for at most `timeout_s`."""
     template = Environment(undefined=StrictUndefined).from_string(TEMPLATE.read_text("utf-8"))
     plan = {"drbd": {"fence_peer_timeout_s": timeout_s}}
-    return template.render(plan=plan, timings={"agent_scale": 1}, any_cluster=True)
+    return str(template.render(plan=plan, timings={"agent_scale": 1}, any_cluster=True))

@@ -10,9 +10,9 @@ from quorate.site.site import Site
 def device_host(site: Site) -> str:
     """Return the node that runs the server of the quorum device, or "" if it is another machine."""
     host = site.corosync.device["net"]["host"].value.lower()
-    for node in site.corosync.nodes:
-        if host in (entry.value.lower() for entry in addresses(node)):
-            return name_of(node)
+    for listed in site.corosync.nodes:
+        if host in (entry.value.lower() for entry in addresses(listed)):
+            return name_of(listed)
     node = node_named(host, site.nodes)
     in_other_domain = "." in host and "." in node and host != node.lower()
     return "" if in_other_domain else node

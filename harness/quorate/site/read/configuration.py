@@ -129,8 +129,8 @@ class Configuration:
             for file in files:
                 membership.apply(file)
         elif membership.changes:
-            file = membership.changes[0][1].place.file
-            self.unchecked.append(f"What {file} says of Corosync: {files[0].place.file} counts")
+            name = membership.changes[0][1].place.file
+            self.unchecked.append(f"What {name} says of Corosync: {files[0].place.file} counts")
         self.corosyncs = [*map(Corosync, files)]
 
 

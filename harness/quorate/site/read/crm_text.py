@@ -97,7 +97,8 @@ class Parser:
             raise NotUnderstood("is not understood by crmsh")
         element = _numbered(etree.fromstring(xml), statement)
         if element.tag == "op":  # the statement `monitor`
-            draft.child(draft.find(element.attrib.pop("rsc", "")), "operations").append(element)
+            owner = draft.find(str(element.attrib.pop("rsc", "")))
+            draft.child(owner, "operations").append(element)
             draft.mark(element, draft.place.line)
         else:
             edits.insert(draft, element)

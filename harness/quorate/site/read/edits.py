@@ -33,7 +33,7 @@ def insert(draft: Draft, element: Element) -> None:
             _override(draft, section, new)
         elif new.tag == "node":
             old = draft.node(new.get("uname", ""))
-            new.set("id", new.get("id") or old.get("id", ""))
+            new.set("id", new.get("id", "") or old.get("id", ""))
             new.extend(old)
         if section.tag not in OPTIONS and old is not None and _replaces(draft, new, old):
             old.addnext(new)
@@ -53,7 +53,7 @@ def _override(draft: Draft, section: Element, values: Element) -> None:
     if values.get("id") in draft.by_id:
         del values.attrib["id"]
     if is_plain(values):
-        last = {pair.get("name") or pair.get("id-ref", ""): pair for pair in values}
+        last = {pair.get("name", "") or pair.get("id-ref", ""): pair for pair in values}
         values[:] = [*last.values()]
         draft.set_options(section.tag, dict.fromkeys(last, ""))
 

@@ -96,7 +96,7 @@ def _rings(site: Site) -> list[Network]:
     entries = [entry for node in site.corosync.nodes for entry in addresses(node)]
     entries = entries or [one["bindnetaddr"] for one in site.corosync.totem.all("interface")]
     found = [_network(known.get(entry.value, entry.value)) for entry in entries]
-    return [*filter(None, found)] if all(found) else []
+    return [one for one in found if one] if all(found) else []
 
 
 def _is_watched(site: Site, address: Resource, rings: list[Network]) -> bool:

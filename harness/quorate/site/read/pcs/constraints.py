@@ -104,7 +104,7 @@ def _add_rule(draft: Draft, parent: Element, settings: Pairs, words: Sequence[st
     try:
         fill_rule(draft, rule, words)
     except NotUnderstood:
-        draft.remove(rule if parent[1:] else parent)  # half a rule would hold on other nodes
+        draft.remove(rule if len(parent) > 1 else parent)  # half a rule would hold on other nodes
         raise
 
 

@@ -81,7 +81,8 @@ def settings(text: str) -> dict[str, str]:
 
 def set_attributes(element: Element, pairs: dict[str, str]) -> None:
     """Give an element more attributes."""
-    element.attrib.update(pairs)
+    for name, value in pairs.items():
+        element.set(name, value)
 
 
 def refuse(_: object) -> None:
