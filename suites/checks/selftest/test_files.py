@@ -4,6 +4,7 @@ import os
 import resource
 import subprocess
 import sys
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -14,20 +15,22 @@ from quorate.paths import CHECKOUT
 from suites.checks.selftest.stored_runs import rounds
 
 
-@pytest.fixture
+@contextmanager
 def full_disk():
-    """No file can be larger than 10 bytes."""
+    """No file can be larger than 10 bytes. Not a fixture: pytest may print into a file."""
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (10, hard))
-    yield
-    resource.setrlimit(resource.RLIMIT_FSIZE, (soft, hard))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, (soft, hard))
 
 
-@pytest.mark.usefixtures("full_disk")
 def test_a_file_that_does_not_fit_is_named_and_the_old_one_stays(tmp_path):
     file = tmp_path / "page.html"
     file.write_text("before")
-    with pytest.raises(LabError, match=r"/page\.html: cannot be written \(File too large\)$"):
+    words = r"/page\.html: cannot be written \(File too large\)$"
+    with pytest.raises(LabError, match=words), full_disk():
         write_text(file, "x" * 100_000)
     assert file.read_text() == "before"
     assert list(tmp_path.iterdir()) == [file]
