@@ -96,6 +96,7 @@ class FakeObserver:
         self.name, self.watching, self.needs = name, OBSERVERS[name], Needs()
         self.of = {guest: FakeClient(guest, stage) for guest in stage.plan.guests}
         """Each guest's client. Only the real HTTP probe has it."""
+        self.readers = []
         self._stage = stage
 
     def start(self):
