@@ -1,7 +1,7 @@
 """Fixtures of the migrations. Tests name them before `probe`, so no client sees a preparation."""
 
 import pytest
-from quorate import PowerOff, fenced, runs_on
+from quorate import PowerOff, fenced, runs_on, settled
 from quorate.record.events import OutageObjective
 from quorate.suites.migration.steps import Migration
 
@@ -53,6 +53,7 @@ def fail_over(migration, cluster, guest, probe, stage, inject):
     """Cuts the power of the guest's new node, and waits until the other one serves it."""
 
     def cut(limits):
+        cluster.wait_until(settled(cluster.target.plan))
         stage(limits)
         with inject(PowerOff(migration.node)):
             cluster.wait_until(fenced(migration.node) & runs_on(guest, migration.old_host))

@@ -68,7 +68,7 @@ class PhysicalMachine(Image):
 
     path, format, bus = f"{IMAGES}/old.img", "raw", "sata"
     image, offset = "physical", old_machine.ROOT_OFFSET
-    MAKE = "curl -sSf -o $SOURCE $url"
+    MAKE = "curl -sSf -o $SOURCE $url; sync"
     FILL = f"""mkdir -p /mnt/guest /mnt/machine
         blockdev --flushbufs {REPLICA}
         mount -o loop,ro,offset={FIRST_EXTENT} {REPLICA} /mnt/guest
@@ -85,6 +85,7 @@ class PhysicalMachine(Image):
         """Also fetch the machine's image, and write the definition that the cluster will use."""
         lab = self._target
         for node in lab.plan.data_nodes:
+            lab.shell.check(node, f"mkdir -p {BOOT}")
             lab.shell.put(node, self._file, etree.tostring(self._new_definition()))
         with serving(lab, old_machine.images(lab.state, lab.plan)) as url:
             self.migration.variables |= {"url": f"{url}{self.image}.img"}
