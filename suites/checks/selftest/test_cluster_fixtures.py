@@ -15,6 +15,7 @@ from quorate.record.events import FaultInjecting, Opened
 from quorate.runs.store import read_verdict
 
 from suites.checks.selftest.failover import END_S, observed
+from suites.checks.selftest.node_events import power
 from suites.checks.selftest.outside import CONFTEST, NoExpiry, StagePlugin
 from suites.checks.selftest.sentences import texts
 from suites.checks.selftest.trials import Stage, fake_observers
@@ -157,6 +158,9 @@ def test_a_fault_that_cannot_be_lifted_amends_the_verdict(run, stage, tmp_path, 
         raise LabError("no power for alpha")
 
     monkeypatch.setattr(stage.lab.hypervisor, "power_on", stuck)
+    # The played record knows nothing of the body's own power cut, and ends with alpha on.
+    cut = power(END_S, "alpha"), power(END_S + 2, "alpha", "started")
+    stage.acts["power_log collect"] = lambda: [*map(stage.timeline.note, cut)]
     run(HARM).assert_outcomes(failed=1, errors=1)
     stored = read_verdict(next((tmp_path / "run").iterdir()))
     assert stored.verdict is Verdict.INVALID

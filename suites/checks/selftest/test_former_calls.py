@@ -2,6 +2,7 @@
 
 from datetime import timedelta
 from importlib import import_module
+from inspect import unwrap
 from pkgutil import resolve_name
 from typing import Literal
 
@@ -47,7 +48,7 @@ def old(name):
     ],
 )
 def test_a_name_that_moved_is_found_with_a_warning(name, new):
-    assert old(name) is resolve_name(f"quorate.{new}")
+    assert unwrap(old(name)) is resolve_name(f"quorate.{new}")
 
 
 def test_an_attribute_that_was_renamed_is_found_with_a_warning(plan, lab):

@@ -21,10 +21,11 @@ class FakeTrial:
     trouble: Exception | None = None
     verdict: Exception | None = None
 
-    def __init__(self, *_, freeze=False, returns=False, until_broken=()):
+    def __init__(self, *_, freeze=False, returns=False, until_broken=(), fail_on_new_lines=False):
         self.freeze = freeze
         self.returns = returns
         self.until_broken = until_broken
+        self.fail_on_new_lines = fail_on_new_lines
         self.done: list[str] = []
         self.clients = {"web": "web's client", "shop": "shop's client"}
 
@@ -49,7 +50,9 @@ class FakeTrial:
 @pytest.fixture
 def observed(monkeypatch):
     """What pytest tells a fixture of a test that is observed."""
-    options = SimpleNamespace(freeze=True, returns=False, until_broken=["I5", "I6"])
+    options = SimpleNamespace(
+        freeze=True, returns=False, until_broken=["I5", "I6"], fail_on_new_lines=True
+    )
     monkeypatch.setattr("quorate.trial.Trial", FakeTrial)
     monkeypatch.setattr("quorate.pytest_plugin.stash.folder_of", lambda _: Path("folder"))
     monkeypatch.setattr("quorate.pytest_plugin.settings.settings", lambda _: options)
@@ -80,6 +83,7 @@ def test_a_test_is_observed_until_it_is_torn_down(observed, cluster, lab):
     assert isinstance(trial, FakeTrial)
     assert (trial.freeze, trial.done) == (True, ["begin"])
     assert trial.until_broken == ["I5", "I6"]
+    assert trial.fail_on_new_lines
     assert observed.node.stash[TRIAL] is trial
     assert next(fixture, None) is None
     assert trial.done == ["begin", "close"]
@@ -123,11 +127,11 @@ def test_a_fault_is_lifted_unless_the_lab_is_gone(lab, cluster, gone, lifted):
     assert len(owed) == lifted
 
 
-def test_a_test_has_the_guest_under_test_and_a_bystander(plan):
+def test_a_test_has_the_guest_under_test_and_a_bystander(plan, lab):
     trial, web = FakeTrial(), plan.guests["web"]
     assert value(module.clients, trial) == trial.clients
     assert value(module.probe, trial, web) == "web's client"
-    assert value(module.bystander, trial, web) == "shop's client"
+    assert value(module.bystander, trial, lab, web) == "shop's client"
 
 
 @pytest.mark.parametrize(("asked_for", "verified"), [(["trial"], 0), ([], 1)])

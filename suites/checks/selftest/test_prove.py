@@ -100,8 +100,10 @@ def test_a_cluster_that_is_not_caught_is_an_error(runs, capsys, monkeypatch):
 def test_healthy_by_name_gets_the_tests_of_all_broken_clusters(runs, monkeypatch):
     monkeypatch.setattr(module, "tests_of", lambda selection: selection[:1])
     assert module.main(["cache-unsafe", "healthy"]) == 0
-    assert [run[0] for run in runs] == ["cache-unsafe", "healthy"]
-    assert {"suites/failover", "suites/capacity"} < set(runs[-1])
+    assert [run[0] for run in runs] == ["cache-unsafe", "healthy", "healthy"]
+    plain, with_profile = runs[1:]
+    assert {"suites/failover", "suites/capacity"} < set(plain)
+    assert with_profile == ("healthy", "--profile=services", "suites/services")
 
 
 @pytest.mark.parametrize(
@@ -182,4 +184,4 @@ def test_two_short_nights_prove_each_cluster_once(monkeypatch, tmp_path):
     monkeypatch.setattr(module, "tests_of", lambda _: ["one"])
     words = ["one-ring", "two-node", "healthy", f"--stamps={tmp_path}"]
     assert [module.main(words) for _ in range(3)] == [Exit.INTERRUPTED, Exit.OK, Exit.OK]
-    assert begun == ["one-ring", "two-node", "two-node", "healthy"]
+    assert begun == ["one-ring", "two-node", "two-node", "healthy", "healthy"]  # one for each plan

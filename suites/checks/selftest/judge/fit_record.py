@@ -3,14 +3,15 @@
 from collections.abc import Callable
 
 from quorate.judge.doubts.catalogue import doubts
+from quorate.observe.journals import MARK
 from quorate.record.events import Closed, Event, ObservationEnds, Settled, StoreRead
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.client_events import holding
 from suites.checks.selftest.failover import pacemaker
-from suites.checks.selftest.node_events import configuration, copies, survey, traces, view
+from suites.checks.selftest.node_events import configuration, copies, line, survey, traces, view
 from suites.checks.selftest.quiet import observations, reliability_events
-from suites.checks.selftest.records import NODES, STORES, fault, opened, recovered, step
+from suites.checks.selftest.records import NODES, RUN, STORES, fault, opened, recovered, step
 from suites.checks.selftest.sentences import sentences
 
 STEPS = [step(20.5, "bites"), step(25, "still bites"), step(25.5, "lifted"), step(26, "gone")]
@@ -29,6 +30,7 @@ HONEST = [
     *(
         *observations(40),
         *reliability_events(40),
+        *(line(0, node, "kernel", MARK.format(run=RUN)) for node in NODES),
         ObservationEnds(at_s=32),
         *FINAL_STATE,
         Closed(at_s=40),
