@@ -22,10 +22,11 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
 
     A primary that has lost its peer and the quorum holds its writes. QEMU then waits in the kernel
     and does not even die by SIGKILL ("Failed to terminate process", seen with libvirt 11.3). After
-    two minutes, the kernels of the node and of the guest name each task that waits.
+    two minutes, the kernels of the node and of the guest name each task that waits. These lines
+    can come long after the fault is lifted: in emulation the stop times out after six minutes.
     """
     consoles = [f"{node}-{guest}" for node in nodes for guest in cluster.target.plan.guests]
-    expect = partial(cluster.expects, why=WHY, during_faults=True)
+    expect = partial(cluster.expects, why=WHY)
     expect(BLOCKED, alarms="hung_task failed_agent", on=nodes)
     expect("", alarms="hung_task", on=consoles)
     expect(NO_DEVICE, alarms="failed_fencing")

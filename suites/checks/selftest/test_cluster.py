@@ -26,7 +26,7 @@ from quorate.suites.quorum.held_writes import expect_failed_stop
 from suites.checks.selftest.answers import ALONE, WEB, answer
 from suites.checks.selftest.judge import log_lines
 from suites.checks.selftest.node_events import line
-from suites.checks.selftest.records import cut
+from suites.checks.selftest.records import cut, step
 
 
 @pytest.fixture
@@ -225,3 +225,13 @@ def test_held_writes_explain_only_the_hung_tasks_that_wait_for_them(cluster, nod
     stated = [one.model_copy(update={"at_s": 1.0}) for one in cluster.timeline.of(ExpectedError)]
     hung = line(130, node, "kernel", log_lines.HUNG.replace("drbd_w_web", task))
     assert len(log_lines.found(stated, cut(5, "alpha"), hung)) == breaches
+
+
+def test_a_held_stop_may_time_out_minutes_after_the_fault_is_lifted(cluster):
+    expect_failed_stop(cluster, cluster.target.plan.nodes["bravo"])
+    stated = [one.model_copy(update={"at_s": 1.0}) for one in cluster.timeline.of(ExpectedError)]
+    text = " error: Result of stop operation for shop on bravo: Timed out after 6m"
+    lifted = step(65, "lifted", name="power cut of alpha")
+    events = cut(5, "alpha"), lifted, line(375, "bravo", "pacemaker-controld", text)
+    assert log_lines.found([], *events)
+    assert not log_lines.found(stated, *events)
