@@ -84,6 +84,18 @@ def renamed(old: str, new: str) -> property:
     return property(get)
 
 
+def names(module: str, home: str, *old: str) -> Callable[[str], Any]:
+    """Return the `__getattr__` of a module that had these names up to version 0.2.0."""
+
+    def get(name: str) -> object:
+        if name not in old:
+            raise AttributeError(f"module {module!r} has no attribute {name!r}")
+        warnings.warn(f"`{module}.{name}` is now `{home}.{name}`", OldName, stacklevel=2)
+        return getattr(import_module(home), name)
+
+    return get
+
+
 @cache
 def moved() -> dict[str, list[str]]:
     """Return the modules that now have the names of a module that was merged or split."""
