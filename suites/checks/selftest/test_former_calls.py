@@ -48,7 +48,7 @@ def old(name):
     ],
 )
 def test_a_name_that_moved_is_found_with_a_warning(name, new):
-    assert unwrap(old(name)) is resolve_name(f"quorate.{new}")
+    assert unwrap(old(name)) is unwrap(resolve_name(f"quorate.{new}"))
 
 
 def test_an_attribute_that_was_renamed_is_found_with_a_warning(plan, lab):

@@ -73,7 +73,7 @@ def test_a_part_of_ones_own_needs_all_its_keys(complaint, file, key, wanted):
         ("nodes/alpha/role", "boss", "found 'boss', write data or arbitrator"),
         ("nodes/alpha/cpus", True, "found True, write a count from 1 to 8"),
         ("guests", "none", "found 'none', write guests by name"),
-        ("guests", {}, "found {}, write guests by name"),
+        ("guests", {}, "empty; write at least one, or leave the key out"),
         ("guests/web", "alpha", f"found 'alpha', write a mapping with the keys {GUEST}"),
         ("guests/web/address", "here", "found 'here', write an IPv4 address"),
         ("guests/web/address", 172829205, "found 172829205, write an IPv4 address"),

@@ -44,7 +44,7 @@ ROWS = {
     "deep": ("[" * 3000, f"line 1: more than {DEEPEST} levels, write fewer"),
     "deep in lines": ("".join(f"{' ' * n}a:\n" for n in range(99)), f"more than {DEEPEST} levels"),
     "large": ("#" * (LARGEST_KIB * 1024 + 1), f"larger than {LARGEST_KIB} KiB, write less"),
-    "a number as a key": ("nodes: {1: {}}\n", "nodes.1: found 1, write"),
+    "a number as a key": ("nodes: {1: {}}\n", "nodes.1: YAML reads this as a value; write a name"),
     "yes as a switch": ("drbd: {protocol: yes}\n", "drbd.protocol: found 'yes', write A, B or C"),
     "an octal number": ("guest_disk_mib: 0o1\n", "guest_disk_mib: found 1, write MiB from 256"),
     "sixty seconds": ("guest_disk_mib: 21:20\n", "guest_disk_mib: found '21:20', write MiB"),

@@ -89,6 +89,7 @@ def test_a_failure_begins_with_its_statement(suite, verbose):
 
 
 def test_a_wrong_count_is_refused(suite):
-    result = suite.runpytest_inprocess("--quorate-confirm=often")
+    # Without a subprocess, pytester takes the status 2 for an interrupt.
+    result = suite.runpytest_subprocess("--quorate-confirm=often")
     assert result.ret == Exit.USAGE
     result.stderr.fnmatch_lines(["*--confirm often: write a count from 0 to 9999"])
