@@ -7,10 +7,11 @@ from datetime import timedelta
 from quorate import lab_time
 from quorate.errors import Invalid
 from quorate.faults.expiry import Expiry
-from quorate.faults.fault import Fault, as_json
+from quorate.faults.fault import Fault, ShellFault, as_json
 from quorate.faults.trigger import Trigger
 from quorate.plan.plan import Plan
 from quorate.record.events import FaultInjecting, FaultStep, PowerChange, Step, Triggered
+from quorate.record.events.effects import Effects
 from quorate.record.power import POWER_LOST
 from quorate.record.timeline import Timeline
 from quorate.target.target import Target, Unsupported, require
@@ -155,8 +156,14 @@ class _Undo:
         self._timeline.note(FaultStep(fault=self._name, step=step))
 
 
+def _effects(fault: Fault, plan: Plan) -> Effects | None:
+    """A fault written for version 0.2.0 or earlier states no effects, or only inherits them."""
+    stated = getattr(type(fault), "effects", None)
+    shipped = type(fault).__module__.startswith("quorate.faults.")
+    return fault.effects(plan) if stated and (shipped or stated is not ShellFault.effects) else None
+
+
 def _injecting(fault: Fault, name: str, plan: Plan) -> FaultInjecting:
-    """A fault written for version 0.2.0 or earlier states no effects."""
     return FaultInjecting(
         fault=name,
         victims=tuple(node.name for node in fault.victims),
@@ -164,6 +171,6 @@ def _injecting(fault: Fault, name: str, plan: Plan) -> FaultInjecting:
         disturbs_guests=fault.disturbs_guests,
         ends_with_boot=fault.ends_with_boot,
         blinds=fault.blinds,
-        effects=fault.effects(plan) if hasattr(fault, "effects") else None,
+        effects=_effects(fault, plan),
         form=as_json(fault),
     )

@@ -188,12 +188,12 @@ def pattern_of(program: str) -> str:
     return shlex.quote(rf"^(/\S+/)?{program}( |$)")
 
 
-def refused_promotion(fenced: NodePlan, plan: Plan) -> Iterator[ExpectedError]:
+def refused_promotion(fenced: NodePlan, plan: Plan | None = None) -> Iterator[ExpectedError]:
     """Yield what DRBD's agent reports after the fencing of a data node whose kernel worked.
 
     Its peer does not yet know that it is lost, so the first promotion fails. The agent tries again.
     """
     if fenced.role is Role.DATA:
         why = "DRBD does not yet know that its peer is lost when the agent first promotes it"
-        peers = tuple(node.name for node in plan.data_nodes if node != fenced)
+        peers = tuple(node.name for node in plan.data_nodes if node != fenced) if plan else None
         yield ExpectedError(pattern=REFUSED, why=why, machines=peers, alarms=(Alarm.FAILED_AGENT,))
