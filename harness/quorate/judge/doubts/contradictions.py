@@ -33,6 +33,8 @@ from quorate.storage import storage
 
 APART_S = 2.0
 """Two witnesses report the same event within this time."""
+UNSYNCED_S = 5.0
+"""A node that loses its power loses the lines of at most this time from its journal."""
 Missed = Iterator[tuple[str, str]]
 """What a witness has missed, and who saw it."""
 Check = Callable[[Record, str], Missed]
@@ -79,7 +81,10 @@ def _power_log(record: Record, node: str) -> Missed:
 def _journal(record: Record, node: str) -> Missed:
     read = [Stretch(e.since_s, e.until_s - 1) for e in record.of(JournalRead) if e.node == node]
     logged = {None, *(line.alarm for line in error_lines(record) if line.machine == node)}
+    unsynced = [Stretch(s - UNSYNCED_S, s + APART_S) for s, _ in losses_of_power(record, node)]
     for change in (e for e in record.of(ReplicaChange) if e.node == node):
+        if any(one.has(change.at_s) for one in unsynced):
+            continue
         alarm = storage.alarm_of(change)
         if alarm not in logged and any(one.has(change.at_s) for one in read):
             yield f"{change.guest} had the alarm {alarm}", storage.NAME
