@@ -29,7 +29,7 @@ class ServiceClient:
         self.name = f"{guest.name}.{service.kind}"
         """As records name the service: `office.dns`."""
         self._address = str(guest.address)
-        self._errors = (OSError, RefusedError, *service.errors)
+        self._errors: tuple[type[Exception], ...] = (OSError, RefusedError, *service.errors)
         self._client: GuestService | None = None
         self._request: Future[Any] | None = None
 
