@@ -7,6 +7,7 @@ import os
 import shutil
 from pathlib import Path
 
+from quorate import former
 from quorate.errors import LabError
 from quorate.host import checks
 from quorate.host.checks import Finding, Verdict
@@ -102,3 +103,6 @@ def lab(state: State) -> Finding:
     saved = (state.checkpoint / "manifest.json").exists()
     detail = f"{state.name} is {status}; {'a' if saved else 'no'} checkpoint"
     return Finding("lab", Verdict.OK, detail)
+
+
+__getattr__ = former.names(__name__, "quorate.former.machine", "step_ns", "busy_processors")

@@ -10,6 +10,8 @@ from quorate.former import machine
 @pytest.mark.parametrize(
     "name",
     [
+        "quorate.lab.accel:boot_time_s",
+        "quorate.host.doctor:step_ns",
         "harness.lab.accel:boot_time_s",
         "harness.host.doctor:busy_processors",
         "harness.host.machine_speed:step_ns",
