@@ -1,8 +1,8 @@
 """Whether a cluster can still reach what a test waits for."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from math import inf
 
 from quorate import lab_time
@@ -10,8 +10,8 @@ from quorate.cluster import scheduler
 from quorate.cluster.condition import Awaited
 from quorate.cluster.conditions import idle
 from quorate.cluster.status import ClusterStatus
-from quorate.judge.recovery import NOWHERE
-from quorate.judge.scheduling import NoAnswer, may_start
+from quorate.judge.recovery import NO_DEVICE, NOWHERE
+from quorate.judge.scheduling import NoAnswer, may_fence, may_start
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Timeline
@@ -82,23 +82,27 @@ class Outlook:
         return next((one for one in known(view) if self._lasts(one, known)), None)
 
     def _nowhere(self, status: ClusterStatus) -> str | None:
-        """Return that the scheduler has no place for a stopped guest, if no timer changes that."""
-        view = status.view
+        """Return why the configuration lets a guest start nowhere, if no timer changes that."""
         if self._asked or lab_time.now_s() - self._quiet_since_s < ASK_AFTER_S:
             return None
         self._asked = True
-        active = {resource.name for resource in view.resources if resource.nodes}
-        stopped = [one.guest for one in self._awaits if one.guest not in active]
-        unclean = any(member.unclean for member in view.members.values())
-        if not stopped or unclean or not all(self._lasts(f, _failures) for f in view.failures):
-            return None
-        cib, schedule = scheduler.live_cib(self._target), partial(scheduler.schedule, self._target)
-        may_resync = all(node.name in status.reachable for node in self._target.plan.data_nodes)
         with suppress(NoAnswer):
-            for guest in stopped:
-                if not may_start(cib, guest, schedule, may_resync=may_resync):
-                    return NOWHERE.format(guest=guest)
+            return next(self._dead_ends(status), None)
         return None
+
+    def _dead_ends(self, status: ClusterStatus) -> Iterator[str]:
+        view, target = status.view, self._target
+        cib = cache(partial(scheduler.live_cib, target))
+        if unclean := [name for name, member in view.members.items() if member.unclean]:
+            yield from (NO_DEVICE.format(node=n) for n in unclean if not may_fence(cib(), n))
+        elif all(self._lasts(failure, _failures) for failure in view.failures):
+            active = {resource.name for resource in view.resources if resource.nodes}
+            both = all(node.name in status.reachable for node in target.plan.data_nodes)
+            for guest in (one.guest for one in self._awaits if one.guest not in active):
+                if not may_start(
+                    cib(), guest, partial(scheduler.schedule, target), may_resync=both
+                ):
+                    yield NOWHERE.format(guest=guest)
 
     def _idle(self, view: Pacemaker) -> str | None:
         """Return that Pacemaker does nothing, if no monitor and no time-out can change that."""

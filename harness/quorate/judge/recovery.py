@@ -15,6 +15,7 @@ from quorate.storage import storage
 
 Step = Literal["detection", "fencing", "stop", "promotion", "start", "answer"]
 NOWHERE = "Pacemaker's scheduler can place {guest} nowhere"
+NO_DEVICE = "no fence device covers {node}"
 """Why a wait was given up."""
 RECENT_S = 3.0
 """What a node's agent saw this shortly before the end of the observation was still there."""
@@ -58,6 +59,8 @@ def is_dead_end(record: Record, finding: Finding) -> bool:
     Lack of CPU can bar a guest too: by a failed action, or by a ban of the fence-peer handler.
     """
     reason, view = str(finding.facts.get("reason")), last_view(record)
+    if any(NO_DEVICE.format(node=node) in reason for f in record.faults for node in f.victims):
+        return True
     bans = " ".join(ban for ban in view.bans if ban.startswith(storage.CONSTRAINT))
     guests = (guest for guest in record.opened.guests if NOWHERE.format(guest=guest) in reason)
     return not view.failures and any(storage.resource_of(guest) not in bans for guest in guests)

@@ -44,6 +44,24 @@ def may_start(cib: bytes, guest: str, schedule: Scheduler, *, may_resync: bool) 
     return _starts(root, guest, schedule)
 
 
+def may_fence(cib: bytes, node: str) -> bool:
+    """Return False if there is no watchdog, and each fence device lists only other nodes.
+
+    Raises:
+        NoAnswer: the CIB cannot be read.
+    """
+    root = _parsed(cib)
+    if root.xpath("//nvpair[contains(@name, 'watchdog') and @value!='false'] | //template"):
+        return True
+    for device in root.iterfind("configuration/resources//primitive[@class='stonith']"):
+        values = {pair.get("name"): pair.get("value", "") for pair in device.iter("nvpair")}
+        hosts = values.get("pcmk_host_list", "") + values.get("pcmk_host_map", "")
+        static = hosts and values.get("pcmk_host_check", "static-list") == "static-list"
+        if not static or node.lower() in hosts.lower():
+            return True
+    return False
+
+
 def obstacles(cib: bytes, guest: str, schedule: Scheduler) -> list[Element]:
     """Return the constraints and settings that must all go before the scheduler starts the guest.
 

@@ -165,6 +165,8 @@ def pytest_runtest_makereport(
         _blame(report, call.excinfo)
         if report.failed and report.when == "call" and RUN in item.config.stash:
             _lead_with_statement(item, report, call.excinfo)
+        elif invalid and RUN in item.config.stash and item.config.get_verbosity() <= 0:
+            _drop_log(report)
     if call.when == "call":
         milestones.reach("verdict")
     return report
@@ -179,13 +181,19 @@ def _lead_with_statement(
         return
     rest = [str(report.longrepr)]
     if item.config.get_verbosity() <= 0:
-        report.sections = [one for one in report.sections if one[0].startswith("Captured std")]
+        _drop_log(report)
         if error.errisinstance(ClusterError):
             own = [
                 f"{item.location[0]}:{f.lineno + 1}" for f in error.traceback if f.path == item.path
             ]
             rest = [": ".join([*own[-1:], str(error.value)])]
     report.longrepr = "\n".join([*statement.lines, "", *rest, f"Evidence: {folder_of(item)}"])
+
+
+def _drop_log(report: pytest.TestReport) -> None:
+    """Leave out what log.txt and the page have."""
+    long = ("Captured log", "Captured story")
+    report.sections = [one for one in report.sections if not one[0].startswith(long)]
 
 
 def _name_for_allure(item: pytest.Item) -> None:

@@ -130,8 +130,14 @@ def show_progress(config: pytest.Config) -> None:
 
         config.add_cleanup(restore)
     reporter.console = Console(file=terminal._file, highlight=False)
-    # pytest writes the outcomes of a file's tests on one line.
-    reporter.on_new_line = output.ensure_newline
+
+    def end_line() -> None:
+        """End the line on which pytest writes the outcomes of a file's tests."""
+        output.ensure_newline()
+        if terminal.width_of_current_line:
+            terminal.line()
+
+    reporter.on_new_line = end_line
 
 
 def pytest_terminal_summary(

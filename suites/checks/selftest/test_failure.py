@@ -1,0 +1,120 @@
+"""The statement of a failure names the true cause, on records of the real lab."""
+
+from dataclasses import replace
+
+import pytest
+from lxml import html
+from quorate.judge.judgement import Verdict
+from quorate.judge.recovery import is_dead_end, recovery
+from quorate.judge.verdict import judge
+from quorate.record.events import ClusterView, JournalLine, StoreRead
+from quorate.record.timeline import Record, read
+from quorate.report.failure import state
+from quorate.report.page import write_report
+from quorate.report.suspects import EXPLAIN
+from quorate.report.verdicts import reasons
+from quorate.runs.store import write_verdict
+from quorate.site.rules.catalogue import RULES
+
+from suites.checks.selftest.broken_runs import unpacked
+from suites.checks.selftest.doctored import changed, unanswered
+
+WORDS = {
+    "fencing": ("alpha was detected, but it was not fenced", "No fence device", "device-missing"),
+    "promotion": (
+        "fenced, but bravo was not promoted",
+        "keep-web-off-bravo forbids",
+        "delete keep",
+    ),
+    "start": ("promoted, but web did not start", "'br-guests': No such device", "of web on bravo"),
+}
+
+
+@pytest.fixture(scope="module")
+def broken(tmp_path_factory):
+    """Judgement, record and folder, by the step."""
+    folders = {step: unpacked(step, tmp_path_factory.mktemp("run")) for step in WORDS}
+    records = {step: read(folder / "timeline.jsonl") for step, folder in folders.items()}
+    return {step: (judge(record), record, folders[step]) for step, record in records.items()}
+
+
+@pytest.mark.parametrize("step", WORDS)
+def test_three_lines_have_the_step_the_cause_and_the_fix(broken, step):
+    found = state(*broken[step])
+    assert found.step == step
+    assert found.what.startswith("web did not come back within ")
+    for words, line in zip(WORDS[step], found.lines, strict=True):
+        assert words in line
+
+
+def test_the_effects_of_the_fault_are_no_causes(broken):
+    assert {one.subject for one in broken["promotion"][0].causes} <= {"shop"}
+
+
+def test_each_reason_stands_once_with_seconds_since_the_fault(broken):
+    text = "\n".join(reasons(broken["promotion"][0]))
+    assert text.count("times slower") == 1
+    assert "shop did not answer from 5.7 to 6.3 s" in text
+
+
+@pytest.mark.parametrize(
+    "caused", [{"failures": ("timed out",)}, {"bans": ("drbd-fence-by-handler-drbd-web-clone",)}]
+)
+def test_load_excuses_only_a_dead_end_that_it_can_have_caused(broken, caused):
+    judged, record, _ = broken["promotion"]
+    assert (judged.verdict, judged.doubts[0].is_of("load")) == (Verdict.FAIL, True)
+    last = record.of(ClusterView)[-1]
+    later = last.model_copy(update={"view": replace(last.view, **caused)})
+    assert is_dead_end(record, judged.broken[0])
+    assert not is_dead_end(Record([*record.events, later]), judged.broken[0])
+
+
+def test_the_page_leads_with_the_statement(broken):
+    judged, _, folder = broken["promotion"]
+    write_verdict(folder, judged)
+    write_report({"run": folder.parent}, folder / "page.html")
+    first = html.parse(folder / "page.html").xpath("string(//h1/following-sibling::*[1])")
+    assert all(words in first for words in WORDS["promotion"])
+
+
+def test_without_evidence_the_step_is_still_known(broken, tmp_path):
+    found = state(*broken["promotion"][:2], tmp_path)
+    assert (found.step, found.cause) == (
+        "promotion",
+        "Pacemaker's scheduler can place web nowhere.",
+    )
+
+
+def test_a_loss_that_nobody_logs_was_not_detected(broken):
+    record = Record(e for e in broken["fencing"][1].events if not isinstance(e, JournalLine))
+    assert recovery(record, "web", record.faults[0].at_s).step == "detection"
+
+
+@pytest.mark.parametrize(
+    ("until_s", "words"),
+    [(999, "web was started on bravo, but does not answer."), (65, "web: time until it answers")],
+)
+def test_a_guest_that_answers_late_or_never(tmp_path, until_s, words):
+    record = changed(unanswered("web", 0, until_s))
+    found = state(judge(record), record, tmp_path)
+    assert found.step == "answer"
+    assert words in found.what
+
+
+def test_lost_writes_come_first_and_get_the_rule_that_explains_them(tmp_path):
+    def lose(event):
+        if isinstance(event, StoreRead) and event.store == "web.file":
+            return event.model_copy(update={"found": event.found[2:]})
+        return unanswered("web", 0, 65)(event)
+
+    record, folder = changed(lose), unpacked("start", tmp_path)
+    assert state(judge(record), record, folder).cause == ""
+    file = folder / "bravo-drbd-conf.txt"
+    file.write_text(file.read_text().replace(" C;", " A;"))
+    found = state(judge(record), record, folder)
+    assert found.what == "Acknowledged writes were lost: 2 in web.file."
+    assert "replication-asynchronous" in found.fix
+
+
+def test_each_rule_that_may_explain_a_failure_exists():
+    assert {name for names in EXPLAIN.values() for name in names.split()} <= RULES.keys()
