@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
+from math import isnan
 from pathlib import Path
 
 from quorate.judge.invariants.catalogue import CATALOGUE
@@ -112,7 +113,8 @@ class Overview:
     def slowed(self) -> list[float]:
         """The clock rates below 1 at which valid tests ran."""
         stated = {entry.judged.clock_rate for entry in self.valid}
-        for run in self.runs if None in stated else ():  # of an earlier release
+        unknown = any(rate is None or isnan(rate) for rate in stated)
+        for run in self.runs if unknown else ():  # of an earlier release
             stated |= {*map(float, re.findall(r"0\.\d+", str(run.facts.get("clock_rate"))))}
         return sorted(rate for rate in stated if rate and rate < 1)
 

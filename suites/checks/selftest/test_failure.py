@@ -92,7 +92,10 @@ def test_a_loss_that_nobody_logs_was_not_detected(broken):
 
 @pytest.mark.parametrize(
     ("until_s", "words"),
-    [(999, "web was started on bravo, but does not answer."), (65, "web: time until it answers")],
+    [
+        (999, "web was started on bravo, but does not answer."),
+        (65, "(limit 45 s). The answer took 44.8 s."),
+    ],
 )
 def test_a_guest_that_answers_late_or_never(tmp_path, until_s, words):
     record = changed(unanswered("web", 0, until_s))
