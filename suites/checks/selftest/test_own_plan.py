@@ -91,6 +91,11 @@ def test_a_run_says_what_it_builds_beyond_the_file(file, guests, built, said):
     assert others == ([f"own.yml: guests {built}; {said}"] if said else [])
 
 
+def test_a_plan_without_a_version_removes_a_guest(file):
+    file.write_text("guests: {shop: null}")
+    assert list(load(file).guests) == ["web"]
+
+
 def test_a_setting_removes_a_guest():
     plan = load(settings=["guests.web=null"])
     assert [(guest.name, guest.minor) for guest in plan.guests.values()] == [("shop", 1)]
