@@ -45,10 +45,6 @@ class Site:
         """Return whether a node's files were collected, and one that is fetched is not there."""
         return self.files.has(node, path) is False
 
-    def nodes_with(self, path: str) -> list[str]:
-        """Return the nodes that are known to have a file."""
-        return [node for node in self.nodes if self.files.has(node, path)]
-
     def lacks_drbd(self, node: str, name: str) -> bool:
         """Return whether another node's files have a DRBD resource, and this node's do not."""
         known = self._drbd_names
