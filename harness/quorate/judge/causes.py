@@ -26,9 +26,6 @@ def causes(record: Record) -> Iterator[Finding]:
     lost = {node for fault in lasting for node in fault.victims if node in fault.may_be_fenced}
     for node in record.opened.nodes:
         yield from () if node in lost else _absent(record, node)
-    for guest in record.opened.guests:
-        for outage in reads(record, guest):
-            yield from _stood_still(record, guest, outage)
     yield from _refused(record)
     yield from _split(record)
     if views := record.of(ClusterView):
@@ -36,6 +33,9 @@ def causes(record: Record) -> Iterator[Finding]:
     for one in _constraints(record):  # the handler is right to ban a lost node
         if not (one.subject.startswith(storage.CONSTRAINT) and lost & {*record.opened.data_nodes}):
             yield one
+    for guest in record.opened.guests:
+        for outage in reads(record, guest):
+            yield from _stood_still(record, guest, outage)
 
 
 def _absent(record: Record, node: str) -> Iterator[Finding]:

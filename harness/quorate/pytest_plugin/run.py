@@ -28,7 +28,6 @@ from quorate.report.allure import complete
 from quorate.report.ending import brief, leading, new_lines
 from quorate.report.page import write_report
 from quorate.report.verdicts import describe, spread, table
-from quorate.runs.confirmation import how_often
 from quorate.runs.junit import correct, durations, summary
 from quorate.runs.repeats import repeated
 from quorate.runs.results import WORST
@@ -147,7 +146,9 @@ def pytest_terminal_summary(
     run = config.stash.get(RUN, None)
     judged, folders = (stored(run), judged_tests(run)) if run else ({}, {})
     if (junit := config.getoption("xmlpath", None)) and Path(junit).exists():
-        correct(Path(junit), {test: how_often(folder) for test, folder in folders.items()})
+        correct(
+            Path(junit), {test: "\n".join(leading(judged[test], folders[test])) for test in judged}
+        )
     if judged:
         terminalreporter.section("verdicts")
         for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):

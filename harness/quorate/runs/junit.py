@@ -83,18 +83,17 @@ def summary(observed: Iterable[Case]) -> Iterator[str]:
         yield f"  {case.whole_s:.0f} s, of which {own}: {case.test}"
 
 
-def correct(file: Path, notes: Mapping[str, str] | None = None) -> None:
-    """Let each message be the reason alone, and add the notes to those of failed tests, by id.
+def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
+    """Let each message be the reason alone: for a failed test its statement, given by its id.
 
     pytest puts `failed on setup with "…"` around the reason of an invalid test.
     """
     tree = etree.parse(file)
-    by_name = {_junit_name(test): note for test, note in (notes or {}).items()}
+    by_name = {_junit_name(test): text for test, text in (statements or {}).items()}
     for case in tree.iterfind(".//testcase[failure]"):
         name, failure = f"{case.get('classname')}.{case.get('name')}", case.findall("failure")[0]
-        if (note := by_name.get(folder_name(name))) is not None:
-            statement = failure.get("message", "").partition("\n\n")[0]
-            failure.set("message", f"{statement}\nIt {note}." if note else statement)
+        if statement := by_name.get(folder_name(name)):
+            failure.set("message", statement)
     for error in tree.iterfind(".//error"):
         if (reason := error.text or "").startswith(PREFIX):
             error.set("message", reason.splitlines()[0])

@@ -27,14 +27,15 @@ class Summary:
         self._config, self._monkeypatch = config, monkeypatch
 
     def __call__(self, run, *, repeats=1, verbose=1):
-        self._monkeypatch.setattr(self._config.option, "verbose", verbose)
         self._monkeypatch.setattr(self._config.option, "quorate_repeat", str(repeats))
         if run is not None:
             self._config.stash[stash.RUN] = run
         screen = io.StringIO()
         try:
             terminal = pytest.TerminalReporter(self._config, screen)
-            plugin.pytest_terminal_summary(terminal, self._config)
+            with self._monkeypatch.context() as patch:
+                patch.setattr(self._config.option, "verbose", verbose)
+                plugin.pytest_terminal_summary(terminal, self._config)
         finally:
             if run is not None:  # else this run of the self-tests would draw a report there
                 del self._config.stash[stash.RUN]

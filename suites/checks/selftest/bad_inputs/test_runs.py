@@ -33,6 +33,7 @@ LENGTH = "write seconds above 0, at most 1000, as 45 or 1.5"
         ("--lab ../x", "--lab '../x': write small letters"),
         ("--lab-dir=/etc/passwd", "--lab-dir /etc/passwd: is no folder"),
         ("--accel hvf", "--accel hvf (or QUORATE_ACCEL): unknown, write one of auto, kvm, tcg"),
+        ("--confirm often", "--confirm often: write a count from 0 to 9999"),
         ("--repeat 0", "--repeat 0: write a count from 1 to 9999"),
         ("--repeat=-3", "--repeat -3: write a count from 1 to 9999"),
         ("--repeat ten", "--repeat ten: write a count from 1 to 9999"),

@@ -86,10 +86,3 @@ def test_a_failure_begins_with_its_statement(suite, verbose):
     result.stdout.fnmatch_lines(["*_ test_it _*", *LINES], consecutive=True)
     assert ("it happened so" in result.stdout.str()) is verbose
     assert not [*suite.path.glob("run/*/confirm-*")]
-
-
-def test_a_wrong_count_is_refused(suite):
-    # Without a subprocess, pytester takes the status 2 for an interrupt.
-    result = suite.runpytest_subprocess("--quorate-confirm=often")
-    assert result.ret == Exit.USAGE
-    result.stderr.fnmatch_lines(["*--confirm often: write a count from 0 to 9999"])
