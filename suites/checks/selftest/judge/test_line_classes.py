@@ -1,5 +1,8 @@
 """An error line is an alarm, known or new. Only an alarm fails the test."""
 
+import json
+from pathlib import Path
+
 import pytest
 from quorate.changes.change import load_change
 from quorate.judge.invariants.log_errors import (
@@ -38,14 +41,12 @@ ALARMS = {
     "crit": "pacemaker-based:  crit: Disabling CIB disk writes after failure",
 }
 BROKEN_CLUSTERS = {
-    "guests-autostart": "libvirtd: internal error: Failed to autostart VM 'web': Read-only",
-    "handler-missing": "kernel: drbd web: fence-peer helper broken, returned 127",
-    "libvirt-guests-on": "libvirtd: Unable to restore from managed state "
-    "/var/lib/libvirt/qemu/save/web.save. Maybe the file is corrupted?",
-    "ping-int-10": "drbd(drbd-web): ERROR: web: Command stderr: 1: State change failed: (-7) "
-    "Refusing to be Primary while peer is not outdated",
-    "stop-timeout-short": "pacemaker-controld:  error: Result of stop operation for web on alpha: "
-    "Timed out after 4s",
+    # From the journals of the lab's nodes.
+    **json.loads((Path(__file__).parents[1] / "captured/alarms.json").read_text()),
+    "stop-timeout-short": {
+        "who": "pacemaker-controld",
+        "text": " error: Result of stop operation for web on alpha: Timed out after 4s",
+    },
 }
 
 
@@ -107,7 +108,8 @@ def test_an_alarm_about_data_is_not_hidden_behind_others():
 @pytest.mark.parametrize("name", BROKEN_CLUSTERS)
 def test_the_line_of_a_broken_cluster_fails_a_real_failover(name):
     change = load_change(name)
-    judged = judge(with_events(logged(BROKEN_CLUSTERS[name], at(20), boot=boot_of("bravo"))))
+    alarm = line(at(20), "bravo", **BROKEN_CLUSTERS[name], boot=boot_of("bravo"))
+    judged = judge(with_events(alarm))
     [found] = judged.broken
     assert judged.verdict == "fail"
     assert change.of
