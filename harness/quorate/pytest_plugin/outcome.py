@@ -8,7 +8,6 @@ import pytest
 from quorate import lab_time
 from quorate.errors import ClusterError, Invalid
 from quorate.observe.evidence import Evidence
-from quorate.pytest_plugin.plugin import RECORDED
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import (
     BEGAN,
@@ -23,6 +22,7 @@ from quorate.pytest_plugin.stash import (
     folder_of,
     is_invalid,
 )
+from quorate.pytest_plugin.use import RECORDED
 from quorate.report import allure as export
 from quorate.runs import test_file
 from quorate.runs.junit import CLUSTER_S, INVALID, PREFIX

@@ -19,6 +19,7 @@ from quorate.pytest_plugin.options import (
     any_given,
     fill_short_names,
 )
+from quorate.pytest_plugin.use import RECORDED, our_fixtures
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -30,8 +31,6 @@ REST = ("run", "outcome", "reruns", "last_test", "confirm", "exit_status")
 """The modules that are loaded later."""
 LISTS = ("collectonly", "setupplan")
 """Options with which pytest collects tests and runs none."""
-RECORDED = {"living_cluster", "timeline"}
-"""Fixtures of a test that leaves something in the folder of its run."""
 LEFT_OUT = pytest.StashKey[list[pytest.Item]]()
 """The tests that an option left out, as `-m quick`."""
 USED = pytest.StashKey[bool]()
@@ -58,7 +57,7 @@ def pytest_configure(config: pytest.Config) -> None:
     if is_worker or config.getoption("dist", "no") != "no":
         from quorate.pytest_plugin.workers import Controller, Worker
 
-        config.pluginmanager.register(Worker() if is_worker else Controller(config))
+        config.pluginmanager.register(Worker() if is_worker else Controller(config, load_rest))
     if any_given(config) or config.rootpath == CHECKOUT:
         from quorate.pytest_plugin.settings import check
 
@@ -68,7 +67,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Make a test for each guest or node of the plan, and for each repetition."""
-    if ours := _fixtures(metafunc.definition) & {"guest", "node", "inject"}:
+    if ours := our_fixtures(metafunc.definition) & {"guest", "node", "inject"}:
         from quorate.pytest_plugin.parameters import parametrize
 
         parametrize(metafunc, ours)
@@ -87,7 +86,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     A worker does it before it tells its controller that it has collected the tests.
     """
     config = session.config
-    if not any(config.getoption(name) for name in LISTS) and any(map(_fixtures, session.items)):
+    if not any(config.getoption(name) for name in LISTS) and any(map(our_fixtures, session.items)):
         shared = getattr(config, "workerinput", {}).get("quorate_run")
         load_rest(config, Path(shared) if shared else None, session.items)
 
@@ -105,10 +104,10 @@ def load_rest(
     from quorate.pytest_plugin.run import open_run, show_progress
 
     show_progress(config)
-    recorded = [item for item in items or () if _fixtures(item) & RECORDED]
+    recorded = [item for item in items or () if our_fixtures(item) & RECORDED]
     if recorded or items is None:
         left_out = config.stash.get(LEFT_OUT, [])
-        open_run(config, shared, recorded, [i for i in left_out if _fixtures(i) & RECORDED])
+        open_run(config, shared, recorded, [i for i in left_out if our_fixtures(i) & RECORDED])
 
 
 @pytest.hookimpl(wrapper=True)
@@ -139,10 +138,3 @@ class _Interrupts:
         pytest calls this hook also for pytest.exit and after errors of the collection.
         """
         self.seen = excinfo.type is KeyboardInterrupt
-
-
-def _fixtures(item: pytest.Item) -> set[str]:
-    """Return the fixtures that a test gets from Quorate, and not from its own project."""
-    info = getattr(item, "_fixtureinfo", None)
-    found = info.name2fixturedefs.items() if info else ()
-    return {name for name, known in found if known[-1].func.__module__.startswith("quorate.")}

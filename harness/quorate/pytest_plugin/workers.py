@@ -19,6 +19,7 @@ from quorate.paths import reports_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from typing import Any
 
 FOLDER = "quorate_run"
@@ -30,7 +31,8 @@ REPORT = "quorate"
 class Controller:
     """Starts the workers, and reports their run if one of them tests a cluster."""
 
-    def __init__(self, config: pytest.Config) -> None:
+    def __init__(self, config: pytest.Config, begin: Callable[[pytest.Config, Path], None]) -> None:
+        self._begin = begin
         self._folder = _new_folder(reports_of(config.invocation_params.dir))
         self._status = 0
 
@@ -43,9 +45,7 @@ class Controller:
     def pytest_xdist_node_collection_finished(self, node: Any) -> None:
         """Prepare the report, before the first test begins."""
         if self._folder.is_dir():
-            from quorate.pytest_plugin.plugin import load_rest
-
-            load_rest(node.config, self._folder)
+            self._begin(node.config, self._folder)
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_testnodedown(self, node: Any) -> None:
