@@ -11,11 +11,10 @@ from vl_convert import vegalite_to_svg
 from quorate.errors import LabError
 from quorate.faults.fault import ShellFault
 from quorate.faults.trigger import Reported
-from quorate.host.checks import Finding, Verdict
+from quorate.host.checks import Requirement, Verdict
 from quorate.judge.judgement import Judgement
 from quorate.lab.suspension import check_kvm
 from quorate.progress import Reporter
-from quorate.pytest_plugin.settings import settings
 from quorate.record.events import Event
 from quorate.report.allure import complete
 from quorate.report.page import write_report
@@ -77,11 +76,12 @@ def draw(spec: Mapping[str, Any]) -> str:
     return vegalite_to_svg(dict(spec))
 
 
-def report_tool(_tool: Path) -> Finding:
+def report_tool(_tool: Path) -> Requirement:
     """Say that no program is missing for the page."""
-    return Finding("report tool", Verdict.OK, "the page needs none")
+    return Requirement("report tool", Verdict.OK, "the page needs none")
 
 
 def until_broken(config: pytest.Config) -> list[str]:
     """Return the invariants whose first violation ends a test."""
-    return [*settings(config).until_broken]
+    given: str = config.getoption("--quorate-until-broken") or ""
+    return given.replace(",", " ").split()

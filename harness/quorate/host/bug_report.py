@@ -13,7 +13,7 @@ from pathlib import Path
 
 from quorate.command import run
 from quorate.errors import LabError
-from quorate.host.checks import Finding
+from quorate.host.checks import Requirement
 from quorate.host.doctor import HOST_PACKAGES
 from quorate.lab import choices, this_machine
 from quorate.lab.keys import redact
@@ -43,7 +43,7 @@ SECRETS = (
 """A login in a URL, a named secret, a private key, and an encoded one. Each first group stays."""
 
 
-def bug_report(state: State, findings: Iterable[Finding], run_log: Path) -> str:
+def bug_report(state: State, findings: Iterable[Requirement], run_log: Path) -> str:
     """Return the text of the report. What cannot be read is named, with the reason."""
     sections = {
         "doctor": [f"{one.verdict} {one.what}: {one.detail}" for one in findings],

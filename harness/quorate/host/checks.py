@@ -29,7 +29,7 @@ class Verdict(StrEnum):
 
 
 @dataclass(frozen=True)
-class Finding:
+class Requirement:
     """One need of a lab, and whether this machine meets it."""
 
     what: str
@@ -37,37 +37,39 @@ class Finding:
     detail: str
 
 
-def rights() -> Finding:
+def rights() -> Requirement:
     """Check for root, or sudo."""
     if os.geteuid() == 0:
-        return Finding("rights", Verdict.OK, "root")
+        return Requirement("rights", Verdict.OK, "root")
     if shutil.which("sudo"):
-        return Finding("rights", Verdict.OK, "not root; type commands with `sudo -E` before them")
-    return Finding("rights", Verdict.LACKING, "a lab needs root, and there is no sudo")
+        return Requirement(
+            "rights", Verdict.OK, "not root; type commands with `sudo -E` before them"
+        )
+    return Requirement("rights", Verdict.LACKING, "a lab needs root, and there is no sudo")
 
 
-def packages(listed: str) -> Finding:
+def packages(listed: str) -> Requirement:
     """Check the host packages. `listed` has the form of packages.txt."""
     lines = [line.split() for line in listed.splitlines()]
     needed = [words for words in lines if len(words) == 2 and not words[0].startswith("#")]
     own = () if users_plugin() is None else (PLUGIN,)
     missing = " ".join(name for proof, name in needed if name not in own and not _present(proof))
     if not missing:
-        return Finding("host packages", Verdict.OK, f"all {len(needed)} are there")
+        return Requirement("host packages", Verdict.OK, f"all {len(needed)} are there")
     detail = f"missing: {missing}; run `apt-get install {missing}`"
-    return Finding("host packages", Verdict.LACKING, detail)
+    return Requirement("host packages", Verdict.LACKING, detail)
 
 
-def modules(names: Iterable[str]) -> Finding:
+def modules(names: Iterable[str]) -> Requirement:
     """Check for Python modules."""
     missing = [name for name in names if importlib.util.find_spec(name) is None]
     if missing:
         detail = f"missing: {', '.join(missing)}; run `pip install .` or, in a checkout, `make up`"
-        return Finding("Python modules", Verdict.LACKING, detail)
-    return Finding("Python modules", Verdict.OK, "all are there")
+        return Requirement("Python modules", Verdict.LACKING, detail)
+    return Requirement("Python modules", Verdict.OK, "all are there")
 
 
-def memory(plan_file: Path) -> Finding:
+def memory(plan_file: Path) -> Requirement:
     """Check the memory of the plan's nodes against this machine's.
 
     Raises:
@@ -77,35 +79,35 @@ def memory(plan_file: Path) -> Finding:
     try:
         check_memory(plan)
     except InputError as error:
-        return Finding("memory", Verdict.LACKING, str(error))
+        return Requirement("memory", Verdict.LACKING, str(error))
     needed = sum(node.memory_mib for node in plan.nodes.values())
     total = psutil.virtual_memory().total // 2**20
-    return Finding("memory", Verdict.OK, f"the nodes need {needed} MiB of {total} MiB")
+    return Requirement("memory", Verdict.OK, f"the nodes need {needed} MiB of {total} MiB")
 
 
-def tun(device: Path) -> Finding:
+def tun(device: Path) -> Requirement:
     """Check for the tun device. The virtual machines' network cards are taps, made by it."""
     try:
         os.close(os.open(device, os.O_RDWR))
     except OSError as error:
         if isinstance(error, PermissionError) and os.geteuid():
-            return Finding("network taps", Verdict.NOTE, "not tried: needs root")
+            return Requirement("network taps", Verdict.NOTE, "not tried: needs root")
         remedy = f"type `modprobe tun`; a container needs `--device {device}`"
         detail = f"{device} cannot be opened ({error.strerror}); {remedy}"
-        return Finding("network taps", Verdict.LACKING, detail)
-    return Finding("network taps", Verdict.OK, f"{device} opens")
+        return Requirement("network taps", Verdict.LACKING, detail)
+    return Requirement("network taps", Verdict.OK, f"{device} opens")
 
 
-def namespaces() -> Finding:
+def namespaces() -> Requirement:
     """Check for namespaces, by making those of the capsule."""
     command = ["unshare", "--net", "--mount", "--pid", "--fork", "true"]
     if os.geteuid():
-        return Finding("namespaces", Verdict.NOTE, "not tried: needs root")
+        return Requirement("namespaces", Verdict.NOTE, "not tried: needs root")
     try:
         run(command, hint="a container must be started with `--privileged`", deadline_s=20)
     except LabError as error:
-        return Finding("namespaces", Verdict.LACKING, str(error))
-    return Finding("namespaces", Verdict.OK, "can be made")
+        return Requirement("namespaces", Verdict.LACKING, str(error))
+    return Requirement("namespaces", Verdict.OK, "can be made")
 
 
 def _present(proof: str) -> bool:

@@ -7,10 +7,9 @@ import os
 import shutil
 from pathlib import Path
 
-from quorate import former
 from quorate.errors import LabError
 from quorate.host import checks
-from quorate.host.checks import Finding, Verdict
+from quorate.host.checks import Requirement, Verdict
 from quorate.host.speed import chosen_rate, in_words, measure_slowness, rate_for
 from quorate.lab import accel
 from quorate.lab.capsule import Capsule
@@ -27,7 +26,7 @@ MOST_SLOWNESS = 1.5
 """Clusters kept their promises up to 1.7, and missed time-outs at 2.3."""
 
 
-def examine(state: State, plan_file: Path) -> list[Finding]:
+def examine(state: State, plan_file: Path) -> list[Requirement]:
     """Return a finding for each need of a lab, and one for the lab's state."""
     return [
         checks.rights(),
@@ -43,66 +42,69 @@ def examine(state: State, plan_file: Path) -> list[Finding]:
     ]
 
 
-def disk_space(state: State) -> Finding:
+def disk_space(state: State) -> Requirement:
     """Check the free disk space for building images. A lab with images needs far less."""
     folder = next(path for path in (state.images, *state.images.parents) if path.is_dir())
     free = shutil.disk_usage(folder).free // 2**20
     if free >= NEEDED_MIB:
-        return Finding("disk space", Verdict.OK, f"{free} MiB free")
+        return Requirement("disk space", Verdict.OK, f"{free} MiB free")
     ready = all(built(state, kind) for kind in ("node", "guest"))
     detail = f"{free} MiB free in {folder}, building images needs {NEEDED_MIB}"
     remedy = "free some, or move the lab with --lab-dir or QUORATE_LAB_DIR"
-    return Finding("disk space", Verdict.NOTE if ready else Verdict.LACKING, f"{detail}; {remedy}")
+    return Requirement(
+        "disk space", Verdict.NOTE if ready else Verdict.LACKING, f"{detail}; {remedy}"
+    )
 
 
-def acceleration(state: State) -> Finding:
+def acceleration(state: State) -> Requirement:
     """Find how nodes would run with `--accel auto`. Both ways work; emulation is slower."""
     if reason := accel.plain_reason():
-        return Finding("acceleration", Verdict.OK, f"tcg, since {reason}")
+        return Requirement("acceleration", Verdict.OK, f"tcg, since {reason}")
     if os.geteuid():
-        return Finding("acceleration", Verdict.NOTE, "not tried: needs root")
+        return Requirement("acceleration", Verdict.NOTE, "not tried: needs root")
     image = built(state, "node")
     if image is None:
-        return Finding("acceleration", Verdict.NOTE, "not tried yet: no image")
+        return Requirement("acceleration", Verdict.NOTE, "not tried yet: no image")
     try:
         reason = accel.why_not_kvm(state, image)
     except (OSError, LabError) as error:
-        return Finding("acceleration", Verdict.NOTE, f"not tried: {error}")
+        return Requirement("acceleration", Verdict.NOTE, f"not tried: {error}")
     detail = f"tcg, since {reason}" if reason else "kvm: a node under it can start a guest"
-    return Finding("acceleration", Verdict.OK, detail)
+    return Requirement("acceleration", Verdict.OK, detail)
 
 
-def speed(plan_file: Path, state: State | None = None) -> Finding:
+def speed(plan_file: Path, state: State | None = None) -> Requirement:
     """Measure this machine as a first run does, and say which clock rate a run would use."""
     plan, state = load(plan_file), state or State(HOME / ".lab")
     image = built(state, "node")
     if image is None:
         detail = "not measured yet: the first run measures it, and chooses a clock rate"
-        return Finding("speed", Verdict.NOTE, detail)
+        return Requirement("speed", Verdict.NOTE, detail)
     try:
         slowness = measure_slowness(image)
     except (OSError, LabError) as error:
-        return Finding("speed", Verdict.NOTE, f"not measured: {error}")
+        return Requirement("speed", Verdict.NOTE, f"not measured: {error}")
     stated, fitting = "clock_rate" in plan.model_fields_set, rate_for(slowness)
     rate = plan.clock_rate if stated else chosen_rate(state) or fitting
     detail = f"{in_words(slowness)}; emulated nodes run at clock rate {rate:g}"
     if slowness * rate <= MOST_SLOWNESS:
-        return Finding("speed", Verdict.OK, detail)
+        return Requirement("speed", Verdict.OK, detail)
     lower = fitting if fitting < rate else 0.1
-    return Finding("speed", Verdict.NOTE, f"{detail}; for tests, add `--set clock_rate={lower}`")
+    return Requirement(
+        "speed", Verdict.NOTE, f"{detail}; for tests, add `--set clock_rate={lower}`"
+    )
 
 
-def lab(state: State) -> Finding:
+def lab(state: State) -> Requirement:
     """Find whether the lab is up, and whether it has a checkpoint."""
     if state.folder.is_dir() and not os.access(state.folder, os.R_OK | os.X_OK):
-        return Finding("lab", Verdict.NOTE, f"{state.name} belongs to root; only root can read it")
+        return Requirement(
+            "lab", Verdict.NOTE, f"{state.name} belongs to root; only root can read it"
+        )
     capsule = Capsule(state)
     init, persistent = capsule.init, capsule.persistent
     status = "down" if init is None else f"up, pid {init.pid}{', kept' if persistent else ''}"
     # checkpoint.py writes the manifest last. It imports libvirt, so its constant is repeated here.
     saved = (state.checkpoint / "manifest.json").exists()
     detail = f"{state.name} is {status}; {'a' if saved else 'no'} checkpoint"
-    return Finding("lab", Verdict.OK, detail)
-
-
-__getattr__ = former.names(__name__, "quorate.former.machine", "step_ns", "busy_processors")
+    return Requirement("lab", Verdict.OK, detail)

@@ -4,7 +4,6 @@ from enum import StrEnum
 
 from pydantic import BaseModel, ConfigDict
 
-from quorate import former
 from quorate.judge.measures import outage, phases
 from quorate.judge.measures.at_stake import AtStake
 from quorate.judge.measures.performance import Performance
@@ -27,8 +26,6 @@ class Part(BaseModel):
     """A frozen part of a judgement. It accepts no unknown key."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, allow_inf_nan=False)
-
-    plain = former.method("plain", "quorate.former.judge.plain")
 
 
 class Outage(Part):
@@ -136,9 +133,6 @@ class Judgement(Part):
     """Each objective, with the measured value and whether it was met."""
     performance: tuple[Performance, ...] = ()
     """Under each fault, in order."""
-
-    unfit = former.attribute("unfit", "quorate.former.judge.doubted")
-    of = former.method("StoredVerdict.of", "copy.copy")
 
     @property
     def reasons(self) -> tuple[Finding, ...]:

@@ -6,7 +6,6 @@ a stock kernel (a paravirtual backend behaves like that).
 
 from pathlib import Path
 
-from quorate import former
 from quorate.errors import LabError
 from quorate.lab import choices, this_machine
 from quorate.lab.images.image import Image
@@ -85,6 +84,3 @@ def _prove(state: State, node: Image, limit_s: float) -> str | None:
         reason = f"KVM failed: {error}"
     choices.remember(state, "kvm", reason or WORKS)
     return reason
-
-
-__getattr__ = former.names(__name__, "quorate.former.machine", "boot_time_s")

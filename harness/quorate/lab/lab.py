@@ -10,7 +10,7 @@ from datetime import timedelta
 from pathlib import Path
 from typing import IO
 
-from quorate import former, lab_time
+from quorate import lab_time
 from quorate.errors import LabError
 from quorate.lab import accel, this_machine
 from quorate.lab.capsule import Capsule, require_root
@@ -42,9 +42,6 @@ class Lab:
     capabilities = frozenset(Capability)
     baseline: Baseline
     """The state from which each test starts. Whoever brings up the cluster sets it."""
-
-    identity = former.renamed("identity", "baseline.identity")
-    begin_test = former.renamed("begin_test", "baseline.begin_test")
 
     def __init__(self, plan: Plan, state: State, *, wanted_accel: str) -> None:
         lab_time.run_at(plan.clock_rate)

@@ -9,7 +9,6 @@ from typing import Annotated, Literal
 
 from pydantic import Field, model_validator
 
-from quorate import former
 from quorate.errors import OldName
 from quorate.plan.strict_yaml import StrictModel
 
@@ -64,8 +63,6 @@ class Drbd(StrictModel):
     ping_int_s: int = Field(ge=1, le=120, description=_seconds(1, 120))
     ko_count: int = Field(ge=0, le=200, description="a count from 0 to 200")
     """DRBD drops a peer whose disk has not finished a write after so many `timeout`. 0 is never."""
-
-    resync_rate_mib = former.renamed("resync_rate_mib", "c_min_rate_mib")
 
     @model_validator(mode="before")
     @classmethod

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from quorate.errors import Exit
+from quorate.former import hook as old_names
 from quorate.paths import CHECKOUT
 from quorate.pytest_plugin.options import (
     MARKS,
@@ -40,6 +41,7 @@ USED = pytest.StashKey[bool]()
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options with names that no other plugin has."""
     add_options(parser)
+    old_names.install()  # pytest's own import hook may have come before it
 
 
 @pytest.hookimpl(wrapper=True)

@@ -6,8 +6,6 @@ Each part of the stack states its own. `judge/invariants/periods.py` finds the p
 from dataclasses import dataclass
 from enum import Enum, StrEnum, auto
 
-from quorate import former
-
 ERROR_WORDS = (
     r"(?i:\b(errors?|crit|critical|alert|emerg|emergency|fatal|failed|cannot|could not|unable"
     r"|timed out|assert\w*|corrupt\w*|mismatch)\b)"
@@ -72,5 +70,3 @@ class Expected:
     """The periods in which the lines are expected; none for at any time."""
     beside: str = ""
     """If given, a line that the same node must log at about that time, as a regular expression."""
-
-    covers = former.method("covers", "quorate.former.records.covers")

@@ -5,8 +5,6 @@ from typing import Self
 
 from pydantic import BaseModel, ConfigDict, JsonValue
 
-from quorate import former
-
 Witness = tuple[str, ...]
 """What one witness needs, each as `observer part`: `journals bravo`, `clock alpha`."""
 
@@ -31,11 +29,6 @@ class Finding(BaseModel):
     """What else the sentence of the rule needs."""
     witnesses: tuple[Witness, ...] = ()
     """Who saw it, if a gap or an error of these alone could look the same. Each would do alone."""
-
-    __str__ = former.method("str", "quorate.report.sentences.sentence")
-    invariant = former.attribute("invariant", "quorate.former.judge.number")
-    evidence = former.attribute("evidence", "quorate.former.judge.evidence")
-    sure = former.attribute("sure", "quorate.former.judge.is_sure")
 
     def is_of(self, *rules: str) -> bool:
         """Return whether it belongs to one of these rules.

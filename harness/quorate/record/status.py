@@ -2,8 +2,6 @@
 
 from dataclasses import dataclass, field
 
-from quorate import former
-
 FAIL_COUNT = "fail-count-"
 """The beginning of the attributes in which Pacemaker counts the failures of a resource."""
 
@@ -16,9 +14,6 @@ class Replica:
     disk: str = "Unknown"
     connection: str = "Unknown"
     peer_disk: str = "Unknown"
-
-    healthy = former.attribute("healthy", "quorate.storage.storage.is_healthy")
-    primary = former.attribute("primary", "quorate.storage.storage.may_write")
 
 
 @dataclass(frozen=True)

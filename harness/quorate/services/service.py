@@ -4,7 +4,6 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import ClassVar
 
-from quorate import former
 from quorate.plan.plan import GuestPlan
 from quorate.services.connection import LineConnection
 
@@ -38,9 +37,6 @@ class Readable(Service, ABC):
 
 class Store(Service, ABC):
     """A service that stores entries in the order in which they arrive."""
-
-    push = former.renamed("push", "write")
-    read = former.renamed("read", "read_all")
 
     def __init__(self, guest: GuestPlan) -> None:
         self.name = f"{guest.name}.{self.kind}"

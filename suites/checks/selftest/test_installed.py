@@ -109,11 +109,11 @@ from fixtures.stack.component import Component
 from suites.monitors import reacted
 from suites.refused_promotion import expect_refused_promotion
 
-import quorate.former
+import quorate.former.packages
 
 assert (CarrierLoss, HttpSample) == (quorate.CarrierLoss, Read)
 assert find_spec("harness.nothing") is None
-for name in quorate.former.moved():
+for name in quorate.former.packages.moved():
     assert not hasattr(import_module(name), "nothing")  # imports each of its new modules
 """
 

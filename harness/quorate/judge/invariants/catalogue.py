@@ -7,7 +7,6 @@ self-test keeps it in step.
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from quorate import former
 from quorate.judge.invariants.convergence import (
     configuration_restored,
     copies_equal,
@@ -49,9 +48,6 @@ class Invariant:
     """The property in words, as the manual lists it."""
     check: Callable[[Record], Iterator[Finding]]
     """Yields a finding for each breach."""
-
-    sure = former.attribute("sure", "quorate.former.records.always_sure")
-    violations = former.renamed("violations", "check")
 
 
 def every_write_is_there(record: Record) -> Iterator[Finding]:

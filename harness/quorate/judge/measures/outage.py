@@ -8,7 +8,6 @@ from itertools import pairwise
 from statistics import median_low
 from typing import NamedTuple
 
-from quorate import former
 from quorate.judge.doubts.slowness import allowance
 from quorate.record.events import IcmpSample, Read, Write
 from quorate.record.events.client import ServiceRead
@@ -49,8 +48,6 @@ class Outage:
     """False if the service did not answer again."""
     after_s: float | None = None
     """Seconds from the first fault to the beginning of the outage; None without a fault."""
-
-    plain = former.method("plain", "quorate.former.judge.plain")
 
     @property
     def length(self) -> timedelta:

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from statistics import median
 
-from quorate import former
 from quorate.judge.measures import outage
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.events import (
@@ -60,8 +59,6 @@ class Performance:
     gave: tuple[Finding, ...]
     """What gave way from the injection to that of the next fault: services with an outage, failures
     that Pacemaker noticed, programs that the kernel ended to free memory, lost nodes."""
-
-    plain = former.method("plain", "quorate.former.judge.plain")
 
 
 def performance(record: Record) -> Iterator[Performance]:

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from datetime import timedelta
 from itertools import pairwise
 
-from quorate import former
 from quorate.judge.measures.effects import fenced_instead
 from quorate.judge.measures.outage import Outage, outage_of_fault
 from quorate.judge.measures.spans import Span, primary, running
@@ -32,8 +31,6 @@ class Phase:
 
     begin: Moment
     end: Moment
-
-    plain = former.method("plain", "quorate.former.judge.plain")
 
     @property
     def length(self) -> timedelta:

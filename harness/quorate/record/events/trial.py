@@ -4,7 +4,6 @@ from typing import Literal
 
 from pydantic import AliasChoices, Field, JsonValue
 
-from quorate import former
 from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
 from quorate.record.events.client import Terms
 from quorate.record.events.effects import Effects
@@ -55,8 +54,6 @@ class Opened(Event):
     """The rate of the lab's clocks in this test. Records up to version 0.2.0 do not state it."""
     fail_on_new_lines: bool = True
     """Whether each new error line fails the test, as it did in all records up to version 0.2.0."""
-
-    profile = former.renamed("profile", "acceleration")
 
     @property
     def data_nodes(self) -> tuple[str, ...]:

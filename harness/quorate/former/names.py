@@ -1,0 +1,52 @@
+"""Old names, by their module. `hook.py` adds them when that module is imported.
+
+All names of modules are below `quorate`. To rename something that was released, add a row.
+"""
+
+MOVED = {
+    "host.checks": {"Finding": "host.checks.Requirement"},
+    "host.doctor": {
+        "Finding": "host.checks.Requirement",
+        "busy_processors": "former.machine.busy_processors",
+        "step_ns": "former.machine.step_ns",
+    },
+    "lab.accel": {"boot_time_s": "former.machine.boot_time_s"},
+}
+"""Names that a module had, and their new places. The module itself may be gone."""
+
+RENAMED = {
+    "judge.invariants.catalogue": {"Invariant.violations": "check"},
+    "lab.lab": {"Lab.begin_test": "baseline.begin_test", "Lab.identity": "baseline.identity"},
+    "plan.settings": {"Drbd.resync_rate_mib": "c_min_rate_mib"},
+    "record.events.trial": {"Opened.profile": "acceleration"},
+    "services.service": {"Store.push": "write", "Store.read": "read_all"},
+}
+"""Attributes and methods, and their new names on the same object."""
+
+ATTRIBUTES = {
+    "judge.invariants.catalogue": {"Invariant.sure": "former.records.always_sure"},
+    "judge.judgement": {"Judgement.unfit": "former.judge.doubted"},
+    "record.finding": {
+        "Finding.evidence": "former.judge.evidence",
+        "Finding.invariant": "former.judge.number",
+        "Finding.sure": "former.judge.is_sure",
+    },
+    "record.status": {
+        "Replica.healthy": "storage.drbd.is_healthy",
+        "Replica.primary": "storage.drbd.may_write",
+    },
+}
+"""Attributes that are now functions of the object."""
+
+METHODS = {
+    "judge.judgement": {
+        "Judgement.of": "judge.judgement.Judgement.model_copy",
+        "Part.plain": "former.judge.plain",
+    },
+    "judge.measures.outage": {"Outage.plain": "former.judge.plain"},
+    "judge.measures.performance": {"Performance.plain": "former.judge.plain"},
+    "judge.measures.phases": {"Phase.plain": "former.judge.plain"},
+    "record.expected_lines": {"Expected.covers": "former.records.covers"},
+    "record.finding": {"Finding.__str__": "report.sentences.sentence"},
+}
+"""Methods that are now functions of the object."""
