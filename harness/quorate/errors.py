@@ -52,6 +52,10 @@ class Invalid(Exception):
     """The lab could not run an honest test, which is neither a pass nor the cluster's failure."""
 
 
+class Unsupported(Invalid):
+    """The cluster or the target lacks what a test needs: the test is skipped with this reason."""
+
+
 def one_line(text: str) -> str:
     """Return the text with unprintable characters escaped. Names may contain line ends."""
     return "".join(c if c.isprintable() else c.encode("unicode_escape").decode() for c in text)

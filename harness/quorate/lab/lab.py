@@ -27,6 +27,7 @@ from quorate.lab.suspension import pause_guests, resume_guests
 from quorate.plan.load import check_memory, resolve
 from quorate.plan.plan import Acceleration, NodePlan, Plan
 from quorate.plan.settings import Timings
+from quorate.plan.topology import Topology
 from quorate.progress import reporter
 from quorate.target.shell import SshShell
 from quorate.target.target import Baseline, Capability
@@ -82,6 +83,11 @@ class Lab:
         self.plan = plan
         lab_time.run_at(plan.clock_rate)
         resolve(plan, self.state.plan)
+
+    @property
+    def topology(self) -> Topology:
+        """See `Target.topology`."""
+        return self.plan.topology
 
     @property
     def timings(self) -> Timings:

@@ -4,35 +4,11 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
-from itertools import combinations, product
+from itertools import combinations
 
-from quorate.plan.mistakes import cut
-from quorate.plan.plan import NETWORKS, OVERHEAD_MIB, Acceleration, Plan, Role
+from quorate.plan.names import check_names
+from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, OVERHEAD_MIB, Acceleration, Plan, Role
 
-NAME = re.compile(r"[a-z](?:-?[a-z0-9]){0,30}")
-"""A valid name. It serves as a host name (RFC 1123), a file name and a word of a command."""
-DRBD_WORDS = """
-    address after ask bwlimit compression connection device disk fencing floating handlers host
-    hosts include inside ipv4 ipv6 memlimit minor net no on outside path plugin port protocol proxy
-    rate resource sdp size skip ssocks startup syncer timeout via volume yes
-"""
-"""Words of DRBD's configuration. Without quotes none can name a resource (drbdadm 8.4, 9.22)."""
-RESERVED = frozenset(
-    (
-        *DRBD_WORDS.split(),
-        *("localhost", "gateway", "broadcasthost"),  # /etc/hosts
-        *("all", "common", "global", "options"),  # keywords of drbdadm and Pacemaker
-        *("snapshot", "pvmove"),  # lvm(8)
-        *("ping", "defaults", "fence", "drbd", "cib"),  # prefixes of ids in the CIB
-    )
-)
-RESERVED_PREFIXES = ("drbd-", "fence-", "ping-", "cib-", "defaults-", "snapshot", "pvmove")
-RESERVED_SUFFIXES = (
-    *("-clone", "-settings", "-meta", "-prefers", "-on-primary", "-after-promote"),
-    *("-on-arbitrator", "-start", "-stop", "-monitor", "-elsewhere", "-needs-lan"),
-    "-utilization",
-)
-"""Suffixes that form ids in Pacemaker's configuration from a guest's or a node's name."""
 NEEDED_COMPONENTS = ("packages", "network", "membership", "lvm", "drbd", "guests", "resources")
 OPTIONAL_COMPONENTS = ("processor", "memory")
 PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]+")
@@ -46,10 +22,11 @@ def inconsistencies(plan: Plan) -> list[str]:
     checks = (
         _check_roles,
         _check_timings,
-        _check_names,
+        check_names,
         _check_networks,
         _check_addresses,
         _check_guests,
+        _check_volumes,
         _check_services,
         _check_stack,
         _check_packages,
@@ -58,10 +35,16 @@ def inconsistencies(plan: Plan) -> list[str]:
 
 
 def _check_roles(plan: Plan) -> Iterator[str]:
-    data = [node for node in plan.nodes.values() if node.role is Role.DATA]
-    if len(data) != 2 or len(plan.nodes) != 3:
-        yield "nodes: write two nodes with `role: data`, one with `role: arbitrator`"
-    yield from (f"packages.{r}: missing; write `{r}: {{}}`" for r in Role if r not in plan.packages)
+    if len(plan.data_nodes) != 2 or len(plan.nodes) > 3:
+        yield "nodes: write two nodes with `role: data`, and at most one arbitrator or qdevice"
+    for role in (role for role in (Role.DATA, Role.ARBITRATOR) if role not in plan.packages):
+        yield f"packages.{role}: missing; write `{role}: {{}}`"
+    if plan.corosync.two_node and len(plan.members) < len(plan.nodes):
+        yield "corosync.two_node: Corosync refuses it beside a quorum device; write false"
+    if plan.members and not any(node.votes for node in plan.members):
+        yield "nodes: no member has a vote; write `votes: 1`"
+    if len({*plan.corosync.rings}) < len(plan.corosync.rings):
+        yield "corosync.rings: a network is there twice; write each once"
 
 
 def _check_timings(plan: Plan) -> Iterator[str]:
@@ -92,43 +75,28 @@ def _check_intervals(plan: Plan, accel: Acceleration) -> Iterator[str]:
         yield f"operations.drbd_monitor_promoted_s: {same}; write another one, or {larger}"
 
 
-def _check_names(plan: Plan) -> Iterator[str]:
-    for kind, names in (("nodes", plan.nodes), ("guests", plan.guests)):
-        for name in names:
-            if problem := _name_problem(name):
-                yield f"{kind}.{cut(name)}: {problem}"
-    for name in plan.nodes.keys() & plan.guests.keys():
-        yield f"guests.{name}: a node has this name; write another one"
-    consoles = Counter(f"{node}-{guest}" for node, guest in product(plan.nodes, plan.guests))
-    for name in (name for name, uses in consoles.items() if uses > 1):
-        yield f"nodes, guests: two guests' consoles are called {name}; write another name"
-    for node, guest in product(plan.nodes, plan.guests):
-        if f"{node}-{guest}" in plan.nodes:
-            yield f"nodes.{node}-{guest}: the console of {guest} on {node} has this name too"
-
-
-def _name_problem(name: str) -> str | None:
-    if not NAME.fullmatch(name):
-        return "write a name of small letters, digits and single dashes, 31 characters at most"
-    if name in RESERVED or name.startswith(RESERVED_PREFIXES) or name.endswith(RESERVED_SUFFIXES):
-        return "this name has a meaning in the stack; write another one"
-    return None
-
-
 def _check_networks(plan: Plan) -> Iterator[str]:
     for name, subnet in plan.networks.items():
         if name not in NETWORKS:
             known = ", ".join(NETWORKS)
             yield f"networks.{name}: unknown key; remove it or write one of {known}"
-        if subnet.prefixlen != 24 or not any(map(subnet.subnet_of, PRIVATE)):
-            yield f"networks.{name}: write a private network of 256 addresses, as 10.77.9.0/24"
+        if not _is_usable(name, subnet):
+            sizes = f"from /16 to /{DIRECT if name == 'backplane' else DIRECT - 1}"
+            yield f"networks.{name}: write a private network {sizes}, as 10.77.9.0/24"
     for one, other in combinations(plan.networks, 2):
-        if plan.networks[one].overlaps(plan.networks[other]):
+        if plan.segment(one).overlaps(plan.segment(other)):
             yield f"networks.{one}: overlaps {other}; write a free network"
+
+
+def _is_usable(name: str, subnet: IPv4Network) -> bool:
+    longest = DIRECT if name == "backplane" else DIRECT - 1
+    return 16 <= subnet.prefixlen <= longest and any(map(subnet.subnet_of, PRIVATE))
 
 
 def _check_addresses(plan: Plan) -> Iterator[str]:
     for node in plan.nodes.values():
+        if node.interfaces != INTERFACES:
+            yield f"nodes.{node}.interfaces: a lab has eth0 to eth2; remove the key"
         for network in NETWORKS:
             if network not in node.addresses:
                 key = f"nodes.{node}.addresses"
@@ -143,10 +111,11 @@ def _address_problem(plan: Plan, network: str, address: IPv4Address, *, used: in
     subnet = plan.networks.get(network)
     if subnet is None:
         return f"no network {network!r}; write one of {', '.join(plan.networks)}"
-    if subnet.prefixlen != 24:
+    if not _is_usable(network, subnet):
         return None  # `_check_networks` reports the network itself
-    if address not in subnet or address in (subnet[0], subnet[1], subnet[-1]):
-        return f"write an address of {subnet} from {subnet[2]} on"
+    first = subnet[1 if subnet.prefixlen == DIRECT else 2]
+    if not first <= address < subnet[-1]:
+        return f"write an address of {subnet} from {first} on"
     return f"{address} is used twice; write a free address of {subnet}" if used > 1 else None
 
 
@@ -163,14 +132,25 @@ def _check_guests(plan: Plan) -> Iterator[str]:
     """Check the guests. Each data node needs memory for all, because it may lose its peer."""
     data = [node for node in plan.nodes.values() if node.role is Role.DATA]
     for guest in plan.guests.values():
-        if guest.prefers not in (node.name for node in data):
+        if guest.kind != "vm":
+            yield f"guests.{guest}.kind: a lab's guests are VMs; write vm"
+        if guest.prefers and guest.prefers not in (node.name for node in data):
             names = ", ".join(map(str, data))
             yield f"guests.{guest}.prefers: no data node {guest.prefers!r}; write one of {names}"
     needed_mib = sum(guest.memory_mib for guest in plan.guests.values()) + OVERHEAD_MIB
     for node in data:
         if node.memory_mib < needed_mib:
             yield f"nodes.{node}.memory_mib: not all guests fit on it; write {needed_mib} or more"
-    disks_mib = len(plan.guests) * (plan.guest_disk_mib + 8) + 64
+
+
+def _check_volumes(plan: Plan) -> Iterator[str]:
+    for name, volume in plan.volumes.items():
+        guests = [guest for guest in plan.guests.values() if guest.volume == name]
+        if guests[1:] and not volume.mount:
+            yield f"volumes.{name}: several guests need a file system; write `mount: <path>`"
+        elif volume.size_mib < (least := len(guests) * plan.guest_disk_mib):
+            yield f"volumes.{name}.size_mib: its guests do not fit; write {least} or more"
+    disks_mib = sum(volume.size_mib + 8 for volume in plan.volumes.values()) + 64
     if disks_mib > plan.data_disk_mib:
         yield f"data_disk_mib: the guests' disks do not fit; write {disks_mib} or more"
 
@@ -186,9 +166,24 @@ def _check_services(plan: Plan) -> Iterator[str]:
 
 def _check_stack(plan: Plan) -> Iterator[str]:
     """Check that a cluster comes of it. An unknown component may stand for any other."""
-    lacking = [name for name in NEEDED_COMPONENTS if name not in plan.stack]
-    if lacking and {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS}:
+    for name in (name for name in plan.components if name not in plan.stack):
+        yield f"components.{name}: no such place; write one of {', '.join(plan.stack)}"
+    if not {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS}:
+        return
+    if lacking := [name for name in NEEDED_COMPONENTS if name not in plan.stack]:
         yield f"stack: builds no cluster; write also {', '.join(lacking)}"
+    wanted = {
+        f"`storage: {plan.storage}`": plan.storage != "drbd",
+        "a guest without a volume": not all(guest.volume for guest in plan.guests.values()),
+        "a file system on a volume": any(volume.mount for volume in plan.volumes.values()),
+        "a quorum device": len(plan.members) < len(plan.nodes),
+        "live migration": any(guest.live for guest in plan.guests.values()),
+        "a watchdog": plan.fencing.watchdog_s,
+    }
+    for what in [what for what, stated in wanted.items() if stated][:1]:
+        yield f"stack: no component builds {what}; write one under `components`"
+    if plan.pacemaker.stonith_enabled and not (plan.fencing.devices or plan.fencing.per_node):
+        yield "fencing: Pacemaker starts nothing without a device; write `per_node: true`"
 
 
 def _check_packages(plan: Plan) -> Iterator[str]:

@@ -3,62 +3,47 @@
 import hashlib
 from enum import StrEnum
 from ipaddress import IPv4Address, IPv4Network
-from typing import Annotated, Literal
+from itertools import count
+from typing import Annotated, Literal, Self
 
-from pydantic import BeforeValidator, Field, PrivateAttr, Strict
-from pydantic_core import PydanticCustomError
+from pydantic import Field, PrivateAttr
 
+from quorate.plan.elements import LAX, Node, Role as Role, StorageKind, attach
+from quorate.plan.features import require_features
+from quorate.plan.lab_elements import (
+    OVERHEAD_MIB as OVERHEAD_MIB,
+    SERVICE_NAME as SERVICE_NAME,
+    FencingPlan,
+    GuestPlan as GuestPlan,
+    Network,
+    NodePlan as NodePlan,
+    VolumePlan,
+)
 from quorate.plan.settings import (
     Corosync,
     Drbd,
     GuestDisk,
+    Link,
     Memory,
     Operations,
     Pacemaker,
     Ping,
+    Switch,
     Systemd,
     Timings,
 )
 from quorate.plan.strict_yaml import StrictModel
+from quorate.plan.topology import Quorum, Ring, Stonith, Topology
 
 NETWORKS = ("mgmt", "backplane", "lan")
 RINGS = ("backplane", "lan")
 RING_PORTS = (5405, 5406)
 """Corosync's UDP port on each ring: 5405 plus the number of the link."""
 
-OVERHEAD_MIB = 640
-"""Memory of a data node for Debian, Pacemaker and QEMU, beside its guests' memory."""
-
-_Lax = Strict(False)
-"""For a type that a file contains as text, and pydantic converts."""
-
-
-def _no_number(value: object) -> object:
-    """Reject numbers, because `ipaddress` accepts them as addresses, even `true`."""
-    if isinstance(value, int):
-        raise PydanticCustomError("no_text", "no text")
-    return value
-
-
-Address = Annotated[
-    IPv4Address, _Lax, Field(description="an IPv4 address"), BeforeValidator(_no_number)
-]
-Network = Annotated[
-    IPv4Network,
-    _Lax,
-    Field(description="an IPv4 network, as 10.77.9.0/24"),
-    BeforeValidator(_no_number),
-]
-SERVICE_NAME = r"^[a-z][a-z0-9-]{0,30}$"
-ServiceName = Annotated[str, Field(pattern=SERVICE_NAME)]
-ServiceNames = Annotated[tuple[ServiceName, ...], _Lax]
-
-
-class Role(StrEnum):
-    """The role of a node in the cluster."""
-
-    DATA = "data"
-    ARBITRATOR = "arbitrator"
+INTERFACES = {network: f"eth{number}" for number, network in enumerate(NETWORKS)}
+DIRECT = 30
+"""The prefix length of a cable between two nodes. It has no address left for the hypervisor."""
+Place = Annotated[str, Field(pattern=r"^(before|after|instead of) \w+$")]
 
 
 class Acceleration(StrEnum):
@@ -66,64 +51,6 @@ class Acceleration(StrEnum):
 
     KVM = "kvm"
     TCG = "tcg"
-
-
-class _Part(StrictModel):
-    """A part of the plan that is named by its key. `Plan` sets the name."""
-
-    _name: str = PrivateAttr("")
-
-    @property
-    def name(self) -> str:
-        """Its key in the plan."""
-        return self._name
-
-    def __str__(self) -> str:
-        return self._name
-
-    __repr__ = __str__  # for reports and for explanations of assertions
-
-
-class NodePlan(_Part):
-    """A node: its role, its size and its addresses."""
-
-    role: Annotated[Role, _Lax]
-    cpus: int = Field(ge=1, le=8, description="a count from 1 to 8")
-    memory_mib: int = Field(ge=384, le=2**20, description="MiB from 384 to 1048576")
-    addresses: dict[str, Address] = Field(description="an IPv4 address on each network")
-
-    @property
-    def guests_mib(self) -> int:
-        """Memory for all guests together."""
-        return self.memory_mib - OVERHEAD_MIB
-
-
-class GuestPlan(_Part):
-    """A guest: its preferred data node, its address on `lan`, its memory and its services."""
-
-    prefers: str = Field(description="the name of a data node")
-    address: Address
-    memory_mib: int = Field(ge=96, le=2**20, description="MiB from 96 to 1048576")
-    services: ServiceNames = Field(
-        default=("redis", "file"), min_length=1, description="names of services, as [dns, mail]"
-    )
-    """What it serves beside its page over HTTP."""
-    _minor: int = PrivateAttr(0)
-
-    @property
-    def minor(self) -> int:
-        """Minor number of its DRBD device: its position in the plan, from 1."""
-        return self._minor
-
-    @property
-    def mac(self) -> str:
-        """MAC address of its network card. It is the same on every node."""
-        return f"52:54:00:77:ff:{self.minor:02x}"
-
-    @property
-    def port(self) -> int:
-        """TCP port of its DRBD resource on the backplane."""
-        return 7788 + self.minor
 
 
 class Plan(StrictModel):
@@ -138,8 +65,15 @@ class Plan(StrictModel):
     networks: dict[str, Network] = Field(
         description="networks for mgmt, backplane, lan, as 10.77.9.0/24"
     )
-    nodes: dict[str, NodePlan] = Field(description="two data nodes and an arbitrator by name")
+    nodes: dict[str, NodePlan] = Field(description="two data nodes and at most one more by name")
     guests: dict[str, GuestPlan] = Field(min_length=1, description="guests by name")
+    live_migration: Switch = False
+    """`live` of each guest that does not state it."""
+    storage: StorageKind = "drbd"
+    volumes: dict[str, VolumePlan] = Field(default={}, description="volumes by name")
+    """A guest's volume need not be listed. By default it has the guest's name."""
+    replication: Link = "backplane"
+    fencing: FencingPlan = FencingPlan()
     guest_disk_mib: int = Field(ge=256, le=2**16, description="MiB from 256 to 65536")
     """`METADATA_MIB` in fixtures/stack/lvm.py is enough for DRBD's bitmap of almost 128 GiB."""
     data_disk_mib: int = Field(ge=1024, le=2**24, description="MiB from 1024 to 16777216")
@@ -153,6 +87,10 @@ class Plan(StrictModel):
     """Disks of each node with its operating system. Two are the legs of md arrays."""
     stack: list[str] = Field(min_length=1, description="names of components, in their order")
     """Modules of `fixtures/stack` that build the cluster."""
+    components: dict[str, Place] = Field(
+        default={}, description="a place for each, as `before lvm`, `after lvm` or `instead of lvm`"
+    )
+    """Further components of the stack. Unlike a list, those of several profiles add up."""
     corosync: Corosync
     drbd: Drbd
     pacemaker: Pacemaker
@@ -161,19 +99,116 @@ class Plan(StrictModel):
     memory: Memory
     guest_disk: GuestDisk
     operations: Operations
-    timings: dict[Annotated[Acceleration, _Lax], Timings] = Field(
+    timings: dict[Annotated[Acceleration, LAX], Timings] = Field(
         description="timings for each of kvm, tcg"
     )
-    packages: dict[Annotated[Role, _Lax], dict[str, str]] = Field(
+    packages: dict[Annotated[Role, LAX], dict[str, str]] = Field(
         description="packages for each of data, arbitrator, with versions as '3.1.*'"
     )
 
+    _about: Topology | None = PrivateAttr(None)
+
     def model_post_init(self, _: object) -> None:
-        """Set the name of each part, and the minor number of each guest."""
-        for name, part in (*self.nodes.items(), *self.guests.items()):
-            part._name = name
-        for minor, guest in enumerate(self.guests.values(), start=1):
-            guest._minor = minor
+        """Fill in the names and numbers that the plan leaves out. Nothing else derives one."""
+        self._name_nodes()
+        self._name_guests()
+        self._name_volumes()
+        attach(self.guests, self.volumes, self.storage)
+        for name, place in self.components.items():
+            how, _, other = place.rpartition(" ")
+            if name not in self.stack and other in self.stack:
+                at = self.stack.index(other)
+                both = {"before": [name, other], "after": [other, name]}
+                self.stack[at : at + 1] = both.get(how, [name])
+
+    def _name_nodes(self) -> None:
+        for name, node in self.nodes.items():
+            free = next(n for n in count(1) if all(one.id != n for one in self.nodes.values()))
+            votes = 0 if self.corosync.two_node and node.role is Role.ARBITRATOR else 1
+            self.nodes[name] = node.named(name, id=free, votes=votes, interfaces=INTERFACES)
+
+    def _name_guests(self) -> None:
+        for number, (name, guest) in enumerate(self.guests.items(), start=1):
+            volume, live = "" if self.storage == "none" else name, self.live_migration
+            self.guests[name] = guest.named(
+                name, resource=name, domain=name, volume=volume, live=live
+            )
+            self.guests[name]._number = number
+
+    def _name_volumes(self) -> None:
+        volumes = {g.volume: VolumePlan() for g in self.guests.values() if g.volume} | self.volumes
+        stated = {name: v.minor for name, v in volumes.items() if "minor" in v.model_fields_set}
+        free = (minor for minor in count(1) if minor not in stated.values())
+        self.volumes.clear()
+        for name, volume in volumes.items():
+            minor = stated[name] if name in stated else next(free)
+            self.volumes[name] = volume.named(
+                name,
+                minor=minor,
+                port=7788 + minor % 50_000,
+                resource=f"drbd-{name}" if self.storage == "drbd" else "",
+                primaries=self.drbd.primaries,
+                size_mib=self.guest_disk_mib,
+            )
+
+    @property
+    def topology(self) -> Topology:
+        """What the cluster of this plan is."""
+        if self._about:
+            return self._about
+        corosync, rings = self.corosync, zip(self.corosync.rings, RING_PORTS, strict=False)
+        waits = corosync.two_node if corosync.wait_for_all == "default" else corosync.wait_for_all
+        routed = (name for name, subnet in self.networks.items() if subnet.prefixlen < DIRECT)
+        return Topology(
+            name=corosync.cluster_name,
+            nodes={node.name: node for node in self.members},
+            qdevices={name: one for name, one in self.nodes.items() if one.role is Role.QDEVICE},
+            quorum=Quorum(
+                two_node=corosync.two_node,
+                wait_for_all=waits,
+                policy=self.pacemaker.no_quorum_policy,
+            ),
+            token_ms=corosync.token_ms,
+            rings=tuple(Ring(network=network, port=port) for network, port in rings),
+            replication=self.replication if self.storage == "drbd" else "",
+            gateways={name: self.gateway(name) for name in routed},
+            ping_rule=self.ping.enabled,
+            fencing=Stonith(
+                enabled=self.pacemaker.stonith_enabled,
+                devices=self.fencing.devices_for(self.members),
+                watchdog_s=self.fencing.watchdog_s,
+            ),
+            storage=self.storage,
+            volumes={**self.volumes},
+            guests={**self.guests},
+            from_templates={"membership", "resources"} <= {*self.stack},
+        )
+
+    def about(self, topology: Topology) -> Self:
+        """Return a plan with these timers for a cluster that exists. No lab can build it."""
+        nodes = {
+            name: NodePlan.model_construct(**{"cpus": 0, "memory_mib": 0, **dict(node)})
+            for name, node in topology.nodes.items()
+        }
+        guests = {
+            name: GuestPlan.model_construct(**{"memory_mib": 0, **dict(guest)})
+            for name, guest in topology.guests.items()
+        }
+        same = Topology(**{**dict(topology), "nodes": nodes, "guests": guests})
+        parts = {"nodes": same.nodes, "guests": same.guests, "storage": same.storage}
+        plan = self.model_copy(update={**parts, "volumes": {}})
+        plan._about = same
+        return plan
+
+    @property
+    def members(self) -> tuple[NodePlan, ...]:
+        """The nodes that run Corosync and Pacemaker: all but a quorum device."""
+        return tuple(node for node in self.nodes.values() if node.role is not Role.QDEVICE)
+
+    @property
+    def first_dc(self) -> NodePlan:
+        """The member on which a lab starts Pacemaker first: the one with the least load."""
+        return min(self.members, key=lambda node: node.role is Role.DATA)
 
     @property
     def data_nodes(self) -> tuple[NodePlan, ...]:
@@ -182,13 +217,18 @@ class Plan(StrictModel):
 
     @property
     def arbitrator(self) -> NodePlan:
-        """The node that votes and fences, but holds no replica."""
-        return next(n for n in self.nodes.values() if n.role is Role.ARBITRATOR)
+        """The member that runs no guest. A test that asks for a missing one is skipped."""
+        require_features(self.topology, ["arbitrator"])
+        return self.first_dc
 
     @property
     def node_id(self) -> dict[str, int]:
         """Corosync's node id by the node's name, in the order of the plan."""
-        return {name: number for number, name in enumerate(self.nodes, start=1)}
+        return {node.name: node.id for node in self.members}
+
+    def packages_of(self, node: Node) -> dict[str, str]:
+        """Return a node's packages. A quorum device has the arbitrator's by default."""
+        return self.packages.get(node.role, self.packages[Role.ARBITRATOR])
 
     def timers(self, accel: Acceleration) -> Acceleration:
         """Return whose timings and limits hold for a lab with this acceleration."""
@@ -196,11 +236,18 @@ class Plan(StrictModel):
 
     def gateway(self, network: str) -> IPv4Address:
         """Return the hypervisor's address on a network. On `lan` it is the ping target."""
-        return self.networks[network][1]
+        subnet, segment = self.networks[network], self.segment(network)
+        return segment[-2] if subnet != segment and segment[1] in subnet else segment[1]
+
+    def segment(self, network: str) -> IPv4Network:
+        """Return a network as the hypervisor has it: a direct cable lies in a wider one."""
+        subnet = self.networks[network]
+        return subnet.supernet(new_prefix=24) if subnet.prefixlen >= DIRECT else subnet
 
     def mac(self, node: NodePlan, network: str) -> str:
         """Return the MAC address of a node's card on a network, known before the node boots."""
-        return f"52:54:00:77:{NETWORKS.index(network):02x}:{self.node_id[node.name]:02x}"
+        number = [*self.nodes].index(node.name) + 1
+        return f"52:54:00:77:{NETWORKS.index(network):02x}:{number:02x}"
 
     @property
     def digest(self) -> str:

@@ -7,7 +7,7 @@ import warnings
 from datetime import timedelta
 from typing import Annotated, Literal
 
-from pydantic import Field, model_validator
+from pydantic import Field, Strict, model_validator
 
 from quorate.errors import OldName
 from quorate.plan.strict_yaml import StrictModel
@@ -23,6 +23,17 @@ Duration = Annotated[int, Field(ge=1, le=DAY_S, description=_seconds(1))]
 Score = Annotated[int, Field(ge=0, le=1_000_000, description="a score from 0 to 1000000")]
 Rate = Annotated[int, Field(ge=1, le=4000, description="MiB a second from 1 to 4000")]
 Switch = Annotated[bool, Field(description="true or false")]
+Delay = Annotated[int, Field(ge=0, le=3600, description=_seconds(0, 3600))]
+Primaries = Annotated[int, Field(ge=1, le=2, description="1 or 2")]
+Id = Annotated[
+    str,
+    Field(
+        pattern=r"^([A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?$",
+        description="a name of letters, digits and _ . -",
+    ),
+]
+"""A name in the stack. Neither a shell nor XML interprets it."""
+Link = Literal["backplane", "lan"]
 
 
 class Corosync(StrictModel):
@@ -34,7 +45,15 @@ class Corosync(StrictModel):
     link_mode: Literal["passive", "active", "rr"]
     encrypted: Switch
     two_node: Switch
-    """votequorum's two_node: the arbitrator has no vote, and each data node alone is quorate."""
+    """votequorum's two_node: an arbitrator has no vote, and each data node alone is quorate."""
+    wait_for_all: bool | Literal["default"] = Field(
+        default="default", description="true, false or default"
+    )
+    """By default it is on with `two_node`."""
+    cluster_name: Id = Field(default="quorate", min_length=1)
+    rings: Annotated[tuple[Link, ...], Strict(False)] = Field(
+        default=("backplane", "lan"), min_length=1, description="one or both of [backplane, lan]"
+    )
 
 
 class Drbd(StrictModel):
@@ -63,6 +82,8 @@ class Drbd(StrictModel):
     ping_int_s: int = Field(ge=1, le=120, description=_seconds(1, 120))
     ko_count: int = Field(ge=0, le=200, description="a count from 0 to 200")
     """DRBD drops a peer whose disk has not finished a write after so many `timeout`. 0 is never."""
+    primaries: Primaries = 1
+    """Of each volume that states none."""
 
     @model_validator(mode="before")
     @classmethod
@@ -103,6 +124,8 @@ class Ping(StrictModel):
     timeout_s: int = Field(ge=1, le=60, description=_seconds(1, 60))
     failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_seconds(0))
     """Time after which Pacemaker forgets a failure of the agent. 0 means never."""
+    enabled: Switch = True
+    """Whether the cluster has the agent, and the rule that moves guests by it."""
 
 
 class Systemd(StrictModel):

@@ -11,9 +11,10 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Protocol, TypeVar
 
-from quorate.errors import Invalid
+from quorate.errors import Unsupported as Unsupported
 from quorate.plan.plan import Acceleration, NodePlan, Plan
 from quorate.plan.settings import Timings
+from quorate.plan.topology import Topology
 from quorate.target.shell import DEFAULT_DEADLINE, Result
 
 T = TypeVar("T")
@@ -30,10 +31,6 @@ class Capability(StrEnum):
 
 Needs = frozenset[Capability]
 """The capabilities that a fault or an observer needs besides a shell."""
-
-
-class Unsupported(Invalid):
-    """The target lacks what a test needs: the test is skipped with this reason."""
 
 
 class Shell(Protocol):
@@ -191,6 +188,11 @@ class Target(Protocol):
     """
 
     plan: Plan
+    """For its timers, and for suites. A cluster that no lab has built has `Plan.about`."""
+
+    @property
+    def topology(self) -> Topology:
+        """What the cluster is. It equals `plan.topology`."""
 
     @property
     def capabilities(self) -> frozenset[Capability]:

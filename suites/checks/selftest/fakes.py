@@ -202,6 +202,10 @@ class FakeTarget:
         self.later: list[FakeProcess] = []
 
     @property
+    def topology(self):
+        return self.plan.topology
+
+    @property
     def timings(self):
         return self.plan.timings[self.accel]
 

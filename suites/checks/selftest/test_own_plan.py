@@ -109,7 +109,7 @@ def test_a_setting_removes_a_guest():
         ("nodes: {}", "nodes: empty; write at least one"),
         ("guests: {web: null, shop: null}", "guests: found {}, write guests by name"),
         ("guests: {shpo: null}", "guests.shpo: nothing to remove; .* one of web, shop"),
-        ("nodes: {arbiter: null}", "one with `role: arbitrator`"),
+        ("nodes: {bravo: null}", "two nodes with `role: data`"),
         ("stack: [packages]", "stack: builds no cluster; write also network, .*, resources"),
         ("guests: {42: {}}", "guests.42: .*write a name"),
         ("guests: {~: {}}", "guests.null: .*write a name"),

@@ -19,7 +19,7 @@ from quorate.errors import LabError
 from quorate.lab.images import debian, disk, guest, media, node, servers
 from quorate.lab.state import State
 from quorate.paths import FIXTURES
-from quorate.plan.plan import Plan, Role
+from quorate.plan.plan import Plan
 from quorate.progress import reporter
 from quorate.services.catalogue import packaged_in
 
@@ -56,14 +56,14 @@ class Image:
 
 
 def for_nodes(state: State, plan: Plan, *, bare: bool = False) -> Image:
-    """Return the image of all three nodes. Build it if it does not exist.
+    """Return the image of all nodes. Build it if it does not exist.
 
     A `bare` image lacks the packages of the stack, and has them in its `repository` instead.
 
     Raises:
         LabError: Debian's packages cannot be downloaded, or disk space is lacking.
     """
-    stack = sorted(set().union(*(plan.packages[role] for role in Role)))
+    stack = sorted(set().union(*plan.packages.values()))
     recipe = RECIPES / "node"
 
     mirror = ["mdadm"] if plan.system_disks == 2 else []

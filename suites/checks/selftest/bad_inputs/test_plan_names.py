@@ -9,12 +9,12 @@ from suites.checks.selftest.plans import SHIPPED, write_edited, write_yaml
 
 Complaint = Callable[[Path], str]
 GUEST = {"prefers": "alpha", "address": "10.77.2.30", "memory_mib": 128}
-SMALL = "write a name of small letters, digits and single dashes, 31 characters at most"
+SMALL = "write a name of letters, digits, _ and single dashes, 31 characters at most"
 TAKEN = "this name has a meaning in the stack; write another one"
 
 
 @pytest.mark.parametrize(
-    "name", ["Blog", "b;log", "-b", "b-", "b--log", "b log", "b" * 32, "blög", "1st", "a.b", "../a"]
+    "name", ["b;log", "-b", "b-", "b--log", "b log", "b" * 32, "blög", "1st", "a.b", "../a"]
 )
 def test_a_name_that_no_command_should_see_is_refused(complaint, file, name):
     write_edited(file, f"guests/{name}" if "/" not in name else "guests/b_c", GUEST)

@@ -9,20 +9,20 @@ from suites.checks.selftest.plans import GONE, write_edited
 
 Complaint = Callable[[Path], str]
 FREE = "write a free address of 10.77.2.0/24"
-TWO_AND_ONE = "nodes: write two nodes with `role: data`, one with `role: arbitrator`"
+TWO_AND_ONE = "nodes: write two nodes with `role: data`, and at most one arbitrator or qdevice"
 ZULU = {
     "role": "arbitrator",
     "cpus": 1,
     "memory_mib": 512,
     "addresses": {"mgmt": "10.77.0.14", "backplane": "10.77.1.14"},
 }
-PRIVATE = "write a private network of 256 addresses, as 10.77.9.0/24"
+PRIVATE = "write a private network from /16 to /"
 
 
 @pytest.mark.parametrize(
     ("key", "value", "text"),
     [
-        ("nodes/arbiter", GONE, TWO_AND_ONE),
+        ("nodes/bravo", GONE, TWO_AND_ONE),
         ("nodes/arbiter/role", "data", TWO_AND_ONE),
         ("nodes/alpha/role", "arbitrator", TWO_AND_ONE),
         (

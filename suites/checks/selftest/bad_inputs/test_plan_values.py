@@ -54,7 +54,10 @@ def test_what_follows_from_its_place_is_not_written(complaint, file, key):
 
 @pytest.mark.parametrize(
     ("key", "wanted"),
-    [("nodes/bravo/role", "data or arbitrator"), ("guests/shop/address", "an IPv4 address")],
+    [
+        ("nodes/bravo/role", "data, arbitrator or qdevice"),
+        ("guests/shop/address", "an IPv4 address"),
+    ],
 )
 def test_a_part_of_ones_own_needs_all_its_keys(complaint, file, key, wanted):
     kind, name, _ = key.split("/")
@@ -67,10 +70,10 @@ def test_a_part_of_ones_own_needs_all_its_keys(complaint, file, key, wanted):
     ("key", "value", "text"),
     [
         ("release", "sid", "found 'sid', write bookworm or trixie"),
-        ("nodes", [], "found [], write two data nodes and an arbitrator by name"),
+        ("nodes", [], "found [], write two data nodes and at most one more by name"),
         ("nodes/alpha", 3, f"found 3, write a mapping with the keys {NODE}"),
         ("nodes/alpha/memory_mib", 100, "found 100, write MiB from 384 to 1048576"),
-        ("nodes/alpha/role", "boss", "found 'boss', write data or arbitrator"),
+        ("nodes/alpha/role", "boss", "found 'boss', write data, arbitrator or qdevice"),
         ("nodes/alpha/cpus", True, "found True, write a count from 1 to 8"),
         ("guests", "none", "found 'none', write guests by name"),
         ("guests", {}, "empty; write at least one, or leave the key out"),
@@ -89,7 +92,7 @@ def test_a_part_of_ones_own_needs_all_its_keys(complaint, file, key, wanted):
         ("timings/kvm/agent_scale", 0, "found 0, write a factor above 0, at most 100"),
         ("timings/kvm/agent_scale", float("inf"), "found inf, write a factor above 0"),
         ("timings/fpga", {}, "unknown key, write 'kvm' or 'tcg'"),
-        ("packages/boss", {}, "unknown key, write 'data' or 'arbitrator'"),
+        ("packages/boss", {}, "unknown key, write 'data', 'arbitrator' or 'qdevice'"),
         ("data_disk_mib", 10**10, "found 10000000000, write MiB from 1024 to 16777216"),
     ],
 )

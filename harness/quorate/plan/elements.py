@@ -1,0 +1,142 @@
+"""The elements of a topology: nodes, guests, volumes and fence devices, with their names."""
+
+from collections.abc import Mapping
+from enum import StrEnum
+from ipaddress import IPv4Address
+from typing import Annotated, Literal, Self
+
+from pydantic import Field, PrivateAttr, Strict
+
+from quorate.errors import Unsupported
+from quorate.plan.settings import Delay, Id, Primaries, Switch
+from quorate.plan.strict_yaml import StrictModel
+
+LAX = Strict(False)
+"""For a type that a file contains as text, and pydantic converts."""
+StorageKind = Literal["drbd", "shared-disk", "none"]
+"""Each has a module of its name in `quorate.storage`."""
+Host = Annotated[
+    Annotated[IPv4Address, LAX] | Annotated[str, Field(pattern=r"^[\w:][\w.:-]*$")],
+    Field(union_mode="left_to_right"),
+]
+"""An address or a host name."""
+
+
+class Role(StrEnum):
+    """The role of a machine in the cluster."""
+
+    DATA = "data"
+    ARBITRATOR = "arbitrator"
+    QDEVICE = "qdevice"
+    """It runs corosync-qnetd. It is no member, and has no Pacemaker."""
+
+
+class Named(StrictModel):
+    """An element that is named by its key. The plan or the topology sets the name."""
+
+    _name: str = PrivateAttr("")
+
+    @property
+    def name(self) -> str:
+        """Its key in the plan or the topology."""
+        return self._name
+
+    def named(self, name: str, **defaults: object) -> Self:
+        """Return a copy with that name, and with these values where it states none."""
+        unset = {key: one for key, one in defaults.items() if key not in self.model_fields_set}
+        copy = self.model_copy(update=unset)
+        copy._name = name
+        return copy
+
+    def __str__(self) -> str:
+        return self._name
+
+    __repr__ = __str__  # for reports and for explanations of assertions
+
+
+class Node(Named):
+    """A machine of the cluster."""
+
+    role: Annotated[Role, LAX]
+    id: int = Field(default=0, ge=0, lt=2**32, description="Corosync's node id, from 1")
+    votes: int = Field(default=1, ge=0, le=100, description="a count from 0 to 100")
+    addresses: Mapping[str, Host] = {}
+    """By network."""
+    interfaces: dict[str, Id] = Field(default={}, description="an interface on each network")
+
+
+class Volume(Named):
+    """A unit of the storage. With DRBD it is a resource, and has that name."""
+
+    minor: int = Field(default=0, ge=0, lt=2**20, description="a minor number from 0")
+    port: int = Field(default=7788, ge=1, le=65535, description="a TCP port")
+    resource: Id = ""
+    """The id of its primitive in Pacemaker, if it has one."""
+    primaries: Primaries = 1
+    mount: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /srv/images")
+    """Where its file system is mounted. Empty if a guest has it as a block device."""
+    _storage: StorageKind = PrivateAttr("drbd")
+
+    @property
+    def storage(self) -> StorageKind:
+        """The kind of storage that it belongs to."""
+        return self._storage
+
+
+class Guest(Named):
+    """A workload that clients use: a VM, or another resource of Pacemaker."""
+
+    prefers: str = Field(default="", description="the name of a data node")
+    address: Host
+    services: Annotated[tuple[str, ...], LAX] = ()
+    kind: Literal["vm", "resource"] = "vm"
+    """A node sees a VM as a QEMU process. Where another resource runs, only Pacemaker tells."""
+    resource: Id = ""
+    """The id of its primitive in Pacemaker; of a group, that of the last member."""
+    domain: Id = ""
+    """The name of a VM in libvirt."""
+    volume: Id = ""
+    """The name of the volume with its data, if it has one."""
+    live: Switch = False
+    """Whether Pacemaker moves it by live migration."""
+    _disk: Volume | None = PrivateAttr(None)
+
+    @property
+    def disk(self) -> Volume:
+        """Its volume. A test that asks for that of a guest without one is skipped."""
+        if self._disk is None:
+            raise Unsupported(f"this needs a volume; {self} has none")
+        return self._disk
+
+    @property
+    def minor(self) -> int:
+        """Minor number of its DRBD device."""
+        return self.disk.minor
+
+    @property
+    def port(self) -> int:
+        """TCP port of its DRBD resource."""
+        return self.disk.port
+
+    @property
+    def resources(self) -> tuple[str, ...]:
+        """The ids of what Pacemaker must run for it: itself, then its volume."""
+        return tuple(filter(None, (self.resource, self._disk.resource if self._disk else "")))
+
+
+class FenceDevice(StrictModel):
+    """A STONITH device that switches power. Its key is its id in Pacemaker."""
+
+    targets: Annotated[tuple[Id, ...], LAX] = Field(description="names of nodes, as [alpha]")
+    delay_s: Delay = 0
+    """pcmk_delay_base."""
+    delay_max_s: Delay = 0
+    """pcmk_delay_max."""
+
+
+def attach(guests: Mapping[str, Guest], volumes: Mapping[str, Volume], kind: StorageKind) -> None:
+    """Let each guest know its volume, and each volume its storage."""
+    for volume in volumes.values():
+        volume._storage = kind
+    for guest in guests.values():
+        guest._disk = volumes.get(guest.volume)

@@ -1,0 +1,58 @@
+"""What only some clusters have. A test or a fault that needs it is skipped on the others."""
+
+from collections.abc import Callable, Iterable
+
+from quorate.errors import InputError, Unsupported
+from quorate.plan.topology import Topology
+
+FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
+    "arbitrator": ("an arbitrator", lambda t: t.arbitrator),
+    "qdevice": ("a quorum device", lambda t: t.qdevices),
+    "third vote": ("a third vote", lambda t: len(t.machines) > 2),
+    "two nodes": ("two nodes without a third vote", lambda t: len(t.machines) == 2),
+    "second ring": ("a second Corosync ring", lambda t: t.rings[1:]),
+    "backplane": (
+        "a ring and the replication apart from the clients' network",
+        lambda t: t.replication != "lan" and any(ring.network != "lan" for ring in t.rings),
+    ),
+    "ping rule": ("a ping rule", lambda t: t.ping_rule),
+    "fence device": ("a fence device that switches power", lambda t: t.fencing.devices),
+    "watchdog": ("a watchdog", lambda t: t.fencing.watchdog_s),
+    "drbd": ("DRBD", lambda t: t.storage == "drbd"),
+    "shared disk": ("a shared disk", lambda t: t.storage == "shared-disk"),
+    "one primary": (
+        "volumes with one primary",
+        lambda t: all(volume.primaries == 1 for volume in t.volumes.values()),
+    ),
+    "own volume": (
+        "a block device for each guest",
+        lambda t: all(guest.volume and not guest.disk.mount for guest in t.guests.values()),
+    ),
+    "vm": ("a VM", lambda t: t.by_domain),
+    "second guest": ("a second guest", lambda t: len(t.guests) > 1),
+    "cold move": ("a move by stop and start", lambda t: not any(g.live for g in t.guests.values())),
+    "live migration": ("live migration", lambda t: any(g.live for g in t.guests.values())),
+    "templates": ("the configuration of Quorate's templates", lambda t: t.from_templates),
+}
+"""By name: the words for it, and whether a cluster has it."""
+
+
+def has(topology: Topology, feature: str) -> bool:
+    """Return whether the cluster has a feature.
+
+    Raises:
+        InputError: there is no such feature.
+    """
+    if feature not in FEATURES:
+        raise InputError(f"needs {feature!r}: unknown, write some of {', '.join(FEATURES)}")
+    return bool(FEATURES[feature][1](topology))
+
+
+def require_features(topology: Topology, features: Iterable[str], who: str = "the test") -> None:
+    """Check that the cluster has all these features.
+
+    Raises:
+        Unsupported: names `who`, and what the cluster lacks.
+    """
+    if lacking := [FEATURES[one][0] for one in features if not has(topology, one)]:
+        raise Unsupported(f"{who} needs {' and '.join(lacking)}, which this cluster does not have")

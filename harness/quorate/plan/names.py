@@ -1,0 +1,96 @@
+"""Checks of the names and numbers in a plan: each is valid in the stack, and used once."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from itertools import product
+
+from quorate.plan.mistakes import cut
+from quorate.plan.plan import Plan
+
+NAMES = {
+    "nodes": (r"(?=.{1,63}$)[A-Za-z](?:[-.]?[A-Za-z0-9])*", "single dashes or dots, 63"),
+    "guests": (r"(?=.{1,31}$)[A-Za-z](?:-?[A-Za-z0-9_])*", "_ and single dashes, 31"),
+    "volumes": (r"(?=.{1,63}$)[A-Za-z0-9_](?:[-.]?[A-Za-z0-9_])*", "_, single dashes or dots, 63"),
+}
+"""Valid names. Each serves as a file name and a word of a command; a node's as its host name."""
+DRBD_WORDS = """
+    address after ask bwlimit compression connection device disk fencing floating handlers host
+    hosts include inside ipv4 ipv6 memlimit minor net no on outside path plugin port protocol proxy
+    rate resource sdp size skip ssocks startup syncer timeout via volume yes
+"""
+"""Words of DRBD's configuration. Without quotes none can name a resource (drbdadm 8.4, 9.22)."""
+RESERVED = frozenset(
+    (
+        *DRBD_WORDS.split(),
+        *("localhost", "gateway", "broadcasthost"),  # /etc/hosts
+        *("all", "common", "global", "options"),  # keywords of drbdadm and Pacemaker
+        *("snapshot", "pvmove"),  # lvm(8)
+        *("ping", "defaults", "fence", "drbd", "cib"),  # prefixes of ids in the CIB
+    )
+)
+RESERVED_PREFIXES = ("drbd-", "fence-", "ping-", "cib-", "defaults-", "snapshot", "pvmove")
+RESERVED_SUFFIXES = (
+    *("-clone", "-settings", "-meta", "-prefers", "-on-primary", "-after-promote"),
+    *("-on-arbitrator", "-start", "-stop", "-monitor", "-elsewhere", "-needs-lan"),
+    "-utilization",
+)
+"""Suffixes that form ids in Pacemaker's configuration from a guest's or a node's name."""
+
+
+def check_names(plan: Plan) -> Iterator[str]:
+    """Yield each mistake as `key: what is wrong; what to write`."""
+    volumes = [name for name in plan.volumes if name not in plan.guests]
+    wrong = []
+    for kind, names in (("nodes", [*plan.nodes]), ("guests", [*plan.guests]), ("volumes", volumes)):
+        for name in names:
+            if problem := _problem(plan, kind, name):
+                wrong.append(f"{kind}.{cut(name)}: {problem}")
+    yield from wrong or [*_ambiguous(plan), *_used_twice(plan)]
+
+
+def _used_twice(plan: Plan) -> Iterator[str]:
+    for used in _identifiers(plan):
+        first: dict[object, str] = {}
+        for key, value in used.items():
+            if not value:
+                yield f"{key}: found {value!r}; write another one, or leave the key out"
+            elif first.setdefault(value, key) != key:
+                yield f"{key}: the same as {first[value]}; write another one"
+
+
+def _identifiers(plan: Plan) -> Iterator[Mapping[str, object]]:
+    """Yield the sets of values, by their keys, in which no two may be equal."""
+    guests, volumes = plan.guests.values(), plan.volumes.values() if plan.storage == "drbd" else ()
+    yield {f"nodes.{node}.id": node.id for node in plan.nodes.values()}
+    yield {f"nodes.{name}": name.lower() for name in plan.nodes}
+    yield {f"guests.{guest}.domain": guest.domain for guest in guests}
+    yield {f"volumes.{volume}.minor": str(volume.minor) for volume in volumes}
+    yield {f"volumes.{volume}.port": volume.port for volume in volumes}
+    yield {
+        **{f"fencing.devices.{name}": name for name in plan.fencing.devices},
+        **{f"volumes.{volume}.resource": volume.resource for volume in volumes},
+        **{f"guests.{guest}.resource": guest.resource for guest in guests},
+    }
+
+
+def _ambiguous(plan: Plan) -> Iterator[str]:
+    for name in plan.nodes.keys() & plan.guests.keys():
+        yield f"guests.{name}: a node has this name; write another one"
+    consoles = Counter(f"{node}-{guest}" for node, guest in product(plan.nodes, plan.guests))
+    for name in (name for name, uses in consoles.items() if uses > 1):
+        yield f"nodes, guests: two guests' consoles are called {name}; write another name"
+    for node, guest in product(plan.nodes, plan.guests):
+        if f"{node}-{guest}" in plan.nodes:
+            yield f"nodes.{node}-{guest}: the console of {guest} on {node} has this name too"
+
+
+def _problem(plan: Plan, kind: str, name: str) -> str | None:
+    pattern, allowed = NAMES[kind]
+    if not re.fullmatch(pattern, name):
+        return f"write a name of letters, digits, {allowed} characters at most"
+    makes_ids = "resources" in plan.stack
+    in_ids = name.startswith(RESERVED_PREFIXES) or name.endswith(RESERVED_SUFFIXES)
+    if makes_ids and (name in RESERVED or in_ids):
+        return "this name has a meaning in the stack; write another one"
+    return None

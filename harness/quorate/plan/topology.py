@@ -1,0 +1,134 @@
+"""What a cluster is, apart from how a lab builds it. A plan gives a topology, and so can a site."""
+
+from collections.abc import Collection
+from typing import Annotated
+
+from pydantic import Field
+
+from quorate.plan.elements import (
+    LAX,
+    FenceDevice,
+    Guest,
+    Host,
+    Node,
+    Role,
+    StorageKind,
+    Volume,
+    attach,
+)
+from quorate.plan.settings import Id
+from quorate.plan.strict_yaml import StrictModel
+
+
+class Ring(StrictModel):
+    """A link of Corosync."""
+
+    network: str
+    port: int = 5405
+
+
+class Quorum(StrictModel):
+    """The options of votequorum(5), and Pacemaker's no-quorum-policy."""
+
+    two_node: bool = False
+    wait_for_all: bool = False
+    policy: str = "stop"
+
+
+class Stonith(StrictModel):
+    """How a node is fenced."""
+
+    enabled: bool = True
+    devices: dict[Id, FenceDevice] = Field(default={})
+    watchdog_s: int = 0
+    """The timeout of SBD's watchdog; 0 without one."""
+
+
+class Topology(StrictModel):
+    """A cluster. Conditions, faults, observers and the judge ask it, and derive no name.
+
+    Networks are named by their use: `lan` for clients, `backplane` between the nodes, `mgmt` for
+    SSH and fencing, and `link0` to `link9` for any other.
+    """
+
+    name: str = ""
+    nodes: dict[Id, Node]
+    """The members."""
+    qdevices: dict[Id, Node] = Field(default={}, max_length=1)
+    """The quorum device, if there is one."""
+    quorum: Quorum = Quorum()
+    token_ms: int = 3000
+    rings: Annotated[tuple[Ring, ...], LAX] = ()
+    replication: str = ""
+    """The network of the storage's replication, if it has one."""
+    gateways: dict[str, Host] = Field(default={})
+    """By network: an address that answers pings, and is no node's."""
+    ping_rule: bool = False
+    """Whether guests leave a node that has lost the gateway of `lan`."""
+    fencing: Stonith = Stonith()
+    storage: StorageKind = "none"
+    volumes: dict[Id, Volume] = Field(default={})
+    guests: dict[Annotated[str, Field(pattern=r"^[^.]+$")], Guest] = Field(default={})
+    """The workloads. A name has no dot, because `web.file` is a service of `web`."""
+    from_templates: bool = False
+    """Whether the configuration is that of Quorate's templates, and not a user's own."""
+
+    def model_post_init(self, _: object) -> None:
+        """Give each element its name. A guest has it in Pacemaker and libvirt too, by default."""
+        for nodes in (self.nodes, self.qdevices):
+            nodes.update({name: node.named(name) for name, node in nodes.items()})
+        self.volumes.update({name: one.named(name) for name, one in self.volumes.items()})
+        for name, guest in self.guests.items():
+            self.guests[name] = guest.named(name, resource=name, domain=name)
+        attach(self.guests, self.volumes, self.storage)
+
+    @property
+    def machines(self) -> dict[str, Node]:
+        """The members and the quorum device."""
+        return self.nodes | self.qdevices
+
+    @property
+    def data_nodes(self) -> tuple[Node, ...]:
+        """The nodes that run guests."""
+        return tuple(node for node in self.nodes.values() if node.role is Role.DATA)
+
+    @property
+    def arbitrator(self) -> Node | None:
+        """The member that votes and fences, but runs no guest."""
+        return next((node for node in self.nodes.values() if node.role is Role.ARBITRATOR), None)
+
+    @property
+    def by_id(self) -> dict[str, str]:
+        """The name of each member, by its id as Corosync logs it."""
+        return {str(node.id): name for name, node in self.nodes.items()}
+
+    @property
+    def by_domain(self) -> dict[str, str]:
+        """The name of each guest that is a VM, by its name in libvirt."""
+        return {guest.domain: name for name, guest in self.guests.items() if guest.kind == "vm"}
+
+    @property
+    def disks(self) -> dict[str, Volume]:
+        """The volumes as snapshots and records name them: by each guest, or else by themselves."""
+        used = {name: guest.disk for name, guest in self.guests.items() if guest.volume}
+        spare = (one for one in self.volumes.values() if not self.guests_on(one))
+        return used | {f"volume {v}" if v.name in self.guests else v.name: v for v in spare}
+
+    @property
+    def ignores_quorum(self) -> bool:
+        """Whether it has two nodes that go on without quorum, as was usual before `two_node`."""
+        return self.quorum.policy == "ignore" and len(self.machines) == 2
+
+    def guests_on(self, volume: Volume) -> list[Guest]:
+        """Return the guests with their data on a volume."""
+        return [guest for guest in self.guests.values() if guest.volume == volume.name]
+
+    def is_majority(self, names: Collection[str]) -> bool:
+        """Return whether these machines have most of the votes, so that no others have quorum."""
+        votes = {name: node.votes for name, node in self.machines.items()}
+        return 2 * sum(votes.get(name, 0) for name in names) > sum(votes.values())
+
+    def may_be_quorate(self, names: Collection[str]) -> bool:
+        """Return whether these members can have quorum, with `two_node` or the device's vote."""
+        alone = self.quorum.two_node and any(self.nodes[name].votes for name in names)
+        return alone or self.is_majority({*names, *self.qdevices})
