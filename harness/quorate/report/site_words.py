@@ -12,6 +12,11 @@ from quorate.site.site import Site
 from quorate.site.transition import Action
 from quorate.site.unchecked import named
 
+
+class Alarm(str):
+    """A line that means an outage. A page marks it."""
+
+
 MOST = 12
 """Names in a line. The JSON form has all."""
 FATES = {
@@ -24,9 +29,9 @@ FATES = {
 }
 FENCING = {
     "watchdog": "Its watchdog counts as its fencing",
-    "off": "Nobody fences it: fencing is off",
-    "no quorum": "Nobody fences it: the others have no quorum",
-    "maintenance": "Nobody fences it: the cluster is in maintenance mode",
+    "off": Alarm("Nobody fences it: fencing is off"),
+    "no quorum": Alarm("Nobody fences it: the others have no quorum"),
+    "maintenance": Alarm("Nobody fences it: the cluster is in maintenance mode"),
     "unknown": "The files do not show its fencing; the rest supposes that it succeeds",
 }
 NOTHING_RUNS = "Nothing runs, before or after"
@@ -40,8 +45,8 @@ ACTIONS = {
     "promoted": "Promoted on {reached}",
     "starts": "Starts on {reached}",
 }
-ALARMS = ("Down", "Nobody", "Stops", "Demoted", "Restarts", "If that controller")
-"""The first words of the lines that a page marks."""
+OUTAGES = {"down", "stops", "demoted", "restarts", "moves"}
+"""The fates and actions that interrupt a service."""
 
 
 def short_name(checked: Checked) -> str:
@@ -163,47 +168,58 @@ def event(forecast: Forecast) -> str:
 def outcome(forecast: Forecast) -> Iterator[str]:
     """Yield what will happen."""
     yield from _fencing(forecast)
-    groups: dict[str, list[str]] = {}
+    groups: dict[tuple[str, str], list[str]] = {}
     for fate in sorted(forecast.fates, key=lambda fate: [*FATES].index(fate.what)):
         where = " and ".join(fate.nodes) or f"({fate.why})"
-        groups.setdefault(f"{FATES[fate.what]} {where}", []).append(fate.resource)
-    yield from (f"{title}: {named(names, MOST)}" for title, names in groups.items())
+        groups.setdefault((fate.what, where), []).append(fate.resource)
+    for (what, where), names in groups.items():
+        line = f"{FATES[what]} {where}: {named(names, MOST)}"
+        yield Alarm(line) if what in OUTAGES else line
     if not groups:
         yield NOTHING_RUNS
     for node, (needed, room) in forecast.memory_mib.items():
-        enough = f" of {room} MiB: {'enough' if needed <= room else 'too little'}"
-        yield f"Guests on {node} need {needed} MiB{enough if room else '; its memory is not known'}"
+        need = f"Guests on {node} need {needed} MiB"
+        if not room:
+            yield f"{need}; its memory is not known"
+        elif needed <= room:
+            yield f"{need} of {room} MiB: enough"
+        else:
+            yield Alarm(f"{need} of {room} MiB: too little")
 
 
 def _fencing(forecast: Forecast) -> Iterator[str]:
     if forecast.devices:
         yield f"{forecast.fenced_from or 'Another node'} fences it with {named(forecast.devices)}"
     elif forecast.why_unfenced:
-        yield f"Nobody can fence it: {forecast.why_unfenced}"
+        yield Alarm(f"Nobody can fence it: {forecast.why_unfenced}")
     elif forecast.fencing:
         yield FENCING[forecast.fencing]
     if forecast.shares_power:
-        yield "If that controller has lost its power too, the fencing fails, and nothing moves"
+        yield Alarm(
+            "If that controller has lost its power too, the fencing fails, and nothing moves"
+        )
     if forecast.held:
         yield f"Writes wait until it is fenced: {named(forecast.held, MOST)}"
 
 
 def is_alarm(line: str) -> bool:
     """Return whether a line of a forecast or of a change means an outage."""
-    return line.startswith(ALARMS) or line.endswith("too little")
+    return isinstance(line, Alarm)
 
 
 def actions(done: Sequence[Action]) -> Iterator[str]:
     """Yield what happens when a change is applied, the worst first."""
-    groups: dict[str, list[str]] = {}
+    groups: dict[tuple[str, str], list[str]] = {}
     for one in sorted(done, key=lambda one: [*ACTIONS].index(one.what)):
         title = ACTIONS[one.what].format(
             left=" and ".join(node for node in one.before if node not in one.after),
             reached=" and ".join(node for node in one.after if node not in one.before),
             after=" and ".join(one.after) or "its nodes",
         )
-        groups.setdefault(title, []).append(one.resource)
-    yield from (f"{title}: {', '.join(names)}" for title, names in groups.items())
+        groups.setdefault((one.what, title), []).append(one.resource)
+    for (what, title), names in groups.items():
+        line = f"{title}: {', '.join(names)}"
+        yield Alarm(line) if what in OUTAGES else line
     if not groups:
         yield "Nothing stops, restarts or moves"
 

@@ -99,10 +99,18 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
         rest.join(files)
     together = [*apart, rest] if found else apart
     if not any(files.of(*CONFIGURATIONS) for files in together):
-        told = [f"{names[0]}: {why}" for why, names in rest.skipped.items() if why != FOREIGN]
-        wanted = "name the output of `cibadmin -Q` or `pcs config`, corosync.conf or DRBD's files"
-        raise InputError([*rest.damaged, *told, f"{rest.name}: {FOREIGN}; {wanted}"][0])
+        raise InputError(_why_unusable(rest))
     return together
+
+
+def _why_unusable(files: Files) -> str:
+    if files.damaged:
+        return files.damaged[0]
+    for why, names in files.skipped.items():
+        if why != FOREIGN:
+            return f"{names[0]}: {why}"
+    wanted = "name the output of `cibadmin -Q` or `pcs config`, corosync.conf or DRBD's files"
+    return f"{files.name}: {FOREIGN}; {wanted}"
 
 
 def _stdin() -> Files:

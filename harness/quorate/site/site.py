@@ -31,7 +31,8 @@ class Site:
         self.options, self.resources = self.cib.options, [*self.cib.resources.values()]
         self.constraints = Constraints(self.cib)
         self.corosyncs = self.read.corosyncs
-        self.corosync = [*self.corosyncs, Corosync(sections.Entry("", Place(files.name)))][0]
+        empty = sections.Directive("", Place(files.name))
+        self.corosync = self.corosyncs[0] if self.corosyncs else Corosync(empty)
         self.drbd_copies = [*drbd.resources(self.read.drbd_files)]
         self._drbd = {one.name: one for one in reversed(self.drbd_copies)}
         self.drbds = [*reversed(self._drbd.values())]

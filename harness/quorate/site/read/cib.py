@@ -94,7 +94,7 @@ class Cib:
         named = (one for one in self.find("/*[@id]") if one.tag not in REFERENCES)
         self.by_id = {one.get("id", ""): one for one in named}
         sets = self.find("crm_config/cluster_property_set")
-        self.options = Values(self.at([*sets, root][0]), self.pairs(sets))
+        self.options = Values(self.at(sets[0] if sets else root), self.pairs(sets))
         self.defaults = {
             kind: self.pairs(self.find(f"{kind}/meta_attributes"))
             for kind in ("rsc_defaults", "op_defaults")

@@ -15,7 +15,7 @@ from quorate.site.read.corosync import Corosync, name_of
 from quorate.site.read.draft import Draft, Step
 from quorate.site.read.drbd_files import with_loose_lines
 from quorate.site.read.files import Files
-from quorate.site.read.joined import Part, finished, join
+from quorate.site.read.joined import Fragment, finished, join
 from quorate.site.read.kinds import FAILURE
 from quorate.site.read.membership import Membership
 from quorate.site.read.pcs import text as pcs_text
@@ -67,15 +67,15 @@ class Configuration:
                 with self._reading(source):
                     yield read(source)
 
-    def _sections(self, source: Source) -> sections.Entry:
+    def _sections(self, source: Source) -> sections.Directive:
         return sections.parse(source, self.unread)
 
-    def _parts(self) -> list[Part]:
+    def _parts(self) -> list[Fragment]:
         """All steps are collected before the first is followed, so that crmsh starts only once."""
         parts = []
         for source, steps in [*self._each(lambda one: (one, self._steps(one)), *PACEMAKER)]:
             with self._reading(source):
-                parts += [Part.of(source, steps)] if steps else []
+                parts += [Fragment.of(source, steps)] if steps else []
         return parts
 
     def _steps(self, source: Source) -> list[Step]:
@@ -99,7 +99,7 @@ class Configuration:
             return []
         return [Step(xml.place_of(source.name, one), "XML", partial(_insert, one)) for one in tops]
 
-    def _join(self, parts: list[Part]) -> None:
+    def _join(self, parts: list[Fragment]) -> None:
         """Parts beside a CIB change it. The other nodes' copies of it are then not compared."""
         base = self.cibs[0] if self.cibs else None
         before = etree.tostring(base.root) if base else b""

@@ -3,13 +3,13 @@
 import re
 from collections.abc import Collection
 
-from quorate.site.read.sections import Entry
+from quorate.site.read.sections import Directive
 
 
 class Corosync:
     """The membership of a site."""
 
-    def __init__(self, file: Entry) -> None:
+    def __init__(self, file: Directive) -> None:
         self.file = file
         self.totem, self.quorum = file["totem"], file["quorum"]
         self.nodes = file["nodelist"].all("node")
@@ -52,11 +52,11 @@ class Corosync:
         return 2 * left > self.votes or (self.two_node and self.votes <= 2)
 
 
-def addresses(node: Entry) -> list[Entry]:
+def addresses(node: Directive) -> list[Directive]:
     """Return a node's address on each ring."""
     return [entry for entry in node.entries if re.fullmatch(r"ring\d_addr", entry.name)]
 
 
-def name_of(node: Entry) -> str:
+def name_of(node: Directive) -> str:
     """Return a node's name, or else its first address."""
     return node["name"].value or node["ring0_addr"].value

@@ -118,7 +118,7 @@ def _numbered(top: Element, statement: Statement) -> Element:
         taken = lines[element.getprevious()] if element.tag == "op" else first
         own = [n for n, line in statement.lines.items() if n >= first and word in f" {line} "]
         lines[element] = next(
-            (n for n in own if n > taken or element.tag != "op"), [*own, first][0]
+            (n for n in own if n > taken or element.tag != "op"), own[0] if own else first
         )
         element.sourceline = min(lines[element], LAST_LINE)  # type: ignore[assignment]
     return top

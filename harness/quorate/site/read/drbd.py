@@ -7,7 +7,7 @@ from itertools import combinations
 from pathlib import PurePath
 
 from quorate.site.read.cib import score
-from quorate.site.read.sections import Entry
+from quorate.site.read.sections import Directive
 
 CONNECTIONS = ("connection", "connection-mesh")
 
@@ -15,17 +15,19 @@ CONNECTIONS = ("connection", "connection-mesh")
 class Options:
     """The options in effect for a resource, for one of its hosts, or for a connection."""
 
-    def __init__(self, section: Entry, common: Entry, hosts: list[str], *own: Entry) -> None:
+    def __init__(
+        self, section: Directive, common: Directive, hosts: list[str], *own: Directive
+    ) -> None:
         self.section, self.common, self.hosts = section, common, hosts
         self.name, self.place = section.value, section.place
         ons = [on for on in section.all("on") if {*on.value.split()} & {*hosts}]
         general = [one for one in section.entries if one.name not in ("on", *CONNECTIONS)]
-        layers = Entry("", self.place, entries=[common, *general, *ons, *own])
+        layers = Directive("", self.place, entries=[common, *general, *ons, *own])
         self._options = {entry.name: entry for _, entry in layers.walk() if not entry.is_section}
 
-    def __getitem__(self, name: str) -> Entry:
+    def __getitem__(self, name: str) -> Directive:
         """Return an option of any section: versions differ in where they want it."""
-        return self._options.get(name) or Entry("", self.place)
+        return self._options.get(name) or Directive("", self.place)
 
     def tells(self, name: str) -> bool:
         """Return whether an option is known. Without hosts, only a part of a resource was given."""
@@ -59,7 +61,7 @@ class Options:
         return self.word("protocol").upper() in ("A", "B")
 
     @property
-    def handler(self) -> Entry:
+    def handler(self) -> Directive:
         """The fence-peer handler."""
         return self["fence-peer"] or self["outdate-peer"]
 
@@ -75,11 +77,11 @@ class Options:
 class Drbd(Options):
     """A resource of DRBD, with what it inherits."""
 
-    def __init__(self, section: Entry, common: Entry) -> None:
+    def __init__(self, section: Directive, common: Directive) -> None:
         hosts = [name for on in section.all("on") for name in on.value.split()]
         super().__init__(section, common, hosts)
 
-    def all(self, *names: str) -> list[Entry]:
+    def all(self, *names: str) -> list[Directive]:
         """Return the options of these names, of all hosts, volumes and connections."""
         found = (entry for part in (self.common, self.section) for _, entry in part.walk())
         return [entry for entry in found if entry.name in names and not entry.is_section]
@@ -118,14 +120,14 @@ class Drbd(Options):
         return devices_in(self.section)
 
 
-def devices_in(section: Entry) -> set[str]:
+def devices_in(section: Directive) -> set[str]:
     """Return the paths of the block devices that a section names."""
     values = " ".join(entry.value for _, entry in section.walk() if entry.name == "device")
     minors = (f"/dev/drbd{minor}" for minor in re.findall(r"minor (\d+)", values))
     return {*re.findall(r"/dev/drbd\S*", values), *minors}
 
 
-def resources(files: Sequence[Entry]) -> Iterator[Drbd]:
+def resources(files: Sequence[Directive]) -> Iterator[Drbd]:
     """Yield all resources. With files of several nodes, each takes the nearest `common`."""
     commons = [common for file in files for common in file.all("common")]
     for file in files:

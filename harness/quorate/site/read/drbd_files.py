@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from quorate.site import tools
-from quorate.site.read.sections import Entry
+from quorate.site.read.sections import Directive
 from quorate.site.read.source import Remark
 
 LOOSE = "(loose lines)"
@@ -37,7 +37,7 @@ MEANING = {
 """drbdadm's words and ours. Its own quote the file, and so may quote a secret."""
 
 
-def with_loose_lines(files: list[Entry]) -> list[Entry]:
+def with_loose_lines(files: list[Directive]) -> list[Directive]:
     """Put the lines of a file without sections into `common`, or else into a resource."""
     loose = [
         file for file in files if file.entries and not file.all(*TOP) and not _hosts_below(file)
@@ -48,21 +48,21 @@ def with_loose_lines(files: list[Entry]) -> list[Entry]:
     files = [file for file in files if all(file is not one for one in loose)]
     place = entries[0].place
     if not any(file.all("resource") for file in files):
-        own = Entry("resource", place, LOOSE, entries, is_section=True)
-        return [*files, Entry("drbd", place, entries=[own])]
+        own = Directive("resource", place, LOOSE, entries, is_section=True)
+        return [*files, Directive("drbd", place, entries=[own])]
     if not any(file.all("common") for file in files):
-        files[0].entries.append(Entry("common", place, is_section=True, written="common"))
+        files[0].entries.append(Directive("common", place, is_section=True, written="common"))
     for common in (one for file in files for one in file.all("common")):
-        common.entries.append(Entry(LOOSE, place, entries=entries, is_section=True))
+        common.entries.append(Directive(LOOSE, place, entries=entries, is_section=True))
     return files
 
 
-def _hosts_below(file: Entry) -> bool:
+def _hosts_below(file: Directive) -> bool:
     """Return whether it has a resource whose keyword is misspelt."""
     return any(entry.all(*HOSTS) for entry in file.entries)
 
 
-def strays(file: Entry) -> Iterator[Remark]:
+def strays(file: Directive) -> Iterator[Remark]:
     """Yield what no version takes, whatever the other files say."""
     for entry in file.entries:
         if not (entry.name in TOP or entry.name.startswith(TOP[-1])):
@@ -72,7 +72,7 @@ def strays(file: Entry) -> Iterator[Remark]:
             yield Remark(entry.place, "a `;` is missing")
 
 
-def refusal(common: Entry, resources: Sequence[Entry], host: str) -> Remark | None:
+def refusal(common: Directive, resources: Sequence[Directive], host: str) -> Remark | None:
     """Return why no version of drbdadm takes the sections on a host.
 
     Of an excerpt, only the syntax is judged.
@@ -92,14 +92,14 @@ def refusal(common: Entry, resources: Sequence[Entry], host: str) -> Remark | No
     return max(reasons, key=lambda one: one[:2])[2]  # of the version that got furthest
 
 
-def _reason(entry: Entry, said: str) -> tuple[bool, Remark]:
+def _reason(entry: Directive, said: str) -> tuple[bool, Remark]:
     """Return whether the syntax was accepted, and the complaint."""
     matches = ((re.search(theirs, said), ours) for theirs, ours in (SYNTAX | MEANING).items())
     text = next(found.expand(ours) for found, ours in matches if found)
     return text not in SYNTAX.values(), Remark(entry.place, text)
 
 
-def _is_complete(resource: Entry, names: set[str]) -> bool:
+def _is_complete(resource: Directive, names: set[str]) -> bool:
     entries = [entry for _, entry in resource.walk()]
     needs = (one for one in entries if one.name in ("stacked-on-top-of", "resync-after", "after"))
     has_others = all(one.value.partition("/")[0] in names for one in needs)
@@ -107,7 +107,7 @@ def _is_complete(resource: Entry, names: set[str]) -> bool:
     return bool(resource.all(*HOSTS)) and has_others and not opens_file
 
 
-def _lines(entry: Entry) -> Iterator[tuple[Entry, str]]:
+def _lines(entry: Directive) -> Iterator[tuple[Directive, str]]:
     """Yield a section as drbdadm reads it, but nothing that makes it open another file."""
     bare = re.sub(r'"[^"]*"', '""', entry.written)
     if not entry.written or OPENS_FILE.search(bare) or NEWER.fullmatch(entry.name):

@@ -13,7 +13,7 @@ from quorate.site.read.xml import FROM_FILE
 EVERYTHING = {"resources", "devices", "constraints", "properties"}
 
 
-class Part(NamedTuple):
+class Fragment(NamedTuple):
     """A file that is no whole CIB, and what it gives on its own."""
 
     source: Source
@@ -21,7 +21,7 @@ class Part(NamedTuple):
     alone: Draft
 
     @classmethod
-    def of(cls, source: Source, steps: Sequence[Step]) -> "Part":
+    def of(cls, source: Source, steps: Sequence[Step]) -> "Fragment":
         """Follow the steps of a file."""
         part = cls(source, steps, Draft(source.name))
         part.apply(part.alone)
@@ -44,9 +44,9 @@ class Part(NamedTuple):
         return own or {f"{self.source.kind} {PurePath(self.source.name).name}"}
 
 
-def join(parts: Sequence[Part], base: Cib | None) -> list[Draft]:
+def join(parts: Sequence[Fragment], base: Cib | None) -> list[Draft]:
     """Return a draft for each copy. With a CIB, the first is that CIB and what changes it."""
-    groups: list[tuple[set[str], set[str], list[Part]]] = []
+    groups: list[tuple[set[str], set[str], list[Fragment]]] = []
     if base:
         groups.append(({*base.resources, "the properties"}, {*base.nodes}, []))
     for part in sorted(parts, key=_rank):
@@ -62,7 +62,7 @@ def join(parts: Sequence[Part], base: Cib | None) -> list[Draft]:
     return [_joined(group[2], None if n else base) for n, group in enumerate(groups)]
 
 
-def _rank(part: Part) -> tuple[bool, ...]:
+def _rank(part: Fragment) -> tuple[bool, ...]:
     """What a cluster has printed comes first, and a file that only changes things last."""
     is_printed = part.source.kind in ("pcs", "cib") or "cib-bootstrap-options" in part.alone.by_id
     only_changes = not (is_printed or _primitives(part.alone) or "nodes" in part.alone.shown)
@@ -72,7 +72,7 @@ def _rank(part: Part) -> tuple[bool, ...]:
     return not _is_whole(part.alone), not is_printed, only_changes
 
 
-def _joined(parts: list[Part], base: Cib | None) -> Draft:
+def _joined(parts: list[Fragment], base: Cib | None) -> Draft:
     if len(parts) == 1 and not base:
         return parts[0].alone
     draft = Draft(base.file, base.root) if base else Draft(parts[0].source.name)

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from quorate.site.read.sections import Entry
+from quorate.site.read.sections import Directive
 from quorate.site.read.source import Place, Source
 
 
@@ -11,7 +11,7 @@ class Membership:
 
     def __init__(self) -> None:
         self.nodes: dict[str, tuple[Place, dict[str, str]]] = {}
-        self.changes: list[tuple[str, Entry]] = []
+        self.changes: list[tuple[str, Directive]] = []
         """Each with the path of its section. An entry without a value removes."""
         self.is_change = True
         """Whether it changes a corosync.conf, rather than describing one."""
@@ -19,48 +19,48 @@ class Membership:
 
     def set(self, place: Place, path: str, pairs: Mapping[str, str]) -> None:
         """Set keys of a section, such as `quorum device net`."""
-        self.changes += [(path, Entry(name, place, value)) for name, value in pairs.items()]
+        self.changes += [(path, Directive(name, place, value)) for name, value in pairs.items()]
 
-    def as_file(self) -> Entry:
+    def as_file(self) -> Directive:
         """Return a corosync.conf with nothing but this."""
         place = self.changes[0][1].place
-        file = Entry("corosync", place)
-        _put(_section(file, "quorum", place), Entry("provider", place, "corosync_votequorum"))
+        file = Directive("corosync", place)
+        _put(_section(file, "quorum", place), Directive("provider", place, "corosync_votequorum"))
         self.apply(file)
         return file
 
-    def apply(self, file: Entry) -> None:
+    def apply(self, file: Directive) -> None:
         """Change a corosync.conf."""
         for name, (place, keys) in self.nodes.items():
             nodes = _section(file, "nodelist", place).entries
             if all(node["name"].value != name for node in nodes):
                 number = 1 + max((node["nodeid"].number(0) for node in nodes), default=0)
                 own = {"name": name, "nodeid": str(number), **keys}
-                entries = [Entry(key, place, value) for key, value in own.items()]
-                nodes.append(Entry("node", place, entries=entries, is_section=True))
+                entries = [Directive(key, place, value) for key, value in own.items()]
+                nodes.append(Directive("node", place, entries=entries, is_section=True))
         for path, entry in self.changes:
             _put(_section(file, path, entry.place), entry)
         if self.nodes or any(path.startswith("quorum") for path, _ in self.changes):
             self._break_ties(file["quorum"], len(file["nodelist"].all("node")))
 
-    def _break_ties(self, quorum: Entry, nodes: int) -> None:
+    def _break_ties(self, quorum: Directive, nodes: int) -> None:
         """pcs sets these two keys itself."""
         is_even = nodes > 0 and nodes % 2 == 0 and not quorum["device"]
         if is_even and self.sbd and "SBD_DEVICE=" not in self.sbd.text:
-            _put(quorum, Entry("auto_tie_breaker", quorum.place, "1"))
+            _put(quorum, Directive("auto_tie_breaker", quorum.place, "1"))
         two_node = is_even and nodes == 2 and not quorum["auto_tie_breaker"].number(0)
-        _put(quorum, Entry("two_node", quorum.place, "1" if two_node else ""))
+        _put(quorum, Directive("two_node", quorum.place, "1" if two_node else ""))
 
 
-def _section(section: Entry, path: str, place: Place) -> Entry:
+def _section(section: Directive, path: str, place: Place) -> Directive:
     for name in path.split():
         if not section[name]:
-            section.entries.append(Entry(name, place, is_section=True))
+            section.entries.append(Directive(name, place, is_section=True))
         section = section[name]
     return section
 
 
-def _put(section: Entry, entry: Entry) -> None:
+def _put(section: Directive, entry: Directive) -> None:
     section.entries = [one for one in section.entries if one.name != entry.name]
     if entry.value:
         section.entries.append(entry)

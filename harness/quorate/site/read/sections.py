@@ -17,13 +17,13 @@ Token = tuple[int, str]
 
 
 @dataclass
-class Entry:
+class Directive:
     """A key with its value, or a section with its entries. One that is not there is false."""
 
     name: str
     place: Place
     value: str = ""
-    entries: list["Entry"] = field(default_factory=list)
+    entries: list["Directive"] = field(default_factory=list)
     is_section: bool = False
     written: str = ""
     """Its name and its value, with their quotes. For Corosync, with a comment in the line."""
@@ -36,15 +36,15 @@ class Entry:
     def __str__(self) -> str:
         return f"{self.name} {self.value}".strip()
 
-    def __getitem__(self, name: str) -> "Entry":
+    def __getitem__(self, name: str) -> "Directive":
         """Return the last entry of a name, or a false one at the place of this section."""
-        return (self.all(name) or [Entry("", self.place)])[-1]
+        return (self.all(name) or [Directive("", self.place)])[-1]
 
-    def all(self, *names: str) -> list["Entry"]:
+    def all(self, *names: str) -> list["Directive"]:
         """Return the entries of these names."""
         return [entry for entry in self.entries if entry.name.rstrip(":") in names]
 
-    def walk(self, within: str = "") -> Iterator[tuple[str, "Entry"]]:
+    def walk(self, within: str = "") -> Iterator[tuple[str, "Directive"]]:
         """Yield all entries at any depth, each with the sections around it."""
         for entry in self.entries:
             yield within, entry
@@ -55,13 +55,13 @@ class Entry:
         return int(self.value) if re.fullmatch(r"[0-9]{1,18}", self.value) else default
 
 
-def parse(source: Source, unread: list[Remark]) -> Entry:
+def parse(source: Source, unread: list[Remark]) -> Directive:
     """Return a file as one section. Add to `unread` what makes no sense.
 
     Raises:
         Unreadable: its sections are nested too deeply.
     """
-    opened, words, first = [Entry(source.kind, Place(source.name))], list[str](), 1
+    opened, words, first = [Directive(source.kind, Place(source.name))], list[str](), 1
     tokens = _of_corosync(source, unread) if source.kind == "corosync" else _of_drbd(source)
     for line, token in tokens:
         if token not in ("{", "}", ";"):
@@ -69,7 +69,7 @@ def parse(source: Source, unread: list[Remark]) -> Entry:
             words.append(token)
             continue
         value = " ".join(word.strip('"') for word in words[1:] if word[0] != "#")
-        entry = Entry("".join(words[:1]), Place(source.name, first), value)
+        entry = Directive("".join(words[:1]), Place(source.name, first), value)
         entry.written, entry.is_ended = " ".join(words), token != "}"
         opened[-1].entries += [entry] if words else []
         words.clear()

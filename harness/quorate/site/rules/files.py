@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from quorate.site import tools
 from quorate.site.read.cib import Cib
-from quorate.site.read.sections import Entry
+from quorate.site.read.sections import Directive
 from quorate.site.read.shell_words import UNKNOWN
 from quorate.site.read.source import PACEMAKER, Place
 from quorate.site.rules.rule import Hits, rule
@@ -91,7 +91,7 @@ def crm_verify_error(site: Site) -> Hits:
     for error in tools.verify(prepared(site, with_state=False)) if site.cib.whole else ():
         named = [site.cib.by_id[w] for w in re.findall(r"[\w.-]+", error) if w in site.cib.by_id]
         if not SAID_BY_OTHERS.search(error):
-            yield site.cib.at([*named, site.cib.root][0]), error
+            yield site.cib.at(named[0] if named else site.cib.root), error
 
 
 @rule("error")
@@ -132,7 +132,7 @@ def _difference(what: str, file: str, other: str, facts: Facts, theirs: Facts) -
         yield Place(file), f"{what}: lacks `{fewer[0]}`, unlike {other}"
 
 
-def _of(section: Entry) -> Facts:
+def _of(section: Directive) -> Facts:
     keys = ((within, one) for within, one in section.walk() if not one.is_section)
     return {
         Fact(within, one.name, one.value): one.place

@@ -142,7 +142,5 @@ def resource_stopped(site: Site) -> Hits:
     """
     for one in site.resources:
         if one.is_stopped and not one.is_fence_device:
-            yield (
-                one.meta["target-role"].place,
-                [one.element, *one.parents][-1].get("id", "") if one.is_clone else one.id,
-            )
+            name = one.parents[-1].get("id", "") if one.is_clone else one.id
+            yield one.meta["target-role"].place, name

@@ -6,7 +6,7 @@ from pathlib import PurePath
 from quorate.site.read import drbd_files
 from quorate.site.read.corosync import Corosync
 from quorate.site.read.drbd import Drbd
-from quorate.site.read.sections import Entry
+from quorate.site.read.sections import Directive
 from quorate.site.read.source import Place, Source
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
@@ -87,7 +87,7 @@ def corosync_syntax_error(site: Site) -> Hits:
         yield from _crowded_lines(source)
 
 
-def _wanted(path: str, entry: Entry) -> str:
+def _wanted(path: str, entry: Directive) -> str:
     """Return what a value must be, if it is not. Corosync takes quotes and `#` as part of it."""
     value = entry.written.partition(" ")[2] or entry.value
     alone = ", with no comment after it" if "#" in value else ""

@@ -44,7 +44,8 @@ def lines(text: str) -> Iterator[Line]:
         else:
             joined.append((number, line.rstrip()))
     for number, line in joined:
-        own, name = ID.sub("", line).strip(), ["", *ID.findall(line)][-1]
+        own, ids = ID.sub("", line).strip(), ID.findall(line)
+        name = ids[-1] if ids else ""
         found = LABEL.match(own)
         label, rest = (found[1], own[found.end() :]) if found else ("", own)
         yield Line(number, len(line) - len(line.lstrip()), own, name, label, rest)

@@ -32,9 +32,11 @@ def create(draft: Draft, given: Arguments) -> None:
     operations.add_advised(draft, resource, only_monitor="no-default-ops" in given.flags)
     if "group" in given.flags:
         edits.join_group(draft, valid_id(given.flags["group"]), [name], given.flags)
-    stopped = [name, *(_put_into(draft, name, kind, after) for kind, after in parents)][-1]
+    outermost = name
+    for kind, after in parents:
+        outermost = _put_into(draft, name, kind, after)
     if "disabled" in given.flags:
-        edits.switch(draft, "disable", [stopped])
+        edits.switch(draft, "disable", [outermost])
 
 
 def _take_back(after: list[str], *, is_flag: bool) -> list[str]:

@@ -11,7 +11,7 @@ from functools import partial
 from quorate.site.read.draft import Draft
 from quorate.site.read.pcs import text_cluster as cluster
 from quorate.site.read.pcs.lines import Line, Section, lines
-from quorate.site.read.pcs.text_constraints import Constraints
+from quorate.site.read.pcs.text_constraints import ConstraintsSection
 from quorate.site.read.pcs.text_resources import Resources
 from quorate.site.read.source import Place, Remark, Source
 
@@ -23,18 +23,18 @@ HEADINGS: dict[str, Callable[[Draft], Section]] = {
     "Stonith Devices": Resources,
     "Fencing Levels": cluster.Levels,
     **{
-        f"{kind}{sets} Constraints": partial(Constraints, kind.lower().removesuffix("ing"))
+        f"{kind}{sets} Constraints": partial(ConstraintsSection, kind.lower().removesuffix("ing"))
         for kind in ("Location", "Order", "Ordering", "Colocation", "Ticket")
         for sets in ("", " Set")
     },
     "Alerts": cluster.Alerts,
-    "Resources Defaults": partial(cluster.Options, "rsc_defaults"),
-    "Operations Defaults": partial(cluster.Options, "op_defaults"),
-    "Cluster Properties": partial(cluster.Options, "crm_config"),
+    "Resources Defaults": partial(cluster.OptionsSection, "rsc_defaults"),
+    "Operations Defaults": partial(cluster.OptionsSection, "op_defaults"),
+    "Cluster Properties": partial(cluster.OptionsSection, "crm_config"),
     "Node Attributes": partial(cluster.NodeValues, "instance_attributes"),
     "Node Utilization": partial(cluster.NodeValues, "utilization"),
     "Tags": cluster.Tags,
-    "Quorum": cluster.Corosync,
+    "Quorum": cluster.CorosyncSection,
 }
 IMPLIED = {
     "Resources": r"Resource: \S+ +\(class=|(Group|Clone|Master|Bundle): ",

@@ -58,7 +58,7 @@ class NodeValues(Section):
         self.draft.update(self.draft.node(valid_id(name)), self._tag, settings(rest))
 
 
-class Options(Section):
+class OptionsSection(Section):
     """Properties of the cluster, or defaults."""
 
     def __init__(self, section: str, draft: Draft) -> None:
@@ -102,7 +102,7 @@ class Tags(Section):
             self._tag = line
 
 
-class Corosync(Section):
+class CorosyncSection(Section):
     """The output of `pcs quorum config` and of `pcs cluster config`."""
 
     _label = "Options"

@@ -17,7 +17,7 @@ TICKET = re.compile(r" depends on ticket '(\S+)'")
 BETWEEN = ("Resource Sets:", "Rules:", "Enabled on:", "Disabled on:")
 
 
-class Constraints(Section):
+class ConstraintsSection(Section):
     """The constraints of one kind: location, order, colocation or ticket."""
 
     def __init__(self, kind: str, draft: Draft) -> None:
