@@ -52,7 +52,8 @@ def run_tests(words: Annotated[list[str] | None, _TESTS] = None) -> None:
     Options after the tests are those of pytest, and so is the exit status.
     `quorate test failover --help` lists them.
     """
-    command = [sys.executable, "-m", "pytest", *pytest_arguments(words or [])]
+    plugin = ("-p", "quorate.pytest_plugin.plugin")  # so each test may start the lab
+    command = [sys.executable, "-m", "pytest", *plugin, *pytest_arguments(words or [])]
     os.execv(command[0], command)
 
 

@@ -6,7 +6,6 @@ unless another plugin has that. Some can be set by an environment variable as we
 
 from __future__ import annotations
 
-import argparse
 import os
 
 import pytest
@@ -151,29 +150,3 @@ def add_options(parser: pytest.Parser) -> None:
     group = parser.getgroup("quorate", title)
     for name, how in OPTIONS.items():
         group.addoption(f"--quorate-{name}", dest=destination(name), default=None, **how)
-
-
-def add_short_names(parser: pytest.Parser) -> None:
-    """Add the short names that are free."""
-    group = parser.getgroup("quorate")
-    for name, how in OPTIONS.items():
-        hidden = how | {"help": argparse.SUPPRESS}
-        try:
-            group.addoption(f"--{name}", dest=destination(name), default=None, **hidden)
-        except (ValueError, argparse.ArgumentError):
-            continue  # another plugin has it
-
-
-def fill_short_names(config: pytest.Config) -> None:
-    """Let `getoption("--plan")` and `option.plan` give the option, its variable, or its default."""
-    destinations = config._parser._opt2dest
-    for name, how in OPTIONS.items():
-        short = name.replace("-", "_")
-        if destinations.get(f"--{name}") != destination(name) or short in destinations.values():
-            continue
-        value = config.getoption(destination(name))
-        if value is None and name != "profile":  # its variable is no list
-            empty = {"append": [], "store_true": False}.get(how.get("action", ""))
-            value = os.environ.get(VARIABLES.get(name, "")) or DEFAULTS.get(name, empty)
-        setattr(config.option, short, value)
-        destinations[f"--{name}"] = short

@@ -13,18 +13,15 @@ import pytest
 from quorate.errors import Exit
 from quorate.former import hook as old_names
 from quorate.paths import CHECKOUT
-from quorate.pytest_plugin.options import (
-    MARKS,
-    add_options,
-    add_short_names,
-    any_given,
-    fill_short_names,
-)
-from quorate.pytest_plugin.use import RECORDED, our_fixtures
+from quorate.pytest_plugin.options import MARKS, add_options, any_given
+from quorate.pytest_plugin.short_names import add_short_names, fill_short_names
+from quorate.pytest_plugin.use import RECORDED, STARTS_LAB, has_asked, our_fixtures, refuse_lab
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
+
+    from _pytest.fixtures import SubRequest
 
 pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
@@ -45,10 +42,12 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_load_initial_conftests(parser: pytest.Parser) -> Generator[None, None, None]:
+def pytest_load_initial_conftests(
+    parser: pytest.Parser, args: list[str]
+) -> Generator[None, None, None]:
     """Add the short names that are free when all other plugins have added theirs."""
     yield
-    add_short_names(parser)
+    add_short_names(parser, args)
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -88,9 +87,19 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     A worker does it before it tells its controller that it has collected the tests.
     """
     config = session.config
-    if not any(config.getoption(name) for name in LISTS) and any(map(our_fixtures, session.items)):
+    ours = {name for item in session.items for name in our_fixtures(item)}
+    if ours & STARTS_LAB and USED not in config.stash and not has_asked(session):
+        return
+    if ours and not any(config.getoption(name) for name in LISTS):
         shared = getattr(config, "workerinput", {}).get("quorate_run")
         load_rest(config, Path(shared) if shared else None, session.items)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_fixture_setup(fixturedef: pytest.FixtureDef[object], request: SubRequest) -> None:
+    """Start no lab for another project, whose own fixture `cluster` is missing."""
+    if USED not in request.config.stash:
+        refuse_lab(fixturedef, request)
 
 
 def load_rest(

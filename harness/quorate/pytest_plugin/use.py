@@ -1,7 +1,18 @@
 """Whether a run of pytest, or one of its tests, uses Quorate."""
 
-import pytest
+import re
+import sys
+from pathlib import Path
 
+import pytest
+from _pytest.fixtures import SubRequest
+
+from quorate.paths import SUITES
+
+PLUGIN = ".pytest_plugin.plugin"
+STARTS_LAB = {"lab", "living_cluster"}
+UNMISTAKABLE = {"living_cluster", "lab_cluster", "own_cluster", "node_host", "bystander"}
+"""Fixtures with names that no other project is likely to use."""
 RECORDED = {"living_cluster", "timeline"}
 """Fixtures of a test that leaves something in the folder of its run."""
 
@@ -11,3 +22,47 @@ def our_fixtures(item: pytest.Item) -> set[str]:
     info = getattr(item, "_fixtureinfo", None)
     found = info.name2fixturedefs.items() if info else ()
     return {name for name, known in found if known[-1].func.__module__.startswith("quorate.")}
+
+
+def has_asked(session: pytest.Session) -> bool:
+    """Return whether the project means Quorate, and has not just lost a fixture of its own."""
+    config = session.config
+    if any(PLUGIN in name for name in config.option.plugins):
+        return True
+    named = {name for item in session.items for name in _named(item)}
+    if len(named) > 1 or named & UNMISTAKABLE or (config.invocation_params.dir / ".lab").is_dir():
+        return True
+    plugins = (name for name, _ in config.pluginmanager.list_name_plugin())
+    conftests = {Path(name) for name in plugins if name.endswith("conftest.py")}
+    return any(map(_means_quorate, conftests | {item.path for item in session.items}))
+
+
+def _named(item: pytest.Item) -> set[str]:
+    """Return the fixtures of Quorate that a test, or a fixture of its project, asks for."""
+    info, ours = getattr(item, "_fixtureinfo", None), our_fixtures(item)
+    if info is None:
+        return set()
+    own = (known[-1] for name, known in info.name2fixturedefs.items() if name not in ours)
+    return ours & {*info.initialnames, *(name for one in own for name in one.argnames)}
+
+
+def _means_quorate(file: Path) -> bool:
+    if file.is_relative_to(SUITES):
+        return True
+    # `harness` is ours if it stands for this package, as in suites of version 0.1.0.
+    is_ours = getattr(sys.modules.get("harness"), "__wrapped__", None) is sys.modules["quorate"]
+    package = "(quorate|harness)" if is_ours else "quorate"
+    text = file.read_text("utf-8", errors="replace") if file.is_file() else ""
+    return bool(re.search(rf"\b(from|import) {package}\b|{package}{PLUGIN}", text))
+
+
+def refuse_lab(fixture: pytest.FixtureDef[object], request: SubRequest) -> None:
+    """Fail a fixture that would start a lab in a project that has not asked for Quorate."""
+    is_lab = fixture.argname in STARTS_LAB and fixture.func.__module__.startswith("quorate.")
+    if is_lab and not has_asked(request.session):
+        *_, first = request._iter_chain()
+        name = min(_named(request._pyfuncitem), default=first.fixturename)
+        way_out = "if you mean that of Quorate, write `import quorate` in conftest.py"
+        error = pytest.fail.Exception(f"fixture {name!r} not found; {way_out}", pytrace=False)
+        fixture.cached_result = (None, fixture.cache_key(request), (error, None))
+        raise error
