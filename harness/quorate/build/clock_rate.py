@@ -9,6 +9,7 @@ from quorate.host import speed
 from quorate.lab import choices
 from quorate.lab.lab import Lab
 from quorate.plan.plan import Acceleration
+from quorate.plan.twin import CLOCK_RATE
 from quorate.progress import reporter
 
 LEAST_SLOWNESS = 1.5
@@ -23,6 +24,8 @@ class ClockRate:
         self.planned = lab.plan.clock_rate
         self._stated = "clock_rate" in lab.plan.model_fields_set
         self._lab = lab
+        if lab.plan.twin and not self._stated and lab.accel is Acceleration.TCG:
+            self.planned, self._stated = CLOCK_RATE, True
 
     def fitting(self) -> float:
         """Return the rate that a cluster should have now. The first call measures this machine.

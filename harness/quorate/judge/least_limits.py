@@ -13,12 +13,13 @@ def too_low(objectives: Objectives, timers: Timers) -> list[str]:
     """Return each limit that is not above its timers, with both times."""
     return [
         f"{key} is {limit_s:g} s, but the plan's timers alone can take {least_s:.1f} s"
-        for key, limit_s, least_s in _floors(objectives, timers)
+        for key, limit_s, least_s in floors(objectives, timers)
         if limit_s is not None and limit_s <= least_s
     ]
 
 
-def _floors(of: Objectives, timers: Timers) -> Iterator[Floor]:
+def floors(of: Objectives, timers: Timers) -> Iterator[Floor]:
+    """Yield each limit that depends on timers."""
     failover_s = max(timers.membership_s, timers.held_writes_s)
     node_losses = of.power_cut, of.isolation, of.full_disk, of.flapping_node, of.starved_node
     for lost in (*node_losses, of.lost_daemon):

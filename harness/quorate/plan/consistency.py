@@ -48,6 +48,8 @@ def _check_roles(plan: Plan) -> Iterator[str]:
 
 
 def _check_timings(plan: Plan) -> Iterator[str]:
+    if plan.twin:  # its timers are the user's, right or wrong
+        return
     longest_s = plan.ping.attempts * plan.ping.timeout_s
     ops = plan.operations
     for accel in Acceleration:
@@ -146,7 +148,7 @@ def _check_guests(plan: Plan) -> Iterator[str]:
 def _check_volumes(plan: Plan) -> Iterator[str]:
     for name, volume in plan.volumes.items():
         guests = [guest for guest in plan.guests.values() if guest.volume == name]
-        if guests[1:] and not volume.mount:
+        if guests[1:] and not (volume.mount or plan.twin):
             yield f"volumes.{name}: several guests need a file system; write `mount: <path>`"
         elif volume.size_mib < (least := len(guests) * plan.guest_disk_mib):
             yield f"volumes.{name}.size_mib: its guests do not fit; write {least} or more"

@@ -20,6 +20,7 @@ from quorate.plan.parts import KINDS, inherited, without_removed, wrong_names
 from quorate.plan.plain_yaml import DEEPEST, NotPlain, parse
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import checked, content
+from quorate.plan.twin import located, plan_file, without_effect
 
 DEFAULT_PLAN = FIXTURES / "lab.yml"
 PROFILES = FIXTURES / "profiles"
@@ -57,7 +58,8 @@ def load(
         *(changes or {}).items(),
         *((f"--set {setting}", parse_setting(setting)) for setting in settings),
     ]
-    own = content(file, Plan)
+    file = plan_file(file)
+    own = located(content(file, Plan), file)
     raw = _reference_for(own, _profile_of([own, *(overlay for _, overlay in overlays)]))
     for name, overlay in [(str(file), own), *overlays]:
         if wrong := first_of(wrong_names(raw, overlay)):
@@ -66,7 +68,8 @@ def load(
     names = ", ".join(name for name, _ in overlays)
     source = f"{file} with {names}" if names else str(file)
     plan = checked(raw, Plan, source=source)
-    if findings := inconsistencies(plan):
+    idle = [one for _, part in overlays if plan.twin for one in without_effect(plan.twin, part)]
+    if findings := idle or inconsistencies(plan):
         raise InputError(f"{source}: {first_of(findings)}")
     return plan
 
@@ -96,7 +99,10 @@ def origins(file: Path, plan: Plan) -> Iterator[str]:
     Example:
         own.yml: nodes alpha, bravo, arbiter; taken from the reference plan: arbiter
     """
-    own, reference = content(file, Plan), content(DEFAULT_PLAN, Plan)
+    own, reference = content(plan_file(file), Plan), content(DEFAULT_PLAN, Plan)
+    if plan.twin:
+        yield f"the twin of {plan.twin.of}: guests {', '.join(plan.guests)}"
+        return
     for kind in KINDS:
         built, named = getattr(plan, kind), own.get(kind) or {}
         unnamed = [name for name in reference[kind] if name not in named]

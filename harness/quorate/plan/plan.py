@@ -4,7 +4,7 @@ import hashlib
 from enum import StrEnum
 from ipaddress import IPv4Address, IPv4Network
 from itertools import count
-from typing import Annotated, Literal, Self
+from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, PrivateAttr
 
@@ -34,6 +34,7 @@ from quorate.plan.settings import (
 )
 from quorate.plan.strict_yaml import StrictModel
 from quorate.plan.topology import Quorum, Ring, Stonith, Topology
+from quorate.plan.twin import Twin
 
 NETWORKS = ("mgmt", "backplane", "lan")
 RINGS = ("backplane", "lan")
@@ -105,6 +106,7 @@ class Plan(StrictModel):
     packages: dict[Annotated[Role, LAX], dict[str, str]] = Field(
         description="packages for each of data, arbitrator, with versions as '3.1.*'"
     )
+    twin: Twin = Twin()
 
     _about: Topology | None = PrivateAttr(None)
 
@@ -225,6 +227,13 @@ class Plan(StrictModel):
     def node_id(self) -> dict[str, int]:
         """Corosync's node id by the node's name, in the order of the plan."""
         return {node.name: node.id for node in self.members}
+
+    def at(self, key: str) -> Any:
+        """Return the value of a key, as `timings.kvm.patience_s`."""
+        found: Any = self
+        for name in key.split("."):
+            found = found[name] if isinstance(found, dict) else getattr(found, name)
+        return found
 
     def packages_of(self, node: Node) -> dict[str, str]:
         """Return a node's packages. A quorum device has the arbitrator's by default."""

@@ -17,6 +17,8 @@ from quorate.lab.state import State
 from quorate.paths import given_path
 from quorate.plan.load import Overlay, load
 from quorate.plan.plan import Plan
+from quorate.plan.strict_yaml import content
+from quorate.plan.twin import OBJECTIVES, plan_file
 from quorate.pytest_plugin.options import ACCELERATIONS, DEFAULTS, VARIABLES, destination
 from quorate.pytest_plugin.shards import Shard
 from quorate.pytest_plugin.workers import lab_of
@@ -96,8 +98,9 @@ def settings(config: pytest.Config) -> Settings:
 
     if is_set("freeze-on-failure") and is_set("no-checkpoint"):
         raise InputError("--freeze-on-failure saves a checkpoint: leave out --no-checkpoint")
+    plan = plan_file(path("plan"))
     return Settings(
-        plan_file=path("plan"),
+        plan_file=plan,
         profiles=listed("profile"),
         overrides=listed("set"),
         changes=listed("change"),
@@ -106,7 +109,7 @@ def settings(config: pytest.Config) -> Settings:
         accel=_acceleration(value("accel")),
         keep_lab=is_set("keep-lab"),
         inventory=path("inventory") if _given(config, "inventory") else None,
-        objectives=path("objectives"),
+        objectives=path("objectives") if _given(config, "objectives") else _objectives_of(plan),
         repeat=_count("repeat", value("repeat"), least=1),
         confirm=_count("confirm", value("confirm"), least=0),
         fail_on_new_lines=is_set("fail-on-new-lines"),
@@ -168,6 +171,13 @@ def check(config: pytest.Config) -> None:
                 raise InputError(f"--change: {why}")
     except InputError as error:
         raise pytest.UsageError(str(error)) from None
+
+
+def _objectives_of(plan: Path) -> Path:
+    """Return the limits in the folder of a twin, or else the shipped ones."""
+    own = plan.parent / OBJECTIVES
+    is_twin = own.is_file() and content(plan, Plan).get("twin")
+    return own if is_twin else Path(DEFAULTS["objectives"])
 
 
 def _given(config: pytest.Config, name: str) -> bool:

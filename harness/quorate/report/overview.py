@@ -43,6 +43,7 @@ class Run:
         self.facts = read_values(folder / FACTS)
         self.plan = read_values(folder / PLAN)
         self.has_hardware_timers = bool(self.plan.get("hardware_timers"))
+        self.twin = twin if isinstance(twin := self.plan.pop("twin", {}), dict) else {}
         self.selection = read_selection(folder) or Selection()
         self.skipped = {case.test: case.skipped for case in cases(folder) if case.skipped}
 

@@ -1,0 +1,89 @@
+"""What the plan of a twin has beside the usual keys. `quorate twin` writes it."""
+
+import hashlib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Literal
+
+from pydantic import Field
+
+from quorate.errors import InputError
+from quorate.plan.mistakes import Raw
+from quorate.plan.settings import Id
+from quorate.plan.strict_yaml import StrictModel
+
+PLAN, OBJECTIVES = "plan.yml", "objectives.yml"
+CIB, COROSYNC, DRBD = "cib.xml", "corosync.conf", "drbd.res"
+CLOCK_RATE = 0.12
+"""Of emulated nodes, as in the profile hardware-timers."""
+IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations")
+"""Sections of a plan that the files of a twin take the place of."""
+
+
+class Disk(StrictModel):
+    """A guest's disk: its volume, a logical volume on that, or an image on one of the two."""
+
+    group: Id = ""
+    logical_volume: Id = ""
+    folder: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /mnt/vms")
+    """Where the file system with its image is mounted."""
+    cache: Literal["default", "none", "writethrough", "writeback", "directsync", "unsafe"] = "none"
+    error_policy: Literal["report", "stop", "ignore", "enospace"] = "report"
+
+    def device(self, volume: str) -> str:
+        """Return the block device with the disk or its file system, given that of the volume."""
+        return f"/dev/{self.group}/{self.logical_volume}" if self.group else volume
+
+    def path(self, volume: str, guest: str) -> str:
+        """Return what QEMU opens."""
+        return f"{self.folder}/{guest}.img" if self.folder else self.device(volume)
+
+
+class Twin(StrictModel):
+    """The copy of a user's cluster. In any other plan it is false."""
+
+    of: str = Field(default="", description="the name of the cluster")
+    replaced: list[str] = Field(default=[], description="a list of sentences")
+    left_out: list[str] = Field(default=[], description="a list of sentences")
+    disks: dict[str, Disk] = Field(default={}, description="disks by guest")
+    as_read: dict[str, bool | int | str] = Field(default={}, description="values by key")
+    """The settings of the plan that came from the files. One that differs overrides them."""
+    folder: str = ""
+    digest: str = ""
+    """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""
+
+    def __bool__(self) -> bool:
+        return bool(self.of)
+
+    def text(self, name: str) -> str:
+        """Return one of its files."""
+        return Path(self.folder, name).read_text("utf-8-sig", errors="replace")
+
+
+def plan_file(path: Path) -> Path:
+    """Return the file that `--plan` means. It may name the folder."""
+    return path / PLAN if (path / PLAN).is_file() else path
+
+
+def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
+    """Return the content of a plan's file; that of a twin with its folder and digest.
+
+    Raises:
+        InputError: a file of the twin is missing.
+    """
+    twin, folder = plan.get("twin"), file.absolute().parent
+    if not isinstance(twin, dict) or "folder" in twin:
+        return plan
+    try:
+        files = b"\0".join((folder / name).read_bytes() for name in (CIB, COROSYNC, DRBD))
+    except OSError as error:
+        raise InputError(f"{error.filename}: {error.strerror}; type `quorate twin` again") from None
+    digest = hashlib.sha256(files).hexdigest()[:16]
+    return plan | {"twin": twin | {"folder": str(folder), "digest": digest}}
+
+
+def without_effect(twin: Twin, overlay: Raw) -> Iterator[str]:
+    """Yield a mistake for each setting that would not reach the files of a twin."""
+    for key in (f"{section}.{name}" for section in IN_FILES for name in overlay.get(section, ())):
+        if key not in twin.as_read:
+            yield f"{key}: this twin has no such setting; edit its files in {twin.folder}"

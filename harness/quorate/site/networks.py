@@ -1,0 +1,72 @@
+"""The networks of a site, named by their use. No file has a netmask, so each counts as a /24."""
+
+import re
+from collections.abc import Iterable
+
+from quorate.site.names import node_named
+from quorate.site.read.corosync import addresses, name_of
+from quorate.site.read.drbd import Drbd
+from quorate.site.read.sections import Directive
+from quorate.site.site import Site
+
+
+class Networks:
+    """`lan` has the clients, and `backplane` the replication unless that is on `lan`."""
+
+    def __init__(self, site: Site, served: Iterable[str] = ()) -> None:
+        """`served` are addresses that clients use."""
+        self._site = site
+        rings = _ring_networks(site)
+        ends = (endpoint(one, node)[0] for one in site.drbds for node in site.nodes)
+        copied = next(filter(None, map(_network, ends)), rings[0])
+        used = [*dict.fromkeys((copied, *rings))]
+        floating = (one.params["ip"].text for one in site.cib.of_type("IPaddr", "IPaddr2"))
+        clients = map(_network, (*served, *floating, *ping_targets(site)))
+        lan = next((one for one in clients if one in used), used[-1] if used[1:] else "")
+        free = ["backplane", *(f"link{number}" for number in range(10))]
+        names = {one: "lan" if one == lan else free.pop(0) for one in used}
+        self.rings = [names[one] for one in rings]
+        self.replication = names[copied]
+
+    def of(self, node: str) -> dict[str, str]:
+        """Return a node's address on each network, as far as the files have it."""
+        found = {self.replication: next((endpoint(one, node)[0] for one in self._site.drbds), "")}
+        own = (one.value for one in addresses(listed(self._site, node)))
+        found |= dict(reversed([*zip(self.rings, own, strict=False)]))
+        return {name: one for name, one in found.items() if re.fullmatch(r"[\w:][\w.:-]*", one)}
+
+
+def listed(site: Site, node: str) -> Directive:
+    """Return a node's section of corosync.conf, by its name or its id. It may be a false one."""
+    known, nodes = site.cib.nodes.get(node), site.corosync.nodes
+    named = [one for one in nodes if node_named(name_of(one), site.nodes) == node]
+    numbered = [one for one in nodes if known and one["nodeid"].value == known.id]
+    return [*named, *numbered, Directive("", site.corosync.file.place)][0]
+
+
+def endpoint(drbd: Drbd, node: str) -> tuple[str, int]:
+    """Return the address and the port of a node's replica; "" and 0 if the files have none."""
+    host = node_named(node, drbd.hosts)
+    texts = [one.value for one in drbd.all("host") if one.value.startswith(f"{host} ")]
+    text = " ".join([*texts, drbd.on[host]["address"].value]) if host else ""
+    found = re.search(r"([\da-fA-F.:]+)]?:(\d{1,5})(?!\S)", text)
+    return (found[1], int(found[2])) if found else ("", 0)
+
+
+def ping_targets(site: Site) -> list[str]:
+    """Return the hosts that the cluster pings."""
+    lists = (one.params["host_list"].text for one in site.cib.of_type("ping", "pingd"))
+    return [host for text in lists for host in re.findall(r"[\w:][\w.:-]*", text)]
+
+
+def _ring_networks(site: Site) -> list[str]:
+    """A ring that has host names counts as a network of its own."""
+    corosync = site.corosync
+    stated = max(map(addresses, corosync.nodes), key=len, default=[])
+    stated = stated or [one["bindnetaddr"] for one in corosync.totem.all("interface")]
+    return [_network(one.value) or f"ring {n}" for n, one in enumerate(stated[:8])] or ["ring 0"]
+
+
+def _network(address: str) -> str:
+    found = re.fullmatch(r"((?:\d+\.){3})\d+|(.*:)\w*", address)
+    return found[1] or found[2] if found else ""

@@ -1,0 +1,174 @@
+"""The topology of a site, with its own names and addresses."""
+
+import re
+from collections.abc import Mapping
+from itertools import count
+from math import ceil
+from pathlib import PurePosixPath
+from typing import Any
+
+from quorate.errors import InputError
+from quorate.plan.strict_yaml import checked
+from quorate.plan.topology import Topology
+from quorate.site import fence_device, fencing, layers, locations, replication, reported, sbd
+from quorate.site.networks import Networks, endpoint, listed, ping_targets
+from quorate.site.read.cib import Resource, score
+from quorate.site.site import Site
+from quorate.site.unchecked import named
+
+Raw = dict[str, Any]
+
+
+def topology_of(site: Site, workloads: Mapping[str, str]) -> Topology:
+    """Return what a site is. `workloads` has the address of each VM, group or primitive.
+
+    Raises:
+        InputError: a workload is unknown, or a name of the site has a character that none may have.
+    """
+    networks, corosync = Networks(site, workloads.values()), site.corosync
+    guests = {key_of(name): _guest(site, name, address) for name, address in workloads.items()}
+    has_vms = any(guest["kind"] == "vm" for guest in guests.values())
+    raw = {
+        "name": corosync.totem["cluster_name"].value or site.options["cluster-name"].text,
+        "nodes": _nodes(site, networks),
+        "qdevices": _qdevices(site),
+        "quorum": {
+            "two_node": corosync.two_node,
+            "wait_for_all": bool(corosync.quorum["wait_for_all"].number(corosync.two_node)),
+            "policy": site.options["no-quorum-policy"].text.lower() or "stop",
+        },
+        "token_ms": corosync.token_ms,
+        "rings": [{"network": one, "port": _port(site, n)} for n, one in enumerate(networks.rings)],
+        "replication": networks.replication if site.replicas else "",
+        "gateways": {"lan": hosts[0]} if (hosts := ping_targets(site)) else {},
+        "ping_rule": _has_ping_rule(site),
+        "fencing": _fencing(site),
+        "storage": "drbd" if site.replicas else "shared-disk" if has_vms else "none",
+        "volumes": {volume_of(one): _volume(site, one) for one in site.replicas},
+        "guests": guests,
+    }
+    return checked(raw, Topology, source=site.files.name)
+
+
+def key_of(name: str) -> str:
+    """Return a workload's name in a topology."""
+    return re.sub(r"[^A-Za-z0-9_-]", "_", name)
+
+
+def domain_of(site: Site, guest: Resource) -> str:
+    """Return a VM's name in libvirt. Without its definition, that is the name of the file."""
+    definition = site.definition_of(guest)
+    file = PurePosixPath((guest.params["config"] or guest.params["xmfile"]).text).name
+    return (definition.name if definition else "") or re.sub(r"\.(xml|cfg)$", "", file) or guest.id
+
+
+def volume_of(replica: Resource) -> str:
+    """Return DRBD's name for a resource of Pacemaker."""
+    return replica.params["drbd_resource"].text or replica.id
+
+
+def data_nodes(site: Site) -> list[str]:
+    """Return the members that can run workloads. A third one in standby is there for its vote."""
+    found, known = site.nodes, site.cib.nodes
+    with_disk = {
+        node
+        for drbd in site.drbds
+        for node, host in replication.hosts_by_node(site, drbd).items()
+        if host not in drbd.diskless
+    }
+    allowed = {n for one in site.replicas or site.guests for n in locations.allowed(site, one.id)}
+    awake = {node for node in found if not (node in known and known[node].attributes["standby"].on)}
+    for able in (with_disk, allowed, awake):
+        fewer = [node for node in found if node in able]
+        found = fewer if len(fewer) >= 2 else found
+    return found
+
+
+def _nodes(site: Site, networks: Networks) -> Raw:
+    data, ids = data_nodes(site), {node: _stated_id(site, node) for node in site.nodes}
+    free = (number for number in count(1) if number not in ids.values())
+    return {
+        node: {
+            "role": "data" if node in data else "arbitrator",
+            "id": ids[node] or next(free),
+            "votes": listed(site, node)["quorum_votes"].number(1),
+            "addresses": networks.of(node),
+        }
+        for node in site.nodes
+    }
+
+
+def _stated_id(site: Site, node: str) -> int:
+    known = site.cib.nodes.get(node)
+    return listed(site, node)["nodeid"].number(score(known.id) % 2**32 if known else 0)
+
+
+def _qdevices(site: Site) -> Raw:
+    if not site.corosync.device:
+        return {}
+    host, votes = site.corosync.device["net"]["host"].value, site.corosync.device_votes
+    addresses = {"lan": host} if host else {}
+    return {"qnetd": {"role": "qdevice", "votes": votes, "addresses": addresses}}
+
+
+def _port(site: Site, ring: int) -> int:
+    for one in site.corosync.totem.all("interface"):
+        if (one["linknumber"] or one["ringnumber"]).number(0) == ring:
+            return one["mcastport"].number(5405 + ring)
+    return 5405 + ring
+
+
+def _has_ping_rule(site: Site) -> bool:
+    read = {name for rule in site.cib.find("constraints//rule") for name in reported.read_by(rule)}
+    return any(name in read and "ping" in one.type for name, one in reported.watchers(site).items())
+
+
+def _fencing(site: Site) -> Raw:
+    devices = {}
+    for one in fencing.devices(site):
+        targets = fencing.targets(site, one)
+        devices[one.id] = {
+            "targets": targets,
+            "delay_s": ceil(max((fence_device.delay_s(one, node) for node in targets), default=0)),
+            "delay_max_s": ceil(one.params["pcmk_delay_max"].seconds()),
+        }
+    watchdog_s = max((seconds for _, seconds in sbd.watchdog_timeouts(site)), default=5)
+    has_sbd = sbd.is_trusted(site) or any("sbd" in one.type for one in fencing.devices(site))
+    return {
+        "enabled": fencing.is_on(site),
+        "devices": devices,
+        "watchdog_s": ceil(watchdog_s) if has_sbd else 0,
+    }
+
+
+def _volume(site: Site, replica: Resource) -> Raw:
+    found: Raw = {"resource": replica.id, "primaries": 1}
+    if replica.meta["promoted-max"].number > 1:
+        found["primaries"] = 2
+    if drbd := site.drbd_of(replica):
+        if minors := re.findall(r"/dev/drbd(\d{1,6})\b", " ".join(drbd.devices)):
+            found["minor"] = min(map(int, minors))
+        if port := max((endpoint(drbd, node)[1] for node in site.nodes), default=0):
+            found["port"] = port
+    for one in site.cib.of_type("Filesystem"):
+        folder = one.params["directory"].text
+        if re.fullmatch(r"/[\w./-]*", folder) and layers.replica_of(site, one) is replica:
+            found.setdefault("mount", folder)
+    return found
+
+
+def _guest(site: Site, name: str, address: str) -> Raw:
+    members = site.cib.members(name) or [one for one in site.guests if domain_of(site, one) == name]
+    if not members:
+        known = named([one.id for one in site.resources if not one.is_fence_device], 20)
+        raise InputError(f"{name}: the cluster has no such VM, group or resource; it has {known}")
+    last = [*members, *(one for one in members if one.is_guest)][-1]
+    replica, is_vm = layers.replica_of(site, last), last.type == "VirtualDomain"
+    return {
+        "address": address,
+        "kind": "vm" if is_vm else "resource",
+        "resource": last.id,
+        "domain": domain_of(site, last) if is_vm else "",
+        "volume": volume_of(replica) if replica else "",
+        "live": last.meta["allow-migrate"].on,
+    }
