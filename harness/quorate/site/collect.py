@@ -11,6 +11,7 @@ from quorate.site.secrets import MASK, SHARED_SECRET, masked
 UNREADABLE = "unreadable.txt"
 """Lists the paths that a node has, and the user may not read."""
 DEADLINE_S = 180
+SCRIPT = Path(__file__).with_name("collect.sh")
 
 
 def fetch(
@@ -24,7 +25,7 @@ def fetch(
         LabError: it cannot be reached, or has no file of a cluster.
     """
     command = [*ssh, host, "sudo -n sh" if sudo else "sh"]
-    script = Path(__file__).with_name("collect.sh").read_bytes()
+    script = SCRIPT.read_bytes()
     try:
         done = subprocess.run(
             command, input=script, capture_output=True, timeout=DEADLINE_S, check=False
@@ -34,7 +35,12 @@ def fetch(
     if done.returncode:
         said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
         raise LabError(f"{host}: {said or 'ssh failed'}; try `ssh {host}`")
-    parts = done.stdout.decode(errors="replace").split("\0")[1:]
+    return unpack(host, done.stdout.decode(errors="replace"), shared)
+
+
+def unpack(host: str, output: str, shared: list[str]) -> tuple[str, dict[str, str]]:
+    """Return what `fetch` does, from the output of `SCRIPT`."""
+    parts = output.split("\0")[1:]
     pairs = [*zip(parts[::2], parts[1::2], strict=False)]
     files = {name: _masked(text, shared) for name, text in pairs if _stays_inside(name)}
     if unreadable := sorted({path for name, path in pairs if name == UNREADABLE}):

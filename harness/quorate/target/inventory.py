@@ -1,79 +1,162 @@
-"""The inventory: a file that states how to reach the nodes of an existing cluster.
+"""The inventory: how to reach an existing cluster, what to probe, and which faults are allowed.
 
 Example of a file:
 
-    key: ~/.ssh/cluster
-    nodes:
-      alpha: 192.0.2.11
-      bravo: bravo.example.net
-      arbiter: 192.0.2.13
+    user: admin
+    nodes: {kvm1: kvm1.example.net, kvm2: kvm2.example.net}
+    services:
+      vm_mail: {probe: "tcp://192.0.2.25:25"}
+    allow: [move, standby]
 """
 
+import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
-from itertools import combinations
+from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Literal, get_args
+from urllib.parse import SplitResult, urlsplit
 
 from pydantic import Field
 
 from quorate.errors import InputError
-from quorate.plan.mistakes import first_of
+from quorate.plan.lab_elements import ServiceName
+from quorate.plan.mistakes import cut, first_of
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import StrictModel, read
 
-Host = Annotated[str, Field(pattern=r"^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$")]
+HOST = r"^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$"
 """An address or a host name. The pattern excludes what SSH would read as an option or a user."""
+Host = Annotated[str, Field(pattern=HOST)]
+NAME = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}"
+"""Of a node or a resource. A shell does not interpret it."""
+FaultName = Literal["move", "standby", "kill-corosync", "cut-link", "power-cut"]
+FAULTS: tuple[str, ...] = get_args(FaultName)
+PROBES = "http://HOST/PATH, tcp://HOST:PORT, ping://HOST, or a service as dns://HOST"
+REVERT_AFTER_S = 60
+
+
+class Probed(StrictModel):
+    """How the clients of one Pacemaker resource reach it."""
+
+    probe: str = Field(description=PROBES)
+    write: list[ServiceName] = Field(default=[], description="services to write to, as [redis]")
+
+    @property
+    def url(self) -> SplitResult:
+        """The parts of `probe`."""
+        return urlsplit(self.probe)
+
+    @property
+    def host(self) -> str:
+        """The only address that gets requests for this resource."""
+        return self.url.hostname or ""
 
 
 class _File(StrictModel):
-    key: str = Field(description="the path of root's private SSH key")
-    nodes: dict[str, Host] = Field(description="an address or host name for each node of the plan")
+    nodes: dict[str, Host] = Field(
+        min_length=1, max_length=32, description="an address or host name for each node"
+    )
+    user: str = Field(default="", pattern=r"^\w[\w.@-]{0,63}$", description="a user's name")
+    key: str = Field(default="", min_length=1, description="the path of a private SSH key")
+    ssh_config: str = Field(default="", min_length=1, description="the path of an ssh_config")
+    services: dict[str, Probed] = Field(default={}, description="a probe for each resource id")
+    allow: list[FaultName] = Field(default=[], description=f"some of [{', '.join(FAULTS)}]")
+    revert_after_s: int = Field(
+        default=REVERT_AFTER_S, ge=30, le=3600, description="whole seconds from 30 to 3600"
+    )
 
 
 @dataclass(frozen=True)
 class Inventory:
-    """The SSH key and the addresses of a plan's nodes."""
+    """What the user says about an existing cluster. All else is read from the cluster."""
 
-    key: Path
+    key: Path | None
     addresses: dict[str, str]
     """Address or host name by node."""
+    user: str = "root"
+    """Empty if ssh chooses."""
+    ssh_config: Path | None = None
+    services: Mapping[str, Probed] = field(default_factory=dict)
+    """By Pacemaker's resource id."""
+    allow: tuple[str, ...] = ()
+    revert_after_s: int = REVERT_AFTER_S
+    """Time without a sign of Quorate after which a node reverts a fault and ends its observers."""
+    is_former: bool = True
+    """Whether it has only `key` and `nodes`, as in version 0.2.0."""
+
+    def is_of(self, plan: Plan) -> bool:
+        """Return whether it leaves the description of the cluster to that plan."""
+        return self.is_former and self.addresses.keys() == plan.nodes.keys()
 
 
-def load_inventory(file: Path, plan: Plan) -> Inventory:
-    """Read an inventory. It must name exactly the plan's nodes.
-
-    A relative path of the key is relative to the file's folder.
+def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
+    """Read an inventory. Paths are relative to its folder. With a plan, it must name its nodes.
 
     Raises:
         InputError: names the file and all mistakes, each with the key and what to write instead.
     """
     content = read(file, _File)
-    key = _existing(file.parent, content.key)
-    wrong = list(_mistakes(content.nodes, plan))
-    if key is None:
-        wrong.insert(0, f"key: there is no file {content.key}; name root's private SSH key")
-    if wrong or key is None:
+    named = {"key": content.key, "ssh_config": content.ssh_config}
+    files = {key: _existing(file.parent, name) for key, name in named.items() if name}
+    wrong = [
+        f"{key}: there is no file {cut(named[key])}; correct the path, or leave the key out"
+        for key in files
+        if files[key] is None
+    ]
+    wrong += _mistakes(content)
+    wrong += other_nodes(content.nodes, [*plan.nodes], "the plan") if plan else ()
+    if wrong:
         raise InputError(f"{file}: {first_of(wrong)}")
-    return Inventory(key, dict(content.nodes))
+    return Inventory(
+        key=files.get("key"),
+        addresses=dict(content.nodes),
+        user=content.user or ("root" if content.key else ""),
+        ssh_config=files.get("ssh_config"),
+        services=content.services,
+        allow=tuple(content.allow),
+        revert_after_s=content.revert_after_s,
+        is_former=content.model_fields_set == {"key", "nodes"},
+    )
+
+
+def other_nodes(hosts: Mapping[str, str], nodes: list[str], whose: str) -> Iterator[str]:
+    """Yield a line for each node that is missing in an inventory, or is unknown."""
+    for name in dict.fromkeys((*nodes, *hosts)):
+        if (name in hosts) != (name in nodes):
+            wrong = "missing" if name in nodes else f"no node of {whose}"
+            yield f"nodes.{cut(name)}: {wrong}; write an address for each of {', '.join(nodes)}"
 
 
 def _existing(folder: Path, name: str) -> Path | None:
     """Return the file, or None if there is no such file."""
     try:
         file = folder / Path(name).expanduser()
-        return file if file.is_file() else None
+        return file.absolute() if file.is_file() else None
     except (OSError, RuntimeError):  # the name is too long; `~` names an unknown user
         return None
 
 
-def _mistakes(hosts: Mapping[str, str], plan: Plan) -> Iterator[str]:
-    """Yield a line for each node that is missing, unknown, or has another node's address."""
-    names = ", ".join(plan.nodes)
-    for name in dict.fromkeys((*plan.nodes, *hosts)):
-        if (name in hosts) != (name in plan.nodes):
-            wrong = "missing" if name in plan.nodes else "no node of the plan"
-            yield f"nodes.{name}: {wrong}; write an address for each of {names}"
-    for one, other in combinations(hosts, 2):
-        if hosts[one] == hosts[other]:
-            yield f"nodes.{other}: is {one}'s address; write its own"
+def _mistakes(content: _File) -> Iterator[str]:
+    for key, names in (("nodes", content.nodes), ("services", content.services)):
+        for name in (name for name in names if not re.fullmatch(NAME, name)):
+            yield f"{key}.{cut(name)}: write the name that crm_mon shows"
+    owners: dict[str, str] = {}
+    for name, host in content.nodes.items():
+        if owners.setdefault(host, name) != name:
+            yield f"nodes.{cut(name)}: is {cut(owners[host])}'s address; write its own"
+    for name, service in content.services.items():
+        if not _is_probe(service):  # it is not quoted, since it may hold a password
+            yield f"services.{cut(name)}.probe: write {PROBES}"
+    if content.allow and not content.services:
+        yield "services: missing; a fault needs at least one service to probe"
+
+
+def _is_probe(service: Probed) -> bool:
+    try:
+        url, port = service.url, service.url.port
+    except ValueError:
+        return False
+    if not (url.scheme and re.match(HOST, service.host) and service.probe.isprintable()):
+        return False
+    is_bare = url.path in ("", "/") and not url.username
+    return url.scheme in ("http", "https") or (is_bare and bool(port) == (url.scheme == "tcp"))

@@ -6,11 +6,14 @@ from datetime import timedelta
 from pathlib import Path
 from typing import NoReturn
 
-from quorate.plan.plan import Acceleration, NodePlan, Plan
+from quorate.plan.elements import Node
+from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.settings import Timings
+from quorate.plan.topology import Topology
+from quorate.record.status import Fencing
 from quorate.target.inventory import Inventory
-from quorate.target.shell import SshShell
-from quorate.target.target import Capability, Needs, Process, Unsupported
+from quorate.target.target import Baseline, Capability, Needs, Power, Process, Unsupported
+from quorate.target.user_ssh import UserSsh
 
 SECRET = re.compile(
     rb'(name="[^"]*(?:passw|secret|key|token)[^"]*"[^>]*?value=")[^"]*', re.IGNORECASE
@@ -34,7 +37,14 @@ class OwnCluster:
         """`folder` holds the harness's files about the cluster."""
         self.plan = plan
         self.folder = folder
-        self.shell = SshShell(inventory.key, inventory.addresses)
+        self.shell = UserSsh(inventory, folder)
+        self.inventory = inventory
+        self.earlier_fencings: frozenset[Fencing] = frozenset()
+
+    @property
+    def topology(self) -> Topology:
+        """See `Target.topology`."""
+        return self.plan.topology
 
     @property
     def timings(self) -> Timings:
@@ -42,7 +52,7 @@ class OwnCluster:
         return self.plan.timings[self.accel]
 
     @property
-    def power(self) -> NoReturn:
+    def power(self) -> Power:
         """See `Target.power`."""
         raise _lacking(Capability.POWER)
 
@@ -52,7 +62,7 @@ class OwnCluster:
         raise _lacking(Capability.LINKS)
 
     @property
-    def baseline(self) -> NoReturn:
+    def baseline(self) -> Baseline:
         """See `Target.baseline`."""
         raise _lacking(Capability.BASELINE)
 
@@ -61,7 +71,7 @@ class OwnCluster:
         """See `Target.host`."""
         raise _lacking(Capability.HOST)
 
-    def is_off(self, node: NodePlan) -> bool:
+    def is_off(self, node: Node) -> bool:
         """See `Target.is_off`. Always False: the power is not known, so each node is asked."""
         del node
         return False

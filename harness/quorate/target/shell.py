@@ -3,6 +3,7 @@
 import io
 import logging
 import threading
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
@@ -18,7 +19,7 @@ from paramiko.ssh_exception import SSHException
 
 from quorate import lab_time
 from quorate.errors import LabError
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 
 DEFAULT_DEADLINE = timedelta(minutes=2)
 CONNECT_DEADLINE = timedelta(seconds=15)
@@ -70,7 +71,38 @@ class _NodeCommand(Remote):  # type: ignore[misc]  # fabric is not typed
 RUNNERS = {"runners": {"remote": _NodeCommand}}
 
 
-class SshShell:
+class BaseShell(ABC):
+    """What does not depend on how a node is reached."""
+
+    @abstractmethod
+    def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
+        """See `SshShell.run`."""
+
+    def check(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
+        """Run a command that must succeed, and return its standard output.
+
+        Raises:
+            ShellError: names the node, the command, its exit code and its last line of output.
+        """
+        done = self.run(node, command, deadline=deadline)
+        if not done.ok:
+            output = (done.stderr or done.stdout).strip().splitlines() or ["no output"]
+            raise ShellError(f"{node}: `{shortened(command)}` ended with {done.code}: {output[-1]}")
+        return done.stdout
+
+    def each(self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
+        """Call `act` for several nodes in parallel, and return the results by node.
+
+        The first exception of any call is raised. The threads are new each time: a thread stays in
+        the network namespace in which it began, and a lab that is built anew has another one.
+        """
+        chosen, threads = list(nodes), ThreadPoolExecutor(thread_name_prefix="shell")
+        results = threads.map(act, chosen)
+        threads.shutdown(wait=False)  # an error or an interrupt waits for no other node
+        return dict(zip((node.name for node in chosen), results, strict=True))
+
+
+class SshShell(BaseShell):
     """Runs commands on all nodes, over one connection to each that is renewed when it broke."""
 
     def __init__(
@@ -91,9 +123,7 @@ class SshShell:
         self._lock = threading.Lock()
         self._connecting: dict[str, threading.Lock] = {}
 
-    def run(
-        self, node: NodePlan, command: str, *, deadline: timedelta = DEFAULT_DEADLINE
-    ) -> Result:
+    def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
         """Run a command as root and return its result, whatever its exit code.
 
         Raises:
@@ -112,7 +142,9 @@ class SshShell:
                 )
         except CommandTimedOut:
             self.forget(node)
-            raise Unreachable(f"{node}: no end of `{_short(command)}` in {limit_s:.0f} s") from None
+            raise Unreachable(
+                f"{node}: no end of `{shortened(command)}` in {limit_s:.0f} s"
+            ) from None
         except (OSError, EOFError, SSHException) as error:
             self.forget(node)
             raise Unreachable(
@@ -120,24 +152,12 @@ class SshShell:
             ) from None
         if done.exited == NO_EXIT_CODE:
             self.forget(node)
-            raise Unreachable(f"{node}: went away in the middle of `{_short(command)}`")
+            raise Unreachable(f"{node}: went away in the middle of `{shortened(command)}`")
         return Result(node.name, command, done.exited, done.stdout, done.stderr)
-
-    def check(self, node: NodePlan, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
-        """Run a command that must succeed, and return its standard output.
-
-        Raises:
-            ShellError: names the node, the command, its exit code and its last line of output.
-        """
-        done = self.run(node, command, deadline=deadline)
-        if not done.ok:
-            output = (done.stderr or done.stdout).strip().splitlines() or ["no output"]
-            raise ShellError(f"{node}: `{_short(command)}` ended with {done.code}: {output[-1]}")
-        return done.stdout
 
     @contextmanager
     def dialog(
-        self, node: NodePlan, command: str, *, deadline: timedelta = CONNECT_DEADLINE
+        self, node: Node, command: str, *, deadline: timedelta = CONNECT_DEADLINE
     ) -> Iterator[Callable[[], str]]:
         """Start a command that answers each line with a line. A request costs no new process.
 
@@ -166,15 +186,15 @@ class SshShell:
             yield ask
 
     @contextmanager
-    def _reachable(self, node: NodePlan, command: str) -> Iterator[None]:
+    def _reachable(self, node: Node, command: str) -> Iterator[None]:
         try:
             yield
         except (OSError, EOFError, SSHException) as error:
             self.forget(node)
             why = str(error) or type(error).__name__
-            raise Unreachable(f"{node}: `{_short(command)}` does not answer ({why})") from None
+            raise Unreachable(f"{node}: `{shortened(command)}` does not answer ({why})") from None
 
-    def put(self, node: NodePlan, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
+    def put(self, node: Node, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
         """Write a file on a node. The mode is set before the content is written.
 
         Raises:
@@ -190,25 +210,14 @@ class SshShell:
             self.forget(node)
             raise Unreachable(f"{node}: cannot write {path} ({error})") from None
 
-    def each(self, nodes: Iterable[NodePlan], act: Callable[[NodePlan], T]) -> dict[str, T]:
-        """Call `act` for several nodes in parallel, and return the results by node.
-
-        The first exception of any call is raised. The threads are new each time: a thread stays in
-        the network namespace in which it began, and a lab that is built anew has another one.
-        """
-        chosen, threads = list(nodes), ThreadPoolExecutor(thread_name_prefix="shell")
-        results = threads.map(act, chosen)
-        threads.shutdown(wait=False)  # an error or an interrupt waits for no other node
-        return dict(zip((node.name for node in chosen), results, strict=True))
-
-    def forget(self, node: NodePlan) -> None:
+    def forget(self, node: Node) -> None:
         """Drop the connection, because the node was lost or restored."""
         with self._lock:
             connection = self._connections.pop(node.name, None)
         if connection is not None and connection.transport is not None:
             connection.transport.close()
 
-    def _connected(self, node: NodePlan) -> Connection:
+    def _connected(self, node: Node) -> Connection:
         """Return an open connection. Concurrent callers share one handshake.
 
         A handshake takes an emulated node half a second.
@@ -225,7 +234,7 @@ class SshShell:
                 self._connections[node.name] = connection
             return connection
 
-    def _connect(self, node: NodePlan) -> Connection:
+    def _connect(self, node: Node) -> Connection:
         """Open a connection that cannot block forever on a silent peer.
 
         fabric's own limits do not cover opening a channel: paramiko waits an hour for it.
@@ -275,6 +284,7 @@ def _complete_line(line: str) -> str:
     return line.strip()
 
 
-def _short(command: str) -> str:
+def shortened(command: str) -> str:
+    """Return the beginning of a command, for a message."""
     line = " ".join(command.split())
     return line if len(line) <= 60 else line[:57] + "..."

@@ -138,7 +138,7 @@ def test_a_mutated_inventory_is_refused_or_names_each_node(plan, folder, raw):
     inventory = accepted(lambda: load_inventory(file, plan))
     if inventory is not None:
         assert inventory.addresses.keys() == plan.nodes.keys()
-        assert inventory.key.is_file()
+        assert inventory.key is None or inventory.key.is_file()
 
 
 @thorough

@@ -151,10 +151,9 @@ NODES = "\n  alpha: 192.0.2.11\n  bravo: bravo.example.net\n  arbiter: 192.0.2.1
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("", "empty, write a mapping with the keys key, nodes"),
-        ("key: key", "nodes: missing, write an address or host name for each node of the plan"),
-        (f"nodes:{NODES}", "key: missing, write the path of root's private SSH key"),
-        (f"key: gone\nnodes:{NODES}", "key: there is no file gone; name root's"),
+        ("", "empty, write a mapping with the keys nodes, user, key"),
+        ("key: key", "nodes: missing, write an address or host name for each node"),
+        (f"key: gone\nnodes:{NODES}", "key: there is no file gone; correct the path"),
         (f"key: ~nobody-here/x\nnodes:{NODES}", "key: there is no file"),
         (f"key: {'k' * 300}\nnodes:{NODES}", "key: there is no file kkk"),
         (f"key: .\nnodes:{NODES}", "key: there is no file"),
