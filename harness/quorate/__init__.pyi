@@ -90,11 +90,13 @@ from quorate.judge.limits import (
     Objectives as Objectives,
 )
 from quorate.observe.guest_client import GuestClient as GuestClient
+from quorate.plan.elements import Guest as Guest, Node as Node
 from quorate.plan.plan import (
     GuestPlan as GuestPlan,
     NodePlan as NodePlan,
     Plan as Plan,
 )
+from quorate.plan.topology import Topology as Topology
 from quorate.services.catalogue import add_service as add_service
 from quorate.services.connection import RefusedError as RefusedError
 from quorate.services.guest_service import GuestService as GuestService

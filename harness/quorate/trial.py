@@ -17,7 +17,8 @@ from quorate.judge.doubts.slowness import slowness
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
-from quorate.observe.observation import Observation
+from quorate.observe.observation import Observation, Observers, all_observers
+from quorate.plan.elements import Role
 from quorate.progress import log, reporter
 from quorate.record.events import (
     Blame,
@@ -29,6 +30,7 @@ from quorate.record.events import (
     Settled,
     Write,
 )
+from quorate.record.observers import WRITES
 from quorate.report.drawing import draw_levels
 from quorate.report.failure import state
 from quorate.report.sentences import sentence
@@ -37,6 +39,7 @@ from quorate.report.verdicts import describe, why
 from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
 from quorate.services.catalogue import stores_of
+from quorate.target.target import Capability
 from quorate.violation_watch import ViolationWatch
 from quorate.waiting import Timeout, wait_until
 
@@ -57,6 +60,7 @@ class Trial:
         returns: bool = False,
         until_broken: Collection[str] = (),
         fail_on_new_lines: bool = False,
+        observers: Observers = all_observers,
     ) -> None:
         """Prepare the observers. `folder` receives the record and the verdict.
 
@@ -64,9 +68,6 @@ class Trial:
         passed waits until the cluster is as before. A violation of one of the invariants in
         `until_broken` ends the test at once. With `fail_on_new_lines`, an unknown error in a log
         fails it.
-
-        Raises:
-            Unsupported: the target lacks a capability that an observer needs.
         """
         self.folder = folder
         self._name = f"{folder.parent.name}/{folder.name}"
@@ -78,9 +79,15 @@ class Trial:
         self._timeline = cluster.timeline
         self._judgement: Judgement | None = None
         self._run = uuid.uuid4().hex[:8]
-        guests = cluster.target.plan.guests.values()
+        target = cluster.target
+        self._baseline = target.baseline if Capability.BASELINE in target.capabilities else None
+        self._observation = Observation(
+            target, cluster.timeline, run=self._run, observers=observers
+        )
+        guests = (
+            () if WRITES.name in self._observation.unoffered else target.topology.guests.values()
+        )
         self._stores = tuple(store.name for guest in guests for store in stores_of(guest))
-        self._observation = Observation(cluster.target, cluster.timeline, run=self._run)
 
     @property
     def clients(self) -> dict[str, GuestClient]:
@@ -132,14 +139,14 @@ class Trial:
             Invalid: the verdict is `invalid`.
         """
         self._timeline.note(Kept())
-        plan = self._cluster.target.plan
+        topology = self._cluster.topology
         self.wait_until_served()
         status = self._cluster.status()
-        if not no_guest_stops(plan).holds(status):  # it answers still, but not when it is read
-            self._cluster.wait_until(no_guest_stops(plan))
+        if not no_guest_stops(topology).holds(status):  # it answers still, but not when it is read
+            self._cluster.wait_until(no_guest_stops(topology))
             self.wait_until_served()
             status = self._cluster.status()
-        if self._returns or settled(plan).holds(status):
+        if self._returns or settled(topology).holds(status):
             self.recover()
         self._raise(self.judge())
 
@@ -150,9 +157,9 @@ class Trial:
             Timeout: the message names what is missing.
         """
         target, timings = self._cluster.target, self._cluster.target.timings
-        self._cluster.wait_until(settled(target.plan), within=timings.rejoin_patience)
+        self._cluster.wait_until(settled(target.topology), within=timings.rejoin_patience)
         self._cluster.wait_for_pacemaker(within=timings.patience)
-        self._cluster.wait_until(settled(target.plan), within=timings.patience)
+        self._cluster.wait_until(settled(target.topology), within=timings.patience)
         self.wait_until_served()
         self._timeline.note(Recovered())
 
@@ -236,24 +243,29 @@ class Trial:
             test=self.folder.name,
             run=self._run,
             acceleration=target.accel,
-            nodes={n.name: n.role.value for n in target.plan.nodes.values()},
-            guests=tuple(target.plan.guests),
+            nodes={
+                n.name: "data" if n.role is Role.DATA else "arbitrator"
+                for n in target.topology.nodes.values()
+            },
+            guests=tuple(target.topology.guests),
             stores=self._stores,
             observers=self._observation.watching,
-            token_s=target.plan.corosync.token_ms / 1000,
+            token_s=target.topology.token_ms / 1000,
             quorum_stop_s=target.timings.quorum_stop_s,
             calculation_ms=target.timings.calculation_ms,
-            restored=target.baseline.restores,
+            restored=bool(self._baseline and self._baseline.restores),
             clock_rate=target.plan.clock_rate,
             fail_on_new_lines=self._fail_on_new_lines,
             services=self._observation.services,
+            topology=target.topology,
+            unoffered=self._observation.unoffered,
         )
 
     def _unfit(self) -> list[str]:
         return [*map(sentence, busy_now(self._timeline.record(), lab_time.now_s()))]
 
     def _verify(self) -> None:
-        healthy = settled(self._cluster.target.plan) & nothing_failed()
+        healthy = settled(self._cluster.target.topology) & nothing_failed()
         within = self._cluster.target.timings.restored_patience
         self._cluster.wait_until(healthy, within=within, every=CHECK_PERIOD)
 
@@ -291,8 +303,9 @@ class Trial:
         Slower clocks are no remedy for other programs. And a new cluster ends the frozen ones.
         """
         strangers = any(doubt.is_of("load.strangers") for doubt in judgement.doubts)
-        if judgement.verdict is Verdict.INVALID and not strangers and not self._freeze:
-            self._cluster.target.baseline.slow_down(slowness(self._timeline.record()))
+        invalid = judgement.verdict is Verdict.INVALID
+        if self._baseline and invalid and not strangers and not self._freeze:
+            self._baseline.slow_down(slowness(self._timeline.record()))
 
     def _raise(self, judgement: Judgement) -> None:
         if judgement.verdict is Verdict.INVALID:

@@ -2,9 +2,9 @@
 
 from collections.abc import Callable
 
-from quorate import Cluster, GuestPlan, NodePlan
+from quorate import Cluster, Guest, Node
 
-ROLES: dict[str, Callable[[Cluster, GuestPlan], NodePlan]] = {
+ROLES: dict[str, Callable[[Cluster, Guest], Node]] = {
     "host": lambda cluster, guest: cluster.host_of(guest),
     "peer": lambda cluster, guest: cluster.peer_of(cluster.host_of(guest)),
     "arbitrator": lambda cluster, _: cluster.arbitrator,

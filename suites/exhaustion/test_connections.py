@@ -7,6 +7,7 @@ from quorate.suites.monitors import reacted
 pytestmark = [pytest.mark.one_guest, pytest.mark.minutes, pytest.mark.exhaustion]
 
 
+@pytest.mark.needs("ping rule")
 def test_guest_moves_when_the_connection_table_of_its_node_is_full(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -25,6 +26,7 @@ def test_guest_moves_when_the_connection_table_of_its_node_is_full(
         cluster.holds(nobody_fenced_but())
 
 
+@pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_the_connection_table_of_the_arbitrator_is_full(
     cluster, clients, inject, objectives
 ):

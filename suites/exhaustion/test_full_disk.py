@@ -46,6 +46,7 @@ def test_guest_keeps_serving_or_fails_over_when_a_disk_of_its_node_is_full(
 
 @pytest.mark.minutes
 @pytest.mark.parametrize("full", FULL.values(), ids=FULL)
+@pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_a_disk_of_the_arbitrator_is_full(
     cluster, clients, inject, objectives, full
 ):
@@ -61,6 +62,7 @@ def test_nothing_moves_when_a_disk_of_the_arbitrator_is_full(
         cluster.holds(nobody_fenced_but(), throughout=reacted(cluster, interval_s))
 
 
+@pytest.mark.needs("drbd")
 def test_guest_keeps_serving_when_the_volume_group_is_full(
     cluster, guest, clients, inject, objectives
 ):

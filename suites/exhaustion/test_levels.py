@@ -24,7 +24,15 @@ RAMPS: dict[str, Callable[[NodePlan], list[Fault]]] = {
 """The last level of memory and replication is more than the node can bear."""
 
 
-@pytest.mark.parametrize("ramp", RAMPS)
+@pytest.mark.parametrize(
+    "ramp",
+    [
+        "memory",
+        "processors",
+        pytest.param("replica_disk", marks=pytest.mark.needs("drbd")),
+        pytest.param("replication", marks=pytest.mark.needs("drbd", "backplane", "second ring")),
+    ],
+)
 def test_guests_keep_serving_while_pressure_on_their_node_rises(
     cluster, guest, clients, inject, objectives, ramp
 ):

@@ -21,7 +21,7 @@ def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
         "I8",
         "Pacemaker started the guest again, and keeps the failure of its monitor",
         "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
-        subject=rf"(fail-count-)?{guest}[_#]monitor.*",
+        subject=rf"(fail-count-)?{guest.resource}[_#]monitor.*",
         evidence=r"^kernel: Out of memory: Killed process \d+ \(qemu",
     )
 

@@ -10,7 +10,9 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.exhaustion]
 
 # The peer is no different from the host: each runs one guest and has the replica of the other.
 @pytest.mark.minutes
-@pytest.mark.parametrize("role", ["host", "arbitrator"])
+@pytest.mark.parametrize(
+    "role", ["host", pytest.param("arbitrator", marks=pytest.mark.needs("arbitrator"))]
+)
 def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     cluster, guest, clients, inject, objectives, role
 ):
@@ -25,7 +27,7 @@ def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     monitors = cluster.target.plan.operations
     interval_s = monitors.drbd_monitor_promoted_s
     # The arbitrator has no replica whose monitor could hang.
-    timeout_s = 0 if node == cluster.arbitrator else monitors.drbd_monitor_timeout_s
+    timeout_s = 0 if role == "arbitrator" else monitors.drbd_monitor_timeout_s
 
     with inject(Stress(node, "processors")):
         stay = nobody_fenced_but() & runs_on(guest, host)
@@ -50,6 +52,7 @@ def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(
         probe.wait_until_answered()
 
 
+@pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_a_real_time_program_takes_the_processors_of_the_arbitrator(
     cluster, clients, inject, objectives
 ):

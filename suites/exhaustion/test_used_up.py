@@ -15,7 +15,12 @@ SHARED: tuple[Resource, ...] = ("memory", "page_cache", "disk")
 
 @pytest.mark.parametrize(
     ("resource", "role"),
-    [(of, role) for of in RESOURCES for role in ROLES if role != "peer" or of in SHARED],
+    [
+        pytest.param(of, role, marks=[pytest.mark.needs(role)] if role == "arbitrator" else [])
+        for of in RESOURCES
+        for role in ROLES
+        if role != "peer" or of in SHARED
+    ],
 )
 def test_nothing_moves_when_a_program_uses_up_a_resource_of_a_node(
     cluster, guest, clients, inject, objectives, resource, role

@@ -40,6 +40,7 @@ def test_nothing_moves_when_a_daemon_of_pacemaker_is_killed(
 
 
 @pytest.mark.parametrize("act", [KilledProcess, StoppedProcess], ids=["killed", "stopped"])
+@pytest.mark.needs("fence device")
 def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, objectives, act):
     """Given a guest on one data node, which also monitors a fence device,
     when Pacemaker's fencer ends or stands still there,
@@ -53,13 +54,14 @@ def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, 
         "Pacemaker counts the lost connection to its fencer as a failure of each fence device that "
         "the fencer monitored",
         "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
-        subject=r"(fail-count-)?fence-.+",
+        subject=rf"(fail-count-)?({'|'.join(cluster.topology.fencing.devices)}).+",
     )
 
     with inject(act(host, "pacemaker-fenced")):
         cluster.holds(nobody_fenced_but() & runs_on(guest, host), throughout=REPLACED)
 
 
+@pytest.mark.needs("drbd")
 def test_guest_stays_when_the_attribute_daemon_is_killed(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -78,7 +80,7 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
         "(pacemaker#3102), so DRBD's promotion score is lost and the replica is demoted",
         "maintenance mode before an upgrade or restart of the daemons",
         subject=rf"unaffected {guest}(\..+)?",
-        evidence=rf"Actions: \w+ +drbd-{guest}:\d+ +\( *Promoted",
+        evidence=rf"Actions: \w+ +{guest.disk.resource}:\d+ +\( *Promoted",
         lengthens="restart",
         most=objectives.lost_daemon.hit.limits.writes.longest_s,
     )

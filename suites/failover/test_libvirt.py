@@ -47,7 +47,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.unaffected)
     why = "VirtualDomain's monitor waits for libvirt, though the guest's process runs"
-    evidence = rf"Result of monitor operation for {guest} on {host}: (?i:timed out)"
+    evidence = rf"Result of monitor operation for {guest.resource} on {host}: (?i:timed out)"
     cluster.known_gap(
         "limit",
         why,
@@ -57,7 +57,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
         lengthens="restart",
         most=objectives.lost_daemon.hit.limits.writes.longest_s,
     )
-    failure = rf"(fail-count-)?{guest}[_#]monitor.*"
+    failure = rf"(fail-count-)?{guest.resource}[_#]monitor.*"
     cluster.known_gap("I8", why, "crm_resource --cleanup", subject=failure, evidence=evidence)
 
     with inject(StoppedProcess(host, "libvirtd")):
@@ -65,6 +65,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     probe.wait_until_answered()
 
 
+@pytest.mark.needs("cold move")
 def test_guest_moves_though_libvirt_is_gone(cluster, guest, probe, bystander, inject, objectives):
     """Given a data node on which libvirt's daemon is stopped,
     when a person moves a guest away from it,

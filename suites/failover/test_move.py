@@ -3,7 +3,12 @@
 import pytest
 from quorate import Move, nobody_fenced_but, runs_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.quick, pytest.mark.operations]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.quick,
+    pytest.mark.operations,
+    pytest.mark.needs("cold move"),
+]
 
 
 @pytest.mark.returns

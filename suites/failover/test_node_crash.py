@@ -70,13 +70,14 @@ def test_nothing_moves_when_a_node_freezes_for_three_seconds(
     host = cluster.host_of(guest)
     for client in (probe, bystander):
         client.require(objectives.short_freeze.hit)
-    joins = cluster.target.shell.check(cluster.arbitrator, JOINS)
+    other = cluster.some_member(but=host)
+    joins = cluster.target.shell.check(other, JOINS)
 
     with inject(FrozenNode(host)):
         lab_time.sleep(PAUSE_S)  # the length of the freeze is the fault
     cluster.holds(nobody_fenced_but() & runs_on(guest, host))
     # A node that was dropped escapes its fencing if it is back before Pacemaker acts. That is luck.
-    joins_now = cluster.target.shell.check(cluster.arbitrator, JOINS)
+    joins_now = cluster.target.shell.check(other, JOINS)
     assert joins_now == joins, "Corosync dropped a node, which then joined again"
 
 

@@ -1,7 +1,7 @@
 """A node loses power: its guests fail over, and nothing else moves."""
 
 import pytest
-from quorate import PowerOff, dc_among, fenced, nobody_fenced_but, online, runs_on
+from quorate import PowerOff, dc_among, every, fenced, nobody_fenced_but, online, runs_on
 
 pytestmark = pytest.mark.power
 
@@ -29,6 +29,7 @@ def test_guest_moves_when_its_node_loses_power(
         probe.wait_until_answered()
 
 
+@pytest.mark.needs("arbitrator")
 def test_guest_moves_when_the_dc_loses_power(cluster, clients, inject, objectives):
     """Given a data node whose Pacemaker is the DC, because that of the arbitrator was restarted,
     when that node loses power,
@@ -38,17 +39,20 @@ def test_guest_moves_when_the_dc_loses_power(cluster, clients, inject, objective
     cluster.target.shell.check(cluster.arbitrator, "systemctl --no-block restart pacemaker")
     status = cluster.wait_until(dc_among(plan.data_nodes) & online(cluster.nodes))
     victim = plan.nodes[status.view.dc or ""]
-    [guest] = [guest for guest in plan.guests.values() if cluster.host_of(guest) == victim]
-    for name, client in clients.items():
+    hit = [guest for guest in plan.guests.values() if cluster.host_of(guest) == victim]
+    for client in clients.values():
         of = objectives.power_cut
-        client.require(of.hit if name == guest.name else of.bystander)
+        client.require(of.hit if client.guest in hit else of.bystander)
+    moved = every("its guests have moved", [runs_on(one, cluster.peer_of(victim)) for one in hit])
 
     with inject(PowerOff(victim)):
-        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
-        clients[guest.name].wait_until_answered()
+        cluster.wait_until(fenced(victim) & moved)
+        for guest in hit:
+            clients[guest.name].wait_until_answered()
 
 
 @pytest.mark.quick
+@pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_the_arbitrator_loses_power(cluster, clients, inject, objectives):
     """Given a guest on each data node,
     when the arbitrator loses power,

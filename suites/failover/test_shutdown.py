@@ -23,6 +23,7 @@ def test_guest_moves_first_when_its_node_is_shut_down(
         probe.wait_until_answered()
 
 
+@pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_the_arbitrator_is_shut_down(cluster, clients, inject, objectives):
     """Given an arbitrator that votes and fences,
     when a person shuts it down,

@@ -3,7 +3,7 @@
 import pytest
 from quorate import PowerOff, SlowTraffic, fenced, runs_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.network]
+pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.needs("drbd", "backplane")]
 
 STEP_MS = 200
 

@@ -18,7 +18,12 @@ from quorate import (
 )
 from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time, timers
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.minutes]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.fencing,
+    pytest.mark.minutes,
+    pytest.mark.needs("fence device"),
+]
 
 MOST_S = 200.0
 """Longest outage of a guest that was stopped and started again; 89 s were seen."""
@@ -50,6 +55,7 @@ def test_guest_waits_for_a_slow_fence_device(
         probe.wait_until_answered()
 
 
+@pytest.mark.needs("third vote", "drbd")
 def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -75,7 +81,7 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         "a node that goes on after a freeze deletes the transient attributes of all others",
         "a fence device that acts at once",
         subject=rf"fence_retry\.\S+ \S+|(?!{guest}$)\w+",
-        evidence=rf"Actions: \w+ +drbd-(?!{guest}:)\S+ +\( *Promoted",
+        evidence=rf"Actions: \w+ +(?!{guest.disk.resource}:)\S+ +\( *Promoted",
         lengthens="restart",
         most=MOST_S,
         strict=False,

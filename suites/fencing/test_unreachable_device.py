@@ -6,13 +6,14 @@ import pytest
 from quorate import DroppedTraffic, PowerOff, fenced, not_fenced, runs_on, stopped_on
 from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.fencing]
+pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.needs("fence device")]
 
 PORT = 1229
 """TCP port of the fence device on the management network (fence_virt.conf(5))."""
 
 
 @pytest.mark.parametrize("cut_off", ["arbitrator", "peer"])
+@pytest.mark.needs("arbitrator")
 def test_host_is_fenced_by_the_node_that_reaches_the_device(
     cluster, guest, probe, bystander, inject, objectives, cut_off
 ):
@@ -42,7 +43,7 @@ def expect_failed_start(cluster):
         "Pacemaker does not start a fence device again on a node where its start has failed "
         "(start-failure-is-fatal)",
         "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
-        subject=r"(fail-count-)?fence-.+",
+        subject=rf"(fail-count-)?({'|'.join(cluster.topology.fencing.devices)}).+",
     )
 
 
@@ -57,7 +58,7 @@ def test_guest_stays_down_until_the_fence_device_can_be_reached(cluster, guest, 
     expect_failed_start(cluster)
 
     with ExitStack() as unreachable:
-        for node in (peer, cluster.arbitrator):
+        for node in (node for node in cluster.nodes if node != host):
             unreachable.enter_context(inject(DroppedTraffic(node, ("mgmt",), "out", ports=(PORT,))))
         with inject(PowerOff(host)):
             cluster.holds(

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 from quorate import CarrierLoss, DroppedTraffic, Fault, NodePlan, nobody_fenced_but
 
-pytestmark = pytest.mark.network
+pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
 LOSSES: dict[str, Callable[[NodePlan], Fault]] = {
     "carrier": lambda node: CarrierLoss(node, ("backplane",)),

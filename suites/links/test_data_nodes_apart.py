@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 from quorate import Condition, DroppedTraffic, every, runs_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.network]
+pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.needs("arbitrator")]
 
 LONGEST_S = 240
 """In four runs, writes were out for 74 to 219 s. See docs/findings.md."""

@@ -3,7 +3,7 @@
 import pytest
 from quorate import CarrierLoss, lab_time, nobody_fenced_but
 
-pytestmark = pytest.mark.network
+pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
 TIMES = 5
 DOWN_S, UP_S = 1.0, 3.0

@@ -7,7 +7,12 @@ import pytest
 from quorate import CarrierLoss, DroppedTraffic, Fault, NodePlan, every, nobody_fenced_but, runs_on
 from quorate.suites.links.ping_rule import time_to_act
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.minutes]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.network,
+    pytest.mark.minutes,
+    pytest.mark.needs("ping rule", "backplane"),
+]
 
 LOSSES: dict[str, Callable[[NodePlan], Fault]] = {
     "carrier": lambda node: CarrierLoss(node, ("lan",)),

@@ -3,7 +3,7 @@
 import pytest
 from quorate import DroppedTraffic, nobody_fenced_but
 
-pytestmark = pytest.mark.network
+pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
 
 @pytest.mark.parametrize("network", ["backplane", "lan"])

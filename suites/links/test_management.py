@@ -28,7 +28,7 @@ def test_nothing_moves_when_a_node_loses_the_management_network(
 
 def restart_fence_monitors(cluster):
     """Let Pacemaker probe the fence devices, so that their next monitors are an interval away."""
-    for node in cluster.nodes:
-        refresh = f"crm_resource --refresh --resource fence-{node}"
-        cluster.target.shell.check(cluster.arbitrator, refresh)
+    for device in cluster.topology.fencing.devices:
+        refresh = f"crm_resource --refresh --resource {device}"
+        cluster.target.shell.check(cluster.some_member(), refresh)
     cluster.wait_for_pacemaker(within=cluster.target.timings.patience)

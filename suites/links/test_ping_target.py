@@ -4,7 +4,7 @@ import pytest
 from quorate import LostPingTarget, every, nobody_fenced_but, runs_on
 from quorate.suites.links.ping_rule import time_to_act, wait_until_noticed
 
-pytestmark = [pytest.mark.network, pytest.mark.minutes]
+pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("ping rule")]
 
 
 def test_guests_stay_when_all_nodes_lose_the_ping_target(cluster, clients, inject, objectives):

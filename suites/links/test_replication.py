@@ -11,7 +11,7 @@ from quorate import (
     stopped_on,
 )
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.network]
+pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.needs("drbd", "one primary")]
 
 
 @pytest.mark.parametrize("way", [pytest.param("both", marks=pytest.mark.common), "in", "out"])
@@ -29,7 +29,7 @@ def test_primary_goes_on_alone_when_its_replication_is_cut(
     probe.require(objectives.replication_loss.hit)
     bystander.require(objectives.unaffected)
 
-    with inject(DroppedTraffic(host, ("backplane",), way, ports=(guest.port,))):
+    with inject(DroppedTraffic(host, (cluster.topology.replication,), way, ports=(guest.port,))):
         cluster.wait_until(outdated(guest))
         cluster.holds(nobody_fenced_but() & runs_on(guest, host))
         probe.wait_until_answered()
@@ -45,7 +45,7 @@ def test_outdated_replica_is_not_promoted(cluster, guest, probe, bystander, inje
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     bystander.require(objectives.power_cut.bystander)
 
-    with inject(DroppedTraffic(peer, ("backplane",), ports=(guest.port,))):
+    with inject(DroppedTraffic(peer, (cluster.topology.replication,), ports=(guest.port,))):
         cluster.wait_until(outdated(guest))
         with inject(PowerOff(host)):
             cluster.wait_until(fenced(host))

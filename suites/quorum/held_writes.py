@@ -32,7 +32,7 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
     expect(NO_DEVICE, alarms="failed_fencing")
     for node in nodes:
         cluster.allow_fencing(node, WHY, when="a stop fails")
-    guests = "|".join(cluster.target.plan.guests)
+    guests = "|".join(guest.resource for guest in cluster.topology.guests.values())
     cluster.known_gap(
         "I4.stayed",
         WHY,

@@ -6,7 +6,7 @@ import pytest
 from quorate import CarrierLoss, every, not_rebooted, settled, stopped_on
 from quorate.suites.quorum.held_writes import LOST, expect_failed_stop
 
-pytestmark = [pytest.mark.network, pytest.mark.minutes]
+pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("third vote", "drbd")]
 
 
 def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
@@ -22,7 +22,7 @@ def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
         [stopped_on(guest, cluster.peer_of(cluster.host_of(guest))) for guest in guests],
     )
     expect_failed_stop(cluster, *cluster.target.plan.data_nodes)
-    name = f"({'|'.join(guest.name for guest in guests)})"
+    name = f"({'|'.join(guest.resource for guest in guests)})"
     cluster.known_gap(
         "I8.failure I8.fail_count",
         "a new DC does not know of a stop that is under way, so its monitor misses the guest",

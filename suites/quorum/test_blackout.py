@@ -28,6 +28,7 @@ def test_all_guests_come_back_after_a_blackout(cluster, clients, inject):
 
 
 @pytest.mark.parametrize("first", ["stale", "newest"])
+@pytest.mark.needs("arbitrator", "drbd")
 def test_newest_data_wins_after_a_blackout(cluster, guest, clients, inject, first):
     """Given a guest that has failed over, and the replica of its former host, which is stale,
     when all nodes have lost power and one data node returns with the arbitrator,

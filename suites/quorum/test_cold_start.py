@@ -6,7 +6,12 @@ import pytest
 from quorate import NodePlan, PowerOff, every, fenced, runs_on, stopped_on
 from quorate.suites.quorum.joined_node import JOINED
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.minutes]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.operations,
+    pytest.mark.minutes,
+    pytest.mark.needs("arbitrator"),
+]
 
 
 def test_both_data_nodes_run_their_guests_after_a_cold_start_without_the_arbitrator(
@@ -34,6 +39,7 @@ def test_both_data_nodes_run_their_guests_after_a_cold_start_without_the_arbitra
 
 
 @pytest.mark.parametrize("number", [0, 1], ids=["the first", "the second"])
+@pytest.mark.needs("drbd")
 def test_guests_stay_down_after_a_cold_start_without_a_data_node(cluster, clients, inject, number):
     """Given a cluster whose nodes have all lost power,
     when one data node and the arbitrator have power again,

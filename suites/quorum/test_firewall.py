@@ -10,6 +10,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
 
 @pytest.mark.common
+@pytest.mark.needs("arbitrator")
 def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -19,7 +20,7 @@ def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
     node runs the guest in time, and no acknowledged write is lost.
     """
     host = cluster.host_of(guest)
-    replication = [one.port for one in cluster.target.plan.guests.values()]
+    replication = [one.port for one in cluster.topology.volumes.values()]
     probe.require(objectives.isolation.hit)
     bystander.require(objectives.isolation.bystander)
 
@@ -29,6 +30,7 @@ def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
 
 
 @pytest.mark.minutes
+@pytest.mark.needs("arbitrator")
 def test_guests_stop_when_a_firewall_takes_the_quorum(cluster, guest, clients, inject):
     """Given two data nodes whose arbitrator has lost power,
     when one drops the packets of both Corosync rings, and the replication works,

@@ -6,6 +6,7 @@ from quorate import CarrierLoss, fenced, nobody_fenced_but, runs_on
 pytestmark = pytest.mark.network
 
 
+@pytest.mark.needs("third vote")
 def test_majority_runs_the_guest_of_a_node_that_loses_both_rings(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -30,6 +31,7 @@ def test_majority_runs_the_guest_of_a_node_that_loses_both_rings(
 
 
 @pytest.mark.common
+@pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_the_arbitrator_loses_both_rings(cluster, clients, inject, objectives):
     """Given a guest on each data node,
     when the arbitrator loses its carrier on both rings,

@@ -4,10 +4,16 @@ import pytest
 from quorate import PowerOff, fenced, runs_on, settled, stopped_on
 from quorate.suites.quorum.held_writes import LOST, expect_failed_stop
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.power, pytest.mark.minutes]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.power,
+    pytest.mark.minutes,
+    pytest.mark.needs("arbitrator"),
+]
 
 
 @pytest.mark.returns
+@pytest.mark.needs("drbd")
 def test_last_node_runs_nothing_without_quorum(cluster, guest, inject):
     """Given a guest on each data node,
     when the arbitrator loses power, and then the host of one guest,

@@ -14,6 +14,7 @@ NO_PEER = r"^kernel: drbd {guest}: (incompatible |conn\( Disconnecting -> StandA
 WHY = "both sides refuse to connect with different settings"
 
 
+@pytest.mark.needs("templates")
 def test_node_with_other_settings_of_corosync_stays_out(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -40,6 +41,7 @@ def test_node_with_other_settings_of_corosync_stays_out(
         cluster.holds(runs_on(guest, peer) & offline(host), throughout=JOINED)
 
 
+@pytest.mark.needs("drbd", "templates")
 def test_replica_with_other_settings_stays_disconnected(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -51,12 +53,12 @@ def test_replica_with_other_settings_stays_disconnected(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     probe.require(objectives.power_cut.hit)
     bystander.require(objectives.power_cut.bystander)
-    cluster.expects(NO_PEER.format(guest=guest), WHY, alarms="")
+    cluster.expects(NO_PEER.format(guest=guest.volume), WHY, alarms="")
     altered = AlteredFile(
         host,
-        f"/etc/drbd.d/{guest}.res",
+        f"/etc/drbd.d/{guest.volume}.res",
         "s/after-sb-0pri disconnect/after-sb-0pri discard-younger-primary/",
-        f"drbdadm adjust {guest}",
+        f"drbdadm adjust {guest.volume}",
     )
 
     with inject(altered):
@@ -65,4 +67,4 @@ def test_replica_with_other_settings_stays_disconnected(
             probe.wait_until_answered()
         cluster.wait_until(disconnected(guest))
         cluster.holds(runs_on(guest, peer) & disconnected(guest))
-    cluster.target.shell.check(peer, f"drbdadm adjust {guest}")
+    cluster.target.shell.check(peer, f"drbdadm adjust {guest.volume}")

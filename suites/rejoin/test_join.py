@@ -5,7 +5,12 @@ from datetime import timedelta
 import pytest
 from quorate import CarrierLoss, PowerOff, fenced, members, runs_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.returns, pytest.mark.network]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.returns,
+    pytest.mark.network,
+    pytest.mark.needs("third vote"),
+]
 
 
 @pytest.mark.parametrize("after_s", [0.0, 0.5, 1.5])
@@ -20,7 +25,7 @@ def test_guest_stays_when_the_node_that_joins_loses_its_links(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     probe.require(objectives.flapping_node.hit)
     bystander.require(objectives.flapping_node.bystander)
-    joins = members(len(cluster.nodes), seen_by=cluster.arbitrator)
+    joins = members(len(cluster.nodes), seen_by=cluster.some_member(but=host))
 
     with inject(PowerOff(host)):
         cluster.wait_until(fenced(host) & runs_on(guest, peer))

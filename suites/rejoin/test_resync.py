@@ -5,7 +5,12 @@ from datetime import timedelta
 import pytest
 from quorate import PowerOff, Shutdown, SlowResync, fenced, runs_on, stopped_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.returns, pytest.mark.storage]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.returns,
+    pytest.mark.storage,
+    pytest.mark.needs("drbd", "one primary"),
+]
 
 MOVE = timedelta(seconds=45)
 """An emulated guest moves within 31 s when its node shuts down, if nothing prevents it."""

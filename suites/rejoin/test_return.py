@@ -26,11 +26,14 @@ LOSSES: dict[str, Callable[[NodePlan, GuestPlan], Fault]] = {
     "shutdown": lambda node, _: Shutdown(node),
     "failed disk": FailedReplica,
 }
+NEEDS = {"isolation": ["third vote"], "failed disk": ["drbd", "one primary"]}
 IN_ORDER = ("shutdown", "failed disk")
 """Losses after which the guest is moved, and nobody is fenced."""
 
 
-@pytest.mark.parametrize("how", LOSSES)
+@pytest.mark.parametrize(
+    "how", [pytest.param(how, marks=pytest.mark.needs(*NEEDS.get(how, []))) for how in LOSSES]
+)
 def test_node_returns_after_a(cluster, guest, probe, bystander, inject, objectives, how):
     """Given a node that lost its guest to the other data node, by a power cut, an isolation, a
     crash, a freeze, a shutdown or a failed disk,

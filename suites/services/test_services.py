@@ -41,6 +41,7 @@ def test_services_come_back_after_a_power_cut(cluster, guest, probe, require, in
 
 
 @pytest.mark.operations
+@pytest.mark.needs("cold move")
 def test_services_come_back_after_a_move(cluster, guest, probe, clients, inject, objectives):
     """Given a guest whose services are in use,
     when the administrator moves it to the other data node,
@@ -60,6 +61,7 @@ def test_services_come_back_after_a_move(cluster, guest, probe, clients, inject,
 
 
 @pytest.mark.network
+@pytest.mark.needs("third vote")
 def test_services_come_back_after_an_isolation(cluster, guest, probe, require, inject, objectives):
     """Given a guest whose services are in use,
     when its node loses both rings,

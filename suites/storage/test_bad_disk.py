@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 from quorate import BadReplica, nobody_fenced_but, runs_on, up_to_date
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.storage]
+pytestmark = [pytest.mark.one_guest, pytest.mark.storage, pytest.mark.needs("drbd")]
 
 FORGOTTEN = timedelta(seconds=15)
 """Each store is written once a second, so the disk forgets several writes."""
@@ -16,10 +16,10 @@ FOUND = (
     r"|Out of sync: start=|conn\( Disconnecting -> StandAlone \))"
 )
 VERIFY = """
-drbdadm verify {guest} || exit
-until [ "$(drbdadm cstate {guest})" = Connected ]; do sleep 1; done
+drbdadm verify {guest.volume} || exit
+until [ "$(drbdadm cstate {guest.volume})" = Connected ]; do sleep 1; done
 grep -A 1 '^ *{guest.minor}: ' /proc/drbd | grep -Eo 'oos:[0-9]+'"""
-RECONNECT = "drbdadm disconnect {guest} && drbdadm connect {guest}"
+RECONNECT = "drbdadm disconnect {guest.volume} && drbdadm connect {guest.volume}"
 """DRBD copies the blocks that differ when the replicas connect (drbdadm(8), verify)."""
 
 
@@ -38,6 +38,7 @@ def test_guest_keeps_serving_when_a_disk_is_slow(cluster, guest, clients, inject
         cluster.holds(runs_on(guest, host) & nobody_fenced_but())
 
 
+@pytest.mark.needs("one primary")
 def test_writes_that_a_disk_has_forgotten_are_found_and_repaired(
     cluster, guest, clients, inject, objectives
 ):

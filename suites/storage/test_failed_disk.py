@@ -4,7 +4,7 @@ import pytest
 from quorate import FailedReplica, nobody_fenced_but, runs_on
 from quorate.suites.monitors import reacted
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.storage]
+pytestmark = [pytest.mark.one_guest, pytest.mark.storage, pytest.mark.needs("drbd", "one primary")]
 
 
 @pytest.mark.common

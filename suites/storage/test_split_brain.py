@@ -3,7 +3,11 @@
 import pytest
 from quorate import Maintenance, SplitBrain, disconnected, stopped_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.storage]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.storage,
+    pytest.mark.needs("drbd", "one primary", "own volume"),
+]
 
 
 @pytest.mark.returns

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 from quorate import StalledReplica, nobody_fenced_but, outdated, runs_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.storage]
+pytestmark = [pytest.mark.one_guest, pytest.mark.storage, pytest.mark.needs("drbd", "one primary")]
 
 STALL = timedelta(seconds=100)
 """Longer than the limit for writes, and shorter than the 120 s after which a kernel complains."""

@@ -28,6 +28,7 @@ from quorate.plan.load import Overlay
 from quorate.plan.plan import Acceleration, Plan
 from quorate.progress import log, reporter
 from quorate.runs.run_folder import milestones
+from quorate.storage.catalogue import replicated
 from quorate.waiting import wait_for
 
 EQUAL = timedelta(seconds=30)
@@ -150,7 +151,7 @@ def _check_rate(lab: Lab) -> None:
     """Check that slower clocks took effect. If only the harness slows down, no test is valid."""
     if lab.plan.clock_rate < 1:
         try:
-            check_clock(lab.shell, lab.plan.arbitrator)
+            check_clock(lab.shell, lab.plan.first_dc)
         except LabError as error:
             way_out = "is libfaketime installed? `--set clock_rate=1` needs none"
             raise LabError(f"{error}; {way_out}") from None
@@ -163,6 +164,8 @@ def _settle(lab: Lab) -> None:
     milestones.reach("settled")
     sync_files(lab)
     clean_history(lab)
+    if not replicated(lab.topology):
+        return
     with reporter.step("comparing both copies of each disk"):
         wait_for(
             "both copies of each disk are equal",
@@ -215,7 +218,7 @@ def _digest() -> str:
 
 def _all_equal(lab: Lab) -> Callable[[Mapping[str, int | None]], bool]:
     return lambda differ: (
-        {*differ} == {*lab.plan.guests}
+        {*differ} == {*lab.plan.volumes}
         and not any(offset is not None for offset in differ.values())
     )
 

@@ -9,14 +9,14 @@ from pathlib import Path
 from threading import Thread
 
 from quorate.lab.lab import Lab
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.target.shell import ShellError
 
 INSTALL_DEADLINE = timedelta(minutes=30)
 """Unpacking the stack is slow on an emulated node. Hardware needs one minute."""
 
 
-def install_from(url: str, lab: Lab, node: NodePlan, packages: Iterable[str]) -> None:
+def install_from(url: str, lab: Lab, node: Node, packages: Iterable[str]) -> None:
     """Install packages with apt from one repository alone, without starting services.
 
     The scripts of libvirt-guests and drbd are disabled: they would start guests and replicas

@@ -4,6 +4,7 @@ from datetime import timedelta
 from functools import partial
 
 from quorate.build.serving import guests_serve, silent_services
+from quorate.cluster.asking import some_member
 from quorate.cluster.cluster import Cluster
 from quorate.cluster.conditions import nothing_failed, online, runs_on, settled
 from quorate.errors import ClusterError, LabError
@@ -46,7 +47,7 @@ def verify_serving(target: Target, within: timedelta) -> None:
 
 def clean_history(lab: Lab) -> None:
     """Clear Pacemaker's history of fencing and failures, so that no test starts with it."""
-    node = lab.plan.arbitrator
+    node = some_member(lab)
     lab.shell.check(node, "stonith_admin --cleanup --history='*'; crm_resource --cleanup")
     verify(lab)
 
@@ -75,7 +76,7 @@ def put_in_order(lab: Lab) -> None:
                 lab.links.set_carrier(node, network, up=True)
     cluster, within = Cluster(lab, Timeline()), lab.timings.rejoin_patience
     cluster.wait_until(online(cluster.nodes), within=within)
-    lab.shell.check(cluster.arbitrator, "crm_resource --cleanup")  # what failed may start again
+    lab.shell.check(cluster.some_member(), "crm_resource --cleanup")  # what failed may start again
     cluster.wait_until(settled(lab.plan), within=within)
     for guest in lab.plan.guests.values():
         return_home(guest, cluster)
@@ -83,9 +84,9 @@ def put_in_order(lab: Lab) -> None:
 
 
 def return_home(guest: GuestPlan, cluster: Cluster) -> None:
-    """Move a guest to the node that it prefers. Does nothing if it runs there."""
-    host, home = cluster.host_of(guest), cluster.target.plan.nodes[guest.prefers]
-    if host != home:
+    """Move a guest to the node that it prefers. Does nothing if it runs there, or prefers none."""
+    host, home = cluster.host_of(guest), cluster.topology.nodes.get(guest.prefers)
+    if home and host != home:
         move = Move(guest, home, source=host)
         move.inject(cluster.target)
         cluster.wait_until(runs_on(guest, home))

@@ -64,9 +64,9 @@ def derive(
 def _run_scripts(lab: Lab, change: Change) -> None:
     plan = lab.plan
     for script, nodes in (
-        (change.nodes, plan.nodes.values()),
+        (change.nodes, plan.members),
         (change.data_nodes, plan.data_nodes),
-        (change.arbitrator, [plan.arbitrator]),
+        (change.arbitrator, [plan.first_dc]),
     ):
         if script:
             run = partial(lab.shell.check, command=script, deadline=SCRIPT)

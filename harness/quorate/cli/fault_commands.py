@@ -49,6 +49,7 @@ def inject(words: Words, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) ->
     It stays until `quorate fault lift`, for at most 30 minutes.
     """
     from quorate.faults.expiry import Expiry
+    from quorate.faults.fault import ShellFault
     from quorate.faults.inject import BITE
     from quorate.target.target import require
     from quorate.waiting import wait_until
@@ -58,6 +59,8 @@ def inject(words: Words, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) ->
     fault = fault_of(words, load_plan(state))
     with _attached(state) as target:
         require(target, fault.needs, fault.name)
+        if isinstance(fault, ShellFault):
+            fault.check_fit(target.plan)
         Expiry(target, fault)
         fault.inject(target)
         wait_until(f"{fault.name} bites", lambda: fault.bites(target), within=BITE)

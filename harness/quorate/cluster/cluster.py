@@ -6,18 +6,22 @@ from collections.abc import Iterable
 from datetime import timedelta
 
 from quorate import lab_time
+from quorate.cluster.asking import some_member, victims_so_far
 from quorate.cluster.condition import Condition
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.snapshot import take_snapshot
 from quorate.cluster.status import ClusterStatus, changes
-from quorate.errors import ClusterError, OldName
-from quorate.plan.plan import GuestPlan, NodePlan
+from quorate.errors import ClusterError, Invalid, OldName, Unsupported
+from quorate.plan.elements import Guest, Node
+from quorate.plan.features import require_features
+from quorate.plan.topology import Topology
 from quorate.progress import log
 from quorate.record.events import (
     ConditionMet,
     DomainChange,
     ExpectedError,
     Failure,
+    FaultInjecting,
     FencingAllowed,
     KnownGap,
 )
@@ -47,7 +51,7 @@ class Broken(ClusterError):
 
 
 class Cluster:
-    """The cluster under test: two data nodes and an arbitrator. The fixture `cluster` is one.
+    """The cluster under test. The fixture `cluster` is one.
 
     Tests ask for a role, never for a node's name.
 
@@ -62,14 +66,43 @@ class Cluster:
         self._seen: ClusterStatus | None = None
 
     @property
-    def arbitrator(self) -> NodePlan:
-        """The arbitrator: it votes and fences, and holds no replica."""
-        return self.target.plan.arbitrator
+    def topology(self) -> Topology:
+        """What the cluster is."""
+        return self.target.topology
 
     @property
-    def nodes(self) -> tuple[NodePlan, ...]:
-        """All three nodes."""
-        return tuple(self.target.plan.nodes.values())
+    def arbitrator(self) -> Node:
+        """The member that runs no guest. Without one, the test is skipped."""
+        self.needs("arbitrator")
+        found = self.topology.arbitrator
+        assert found
+        return found
+
+    @property
+    def nodes(self) -> tuple[Node, ...]:
+        """All members. A quorum device is none."""
+        return tuple(self.topology.nodes.values())
+
+    @property
+    def last_seen(self) -> ClusterStatus:
+        """The last snapshot of a wait, or else a new one."""
+        return self._seen or self.status()
+
+    def needs(self, *features: str) -> None:
+        """Skip the test unless the cluster has these features. The mark `needs` does it sooner.
+
+        After a fault the test is invalid instead: a skip would hide what the fault did.
+        """
+        try:
+            require_features(self.topology, features)
+        except Unsupported as lacking:
+            if self.timeline.knows(FaultInjecting):
+                raise Invalid(str(lacking)) from None
+            raise
+
+    def some_member(self, *, but: Node | None = None) -> Node:
+        """Return a member that answers, for a command. If possible, no fault has hit it."""
+        return some_member(self.target, [but.name] if but else victims_so_far(self.timeline))
 
     def status(self) -> ClusterStatus:
         """Ask all nodes that have power, in parallel. A node that does not answer is None.
@@ -79,7 +112,7 @@ class Cluster:
         """
         return take_snapshot(self.target, self.timeline)
 
-    def host_of(self, guest: GuestPlan) -> NodePlan:
+    def host_of(self, guest: Guest) -> Node:
         """Return the data node that runs the guest now.
 
         Raises:
@@ -89,9 +122,9 @@ class Cluster:
         hosts = status.running(guest.name)
         if len(hosts) != 1:
             raise Broken(f"{guest} runs on {' and '.join(hosts) or 'no node'}: {status}")
-        return self.target.plan.nodes[hosts[0]]
+        return self.target.topology.nodes[hosts[0]]
 
-    def ends_of(self, guest: GuestPlan) -> list[str]:
+    def ends_of(self, guest: Guest) -> list[str]:
         """Return how each process of the guest ended in this test, as libvirt on its node saw it.
 
         `Stopped Shutdown` is a guest that shut down, `Stopped Destroyed` one that was killed.
@@ -102,9 +135,9 @@ class Cluster:
         changes = (e for e in self.timeline.of(DomainChange) if e.guest == guest.name)
         return [change.detail for change in changes if change.detail.startswith("Stopped ")]
 
-    def peer_of(self, node: NodePlan) -> NodePlan:
+    def peer_of(self, node: Node) -> Node:
         """Return the other data node."""
-        return next(other for other in self.target.plan.data_nodes if other != node)
+        return next(other for other in self.target.topology.data_nodes if other.name != node.name)
 
     def wait_until(
         self, condition: Condition, *, within: timedelta | None = None, every: timedelta = POLL
@@ -148,7 +181,7 @@ class Cluster:
         begin_s, limit_s = lab_time.now_s(), within.total_seconds()
         command = f"crm_resource --wait --timeout={limit_s:.0f}s"
         # The command ends by itself. Twice its limit also allows for a slow scheduler.
-        done = self.target.shell.run(self.arbitrator, command, deadline=2 * within)
+        done = self.target.shell.run(self.some_member(), command, deadline=2 * within)
         if not done.ok:
             waited_s = lab_time.now_s() - begin_s
             reason = done.stderr.strip() or done.stdout.strip()
@@ -187,7 +220,7 @@ class Cluster:
         why: str,
         *,
         alarms: str | None = None,
-        on: Iterable[NodePlan | str] | None = None,
+        on: Iterable[Node | str] | None = None,
         during_faults: bool = False,
     ) -> None:
         """Expect log lines that match a regular expression, from now on in this test.
@@ -281,7 +314,7 @@ class Cluster:
         )
         self.timeline.note(gap)
 
-    def allow_fencing(self, node: NodePlan, why: str, *, when: Occasion | None = None) -> None:
+    def allow_fencing(self, node: Node, why: str, *, when: Occasion | None = None) -> None:
         """Allow that a node is fenced once in this test, though no fault hits it.
 
         `why` is the fact of the stack that makes it right. With `when` it is allowed only in the

@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from quorate.cluster.status import ClusterStatus
-from quorate.storage import storage
 
 
 @dataclass(frozen=True)
@@ -13,11 +12,6 @@ class Awaited:
 
     guest: str
     nodes: tuple[str, ...]
-
-    @property
-    def resources(self) -> tuple[str, str]:
-        """The resources that must run there: the guest, and its replica."""
-        return self.guest, storage.resource_of(self.guest)
 
 
 @dataclass(frozen=True)

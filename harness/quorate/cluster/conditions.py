@@ -9,12 +9,15 @@ from quorate.cluster.condition import (
     every as every,
 )
 from quorate.cluster.status import ClusterStatus
-from quorate.plan.plan import GuestPlan, NodePlan, Plan
+from quorate.plan.elements import Guest, Node, Volume
+from quorate.plan.plan import Plan
+from quorate.plan.topology import Topology
 from quorate.record.status import Replica
-from quorate.storage import storage
+from quorate.storage import drbd
+from quorate.storage.catalogue import storage_of
 
 
-def fenced(node: NodePlan, *, times: int = 1) -> Condition:
+def fenced(node: Node, *, times: int = 1) -> Condition:
     """Pacemaker's history has that many successful fencings of the node, or more.
 
     Example:
@@ -28,7 +31,7 @@ def fenced(node: NodePlan, *, times: int = 1) -> Condition:
     return Condition(f"{node} is fenced" + (f" {times} times" if times > 1 else ""), holds)
 
 
-def not_fenced(node: NodePlan) -> Condition:
+def not_fenced(node: Node) -> Condition:
     """No fencing of the node has succeeded. Attempts may have failed, or be pending.
 
     Example:
@@ -38,7 +41,7 @@ def not_fenced(node: NodePlan) -> Condition:
     return Condition(f"{node} is not fenced", lambda status: not done.holds(status))
 
 
-def nobody_fenced_but(*nodes: NodePlan) -> Condition:
+def nobody_fenced_but(*nodes: Node) -> Condition:
     """No node was fenced except these.
 
     Example:
@@ -65,7 +68,7 @@ def not_rebooted(before: ClusterStatus) -> Condition:
     )
 
 
-def runs_on(guest: GuestPlan, node: NodePlan) -> Condition:
+def runs_on(guest: Guest, node: Node) -> Condition:
     """The guest's QEMU process is on that node, and Pacemaker reports the guest there.
 
     Example:
@@ -73,14 +76,14 @@ def runs_on(guest: GuestPlan, node: NodePlan) -> Condition:
     """
 
     def reported(status: ClusterStatus) -> bool:
-        return (node.name,) in {r.nodes for r in status.view.resources if r.name == guest.name}
+        return (node.name,) in {r.nodes for r in status.view.resources if r.name == guest.resource}
 
     def forgotten(status: ClusterStatus) -> bool:
         # Pacemaker reports the guest nowhere until it has asked the node again. It does the same
         # for a guest that its agent did not find, but then there is a failure.
         view = status.view
-        return not any(r.nodes for r in view.resources if r.name == guest.name) and not any(
-            failure.startswith(f"{guest}_") for failure in view.failures
+        return not any(r.nodes for r in view.resources if r.name == guest.resource) and not any(
+            failure.startswith(f"{guest.resource}_") for failure in view.failures
         )
 
     parts = (
@@ -91,7 +94,7 @@ def runs_on(guest: GuestPlan, node: NodePlan) -> Condition:
     return replace(every(f"{guest} runs on {node}", parts), awaits=awaits)
 
 
-def stopped_on(guest: GuestPlan, node: NodePlan) -> Condition:
+def stopped_on(guest: Guest, node: Node) -> Condition:
     """The node answers and has no process of the guest.
 
     Example:
@@ -104,7 +107,7 @@ def stopped_on(guest: GuestPlan, node: NodePlan) -> Condition:
     return Condition(f"{guest} is stopped on {node}", holds)
 
 
-def online(nodes: Iterable[NodePlan]) -> Condition:
+def online(nodes: Iterable[Node]) -> Condition:
     """All these nodes answer, and are online, clean members."""
     names = [node.name for node in nodes]
 
@@ -115,13 +118,13 @@ def online(nodes: Iterable[NodePlan]) -> Condition:
     return Condition(f"{', '.join(names)} {'are' if names[1:] else 'is'} online", holds)
 
 
-def dc_among(nodes: Iterable[NodePlan]) -> Condition:
+def dc_among(nodes: Iterable[Node]) -> Condition:
     """Pacemaker's controller (DC) is on one of these nodes."""
     names = [node.name for node in nodes]
     return Condition(f"the DC is {' or '.join(names)}", lambda s: s.view.dc in names)
 
 
-def offline(node: NodePlan) -> Condition:
+def offline(node: Node) -> Condition:
     """Pacemaker knows the node, and it is no online, clean member."""
 
     def holds(status: ClusterStatus) -> bool:
@@ -131,7 +134,7 @@ def offline(node: NodePlan) -> Condition:
     return Condition(f"{node} is offline", holds)
 
 
-def disconnected(guest: GuestPlan) -> Condition:
+def disconnected(guest: Guest) -> Condition:
     """Both replicas of the guest are up, and neither exchanges data with the other.
 
     Example:
@@ -140,13 +143,13 @@ def disconnected(guest: GuestPlan) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
-        sides = _replicas(status, guest)
-        return len(sides) == 2 and all(map(storage.is_alone, sides))
+        sides = _replicas(status, guest.name)
+        return len(sides) == 2 and all(map(drbd.is_alone, sides))
 
     return Condition(f"the replicas of {guest} are not connected", holds)
 
 
-def outdated(guest: GuestPlan) -> Condition:
+def outdated(guest: Guest) -> Condition:
     """The primary goes on alone: it knows that its peer's replica is outdated.
 
     Example:
@@ -154,24 +157,28 @@ def outdated(guest: GuestPlan) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
-        sides = _replicas(status, guest)
-        return any(storage.may_write(one) and storage.knows_peer_is_old(one) for one in sides)
+        sides = _replicas(status, guest.name)
+        return any(one.writable and drbd.knows_peer_is_old(one) for one in sides)
 
     return Condition(f"the secondary of {guest} is outdated", holds)
 
 
-def up_to_date(guest: GuestPlan) -> Condition:
-    """Both replicas are connected and up to date, and exactly one is primary."""
+def up_to_date(guest: Guest) -> Condition:
+    """Both replicas are connected and up to date. One is primary, or both if they may be."""
+    return _healthy(guest.name, guest.disk)
+
+
+def _healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
+    storage = storage_of(volume)
 
     def holds(status: ClusterStatus) -> bool:
-        sides = _replicas(status, guest)
-        return (
-            len(sides) == 2
-            and all(map(storage.is_healthy, sides))
-            and len(status.primaries(guest.name)) == 1
-        )
+        sides, primaries = _replicas(status, name), len(status.primaries(name))
+        roles_fit = not storage.promotes or (1 if used else 0) <= primaries <= volume.primaries
+        return len(sides) == 2 and all(map(storage.is_healthy, sides)) and roles_fit
 
-    return Condition(f"the replicas of {guest} are up to date", holds)
+    if storage.replicates:
+        return Condition(f"the replicas of {name} are up to date", holds)
+    return Condition(f"both data nodes reach the disk of {name}", holds)
 
 
 def idle() -> Condition:
@@ -182,11 +189,12 @@ def idle() -> Condition:
     )
 
 
-def no_guest_stops(plan: Plan) -> Condition:
+def no_guest_stops(plan: Plan | Topology) -> Condition:
     """Pacemaker has not begun to stop a guest, or has finished."""
+    ids = {guest.resource for guest in plan.guests.values()}
 
     def holds(status: ClusterStatus) -> bool:
-        guests = (one for one in status.view.resources if one.name in plan.guests)
+        guests = (one for one in status.view.resources if one.name in ids)
         return all(guest.role != "Stopping" for guest in guests)
 
     return Condition("no guest is being stopped", holds)
@@ -214,42 +222,45 @@ def under_control() -> Condition:
     return Condition("nothing is in maintenance, unmanaged or blocked", holds)
 
 
-def placed(guest: GuestPlan) -> Condition:
+def placed(guest: Guest) -> Condition:
     """The guest has exactly one process, on the node where its replica is primary."""
+    if not (guest.volume and storage_of(guest.disk).promotes):
+        return Condition(f"{guest} runs once", lambda s: len(s.running(guest.name)) == 1)
 
     def holds(status: ClusterStatus) -> bool:
-        hosts = status.running(guest.name)
-        return len(hosts) == 1 and hosts == status.primaries(guest.name)
+        hosts, primaries = status.running(guest.name), status.primaries(guest.name)
+        return len(hosts) == 1 and hosts[0] in primaries and len(primaries) <= guest.disk.primaries
 
     return Condition(f"{guest} runs once, on its primary", holds)
 
 
-def settled(plan: Plan) -> Condition:
+def settled(plan: Plan | Topology) -> Condition:
     """All nodes are online, no transition is pending, replicas are up to date, guests are placed.
 
     The trial waits for it at the end of every test.
     """
-    guests = plan.guests.values()
-    nodes = tuple(node.name for node in plan.data_nodes)
+    topology = plan.topology if isinstance(plan, Plan) else plan
+    guests, disks = topology.guests.values(), topology.disks if storage_of(topology).survey else {}
+    nodes = tuple(node.name for node in topology.data_nodes)
     whole = every(
         "the cluster is settled",
         [
-            online(plan.nodes.values()),
+            online(topology.nodes.values()),
             idle(),
             under_control(),
-            *(up_to_date(guest) for guest in guests),
+            *(_healthy(name, disk, used=name in topology.guests) for name, disk in disks.items()),
             *(placed(guest) for guest in guests),
         ],
     )
     return replace(whole, awaits=tuple(Awaited(guest.name, nodes) for guest in guests))
 
 
-def _replicas(status: ClusterStatus, guest: GuestPlan) -> list[Replica]:
+def _replicas(status: ClusterStatus, name: str) -> list[Replica]:
     """Return the replicas of the guest that are seen."""
     seen = status.reachable.values()
-    return [one.replicas[guest.name] for one in seen if guest.name in one.replicas]
+    return [one.replicas[name] for one in seen if name in one.replicas]
 
 
-def _guests(status: ClusterStatus, node: NodePlan) -> tuple[str, ...]:
+def _guests(status: ClusterStatus, node: Node) -> tuple[str, ...]:
     seen = status.reachable.get(node.name)
     return () if seen is None else seen.guests

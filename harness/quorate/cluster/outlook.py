@@ -12,10 +12,11 @@ from quorate.cluster.conditions import idle
 from quorate.cluster.status import ClusterStatus
 from quorate.judge.recovery import NO_DEVICE, NOWHERE
 from quorate.judge.scheduling import NoAnswer, may_fence, may_start
+from quorate.plan.elements import Guest
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Timeline
-from quorate.storage import storage
+from quorate.storage.catalogue import storage_of
 from quorate.target.target import Target
 
 ACTS_S = 20.0
@@ -36,6 +37,7 @@ class Outlook:
     ) -> None:
         """`end_s` is the end of the wait."""
         self._target, self._timeline = target, timeline
+        self._topology = target.topology
         self._awaits, self._end_s = awaits, end_s
         self._last: ClusterStatus | None = None
         self._quiet_since_s = inf
@@ -45,7 +47,7 @@ class Outlook:
         """Return the reason, or None. Call it with each snapshot of the wait."""
         if fenced := _unintended_fencing(self._timeline, status):
             return fenced
-        missing = [one for one in self._awaits if not _runs(one, status.view)]
+        missing = [one for one in self._awaits if not _runs(self._guest(one), one, status.view)]
         if not (missing and self._at_rest(status)):
             self._last = None
             return None
@@ -55,6 +57,9 @@ class Outlook:
         reasons = filter(None, (self._barred(one, status.view) for one in missing))
         return next(reasons, None) or self._nowhere(status) or self._idle(status.view)
 
+    def _guest(self, awaited: Awaited) -> Guest:
+        return self._topology.guests[awaited.guest]
+
     def _at_rest(self, status: ClusterStatus) -> bool:
         """Return whether nothing is under way that could still change the cluster."""
         members = status.view.members
@@ -62,11 +67,11 @@ class Outlook:
         return (
             idle().holds(status)
             and all(fencing.status != "pending" for fencing in status.view.fencings)
-            and all(map(storage.is_at_rest, sides))
+            and all(map(storage_of(self._topology).is_at_rest, sides))
             and all(
                 (name in status.reachable and name in members and members[name].well)
                 or self._target.is_off(node)
-                for name, node in self._target.plan.nodes.items()
+                for name, node in self._target.topology.nodes.items()
             )
         )
 
@@ -78,7 +83,7 @@ class Outlook:
     def _obstacle(self, awaited: Awaited, node: str, view: Pacemaker) -> str | None:
         if node in view.members and view.members[node].standby:
             return f"{node} is in standby"
-        known = partial(_obstacles, awaited, node)
+        known = partial(_obstacles, self._guest(awaited), node)
         return next((one for one in known(view) if self._lasts(one, known)), None)
 
     def _nowhere(self, status: ClusterStatus) -> str | None:
@@ -97,8 +102,10 @@ class Outlook:
             yield from (NO_DEVICE.format(node=n) for n in unclean if not may_fence(cib(), n))
         elif all(self._lasts(failure, _failures) for failure in view.failures):
             active = {resource.name for resource in view.resources if resource.nodes}
-            both = all(node.name in status.reachable for node in target.plan.data_nodes)
-            for guest in (one.guest for one in self._awaits if one.guest not in active):
+            both = all(node.name in status.reachable for node in target.topology.data_nodes)
+            for guest in (
+                one for one in map(self._guest, self._awaits) if one.resource not in active
+            ):
                 if not may_start(
                     cib(), guest, partial(scheduler.schedule, target), may_resync=both
                 ):
@@ -106,6 +113,8 @@ class Outlook:
 
     def _idle(self, view: Pacemaker) -> str | None:
         """Return that Pacemaker does nothing, if no monitor and no time-out can change that."""
+        if not self._topology.from_templates:  # its monitors are not known
+            return None
         quiet_s = lab_time.now_s() - self._quiet_since_s
         if quiet_s < self._notice_s or not all(self._lasts(f, _failures) for f in view.failures):
             return None
@@ -117,6 +126,8 @@ class Outlook:
         Pacemaker forgets a failure after `failure-timeout`. The failure is younger than the last
         view before the first one that shows it.
         """
+        if not self._topology.from_templates:  # each resource may have its own timeout
+            return False
         timeout_s = self._target.plan.pacemaker.failure_timeout_s
         before_s = -inf
         for event in self._timeline.of(ClusterView):
@@ -163,21 +174,21 @@ def _unintended_fencing(timeline: Timeline, status: ClusterStatus) -> str | None
     return f"{' and '.join(unintended)} {were} fenced, no fault intended it"
 
 
-def _runs(awaited: Awaited, view: Pacemaker) -> bool:
+def _runs(guest: Guest, awaited: Awaited, view: Pacemaker) -> bool:
     """Return whether Pacemaker has done what is awaited."""
-    started = (r for r in view.resources if r.name == awaited.guest and r.role == "Started")
+    started = (r for r in view.resources if r.name == guest.resource and r.role == "Started")
     return any(node in awaited.nodes for resource in started for node in resource.nodes)
 
 
-def _obstacles(awaited: Awaited, node: str, view: Pacemaker) -> list[str]:
+def _obstacles(guest: Guest, node: str, view: Pacemaker) -> list[str]:
     """Return what failures make Pacemaker refuse on that node."""
     return [
         *(
             f"{bar.resource} may not run on {node}, {bar.reason}"
             for bar in view.barred
-            if bar.node == node and bar.resource in awaited.resources
+            if bar.node == node and bar.resource in guest.resources
         ),
-        *(f"{r.name} is blocked" for r in view.resources if r.blocked and r.name == awaited.guest),
+        *(f"{r.name} is blocked" for r in view.resources if r.blocked and r.name == guest.resource),
     ]
 
 

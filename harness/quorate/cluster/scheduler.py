@@ -3,6 +3,7 @@
 import base64
 import gzip
 
+from quorate.cluster.asking import some_member
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 
@@ -26,11 +27,9 @@ def schedule(target: Target, cib: bytes) -> bytes:
 
 
 def _output(target: Target, command: str) -> bytes:
-    """Ask the arbitrator, which has the least load, or else a data node."""
-    for node in () if target.gone else (target.plan.arbitrator, *target.plan.data_nodes):
-        try:
-            if not target.is_off(node):
-                return target.shell.run(node, command).stdout.encode()
-        except Unreachable:
-            continue
-    return b""
+    try:
+        return (
+            b"" if target.gone else target.shell.run(some_member(target), command).stdout.encode()
+        )
+    except Unreachable:
+        return b""

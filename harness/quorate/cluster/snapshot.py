@@ -3,38 +3,36 @@
 Every node answers `SURVEY`, in parallel, and one quorate node answers `VIEW`.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
+from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 from typing import NamedTuple
 
 from lxml import etree
 
+from quorate.cluster.asking import by_preference, victims_so_far
 from quorate.cluster.status import ClusterStatus
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
+from quorate.plan.topology import Topology
 from quorate.record.events import Blind, ClusterView, NodeSurvey
 from quorate.record.power import is_silent
 from quorate.record.status import Barred, Fencing, Member, NodeStatus, Pacemaker, Resource
 from quorate.record.timeline import Timeline
-from quorate.storage import storage
+from quorate.storage.catalogue import storage_of
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 
-SURVEY = (
-    r"""
+SURVEY = r"""
 read -r boot < /proc/sys/kernel/random/boot_id; echo "boot $boot"
-"""
-    + storage.SURVEY
-    + r"""
 for comm in /proc/[0-9]*/comm; do
   read -r name < $comm || continue
-  case $name in qemu-system*|kvm) ;; *) continue ;; esac
+  case $name in qemu-system*|qemu-kvm|kvm) ;; *) continue ;; esac
   words=(); mapfile -d '' -t words < ${comm%comm}cmdline
   for word in "${words[@]}"; do case $word in guest=*) echo "qemu ${word%%,*}" ;; esac; done
 done 2>/dev/null
 true
 """
-)
 """The query for every node. It uses bash alone: each further process costs an emulated node 50 ms,
 and polling must not slow the cluster down."""
 
@@ -60,67 +58,77 @@ class _Answer(NamedTuple):
 def take_snapshot(target: Target, timeline: Timeline) -> ClusterStatus:
     """Ask all nodes that have power, in parallel. A node that does not answer is None.
 
-    The view is the arbitrator's, which has the least load, or that of the first quorate data node.
+    The view is the arbitrator's, which has the least load, or that of a quorate data node.
     """
-    nodes = tuple(target.plan.nodes.values())
-    answers = target.shell.each(nodes, partial(_ask, target, timeline))
-    surveys = {name: survey for name, (survey, _) in answers.items()}
-    view = answers[target.plan.arbitrator.name].view or _data_node_view(target, timeline, surveys)
+    topology = target.topology
+    members = by_preference(topology, victims_so_far(timeline))
+    first = topology.arbitrator or members[0]
+    answers = target.shell.each(topology.nodes.values(), partial(_ask, target, timeline, first))
+    others = (node for node in members if node != first and answers[node.name].survey)
+    views = filter(None, (_view_of(target, timeline, node) for node in others))
+    view = answers[first.name].view or next(views, Pacemaker())
+    surveys = {
+        name: _with_resources(survey, name, view, topology) if survey else None
+        for name, (survey, _) in answers.items()
+    }
     return ClusterStatus(surveys, view)
 
 
-def _ask(target: Target, timeline: Timeline, node: NodePlan) -> _Answer:
+def _with_resources(own: NodeStatus, node: str, view: Pacemaker, topology: Topology) -> NodeStatus:
+    """Add the guests that are no VMs: only Pacemaker knows where they run."""
+    here = {one.name for one in view.resources if node in one.nodes and one.role != "Starting"}
+    more = (g.name for g in topology.guests.values() if g.kind != "vm" and g.resource in here)
+    return replace(own, guests=(*own.guests, *more))
+
+
+def _ask(target: Target, timeline: Timeline, first: Node, node: Node) -> _Answer:
     survey = _survey(target, timeline, node)
-    if survey is None or node != target.plan.arbitrator:
+    if survey is None or node != first:
         return _Answer(survey, None)
     return _Answer(survey, _view_of(target, timeline, node))
 
 
-def _survey(target: Target, timeline: Timeline, node: NodePlan) -> NodeStatus | None:
+def _survey(target: Target, timeline: Timeline, node: Node) -> NodeStatus | None:
     try:
         if target.is_off(node):
             raise Unreachable("no power")
         if is_silent(timeline, node.name):
             raise Unreachable("it boots")
-        answer = target.shell.run(node, SURVEY, deadline=DEADLINE)
+        answer = target.shell.run(
+            node, storage_of(target.topology).survey + SURVEY, deadline=DEADLINE
+        )
     except Unreachable as error:
         timeline.note(Blind(observer="survey", part=node.name, reason=str(error)))
         return None
-    minors = {guest.minor: guest.name for guest in target.plan.guests.values()}
-    status = parse_survey(answer.stdout, minors)
+    status = parse_survey(answer.stdout, target.topology)
     timeline.note(NodeSurvey(node=node.name, status=status))
     return status
 
 
-def _data_node_view(
-    target: Target, timeline: Timeline, surveys: Mapping[str, NodeStatus | None]
-) -> Pacemaker:
-    for node in target.plan.data_nodes:
-        if surveys[node.name] and (view := _view_of(target, timeline, node)):
-            return view
-    return Pacemaker()
-
-
-def _view_of(target: Target, timeline: Timeline, node: NodePlan) -> Pacemaker | None:
+def _view_of(target: Target, timeline: Timeline, node: Node) -> Pacemaker | None:
     """Return the view of a node's Pacemaker; None if it does not answer or is not quorate."""
     try:
         answer = target.shell.run(node, VIEW, deadline=DEADLINE)
     except Unreachable:
         return None
     view = parse_pacemaker(answer.stdout)
-    if not view.quorate:
+    if not (view.quorate or (view.dc and target.topology.ignores_quorum)):
         return None
+    new = tuple(one for one in view.fencings if one not in target.earlier_fencings)
+    view = replace(view, fencings=new)
     return timeline.note(ClusterView(node=node.name, view=view)).view
 
 
-def parse_survey(answer: str, minors: Mapping[int, str]) -> NodeStatus:
-    """Parse the output of `SURVEY`. `minors` maps the minor number of each disk to its guest."""
+def parse_survey(answer: str, topology: Topology) -> NodeStatus:
+    """Parse the output of the storage's survey and of `SURVEY`."""
+    storage, names = storage_of(topology), topology.by_domain
     lines = [line.partition(" ")[::2] for line in answer.splitlines()]
-    replicas = "\n".join(rest for word, rest in lines if word == storage.NAME)
+    replicas = "\n".join(rest for word, rest in lines if word == storage.name)
+    domains = (rest.removeprefix("guest=") for word, rest in lines if word == "qemu")
     return NodeStatus(
         boot=next((rest for word, rest in lines if word == "boot"), ""),
-        replicas=storage.read_replicas(replicas, minors),
-        guests=tuple(sorted({r.removeprefix("guest=") for w, r in lines if w == "qemu"})),
+        replicas=storage.read_survey(replicas, topology.disks),
+        guests=tuple(sorted({names.get(domain, domain) for domain in domains})),
     )
 
 

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from quorate.record.status import NodeStatus, Pacemaker
-from quorate.storage import storage
 
 
 @dataclass(frozen=True)
@@ -29,7 +28,7 @@ class ClusterStatus:
         return tuple(
             name
             for name, status in self.reachable.items()
-            if guest in status.replicas and storage.may_write(status.replicas[guest])
+            if guest in status.replicas and status.replicas[guest].writable
         )
 
     def __str__(self) -> str:
@@ -58,7 +57,7 @@ def _facts(status: ClusterStatus) -> Iterator[str]:
     for name, own in status.reachable.items():
         yield f"{name} answers"
         yield from (f"{guest} runs on {name}" for guest in own.guests)
-        writable = (guest for guest, one in own.replicas.items() if storage.may_write(one))
+        writable = (guest for guest, one in own.replicas.items() if one.writable)
         yield from (f"{guest} is primary on {name}" for guest in writable)
     yield from _reported(status.view)
 

@@ -7,6 +7,7 @@ from quorate.cluster.conditions import settled
 from quorate.cluster.status import ClusterStatus
 from quorate.plan.plan import Plan
 from quorate.record.status import Member, Replica
+from quorate.storage.catalogue import storage_of
 
 _STATUS = TypeAdapter(ClusterStatus)
 
@@ -23,7 +24,7 @@ def nodes_table(status: ClusterStatus, power: dict[str, bool]) -> Table:
 
 def guests_table(plan: Plan, status: ClusterStatus, serving: dict[str, bool]) -> Table:
     """Return a table of the guests: their node, their replicas, and whether they answer clients."""
-    data_nodes = [node.name for node in plan.data_nodes]
+    data_nodes = [node.name for node in plan.data_nodes if storage_of(plan.topology).survey]
     table = _table(
         "guest", "runs on", *(f"replica on {node}" for node in data_nodes), "answers HTTP"
     )

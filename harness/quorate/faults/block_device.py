@@ -6,8 +6,8 @@ from typing import Any, Literal
 
 from pydantic.dataclasses import dataclass
 
-from quorate.faults.fault import NodeFault
-from quorate.plan.plan import GuestPlan, Plan
+from quorate.faults.fault import NodeFault, of_moving
+from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Name
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
@@ -18,9 +18,9 @@ SUSPEND = "dmsetup suspend --noflush --nolockfs $device"
 STATE = "dmsetup info -c --noheadings -o suspended $device"
 SWAP = f"dmsetup load $device && {SUSPEND} && dmsetup resume $device"
 """Replaces the table of a device with the one on standard input, while the device is open."""
-KEPT = "/run/quorate.table-$guest"
+KEPT = "/run/quorate.table-$volume"
 KEEP = f"dmsetup table $device > {KEPT}.new && mv {KEPT}.new {KEPT} || exit"
-DETACHED = "drbdadm dstate $guest | grep -q ^Diskless/"
+DETACHED = "drbdadm dstate $volume | grep -q ^Diskless/"
 SLOW_MS = 200
 """Time that each I/O of a slow disk takes longer. A write of a guest needs several."""
 TABLES = {
@@ -34,9 +34,12 @@ for no second and down for a day: it confirms each write and drops it."""
 class ReplicaFault(NodeFault):
     """What faults of a replica's device have in common: `$device` is its name."""
 
+    features = ("drbd",)
+
     def words(self, plan: Plan) -> dict[str, Any]:
         fields = super().words(plan)
-        return {**fields, "device": device_of(fields["volume_group"], fields["guest"])}
+        group, guest = fields["volume_group"], fields["guest"]
+        return {**fields, "volume": guest.disk, "device": device_of(group, guest)}
 
 
 @dataclass(frozen=True)
@@ -63,7 +66,7 @@ class StalledReplica(ReplicaFault):
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         pattern = rf"^kernel: {drbd(self.guest)}: Remote failed to finish a request within "
-        peers = tuple(node.name for node in plan.data_nodes if node != self.node)
+        peers = tuple(node.name for node in plan.topology.data_nodes if node != self.node)
         yield ExpectedError(pattern=pattern, why="DRBD drops the stalled peer", machines=peers)
 
 
@@ -94,11 +97,11 @@ echo "0 $sectors error" | {{ {SWAP}; }}"""
     LIFT = f"""
 test -e {KEPT} || exit 0
 {{ {SWAP}; }} < {KEPT} || exit
-! {{ {DETACHED}; }} || drbdadm attach $guest || exit
+! {{ {DETACHED}; }} || drbdadm attach $volume || exit
 rm {KEPT}"""
 
     def effects(self, plan: Plan) -> Effects:
-        return Effects(guest=self.guest.name)
+        return of_moving(self.guest, plan)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         failed = r"(-> Failed |Failed -> |error=|(?i:\b(IO error|IO failed|local|disk)\b))"
@@ -147,14 +150,14 @@ test -e {KEPT} || exit 0
         return {**super().words(plan), "table": table, "target": table.partition(" ")[0]}
 
 
-def device_of(volume_group: str, guest: GuestPlan) -> str:
+def device_of(volume_group: str, guest: Guest) -> str:
     """Return the name of a replica's device. The device mapper doubles dashes (lvm(8))."""
-    return "-".join(name.replace("-", "--") for name in (volume_group, guest.name))
+    return "-".join(name.replace("-", "--") for name in (volume_group, guest.volume))
 
 
-def drbd(guest: GuestPlan) -> str:
+def drbd(guest: Guest) -> str:
     """Return a regular expression for the guest's resource in lines of DRBD.
 
     Linux 6.1 names only the device, Linux 6.12 the resource and volume as well.
     """
-    return rf"(block drbd{guest.minor}|drbd {guest}(/\d+ drbd{guest.minor})?)"
+    return rf"(block drbd{guest.minor}|drbd {guest.volume}(/\d+ drbd{guest.minor})?)"

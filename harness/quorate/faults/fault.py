@@ -3,13 +3,15 @@
 from collections.abc import Iterable
 from datetime import timedelta
 from string import Template
-from typing import Any, Protocol
+from typing import Any, ClassVar, Protocol
 
 from pydantic import JsonValue, TypeAdapter
 from pydantic.dataclasses import dataclass
 
-from quorate.plan.plan import NodePlan, Plan
-from quorate.plan.references import Node
+from quorate.cluster.asking import some_member
+from quorate.plan.features import require_features
+from quorate.plan.plan import Plan
+from quorate.plan.references import Guest, Node
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -29,7 +31,7 @@ BOOTED = f"! test -e {BOOT_MARK}"
 class Fault(Protocol):
     """A frozen pydantic dataclass whose fields name parts of the plan (`quorate.plan.references`).
 
-    A fault may hit one node, the link between two nodes, or all three nodes.
+    A fault may hit one node, the link between two nodes, or all nodes.
     """
 
     @property
@@ -41,11 +43,11 @@ class Fault(Protocol):
         """What the fault needs of a target besides a shell."""
 
     @property
-    def victims(self) -> tuple[NodePlan, ...]:
+    def victims(self) -> tuple[Node, ...]:
         """The nodes that the fault hits."""
 
     @property
-    def may_be_fenced(self) -> tuple[NodePlan, ...]:
+    def may_be_fenced(self) -> tuple[Node, ...]:
         """The nodes that may lose power because of it, each once."""
 
     @property
@@ -80,7 +82,7 @@ class Fault(Protocol):
 
 
 class ShellFault:
-    """A fault that is four shell commands on one node, by default on the arbitrator.
+    """A fault that is four shell commands on one node, by default on any member but a victim.
 
     A subclass has their templates, and states what else is different for it (see `Fault`). In a
     template, `$word` is the field of that name or one of `words`. The shell gets any other dollar.
@@ -93,6 +95,8 @@ class ShellFault:
     LIFT = ""
 
     needs = Needs()
+    features: ClassVar[tuple[str, ...]] = ()
+    """What it needs of the cluster, see `plan/features.py`."""
     disturbs_guests = True
     ends_with_boot = True
     blinds = False
@@ -108,11 +112,11 @@ class ShellFault:
         return Template(self.NAME).safe_substitute(vars(self))
 
     @property
-    def victims(self) -> tuple[NodePlan, ...]:
+    def victims(self) -> tuple[Node, ...]:
         return ()
 
     @property
-    def may_be_fenced(self) -> tuple[NodePlan, ...]:
+    def may_be_fenced(self) -> tuple[Node, ...]:
         return self.victims if self.fencing_allowed else ()
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
@@ -122,9 +126,18 @@ class ShellFault:
         severe = self.disturbs_guests or self.fencing_allowed
         return Effects(leave=tuple(node.name for node in self.victims if severe))
 
-    def place(self, plan: Plan) -> NodePlan:
-        """Return the node on which the commands run."""
-        return plan.arbitrator
+    def check_fit(self, plan: Plan) -> None:
+        """Raise Unsupported if the cluster lacks a feature, or what one of the words names."""
+        require_features(plan.topology, self.features, self.name)
+        self.words(plan)
+
+    def place(self, plan: Plan) -> Node | None:
+        """Return the node on which the commands run; None for `elsewhere`."""
+        return None
+
+    def elsewhere(self, target: Target) -> Node:
+        """Return a member that answers, and if possible is no victim."""
+        return some_member(target, [node.name for node in self.victims])
 
     def words(self, plan: Plan) -> dict[str, Any]:
         """Return the words of the templates: the fields by name."""
@@ -142,10 +155,10 @@ class ShellFault:
     def lift(self, target: Target) -> None:
         run_when_reachable(target, *self._order(target, self.LIFT), f"{self.name} is lifted")
 
-    def _order(self, target: Target, template: str) -> tuple[NodePlan, str]:
+    def _order(self, target: Target, template: str) -> tuple[Node, str]:
         """Return the node on which a command runs, and the command."""
         command = Template(template).safe_substitute(self.words(target.plan))
-        return self.place(target.plan), command
+        return self.place(target.plan) or self.elsewhere(target), command
 
 
 @dataclass(frozen=True)
@@ -155,10 +168,10 @@ class NodeFault(ShellFault):
     node: Node
 
     @property
-    def victims(self) -> tuple[NodePlan, ...]:
+    def victims(self) -> tuple[Node, ...]:
         return (self.node,)
 
-    def place(self, plan: Plan) -> NodePlan:
+    def place(self, plan: Plan) -> Node | None:
         return self.node
 
     def logs(self, pattern: str, why: str, *alarms: Alarm) -> ExpectedError:
@@ -167,9 +180,15 @@ class NodeFault(ShellFault):
         return ExpectedError(pattern=pattern, why=why, machines=here, alarms=alarms or None)
 
 
+def of_moving(guest: Guest, plan: Plan) -> Effects:
+    """Return the effects of a fault that moves a guest. Others on its volume move with it."""
+    shared = guest.volume and plan.topology.guests_on(guest.disk)[1:]
+    return Effects(guest=None if shared else guest.name)
+
+
 def succeeds(
     target: Target,
-    node: NodePlan,
+    node: Node,
     command: str,
     *,
     silent: bool = False,
@@ -183,7 +202,7 @@ def succeeds(
 
 
 def run_when_reachable(
-    target: Target, node: NodePlan, command: str, purpose: str, *, within: timedelta = RETURN
+    target: Target, node: Node, command: str, purpose: str, *, within: timedelta = RETURN
 ) -> None:
     """Run a command until it succeeds on the node.
 

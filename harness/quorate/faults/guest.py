@@ -3,22 +3,22 @@
 from collections.abc import Iterable
 from dataclasses import KW_ONLY
 from datetime import timedelta
-from typing import Literal
+from typing import Any, Literal
 
 from pydantic.dataclasses import dataclass
 
 from quorate.errors import Invalid
 from quorate.faults.fault import NodeFault
 from quorate.faults.process import KILLED, MARK
-from quorate.plan.plan import GuestPlan, NodePlan, Plan
-from quorate.plan.references import Guest
+from quorate.plan.plan import Plan
+from quorate.plan.references import Guest, Node
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.target.target import Target
 from quorate.waiting import Timeout, wait_for
 
 VIRSH = "virsh --quiet --connect qemu:///system"
-PAUSED = f"{VIRSH} domstate $guest | grep -qx paused"
+PAUSED = f"{VIRSH} domstate $domain | grep -qx paused"
 RESETS = "/run/quorate.reboot-$guest"
 """Holds what libvirt reports: a reset by the guest is a reboot (virsh(1))."""
 ASK = """timeout 5 bash -c '
@@ -41,6 +41,11 @@ class GuestFault(NodeFault):
     guest: Guest
     """It runs on the node."""
 
+    features = ("vm",)
+
+    def words(self, plan: Plan) -> dict[str, Any]:
+        return {**super().words(plan), "domain": self.guest.domain}
+
     def effects(self, plan: Plan) -> Effects:
         return Effects(guest=self.guest.name)
 
@@ -58,21 +63,21 @@ class KilledGuest(GuestFault):
     kind: Literal["killed_guest"] = "killed_guest"
 
     NAME = "kill of $guest on $node"
-    INJECT = f"pgrep --oldest --full guest=$guest, > {MARK} && kill -KILL $(cat {MARK})"
+    INJECT = f"pgrep --oldest --full guest=$domain, > {MARK} && kill -KILL $(cat {MARK})"
     BITES = KILLED
 
     ends_with_boot = False
 
     def gone(self, target: Target) -> bool:
         """Pacemaker counts no failure of the guest."""
-        counted = f"crm_failcount --query --resource {self.guest} --node {self.node}"
-        return "value=0" in target.shell.check(target.plan.arbitrator, counted)
+        counted = f"crm_failcount --query --resource {self.guest.resource} --node {self.node}"
+        return "value=0" in target.shell.check(self.elsewhere(target), counted)
 
     def lift(self, target: Target) -> None:
         """Clean up the failure, as a person does who has seen its cause."""
         target.shell.check(self.node, f"rm -f {MARK}")
-        cleanup = f"crm_resource --cleanup --resource {self.guest} --node {self.node}"
-        target.shell.check(target.plan.arbitrator, cleanup)
+        cleanup = f"crm_resource --cleanup --resource {self.guest.resource} --node {self.node}"
+        target.shell.check(self.elsewhere(target), cleanup)
 
 
 @dataclass(frozen=True)
@@ -88,10 +93,10 @@ class PausedGuest(GuestFault):
     kind: Literal["paused_guest"] = "paused_guest"
 
     NAME = "pause of $guest on $node"
-    INJECT = f"{VIRSH} suspend $guest"
+    INJECT = f"{VIRSH} suspend $domain"
     BITES = PAUSED
     GONE = f"! {{ {PAUSED}; }}"
-    LIFT = f"! {{ {PAUSED}; }} || {VIRSH} resume $guest"
+    LIFT = f"! {{ {PAUSED}; }} || {VIRSH} resume $domain"
 
 
 @dataclass(frozen=True)
@@ -111,8 +116,8 @@ class PanickedGuest(GuestFault):
 
     NAME = "kernel panic of $guest on $node"
     INJECT = f"""
-setsid {VIRSH} event $guest reboot --timeout 60 > {RESETS} 2>&1 < /dev/null &
-sleep 1; {VIRSH} inject-nmi $guest"""
+setsid {VIRSH} event $domain reboot --timeout 60 > {RESETS} 2>&1 < /dev/null &
+sleep 1; {VIRSH} inject-nmi $domain"""
     BITES = f"grep -q reboot {RESETS}"
     GONE = f"! test -e {RESETS}"
     LIFT = f"rm -f {RESETS}"
@@ -172,11 +177,11 @@ class GuestStress(GuestFault):
         command = ASK.format(address=self.guest.address, word=word)
 
         def answer() -> str:
-            return target.shell.run(target.plan.arbitrator, command).stdout.strip()
+            return target.shell.run(self.elsewhere(target), command).stdout.strip()
 
         return wait_for(f"{self.guest} answers on port 7008", answer, bool, within=BOOT)
 
 
-def reported_by(guest: GuestPlan, host: NodePlan, pattern: str, why: str) -> ExpectedError:
+def reported_by(guest: Guest, host: Node, pattern: str, why: str) -> ExpectedError:
     """Return what the guest's console shows, which is named after its host too."""
     return ExpectedError(pattern=pattern, why=why, machines=(f"{host}-{guest}",))

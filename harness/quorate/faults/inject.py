@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from datetime import timedelta
+from typing import Protocol
 
 from quorate import lab_time
 from quorate.errors import Invalid
@@ -22,6 +23,16 @@ BITE = timedelta(seconds=30)
 GONE = timedelta(seconds=60)
 
 
+class Pending(Protocol):
+    """An expiry that has not come yet."""
+
+    def cancel(self) -> None:
+        """Call it off, because the fault is over."""
+
+
+Expire = Callable[[Target, Fault], Pending]
+
+
 class Injector:
     """Injects a fault for the body of a `with` statement. The fixture `inject` is one.
 
@@ -34,8 +45,19 @@ class Injector:
             cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
     """
 
-    def __init__(self, target: Target, timeline: Timeline, *, ready: Callable[[], None]) -> None:
-        """`ready` is called before each fault. It returns when all observers are ready."""
+    def __init__(
+        self,
+        target: Target,
+        timeline: Timeline,
+        *,
+        ready: Callable[[], None],
+        expiry: Expire | None = None,
+    ) -> None:
+        """`ready` is called before each fault. It returns when all observers are ready.
+
+        `expiry` is called before it too, and sees to its lift if this process is killed.
+        """
+        self._expiry: Expire = expiry or Expiry
         self._target = target
         self._ready = ready
         self._timeline = timeline
@@ -71,13 +93,15 @@ class Injector:
         self._undo.close()
 
     def _require_target(self, fault: Fault) -> None:
-        """Check the target's capabilities.
+        """Check the target's capabilities, and the cluster's features.
 
         A test that has injected a fault already is invalid and not skipped: a skip would hide what
         the fault did.
         """
         try:
             require(self._target, fault.needs, fault.name)
+            if isinstance(fault, ShellFault):
+                fault.check_fit(self._target.plan)
         except Unsupported as lacking:
             if self._timeline.knows(FaultInjecting):
                 raise Invalid(str(lacking)) from None
@@ -119,7 +143,7 @@ class Injector:
         return {node.name for node in fault.victims} <= lost
 
     def _register_undo(self, fault: Fault, name: str) -> "_Undo":
-        undo = _Undo(fault, name, self._target, self._timeline)
+        undo = _Undo(fault, name, self._target, self._timeline, self._expiry)
         self._undo.callback(undo.lift)
         return undo
 
@@ -134,10 +158,12 @@ class Injector:
 class _Undo:
     """The undo of a fault, registered before the fault is injected."""
 
-    def __init__(self, fault: Fault, name: str, target: Target, timeline: Timeline) -> None:
+    def __init__(
+        self, fault: Fault, name: str, target: Target, timeline: Timeline, expiry: Expire
+    ) -> None:
         self._fault, self._name = fault, name
         self._target, self._timeline = target, timeline
-        self._expiry = Expiry(target, fault)
+        self._expiry = expiry(target, fault)
         self._done = False
 
     def lift(self) -> None:

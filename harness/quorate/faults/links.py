@@ -1,15 +1,17 @@
 """Faults of a node's links: without a carrier, or slow."""
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import KW_ONLY
 from typing import Annotated, Any, Literal
 
 from pydantic import Field
 from pydantic.dataclasses import dataclass
 
+from quorate.errors import Unsupported
 from quorate.faults.fault import NodeFault
-from quorate.plan.plan import NETWORKS, RING_PORTS, RINGS, NodePlan, Plan
-from quorate.plan.references import Network
+from quorate.plan.plan import RINGS, Plan
+from quorate.plan.references import Network, Node
+from quorate.plan.topology import Topology
 from quorate.record.events.effects import Effects
 from quorate.target.target import Capability, Needs, Target
 
@@ -41,7 +43,7 @@ class CarrierLoss(NodeFault):
         return f"carrier loss of {self.node} on {' and '.join(self.networks)}"
 
     def effects(self, plan: Plan) -> Effects:
-        return of_links(self.victims, self.networks)
+        return of_links(plan.topology, self.victims, self.networks)
 
     def inject(self, target: Target) -> None:
         self._set(target, up=False)
@@ -107,34 +109,48 @@ done"""
         return f"packets of {self.node} {' and '.join(filter(None, (delayed, limited)))} on {where}"
 
     def effects(self, plan: Plan) -> Effects:
-        if not self.rate_kbit and self.delay_ms < plan.corosync.token_ms / 2:
+        if not self.rate_kbit and self.delay_ms < plan.topology.token_ms / 2:
             return Effects(stops_guests=False, fencing="none", lingers=False)
-        return of_links(self.victims, self.networks)
+        return of_links(plan.topology, self.victims, self.networks)
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        """The gateway of each network must answer a large packet late."""
+        """A neighbour on each network must answer a large packet late."""
         delay = f" delay {self.delay_ms}ms" if self.delay_ms else ""
         rate = f" rate {self.rate_kbit}kbit" if self.rate_kbit else ""
         sending_ms = PING_BYTES * 8 // self.rate_kbit if self.rate_kbit else 0
         return {
-            "cards": " ".join(map(card_of, self.networks)),
+            "cards": " ".join(card_of(self.node, network) for network in self.networks),
             "how": delay + rate,
             "least_ms": self.delay_ms + sending_ms,
             "each_late": " && ".join(
-                f"late {card_of(network)} {plan.gateway(network)}" for network in self.networks
+                f"late {card_of(self.node, one)} {neighbour(plan.topology, self.node, one)}"
+                for one in self.networks
             ),
         }
 
 
-def card_of(network: str) -> str:
-    """Return the name of a node's card on a network."""
-    return f"eth{NETWORKS.index(network)}"
+def card_of(node: Node, network: str) -> str:
+    """Return the name of a node's card on a network. Raises Unsupported if it has none."""
+    if network not in node.interfaces:
+        raise Unsupported(f"this needs the network {network}, which {node} does not have")
+    return node.interfaces[network]
+
+
+def neighbour(topology: Topology, node: Node, network: str) -> str:
+    """Return another address on a network: the gateway, or a node's. Raises Unsupported."""
+    others = (one.addresses.get(network) for one in topology.nodes.values() if one != node)
+    for address in filter(None, (topology.gateways.get(network), *others)):
+        return str(address)
+    raise Unsupported(f"this needs a neighbour of {node} on {network}")
 
 
 def of_links(
-    nodes: Iterable[NodePlan], networks: Iterable[str], ports: Iterable[int] = RING_PORTS
+    topology: Topology,
+    nodes: Iterable[Node],
+    networks: Collection[str],
+    ports: Collection[int] = (),
 ) -> Effects:
     """Return what a fault of some links can cause. One ring is enough to keep the membership."""
-    if {*RINGS} <= {*networks} and {*RING_PORTS} <= {*ports}:
+    if all(r.network in networks and (not ports or r.port in ports) for r in topology.rings):
         return Effects(leave=tuple(node.name for node in nodes), lingers=False)
     return Effects(fencing="none", lingers=False)

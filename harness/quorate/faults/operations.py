@@ -8,19 +8,19 @@ from typing import Annotated, Any, Literal
 from pydantic import Field
 from pydantic.dataclasses import dataclass
 
-from quorate.faults.fault import NodeFault, ShellFault, run_when_reachable, succeeds
-from quorate.plan.plan import NodePlan, Plan
+from quorate.faults.fault import NodeFault, ShellFault, of_moving, run_when_reachable, succeeds
+from quorate.plan.plan import Plan
 from quorate.plan.references import AbsolutePath, Guest, Node
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
-CONSTRAINT = "grep -q 'id=\"cli-prefer-$guest\"'"
+CONSTRAINT = "grep -q 'id=\"cli-prefer-$resource\"'"
 """The id that crm_resource(8) gives to the constraint of a move."""
 STANDBY = "crm_attribute --node $node --name standby"
 MAINTENANCE = "crm_attribute --name maintenance-mode"
-NEED = "crm_resource --resource $guest --utilization"
+NEED = "crm_resource --resource $resource --utilization"
 KEPT = "$path.quorate"
 
 AGENT = "/usr/sbin/fence_virt"
@@ -62,19 +62,22 @@ class Move(ShellFault):
     kind: Literal["move"] = "move"
 
     NAME = "move of $guest to $destination"
-    INJECT = "crm_resource --resource $guest --move --node $destination"
+    INJECT = "crm_resource --resource $resource --move --node $destination"
     BITES = f"cibadmin --query --scope constraints | {CONSTRAINT}"
     GONE = f'listed=$(cibadmin --query --scope constraints) && ! echo "$listed" | {CONSTRAINT}'
-    LIFT = "crm_resource --resource $guest --clear"
+    LIFT = "crm_resource --resource $resource --clear"
 
     ends_with_boot = False
 
     @property
-    def victims(self) -> tuple[NodePlan, ...]:
+    def victims(self) -> tuple[Node, ...]:
         return (self.source,)
 
     def effects(self, plan: Plan) -> Effects:
-        return Effects(guest=self.guest.name)
+        return of_moving(self.guest, plan)
+
+    def words(self, plan: Plan) -> dict[str, Any]:
+        return {**super().words(plan), "resource": self.guest.resource}
 
 
 @dataclass(frozen=True)
@@ -102,8 +105,8 @@ class Standby(NodeFault):
     def effects(self, plan: Plan) -> Effects:
         return Effects(leave=())
 
-    def place(self, plan: Plan) -> NodePlan:
-        return plan.arbitrator
+    def place(self, plan: Plan) -> None:
+        return None
 
 
 @dataclass(frozen=True)
@@ -151,12 +154,13 @@ class MemoryNeed(ShellFault):
     BITES = f'[ "$({NEED} --get-parameter hv_memory)" = $mib ]'
     GONE = f'[ "$({NEED} --get-parameter hv_memory)" = $planned ]'
     LIFT = f"{NEED} --set-parameter hv_memory --parameter-value $planned"
-
+    features = ("templates",)
     disturbs_guests = False
     ends_with_boot = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        return {**super().words(plan), "planned": self.guest.memory_mib}
+        planned = plan.guests[self.guest.name].memory_mib
+        return {**super().words(plan), "resource": self.guest.resource, "planned": planned}
 
 
 @dataclass(frozen=True)
@@ -213,6 +217,7 @@ class FaultyFenceAgent(ShellFault):
     _: KW_ONLY
     kind: Literal["faulty_fence_agent"] = "faulty_fence_agent"
 
+    features = ("fence device",)
     disturbs_guests = False
 
     @property
@@ -221,7 +226,7 @@ class FaultyFenceAgent(ShellFault):
         return f"fence agent {self.how}{delay} on {' and '.join(map(str, self.nodes))}"
 
     @property
-    def victims(self) -> tuple[NodePlan, ...]:
+    def victims(self) -> tuple[Node, ...]:
         return self.nodes
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:

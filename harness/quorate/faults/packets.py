@@ -8,8 +8,8 @@ from pydantic import Field
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
-from quorate.faults.links import card_of, of_links
-from quorate.plan.plan import RING_PORTS, RINGS, NodePlan, Plan
+from quorate.faults.links import card_of, neighbour, of_links
+from quorate.plan.plan import RINGS, Plan
 from quorate.plan.references import Network, Node
 from quorate.record.events.effects import Effects
 
@@ -68,12 +68,12 @@ class DroppedTraffic(NodeFault):
         return f"{share}{way} packets of {self.node}{between} dropped on {where}{port}"
 
     @property
-    def may_be_fenced(self) -> tuple[NodePlan, ...]:
+    def may_be_fenced(self) -> tuple[Node, ...]:
         """Two nodes that do not hear each other may fence each other."""
         return (self.node, self.peer) if self.peer else (self.node,)
 
     def effects(self, plan: Plan) -> Effects:
-        return of_links(self.may_be_fenced, self.networks, self.ports or RING_PORTS)
+        return of_links(plan.topology, self.may_be_fenced, self.networks, self.ports)
 
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"rules": "\n".join(self._rules()), "stimulus": self._stimulus(plan)}
@@ -86,13 +86,14 @@ class DroppedTraffic(NodeFault):
         if not self.ports or self.way == "in":
             return ""
         network = self.networks[0]
-        address = self.peer.addresses[network] if self.peer else plan.gateway(network)
+        known = self.peer.addresses[network] if self.peer else None
+        address = known or neighbour(plan.topology, self.node, network)
         return f"echo > /dev/udp/{address}/{self.ports[0]}; "
 
     def _rules(self) -> Iterator[str]:
         yield f"add table {TABLE}"
         for network in self.networks:
-            card = card_of(network)
+            card = card_of(self.node, network)
             for hook in HOOKS[self.way]:
                 chain, filtered = f"{TABLE} {hook}-{card}", f"type filter hook {hook} device {card}"
                 yield f"add chain {chain} {{ {filtered} priority -500; }}"
@@ -123,7 +124,7 @@ class LostPingTarget(NodeFault):
     NAME = "ping target lost on $node"
     INJECT = f"""nft -f - <<'end'
 add table {TABLE}
-add chain {TABLE} pings {{ type filter hook egress device {card_of("lan")} priority -500; }}
+add chain {TABLE} pings {{ type filter hook egress device $card priority -500; }}
 add rule {TABLE} pings ip daddr $gateway icmp type echo-request counter {NOWHERE}
 end"""
     """At the node's card, below the guests' bridge."""
@@ -131,12 +132,16 @@ end"""
     """Sends a packet that must be lost: the agent may ping only every minute and a half."""
     GONE = PING
     LIFT = DELETE
+    features = ("ping rule",)
 
     def effects(self, plan: Plan) -> Effects:
         return Effects(leave=())
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        return {"gateway": plan.gateway("lan")}
+        return {
+            "gateway": neighbour(plan.topology, self.node, "lan"),
+            "card": card_of(self.node, "lan"),
+        }
 
 
 @dataclass(frozen=True)
@@ -160,8 +165,8 @@ class FullConnectionTable(NodeFault):
 add table {TRACKED}
 add chain {TRACKED} in {{ type filter hook prerouting priority raw; }}
 add chain {TRACKED} out {{ type filter hook output priority raw; }}
-add rule {TRACKED} in iifname eth0 notrack
-add rule {TRACKED} out oifname eth0 notrack
+add rule {TRACKED} in iifname $card notrack
+add rule {TRACKED} out oifname $card notrack
 add chain {TRACKED} known {{ type filter hook input priority filter; }}
 add rule {TRACKED} known ct state established accept
 end
@@ -179,7 +184,11 @@ cat nf_conntrack_buckets > nf_conntrack_max"""
     has booted anew tracks no connections, and has no limit."""
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        connections = len(RINGS) * (len(plan.nodes) - 1)
-        if self.node in plan.data_nodes:
-            connections += 2 * len(plan.guests)  # DRBD has two for each replica
-        return {"gateway": plan.gateway("lan"), "connections": connections}
+        connections = len(plan.topology.rings) * (len(plan.topology.nodes) - 1)
+        if plan.topology.replication and self.node in plan.topology.data_nodes:
+            connections += 2 * len(plan.topology.volumes)  # DRBD has two for each
+        return {
+            "gateway": neighbour(plan.topology, self.node, "lan"),
+            "connections": connections,
+            "card": card_of(self.node, "mgmt"),
+        }

@@ -70,8 +70,7 @@ class FrozenNode(NodeFault):
     kind: Literal["frozen_node"] = "frozen_node"
 
     NAME = "freeze of $node"
-
-    needs = Needs({Capability.POWER})
+    needs = Needs({Capability.POWER, Capability.HOST})
     fencing_allowed = True
 
     def effects(self, plan: Plan) -> Effects:
@@ -165,4 +164,4 @@ class Fencing(NodeFault):
         limit_s = target.timings.stonith_timeout_s
         command = f"stonith_admin --reboot {self.node} --timeout {limit_s}"
         deadline = timedelta(seconds=limit_s) + LAST_WORDS
-        target.shell.check(target.plan.arbitrator, command, deadline=deadline)
+        target.shell.check(self.elsewhere(target), command, deadline=deadline)

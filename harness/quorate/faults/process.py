@@ -8,8 +8,8 @@ from typing import Any, Literal
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
-from quorate.plan.plan import NodePlan, Plan, Role
-from quorate.plan.references import Name
+from quorate.plan.plan import Plan, Role
+from quorate.plan.references import Name, Node
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -39,12 +39,12 @@ LIBVIRT = (
 )
 MISSED = "libvirt's clients and the guests' monitors miss its daemon"
 REFUSED = (
-    r"^drbd\(drbd-(\S+)\): (ERROR: \1: (Called drbdadm .* primary \1|Exit code 11"
+    r"^drbd\(\S+\): (?:ERROR: (\S+): (Called drbdadm .* primary \1|Exit code 11"
     r"|Command output:|Command stderr: .*Refusing to be Primary while peer is not outdated)"
     r"|Command 'drbdsetup\S* primary \d+' terminated with exit code 11)"
 )
 NO_SCORE = (
-    r"^drbd\(drbd-(\S+)\): ERROR: \1: "
+    r"^drbd\(\S+\): ERROR: \S+: "
     r"(Called \S*/crm_master |Exit code \d+|Command (output|stderr):)"
 )
 """The agent reports each failed command in four lines. Only the first one names the command."""
@@ -188,12 +188,16 @@ def pattern_of(program: str) -> str:
     return shlex.quote(rf"^(/\S+/)?{program}( |$)")
 
 
-def refused_promotion(fenced: NodePlan, plan: Plan | None = None) -> Iterator[ExpectedError]:
+def refused_promotion(fenced: Node, plan: Plan | None = None) -> Iterator[ExpectedError]:
     """Yield what DRBD's agent reports after the fencing of a data node whose kernel worked.
 
     Its peer does not yet know that it is lost, so the first promotion fails. The agent tries again.
     """
     if fenced.role is Role.DATA:
         why = "DRBD does not yet know that its peer is lost when the agent first promotes it"
-        peers = tuple(node.name for node in plan.data_nodes if node != fenced) if plan else None
+        peers = (
+            tuple(node.name for node in plan.topology.data_nodes if node != fenced)
+            if plan
+            else None
+        )
         yield ExpectedError(pattern=REFUSED, why=why, machines=peers, alarms=(Alarm.FAILED_AGENT,))

@@ -11,29 +11,29 @@ from pydantic.dataclasses import dataclass
 
 from quorate.faults.block_device import drbd
 from quorate.faults.fault import NodeFault, run_when_reachable, succeeds
-from quorate.plan.plan import NodePlan, Plan
+from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Node
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
-SLOWED = "/run/quorate.resync-$guest"
-STOP = "virsh --quiet --connect qemu:///system destroy $guest; drbdadm secondary $guest"
-PART = "drbdadm disconnect $guest && drbdadm disk-options --fencing=dont-care $guest"
+SLOWED = "/run/quorate.resync-$volume"
+STOP = "virsh --quiet --connect qemu:///system destroy $domain; drbdadm secondary $volume"
+PART = "drbdadm disconnect $volume && drbdadm disk-options --fencing=dont-care $volume"
 WRITE = """
-drbdadm primary --force $guest && sync &&
+drbdadm primary --force $volume && sync &&
 dd if=/dev/drbd$minor of=/dev/drbd$minor bs=4096 count=1 oflag=direct conv=notrunc 2>/dev/null &&
-drbdadm secondary $guest"""
+drbdadm secondary $volume"""
 """A primary without its peer begins a new generation of data with its first write, also if that
 changes no byte (drbd.conf-8.4(5), after-sb-0pri)."""
-MEET = "drbdadm adjust $guest"
-APART = "drbdadm cstate $guest | grep -Eq '^(StandAlone|WFConnection)$'"
-DISCARD = "drbdadm disconnect $guest; drbdadm connect --discard-my-data $guest"
-JOIN = "drbdadm cstate $guest | grep -Evq '^StandAlone$' || drbdadm connect $guest"
-PROBE = "crm_resource --refresh --resource drbd-$guest && crm_resource --refresh --resource $guest"
+MEET = "drbdadm adjust $volume"
+APART = "drbdadm cstate $volume | grep -Eq '^(StandAlone|WFConnection)$'"
+DISCARD = "drbdadm disconnect $volume; drbdadm connect --discard-my-data $volume"
+JOIN = "drbdadm cstate $volume | grep -Evq '^StandAlone$' || drbdadm connect $volume"
+PROBE = "crm_resource --refresh --resource $replicas && crm_resource --refresh --resource $vm"
 """Pacemaker otherwise counts the guest and the primary that a person stopped as failed."""
-JOINED = "drbdadm cstate $guest | grep -Eq '^(Connected|Sync.*)$'"
+JOINED = "drbdadm cstate $volume | grep -Eq '^(Connected|Sync.*)$'"
 
 
 @dataclass(frozen=True)
@@ -57,17 +57,18 @@ class SlowResync(NodeFault):
     kind: Literal["slow_resync"] = "slow_resync"
 
     INJECT = f"""
-touch {SLOWED} && drbdadm invalidate $guest || exit
+touch {SLOWED} && drbdadm invalidate $volume || exit
 copied() {{
   sed -n "/^ *$minor: /,/^ *[0-9]*: /s/.*sync'ed: *\\([0-9]*\\).*/\\1/p" /proc/drbd
 }}
 until share=$(copied); [ ${{share:-0}} -ge $percent ]; do sleep 0.2; done
-drbdadm disk-options --c-plan-ahead=0 --resync-rate=${{rate_kib}}k $guest"""
+drbdadm disk-options --c-plan-ahead=0 --resync-rate=${{rate_kib}}k $volume"""
     """The target of a resync chooses its rate. Without a plan, it is fixed (drbd.conf-8.4(5))."""
-    BITES = f"test -e {SLOWED} && drbdadm dstate $guest | grep -q ^Inconsistent/"
+    BITES = f"test -e {SLOWED} && drbdadm dstate $volume | grep -q ^Inconsistent/"
     GONE = f"! test -e {SLOWED}"
-    LIFT = f"! test -e {SLOWED} || {{ drbdadm adjust $guest && rm {SLOWED}; }}"
+    LIFT = f"! test -e {SLOWED} || {{ drbdadm adjust $volume && rm {SLOWED}; }}"
 
+    features = ("drbd",)
     disturbs_guests = False
     deadline = timedelta(minutes=5)
 
@@ -77,7 +78,7 @@ drbdadm disk-options --c-plan-ahead=0 --resync-rate=${{rate_kib}}k $guest"""
         return f"slow resync{share} of {self.guest}'s replica on {self.node}"
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        return {**super().words(plan), "minor": self.guest.minor}
+        return {**super().words(plan), "volume": self.guest.disk, "minor": self.guest.minor}
 
 
 @dataclass(frozen=True)
@@ -101,10 +102,11 @@ class SplitBrain(NodeFault):
 
     NAME = "split brain of $guest"
 
+    features = ("drbd", "own volume", "one primary")
     ends_with_boot = False
 
     @property
-    def victims(self) -> tuple[NodePlan, ...]:
+    def victims(self) -> tuple[Node, ...]:
         return (self.node, self.loser)
 
     def effects(self, plan: Plan) -> Effects:
@@ -140,7 +142,14 @@ class SplitBrain(NodeFault):
             purpose = f"the replicas of {self.guest} are connected"
             run_when_reachable(target, self.loser, self._form(DISCARD), purpose)
             run_when_reachable(target, self.node, self._form(JOIN), purpose)
-            target.shell.check(target.plan.arbitrator, self._form(PROBE))
+            target.shell.check(self.elsewhere(target), self._form(PROBE))
 
     def _form(self, command: str) -> str:
-        return Template(command).safe_substitute(guest=self.guest, minor=self.guest.minor)
+        guest, disk = self.guest, self.guest.disk
+        return Template(command).safe_substitute(
+            vm=guest.resource,
+            domain=guest.domain,
+            volume=disk,
+            minor=disk.minor,
+            replicas=disk.resource,
+        )

@@ -113,7 +113,7 @@ class FullVolumeGroup(NodeFault):
     BITES = '[ "$(vgs --noheadings --options vg_free_count $group | tr -d " ")" = 0 ]'
     GONE = "! test -e /dev/$group/quorate_fill"
     LIFT = f"{GONE} || lvremove --quiet --yes $group/quorate_fill"
-
+    features = ("drbd",)
     disturbs_guests = False
     ends_with_boot = False
 

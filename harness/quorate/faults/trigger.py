@@ -11,11 +11,12 @@ from pydantic import JsonValue, TypeAdapter
 from pydantic.dataclasses import dataclass
 
 from quorate import lab_time
-from quorate.plan.plan import GuestPlan, NodePlan, Plan
+from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Name, Node
 from quorate.record.events import Event, NodeSample, ReplicaChange
 from quorate.record.timeline import Timeline
-from quorate.storage import storage
+from quorate.storage.catalogue import storage_of
+from quorate.storage.kind import OWN
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 from quorate.waiting import Timeout
@@ -53,10 +54,11 @@ class Promotion(Reported):
     kind: Literal["promotion"] = "promotion"
 
     def met_by(self, event: Event) -> bool:
+        storage = storage_of(self.guest.disk)
         return (
             isinstance(event, ReplicaChange)
             and (event.node, event.guest) == (self.node.name, self.guest.name)
-            and storage.writers(event).get(storage.OWN, False)
+            and storage.writers(event).get(OWN, False)
             and not storage.was_found(event)
         )
 
@@ -144,17 +146,17 @@ class Trigger:
         return f"{delay_s:g} s after: {self.sentence}" if delay_s else self.sentence
 
 
-def promoted(guest: GuestPlan, node: NodePlan) -> Trigger:
+def promoted(guest: Guest, node: Node) -> Trigger:
     """The node may write to the guest's replica from now on."""
     return Trigger(f"{guest} is promoted on {node}", Promotion(guest, node))
 
 
-def started(guest: GuestPlan, node: NodePlan) -> Trigger:
+def started(guest: Guest, node: Node) -> Trigger:
     """The node has a process of the guest."""
     return Trigger(f"{guest} is started on {node}", Start(guest, node))
 
 
-def members(number: int, seen_by: NodePlan) -> Trigger:
+def members(number: int, seen_by: Node) -> Trigger:
     """Corosync on a node has a new membership of that many nodes.
 
     All members of a membership report it at the same time, so ask one that does not boot.

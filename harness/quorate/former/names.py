@@ -11,6 +11,7 @@ MOVED = {
         "step_ns": "former.machine.step_ns",
     },
     "lab.accel": {"boot_time_s": "former.machine.boot_time_s"},
+    "storage": {"storage": "storage.drbd"},
 }
 """Names that a module had, and their new places. The module itself may be gone."""
 

@@ -12,7 +12,7 @@ from quorate.record.finding import Finding
 from quorate.record.journal_lines import refusals
 from quorate.record.power import off
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import CONSTRAINTS, storage_of
 
 ABSENT_S = 60.0
 """A node is absent if its last answer is this much older than the last answer of any node. A survey
@@ -31,7 +31,7 @@ def causes(record: Record) -> Iterator[Finding]:
     if views := record.of(ClusterView):
         yield from _of_view(views[-1], lost)
     for one in _constraints(record):  # the handler is right to ban a lost node
-        if not (one.subject.startswith(storage.CONSTRAINT) and lost & {*record.opened.data_nodes}):
+        if not (one.subject.startswith(CONSTRAINTS) and lost & {*record.opened.data_nodes}):
             yield one
     for guest in record.opened.guests:
         for outage in reads(record, guest):
@@ -90,7 +90,7 @@ def _refused(record: Record) -> Iterator[Finding]:
 
 def _split(record: Record) -> Iterator[Finding]:
     """Yield each guest with a split brain: a person must decide which replica to discard."""
-    for guest in sorted(storage.split_brains(record)):
+    for guest in sorted(storage_of(record.topology).split_brains(record)):
         yield Finding(rule="cause.split_brain", subject=guest)
 
 

@@ -96,7 +96,7 @@ class Judgement(Part):
     doubts: tuple[Doubt, ...] = ()
     """What disturbed the test or blinded its observers."""
     untested: tuple[Finding, ...] = ()
-    """What the test did not see, because it ended when its promise was kept."""
+    """What the test did not see, because it ended early or its target cannot show it."""
     gaps: tuple[Gap, ...] = ()
     """Known gaps of the stack under test. They do not fail the test."""
     causes: tuple[Finding, ...] = ()
@@ -110,7 +110,7 @@ class Judgement(Part):
     fault_s: float | None = None
     """The time of the first fault, else that of the settled cluster."""
     invariants: dict[str, str] = {}
-    """By number: `held`, `broken` or `not tested`."""
+    """By number: `held`, `held in part`, `broken`, `not tested` or `does not apply`."""
     reads: dict[str, Service] = {}
     """By guest."""
     connections: dict[str, Service] = {}

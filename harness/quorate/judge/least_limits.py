@@ -20,7 +20,7 @@ def too_low(objectives: Objectives, timers: Timers) -> list[str]:
 
 def floors(of: Objectives, timers: Timers) -> Iterator[Floor]:
     """Yield each limit that depends on timers."""
-    failover_s = max(timers.membership_s, timers.held_writes_s)
+    failover_s = max(timers.membership_s + timers.fence_delay_s, timers.held_writes_s)
     node_losses = of.power_cut, of.isolation, of.full_disk, of.flapping_node, of.starved_node
     for lost in (*node_losses, of.lost_daemon):
         yield from _down(lost.hit, failover_s)

@@ -7,6 +7,7 @@ from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.results import Excused, Measured, Timed, counted, result_of_losses, results_of
+from quorate.judge.untested import is_measurable
 from quorate.plan.timers import CONSENSUS
 from quorate.record.events import (
     LossObjective,
@@ -30,7 +31,8 @@ most while the node only serves its guest."""
 def measured(record: Record) -> list[Measured]:
     """Return each objective with its measured value."""
     found = [one for objective in _timed(record) for one in results_of(record, objective)]
-    return [*found, *(result_of_losses(record, loss) for loss in record.of(LossObjective))]
+    losses = (one for one in record.of(LossObjective) if is_measurable(record, one))
+    return [*found, *(result_of_losses(record, loss) for loss in losses)]
 
 
 def met_without(record: Record, broken: Finding, excused: Excused, *, slow: bool = False) -> bool:
@@ -90,7 +92,8 @@ def _timed(record: Record) -> list[Timed]:
     """
     outages, phases = record.of(OutageObjective), record.of(PhaseObjective)
     redundancy = record.of(RedundancyObjective) if record.return_awaited else ()
-    return [*outages, *phases, *redundancy]
+    stated: list[Timed] = [*outages, *phases, *redundancy]
+    return [one for one in stated if is_measurable(record, one)]
 
 
 def _prolonged(record: Record, objective: Timed) -> Timed:

@@ -11,7 +11,10 @@ from quorate.record.journal_lines import confirmations, requests
 from quorate.record.power import off, suspended
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import (
+    CONSTRAINTS,
+    promoted,
+)
 
 Step = Literal["detection", "fencing", "stop", "promotion", "start", "answer"]
 NOWHERE = "Pacemaker's scheduler can place {guest} nowhere"
@@ -50,7 +53,9 @@ def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
     if ready := [s for s in primary(record, guest) if s.first_s > since_s or s.last_s >= end_s]:
         return Recovery(guest, "start", min(ready, key=lambda s: s.first_s).node, fenced)
     peer = next((node for node in record.opened.data_nodes if node != host), host)
-    return Recovery(guest, "promotion", peer, fenced)
+    return Recovery(
+        guest, "promotion" if guest in promoted(record.topology) else "start", peer, fenced
+    )
 
 
 def is_dead_end(record: Record, finding: Finding) -> bool:
@@ -61,9 +66,9 @@ def is_dead_end(record: Record, finding: Finding) -> bool:
     reason, view = str(finding.facts.get("reason")), last_view(record)
     if any(NO_DEVICE.format(node=node) in reason for f in record.faults for node in f.victims):
         return True
-    bans = " ".join(ban for ban in view.bans if ban.startswith(storage.CONSTRAINT))
-    guests = (guest for guest in record.opened.guests if NOWHERE.format(guest=guest) in reason)
-    return not view.failures and any(storage.resource_of(guest) not in bans for guest in guests)
+    bans = " ".join(ban for ban in view.bans if ban.startswith(CONSTRAINTS))
+    guests = (g for g in record.topology.guests.values() if NOWHERE.format(guest=g) in reason)
+    return not view.failures and any(f"-{guest.volume}-" not in bans for guest in guests)
 
 
 def last_view(record: Record) -> Pacemaker:
@@ -86,7 +91,8 @@ def _unfenced(record: Record, host: str, fault_s: float) -> Step | None:
 
 def _held(record: Record, guest: str, host: str) -> Step | None:
     """Return the missing step if Pacemaker still has the guest on its former node."""
+    own = record.topology.guests[guest].resource
     for one in last_view(record).resources:
-        if one.name == guest and host in one.nodes and one.role != "Starting":
+        if one.name == own and host in one.nodes and one.role != "Starting":
             return "stop" if one.failed or one.blocked or one.role == "Stopping" else "detection"
     return None

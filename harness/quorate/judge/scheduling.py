@@ -5,7 +5,8 @@ from copy import deepcopy
 
 from lxml import etree
 
-from quorate.storage import storage
+from quorate.plan.elements import Guest
+from quorate.storage.catalogue import CONSTRAINTS
 
 Element = etree._Element
 Scheduler = Callable[[bytes], bytes]
@@ -18,7 +19,7 @@ class NoAnswer(Exception):
     """The CIB cannot be read, or the scheduler refuses it."""
 
 
-def may_start(cib: bytes, guest: str, schedule: Scheduler, *, may_resync: bool) -> bool:
+def may_start(cib: bytes, guest: Guest, schedule: Scheduler, *, may_resync: bool) -> bool:
     """Return whether the guest starts if every timer and monitor turns out in its favour.
 
     Each replica gets a promotion score. Constraints that depend on the time or on an attribute go,
@@ -33,11 +34,11 @@ def may_start(cib: bytes, guest: str, schedule: Scheduler, *, may_resync: bool) 
     if opt_in or health or root.find("configuration//rule/../nvpair") is not None:
         return True  # a changing rule or attribute may allow something, and not only forbid it
     for constraint in root.findall("configuration/constraints/*"):
-        by_handler = constraint.get("id", "").startswith(storage.CONSTRAINT)
+        by_handler = constraint.get("id", "").startswith(CONSTRAINTS)
         if constraint.xpath(CHANGING) or (by_handler and may_resync):
             _remove(constraint)
     for attributes in root.iterfind("status/*/transient_attributes/instance_attributes"):
-        name = f"master-{storage.resource_of(guest)}"
+        name = f"master-{guest.resources[-1]}"
         attributes[:] = [pair for pair in attributes if pair.get("name") != name]
         pair_id = f"{attributes.get('id')}-{name}"
         etree.SubElement(attributes, "nvpair", id=pair_id, name=name, value="10000")
@@ -62,7 +63,7 @@ def may_fence(cib: bytes, node: str) -> bool:
     return False
 
 
-def obstacles(cib: bytes, guest: str, schedule: Scheduler) -> list[Element]:
+def obstacles(cib: bytes, guest: Guest, schedule: Scheduler) -> list[Element]:
     """Return the constraints and settings that must all go before the scheduler starts the guest.
 
     The list is empty if nothing keeps the guest from starting, or something else does.
@@ -89,12 +90,12 @@ def obstacles(cib: bytes, guest: str, schedule: Scheduler) -> list[Element]:
     return needed
 
 
-def _suspects(root: Element, guest: str) -> Iterator[Element]:
+def _suspects(root: Element, guest: Guest) -> Iterator[Element]:
     """Yield what can keep a guest down, but not what ties it to its replica or to data nodes."""
     own = {
         one.get("id"): one
         for primitive in root.iterfind("configuration/resources//primitive")
-        if primitive.get("id") in (guest, storage.resource_of(guest))
+        if primitive.get("id") in guest.resources
         for one in (primitive, *primitive.iterancestors("clone", "master", "group"))
     }
     yield from _constraints(root, {*own})
@@ -122,12 +123,12 @@ def _constraints(root: Element, own: set[str | None]) -> Iterator[Element]:
             yield one
 
 
-def _starts(root: Element, guest: str, schedule: Scheduler) -> bool:
+def _starts(root: Element, guest: Guest, schedule: Scheduler) -> bool:
     """Return whether the next transition starts the guest, or the replica that it waits for."""
     graph = _parsed(schedule(etree.tostring(root)))
     started = graph.iterfind("*/action_set/rsc_op[@operation='start']/primitive")
     names = {one.get("id", "").partition(":")[0] for one in started}
-    return bool(names & {guest, storage.resource_of(guest)})
+    return bool(names & {*guest.resources})
 
 
 def _parsed(text: bytes) -> Element:

@@ -10,7 +10,7 @@ from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import stores_unread
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.explanation import explained, forbids_pass
-from quorate.judge.invariants.catalogue import CATALOGUE, violations
+from quorate.judge.invariants.catalogue import violations
 from quorate.judge.invariants.log_errors import known_lines, new_lines
 from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Verdict
 from quorate.judge.known_gaps import closed, gap_of
@@ -18,21 +18,21 @@ from quorate.judge.measures import outage
 from quorate.judge.measures.at_stake import at_stake
 from quorate.judge.measures.performance import performance
 from quorate.judge.measures.phases import detections_s, phases
-from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses, stores_read
-from quorate.record.events import Failure, Recovered, StoreRead, StoreUnread, Write
+from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses
+from quorate.judge.untested import states_of_invariants, untested
+from quorate.record.events import Failure, StoreRead, StoreUnread, Write
 from quorate.record.events.client import ServiceRemark
 from quorate.record.finding import Doubt, Finding
-from quorate.record.power import away
-from quorate.record.rules import disturbed, notes, promises
+from quorate.record.inferred_power import with_power
+from quorate.record.rules import disturbed, promises
 from quorate.record.timeline import Damaged, Record, read
 
 WAITED = re.compile(r"not in (\d+) s: ")
-AFTER_RETURN = ("I7", "I8", "I12")
-"""Invariants that only show when the cluster is as before the fault."""
 
 
 def judge(record: Record) -> Judgement:
     """Judge a record. Both a run and `quorate judge` call this function."""
+    record = with_power(record)
     found = [*_broken(record), *violations(record)]
     gaps = [(finding, gap) for finding in found if (gap := gap_of(record, finding))]
     known = [finding for finding, _ in gaps]
@@ -49,14 +49,14 @@ def judge(record: Record) -> Judgement:
         verdict=verdict,
         broken=(*sure, *(finding for finding in broken if finding not in sure)),
         doubts=tuple(reasons),
-        untested=tuple(_untested(record)),
+        untested=tuple(untested(record)),
         gaps=tuple(Gap(finding=f, why=gap.why, remedy=gap.remedy) for f, gap in gaps),
         causes=() if verdict is Verdict.PASS else tuple(causes(record)),
         new_lines=tuple(new_lines(record)),
         known_lines=known_lines(record),
         clock_rate=record.opened.clock_rate,
         fault_s=record.faults[0].at_s if record.faults else record.settled_s,
-        invariants=_invariants(record, found),
+        invariants=states_of_invariants(record, found),
         reads={
             s: _service(record, outage.reads(record, s), guest_of(s))
             for s in outage.read_subjects(record)
@@ -135,27 +135,6 @@ def _no_more_writes(record: Record) -> Iterator[Finding]:
 def _last_fault_s(record: Record) -> float:
     """Return when the last fault was lifted, or injected if it was not lifted."""
     return max([*record.lifts_s, *(fault.at_s for fault in record.faults)])
-
-
-def _untested(record: Record) -> Iterator[Finding]:
-    """Yield what a test that ended when its promise was kept did not see."""
-    if record.return_awaited:
-        return
-    absent = [node for node in record.opened.nodes if away(record, node)]
-    yield from (notes.untested_return(node) for node in absent)
-    if not absent:
-        yield notes.untested_end()
-
-
-def _invariants(record: Record, found: Sequence[Finding]) -> dict[str, str]:
-    """Return of each invariant whether it was held, broken or not tested."""
-    seen, unread = {}, {*record.opened.stores} - {*stores_read(record)}
-    for number in (invariant.number for invariant in CATALOGUE):
-        untested = number in AFTER_RETURN and not record.of(Recovered)
-        seen[number] = "not tested" if untested or (number == "I5" and unread) else "held"
-        if any(finding.is_of(number) for finding in found):
-            seen[number] = "broken"
-    return seen
 
 
 def _service(record: Record, outages: Sequence[outage.Outage], guest: str) -> Service:

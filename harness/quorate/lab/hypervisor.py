@@ -54,9 +54,9 @@ class Hypervisor:
         4 s, whatever the value of `delay` (br_stp_start() in net/bridge/br_stp_if.c), and a
         restored cluster would begin every test with a lost token.
         """
-        for name, subnet in plan.networks.items():
+        for name in plan.networks:
             leases = leases_of(plan) if name == "mgmt" else ""
-            xml = NETWORK.format(name, subnet[1], subnet.netmask, leases)
+            xml = NETWORK.format(name, plan.gateway(name), plan.segment(name).netmask, leases)
             self._libvirt.networkDefineXML(xml).create()
 
     def is_running(self, name: str) -> bool:

@@ -24,8 +24,9 @@ from quorate.lab.machines import Machines, definition_digest
 from quorate.lab.power_events import yield_processors
 from quorate.lab.state import State
 from quorate.lab.suspension import pause_guests, resume_guests
+from quorate.plan.elements import Node
 from quorate.plan.load import check_memory, resolve
-from quorate.plan.plan import Acceleration, NodePlan, Plan
+from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
 from quorate.progress import reporter
@@ -41,6 +42,7 @@ class Lab:
     """A `Target` with all capabilities. One run at a time holds its lock."""
 
     capabilities = frozenset(Capability)
+    earlier_fencings = ()
     baseline: Baseline
     """The state from which each test starts. Whoever brings up the cluster sets it."""
 
@@ -239,7 +241,7 @@ class Lab:
         self.forget_connections()
         frozen.restore(self.hypervisor)
 
-    def is_off(self, node: NodePlan) -> bool:
+    def is_off(self, node: Node) -> bool:
         """See `Target.is_off`."""
         return not self.hypervisor.is_running(node.name)
 

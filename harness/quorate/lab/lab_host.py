@@ -86,24 +86,25 @@ SECTOR = 512
 def compare_copies(
     plan: Plan, shell: Shell, hypervisor: Hypervisor, disks: Path
 ) -> dict[str, int | None]:
-    """Return by guest the first offset in bytes at which its replicas differ, or None.
+    """Return by volume the first offset in bytes at which its replicas differ, or None.
 
-    A guest without a linear volume on each data node is left out. The machines are paused only
+    One that is not in one piece on each data node is left out. The machines are paused only
     while their disks' files are copied. The comparison reads the copies.
 
     Raises:
         ShellError: a data node does not list its volumes.
         LabError, OSError: this machine cannot copy the disks, for lack of space for instance.
     """
-    size, nodes = plan.guest_disk_mib << 20, plan.data_nodes
-    offsets = shell.each(nodes, lambda node: parse_volumes(shell.check(node, VOLUMES), size=size))
-    shared = [guest for guest in plan.guests if all(guest in each for each in offsets.values())]
+    tables = shell.each(plan.data_nodes, lambda node: shell.check(node, VOLUMES))
+    differ = {}
     with tempfile.TemporaryDirectory(dir=disks.parent) as folder:
         copies = _copy_disks(plan, hypervisor, disks, Path(folder))
-        return {
-            guest: _compare(copies, {node: offsets[node][guest] for node in copies}, size=size)
-            for guest in shared
-        }
+        for name, volume in plan.volumes.items():
+            size = volume.size_mib << 20
+            found = {node: parse_volumes(table, size=size) for node, table in tables.items()}
+            if all(name in offsets for offsets in found.values()):
+                differ[name] = _compare(copies, {n: found[n][name] for n in copies}, size=size)
+    return differ
 
 
 def parse_volumes(table: str, *, size: int) -> dict[str, int]:

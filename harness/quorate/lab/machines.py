@@ -169,6 +169,7 @@ class Machines:
             "cmd_line": {n.name: self._command_line(n, accel) for n in nodes},
             "consoles": {n.name: str(self.state.consoles / f"{n.name}.log") for n in nodes},
             "guest_consoles": {n.name: self._guest_consoles(n) for n in nodes},
+            "netmasks": {name: str(self.plan.segment(name).netmask) for name in NETWORKS},
             "macs": {n.name: {k: self.plan.mac(n, k) for k in NETWORKS} for n in nodes},
         }
         self._values.write_text(json.dumps(values, indent=1))
@@ -186,6 +187,8 @@ class Machines:
         """
         key = public_key(self.state.keys)
         unused = [] if node.role is Role.DATA else UNUSED_BY_ARBITRATOR
+        if node.role is Role.QDEVICE:
+            unused = [*unused, "corosync.service", "pacemaker.service"]
         words = [
             KERNEL,
             f"quorate.boot_delay_s={self.plan.timings[self.plan.timers(accel)].boot_delay_s}",

@@ -10,7 +10,9 @@ from datetime import timedelta
 from pathlib import Path
 
 from quorate.observe.clock import Measured, measure
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
+from quorate.plan.topology import Topology
+from quorate.storage.catalogue import storage_of
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 
@@ -28,7 +30,8 @@ read -r pid < {LOG}.pid && [ -e /proc/$pid/exe ] && read -r name < /proc/$pid/co
 output={RUNNING}
 if [ "$name" != python3 ]; then
   ( mkdir -p {GROUP}; echo 0 > {GROUP}/cgroup.procs
-    exec nice -n -15 setsid python3 -ISc {{script}} {{host}} {{port}} >> {LOG} < /dev/null ) &
+    exec nice -n -15 setsid python3 -ISc {{script}} {{host}} {{port}} {{streams}} \\
+      >> {LOG} < /dev/null ) &
   echo $! > {LOG}.pid
   output={STARTED}
 fi"""
@@ -49,6 +52,13 @@ def agent_digest() -> str:
     return hashlib.sha256(f"{SCRIPT}{START}{PORT}".encode()).hexdigest()[:8]
 
 
+def streams_of(topology: Topology) -> str:
+    """Return the agent's last argument: the streams of events that this cluster has."""
+    storage = storage_of(topology)
+    wanted = {storage.name: storage.read_change, "domain": topology.by_domain}
+    return ",".join(name for name, has in wanted.items() if has)
+
+
 class AgentControl:
     """Controls the agents of all data nodes.
 
@@ -60,37 +70,38 @@ class AgentControl:
     def __init__(self, target: Target) -> None:
         self._target = target
 
-    def measure(self, node: NodePlan) -> Measured:
+    def measure(self, node: Node) -> Measured:
         """Return the node's boot id and the offset of its clock."""
         return measure(self._target.shell, node)
 
-    def begin(self, node: NodePlan, port: int = PORT) -> Measured:
+    def begin(self, node: Node, port: int = PORT) -> Measured:
         """Start the agent unless it runs already, and delete its lines from before the test.
 
         Result and arguments are those of `start`.
         """
         return self._run(node, f"{BEGIN}; {START}", port)
 
-    def start(self, node: NodePlan, port: int = PORT) -> Measured:
+    def start(self, node: Node, port: int = PORT) -> Measured:
         """Start the agent unless it runs already. It sends its lines to `port` of the lab's host.
 
         `output` of the result is `STARTED` or `RUNNING`.
         """
         return self._run(node, START, port)
 
-    def _run(self, node: NodePlan, script: str, port: int) -> Measured:
-        host = self._target.plan.gateway("mgmt")
-        first = script.format(script=shlex.quote(SCRIPT), host=host, port=port)
+    def _run(self, node: Node, script: str, port: int) -> Measured:
+        topology = self._target.topology
+        host, streams = topology.gateways["mgmt"], shlex.quote(streams_of(topology))
+        first = script.format(script=shlex.quote(SCRIPT), host=host, port=port, streams=streams)
         return measure(self._target.shell, node, first=first)
 
-    def read(self, node: NodePlan) -> str:
+    def read(self, node: Node) -> str:
         """Return all lines that agents printed since the node booted."""
         answer = self._target.shell.run(node, READ, deadline=DEADLINE).stdout.strip()
         if not answer:
             raise Unreachable(f"{node}: has no answer")
         return answer
 
-    def require_power(self, node: NodePlan) -> None:
+    def require_power(self, node: Node) -> None:
         """Raise Unreachable for a node without power, instead of waiting for it."""
         if self._target.is_off(node):
             raise Unreachable(f"{node}: no power")

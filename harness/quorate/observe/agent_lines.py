@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple
 
+from quorate.plan.topology import Topology
 from quorate.record.boots import Life
 from quorate.record.events import (
     Blind,
@@ -15,7 +16,7 @@ from quorate.record.events import (
     ReplicaChange,
     StreamOpened,
 )
-from quorate.storage import storage
+from quorate.storage.catalogue import STORAGES, storage_of
 
 AgentEvent = NodeSample | GuestLoad | NodeLoad | ReplicaChange | DomainChange | Blind | StreamOpened
 LINE = re.compile(r"boot=(?P<boot>\S+) at=(?P<at>\d+\.\d{6}) (?P<fact>.+)")
@@ -29,7 +30,7 @@ SAMPLE = re.compile(
 SERVED = re.compile(r"(?P<guest>[^\s/,]+)/(?P<pid>\d+):(?P<ran_s>\d+\.\d+)\+(?P<waited_s>\d+\.\d+)")
 DOMAIN = re.compile(r"event '(?P<event>[^']+)' for domain '(?P<guest>[^']+)'(?:: (?P<detail>.*))?")
 """A line of `virsh event`: `event 'lifecycle' for domain 'web': Stopped Destroyed`."""
-STREAMS = {storage.NAME: storage.NAME, "domain": "libvirt"}
+STREAMS = {**{one.name: one.name for one in STORAGES.values()}, "domain": "libvirt"}
 """The program behind each of the agent's streams."""
 
 
@@ -52,33 +53,36 @@ def events(
     life: Life,
     at_s: float,
     *,
-    guests: Mapping[str, str],
+    topology: Topology,
     monotonic: Callable[[float], float],
 ) -> Iterator[AgentEvent]:
     """Yield the events that a line reports. A line that was cut short yields none.
 
-    `guests` maps the minor number of a disk to its guest. `monotonic` converts the node's
+    Domains and volumes get the names of their guests. `monotonic` converts the node's
     seconds since the epoch to monotonic seconds of this machine.
     """
+    storage, names = storage_of(topology), topology.by_domain
     kind, _, text = fact.partition("=")
     if sample := SAMPLE.fullmatch(fact):
         yield NodeSample(
             at_s=at_s,
             **life._asdict(),
-            runs=_processes(sample["runs"], monotonic),
-            open=_guests(sample["open"], guests),
-            primary=_guests(sample["primary"], guests),
+            runs=_processes(sample["runs"], names, monotonic),
+            open=_guests(sample["open"], topology),
+            primary=_guests(sample["primary"], topology),
         )
-        yield from _loads(sample["served"] or "", life, at_s)
+        yield from _loads(sample["served"] or "", names, life, at_s)
         if sample["free_mib"]:
             yield _node_load(sample, life, at_s)
-    elif kind == storage.NAME and (changed := storage.read_change(text, life, at_s)):
-        yield changed
+    elif kind == storage.name and storage.read_change:
+        if changed := storage.read_change(text, life, at_s):
+            own = [name for name, disk in topology.disks.items() if disk.name == changed.guest]
+            yield from [changed.model_copy(update={"guest": name}) for name in own] or [changed]
     elif kind == "domain" and (change := DOMAIN.fullmatch(text)):
         yield DomainChange(
             at_s=at_s,
             **life._asdict(),
-            guest=change["guest"],
+            guest=names.get(change["guest"], change["guest"]),
             event=change["event"],
             detail=change["detail"] or "",
         )
@@ -89,13 +93,13 @@ def events(
         yield StreamOpened(at_s=at_s, **life._asdict(), stream=STREAMS[text])
 
 
-def _loads(served: str, life: Life, at_s: float) -> Iterator[GuestLoad]:
+def _loads(served: str, names: Mapping[str, str], life: Life, at_s: float) -> Iterator[GuestLoad]:
     """Parse `web/1234:6.279+5.748,...`: run time and wait, in seconds, of each process."""
     for load in SERVED.finditer(served):
         yield GuestLoad(
             at_s=at_s,
             **life._asdict(),
-            guest=load["guest"],
+            guest=names.get(load["guest"], load["guest"]),
             pid=int(load["pid"]),
             ran_s=float(load["ran_s"]),
             waited_s=float(load["waited_s"]),
@@ -114,14 +118,19 @@ def _node_load(sample: re.Match[str], life: Life, at_s: float) -> NodeLoad:
     )
 
 
-def _processes(runs: str, monotonic: Callable[[float], float]) -> tuple[Qemu, ...]:
+def _processes(
+    runs: str, names: Mapping[str, str], monotonic: Callable[[float], float]
+) -> tuple[Qemu, ...]:
     """Parse `web/1234@1795386596.47,...`. The same guest may be listed twice."""
     found = (re.split("[/@]", process) for process in runs.split(",") if process)
-    processes = (Qemu(guest=g, pid=int(p), began_s=monotonic(float(b))) for g, p, b in found)
+    processes = (
+        Qemu(guest=names.get(g, g), pid=int(p), began_s=monotonic(float(b))) for g, p, b in found
+    )
     return tuple(sorted(processes, key=lambda process: (process.guest, process.pid)))
 
 
-def _guests(minors: str, guests: Mapping[str, str]) -> tuple[str, ...]:
-    """Return the guests of these minor numbers. One that is not in the plan is named by it."""
+def _guests(minors: str, topology: Topology) -> tuple[str, ...]:
+    """Return the guests of these minor numbers. One that is not in the topology is named by it."""
     numbers = {minor for minor in minors.split(",") if minor}
-    return tuple(sorted(guests.get(minor, f"{storage.NAME}{minor}") for minor in numbers))
+    known = {name: str(v.minor) for name, v in topology.disks.items() if str(v.minor) in numbers}
+    return tuple(sorted([*known, *(f"drbd{minor}" for minor in numbers - {*known.values()})]))

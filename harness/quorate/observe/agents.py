@@ -16,14 +16,14 @@ from quorate.observe.agent_control import PORT, STARTED, AgentControl
 from quorate.observe.agent_lines import events, parse
 from quorate.observe.clock import Clock, Measured, halts_of
 from quorate.observe.observer import observer_thread
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.record.boots import AGENT, Life
 from quorate.record.events import AgentStarted, Blind, NodeSample
 from quorate.record.observers import AGENTS
 from quorate.record.power import is_silent
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
-from quorate.target.target import Needs, Target
+from quorate.target.target import Capability, Needs, Target
 from quorate.waiting import Timeout, wait_until
 
 SOON = timedelta(milliseconds=50)
@@ -36,16 +36,16 @@ class NodeAgents:
     """Listens to the agent of each data node, and starts one where none runs."""
 
     name, watching = AGENTS.name, AGENTS.limits
-    needs = Needs()
+    needs = Needs({Capability.HOST})
 
     def __init__(self, target: Target, timeline: Timeline, *, port: int = PORT) -> None:
         """`port` receives the agents' lines; 0 chooses any."""
-        nodes = target.plan.data_nodes
+        nodes = target.topology.data_nodes
         self._port = port
         self._target = target
         self._timeline = timeline
         self._control = AgentControl(target)
-        self._guests = {str(guest.minor): guest.name for guest in target.plan.guests.values()}
+        self._topology = target.topology
         self._nodes = {str(node.addresses["mgmt"]): node for node in nodes}
         self._last_line_s = {node.name: 0.0 for node in nodes}
         self._sampled: set[str] = set()
@@ -72,7 +72,7 @@ class NodeAgents:
             LabError: a data node does not answer, or no sample of its agent arrives.
         """
         # This works only inside the capsule: the address is the lab's end of its network.
-        self._socket.bind((str(self._target.plan.gateway("mgmt")), self._port))
+        self._socket.bind((str(self._topology.gateways["mgmt"]), self._port))
         self._target.shell.each(self._nodes.values(), partial(self._start_agent, begins=True))
         for thread in self._threads:
             thread.start()
@@ -103,7 +103,7 @@ class NodeAgents:
             for line in self._logs.pop(node.name, "").splitlines():
                 self._note(node, line)
 
-    def _start_agent(self, node: NodePlan, *, begins: bool = False) -> None:
+    def _start_agent(self, node: Node, *, begins: bool = False) -> None:
         """Start the node's agent unless it runs, and measure the node's clock.
 
         At the beginning of a test, the agent's earlier lines are deleted.
@@ -116,18 +116,18 @@ class NodeAgents:
             self._timeline.note(AgentStarted(node=node.name, boot=measured.boot))
         self._note_sign_of_life(node)
 
-    def _require_awake(self, node: NodePlan) -> None:
+    def _require_awake(self, node: Node) -> None:
         self._control.require_power(node)
         if is_silent(self._timeline, node.name):
             raise Unreachable(f"{node}: it boots")
 
-    def _note_clock(self, node: NodePlan, measured: Measured) -> None:
+    def _note_clock(self, node: Node, measured: Measured) -> None:
         boot, clock, _ = measured
         both = (clock, self._clocks.get(boot, clock))
         self._clocks[boot] = min(both, key=lambda one: one.uncertainty_s)
         self._timeline.note(clock.reading(Life(node.name, boot), "node_agent"))
 
-    def _keep_running(self, node: NodePlan) -> None:
+    def _keep_running(self, node: Node) -> None:
         """Start an agent again after its node was lost or the agent ended."""
         while not self._end.wait(lab_time.machine_s(1)):
             if lab_time.now_s() - self._last_line_s[node.name] < SILENCE.total_seconds():
@@ -152,7 +152,7 @@ class NodeAgents:
                 self._note_sign_of_life(node)
                 self._note(node, data.decode(errors="replace"))
 
-    def _read_remaining(self, node: NodePlan) -> None:
+    def _read_remaining(self, node: Node) -> None:
         try:
             self._require_awake(node)
             self._note_clock(node, self._control.measure(node))
@@ -160,17 +160,17 @@ class NodeAgents:
         except LabError as gap:
             self._note_gap(node, gap)
 
-    def _note_sign_of_life(self, node: NodePlan) -> None:
+    def _note_sign_of_life(self, node: Node) -> None:
         self._last_line_s[node.name] = lab_time.now_s()
         self._gaps[node.name].clear()
 
-    def _note_gap(self, node: NodePlan, gap: LabError) -> None:
+    def _note_gap(self, node: Node, gap: LabError) -> None:
         """Note each reason once per gap, however often the node is tried."""
         if str(gap) not in self._gaps[node.name]:
             self._gaps[node.name].add(str(gap))
             self._timeline.note(Blind(observer=AGENT, part=node.name, reason=str(gap)))
 
-    def _note(self, node: NodePlan, text: str) -> None:
+    def _note(self, node: Node, text: str) -> None:
         """Note a line of an agent, unless it was noted before."""
         line = parse(text)
         if line is None or line.boot not in self._clocks or text.strip() in self._noted:
@@ -181,7 +181,7 @@ class NodeAgents:
         # Whatever the error of the clocks, no line was printed after it arrived.
         at_s = max(0.0, min(monotonic(line.epoch_s), lab_time.now_s()))
         life = Life(node.name, line.boot)
-        for event in events(line.fact, life, at_s, guests=self._guests, monotonic=monotonic):
+        for event in events(line.fact, life, at_s, topology=self._topology, monotonic=monotonic):
             self._timeline.note(event)
             if isinstance(event, NodeSample):
                 self._sampled.add(node.name)

@@ -12,7 +12,7 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 
 from quorate.cluster import node_state
 from quorate.cluster.node_state import NodeState
-from quorate.target.target import Target
+from quorate.target.target import Capability, Target
 
 FILE = "beginning.json"
 
@@ -33,13 +33,13 @@ def load(target: Target) -> dict[str, NodeState] | None:
         stored = Beginning.model_validate_json((target.folder / FILE).read_bytes())
     except (OSError, ValidationError):
         return None
-    fits = (stored.checkpoint, stored.reader) == (target.baseline.identity, _reader())
-    return stored.states if fits and stored.states.keys() == target.plan.nodes.keys() else None
+    fits = (stored.checkpoint, stored.reader) == (_identity(target), _reader())
+    return stored.states if fits and stored.states.keys() == target.topology.nodes.keys() else None
 
 
 def store(target: Target, states: Mapping[str, NodeState]) -> None:
     """Store the state of every node for later tests. Does nothing without a checkpoint."""
-    identity = target.baseline.identity
+    identity = _identity(target)
     if identity is None:
         return
     stored = Beginning(checkpoint=identity, reader=_reader(), states=dict(states))
@@ -51,3 +51,7 @@ def store(target: Target, states: Mapping[str, NodeState]) -> None:
 
 def _reader() -> str:
     return hashlib.sha256(Path(node_state.__file__).read_bytes()).hexdigest()
+
+
+def _identity(target: Target) -> str | None:
+    return target.baseline.identity if Capability.BASELINE in target.capabilities else None

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from quorate import lab_time
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.record.boots import Life
 from quorate.record.events import ClockReading, PowerChange
 from quorate.record.power import Stretch, suspensions
@@ -70,7 +70,7 @@ class Measured(NamedTuple):
     """The value of `$output` in the node's shell."""
 
 
-def measure(shell: Shell, node: NodePlan, *, first: str = "") -> Measured:
+def measure(shell: Shell, node: Node, *, first: str = "") -> Measured:
     """Ask a node for its time several times, and use the quickest answer.
 
     `first` is a shell script that the node runs before, in the same process.

@@ -43,7 +43,7 @@ class Consoles:
     def collect(self) -> None:
         """Note each complete line since `start`. A node without a console is a gap."""
         files = self._target.host.consoles()
-        for node in self._target.plan.nodes:
+        for node in self._target.topology.nodes:
             if node not in files:
                 self._note_gap(node, "it has no console")
         for machine, file in files.items():

@@ -8,7 +8,7 @@ import tarfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.progress import log
 from quorate.target.shell import Unreachable
 from quorate.target.target import Capability, Target
@@ -54,10 +54,10 @@ class Evidence:
             if added := _content(file)[self._lengths[name] :]:
                 self._write(folder / name, added)
         if not self._target.gone:
-            nodes = self._target.plan.nodes.values()
+            nodes = self._target.topology.machines.values()
             self._target.shell.each(nodes, lambda node: self._ask(node, folder))
 
-    def _ask(self, node: NodePlan, folder: Path) -> None:
+    def _ask(self, node: Node, folder: Path) -> None:
         if self._target.is_off(node):
             (folder / f"{node}-is-off").touch()
             return
@@ -73,7 +73,7 @@ class Evidence:
         except Unreachable as error:
             log.warning("evidence: %s", error)
 
-    def _unpack(self, folder: Path, node: NodePlan, archive: str) -> None:
+    def _unpack(self, folder: Path, node: Node, archive: str) -> None:
         """Unpack each scheduler input to XML. Secrets cannot be redacted in a packed file."""
         try:
             for name, packed in _members(archive):

@@ -18,7 +18,7 @@ from quorate.cluster.node_state import (
 )
 from quorate.errors import LabError, first_line
 from quorate.observe import beginning
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.record.events import (
     Blind,
     Configuration,
@@ -31,6 +31,7 @@ from quorate.record.events import (
 )
 from quorate.record.observers import FINAL_STATE
 from quorate.record.timeline import Timeline
+from quorate.storage.catalogue import replicated
 from quorate.target.shell import ShellError, Unreachable
 from quorate.target.target import Capability, Needs, Target
 from quorate.waiting import Timeout, wait_for
@@ -56,7 +57,7 @@ class FinalState:
     """Notes each node's state at the beginning and the end, and compares the copies of disks."""
 
     name, watching = FINAL_STATE.name, FINAL_STATE.limits
-    needs = Needs({Capability.HOST, Capability.BASELINE})
+    needs = Needs()
 
     def __init__(self, target: Target, timeline: Timeline) -> None:
         self._target = target
@@ -99,9 +100,9 @@ class FinalState:
 
     def _ask_all(self, query: str = QUERY) -> dict[str, Answer]:
         ask = partial(self._ask, query=query)
-        return self._target.shell.each(self._target.plan.nodes.values(), ask)
+        return self._target.shell.each(self._target.topology.nodes.values(), ask)
 
-    def _ask(self, node: NodePlan, query: str) -> Answer:
+    def _ask(self, node: Node, query: str) -> Answer:
         try:
             if self._target.is_off(node):
                 raise Unreachable(f"{node}: no power")
@@ -135,15 +136,19 @@ class FinalState:
         )
 
     def _compare_copies(self) -> None:
+        topology = self._target.topology
+        if Capability.HOST not in self._target.capabilities or not replicated(topology):
+            return
         differ = _last_answer(
             "both copies of each disk are equal", self._differences, _none_differs
         )
         if isinstance(differ, Unknown):
-            for guest in self._target.plan.guests:
+            for guest in topology.disks:
                 self._note_blind(guest, differ.reason)
             return
+        differ = {name: differ[v.name] for name, v in topology.disks.items() if v.name in differ}
         self._timeline.note(CopiesCompared(differ=differ))
-        for guest in self._target.plan.guests.keys() - differ.keys():
+        for guest in topology.disks.keys() - differ.keys():
             self._note_blind(guest, "it has no linear volume on both data nodes")
 
     def _differences(self) -> dict[str, int | None] | Unknown:

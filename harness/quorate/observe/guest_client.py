@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable
 from datetime import timedelta
-from typing import Protocol
+from typing import NoReturn, Protocol
 
 from quorate import lab_time
 from quorate.errors import Invalid
 from quorate.observe.observer import wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.record.events import Event, Read
 from quorate.record.events.client import ServiceRead
 from quorate.record.timeline import Timeline
@@ -35,7 +35,7 @@ class GuestClient:
             probe.wait_until_answered()
     """
 
-    def __init__(self, guest: GuestPlan, timeline: Timeline, *, patience: timedelta) -> None:
+    def __init__(self, guest: Guest, timeline: Timeline, *, patience: timedelta) -> None:
         self.guest = guest
         self._timeline = timeline
         self._patience = patience
@@ -141,3 +141,18 @@ class GuestClient:
             return f"no answer so far; last problem: {problem}"
         length_s = lab_time.now_s() - since_s
         return f"no answer since {since_s:.1f} s, for {length_s:.1f} s; last problem: {problem}"
+
+
+class NoClient:
+    """Stands for the client of a bystander where the other data node runs no guest."""
+
+    def require(self, *objectives: Objective) -> None:
+        """There is no guest that must meet them."""
+
+    def wait_until_answered(self, *, within: timedelta | None = None) -> None:
+        """There is no guest to wait for."""
+
+    def __getattr__(self, name: str) -> NoReturn:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        raise Invalid(f"bystander.{name} needs a guest on the other data node; add one to the plan")

@@ -135,7 +135,9 @@ class HostLoad:
     def _find(self) -> None:
         """Find the QEMU process of each node without one. Its time since its start counts."""
         pid = self._target.host.pid
-        missing = set(self._target.plan.nodes) - {qemu.node for qemu in self._qemus if qemu.serving}
+        missing = set(self._target.topology.machines) - {
+            qemu.node for qemu in self._qemus if qemu.serving
+        }
         if pid is None or not missing:
             return
         for node, process in qemus_below(pid):

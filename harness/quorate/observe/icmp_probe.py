@@ -12,7 +12,7 @@ from quorate import lab_time
 from quorate.errors import LabError
 from quorate.observe.observer import observer_thread, wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD, next_due_s
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.record.events import FaultInjecting, IcmpSample
 from quorate.record.observers import ECHOES
 from quorate.record.timeline import Timeline
@@ -36,9 +36,7 @@ class IcmpProbe:
     name, watching = ECHOES.name, ECHOES.limits
     needs = Needs()
 
-    def __init__(
-        self, guests: Iterable[GuestPlan], timeline: Timeline, *, usual: timedelta
-    ) -> None:
+    def __init__(self, guests: Iterable[Guest], timeline: Timeline, *, usual: timedelta) -> None:
         """`usual` is the period except around the first fault."""
         self._usual = usual
         self._prepared = False

@@ -11,7 +11,7 @@ from quorate import lab_time
 from quorate.errors import LabError
 from quorate.observe.clock import Clock, Measured, clock_of, halts_of, measure
 from quorate.observe.journal_entries import FIELDS, Entry, parse, when_sent
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, FirstBoot, JournalLine, JournalRead
 from quorate.record.observers import JOURNALS
@@ -87,8 +87,8 @@ class Journals:
         """
         self._each(self._read_after_boot)
 
-    def _each(self, act: Callable[[NodePlan], None]) -> None:
-        def reach(node: NodePlan) -> None:
+    def _each(self, act: Callable[[Node], None]) -> None:
+        def reach(node: Node) -> None:
             try:
                 if self._target.is_off(node):
                     raise Unreachable(f"{node}: no power")
@@ -96,9 +96,9 @@ class Journals:
             except LabError as gap:
                 self._note_gap(node.name, str(gap))
 
-        self._target.shell.each(self._target.plan.nodes.values(), reach)
+        self._target.shell.each(self._target.topology.nodes.values(), reach)
 
-    def _begin(self, node: NodePlan) -> None:
+    def _begin(self, node: Node) -> None:
         first = NOTE_MARK.format(mark=shlex.quote(self._mark))
         measured = measure(self._target.shell, node, first=first)
         self._begun[node.name] = Begin(measured.boot, float(measured.output))
@@ -107,14 +107,14 @@ class Journals:
         if errors := tuple(dict.fromkeys(KERNEL_ERROR.findall(logged.decode(errors="replace")))):
             self._timeline.note(FirstBoot(node=node.name, errors=errors[:MOST_ERRORS]))
 
-    def _read_after_boot(self, node: NodePlan) -> None:
+    def _read_after_boot(self, node: Node) -> None:
         if self._can_be_left(node):
             raise Unreachable(f"{node}: it boots, and has logged nothing of the fault")
         with suppress(Timeout):
             wait_until(f"{node} answers", lambda: self._answers(node), within=BOOTING)
         self._read(node)
 
-    def _can_be_left(self, node: NodePlan) -> bool:
+    def _can_be_left(self, node: Node) -> bool:
         """Return whether the node was off from the first fault to the end, and need not return."""
         record = self._timeline.record()
         if not away(record, node.name):
@@ -123,13 +123,13 @@ class Journals:
         early = all(lost_s < fault.at_s + AT_ONCE_S for fault in record.faults)
         return early and record.observed_until_s < back_s + SILENT_S
 
-    def _answers(self, node: NodePlan) -> bool:
+    def _answers(self, node: Node) -> bool:
         try:
             return self._target.shell.run(node, "true").ok
         except Unreachable:
             return False
 
-    def _read(self, node: NodePlan) -> None:
+    def _read(self, node: Node) -> None:
         """Read a node's journal: all of this boot if the node was not reached at the beginning."""
         begun = self._begun.get(node.name)
         command = SINCE.format(**begun._asdict()) if begun else ALL
@@ -149,7 +149,7 @@ class Journals:
                 read = JournalRead(**life._asdict(), since_s=since_s, until_s=until_s)
                 self._timeline.note(read)
 
-    def _entries(self, node: NodePlan, lines: Iterable[str]) -> tuple[list[Entry], bool]:
+    def _entries(self, node: Node, lines: Iterable[str]) -> tuple[list[Entry], bool]:
         """Return all entries, and whether every line could be parsed."""
         entries, bad = [], []
         for line in lines:
@@ -199,7 +199,7 @@ class Journals:
             readings = [self._timeline.note(present.reading(life, "journals"))]
         return clock_of(min(readings, key=lambda one: one.uncertainty_s))
 
-    def _note_clock(self, node: NodePlan, measured: Measured) -> Clock:
+    def _note_clock(self, node: Node, measured: Measured) -> Clock:
         self._timeline.note(measured.clock.reading(Life(node.name, measured.boot), "journals"))
         return measured.clock
 

@@ -60,7 +60,7 @@ STREAMS = {
 
 
 class Output:
-    """Prints each line and sends it to the hypervisor."""
+    """Prints each line and sends it to the hypervisor, unless the port is 0."""
 
     def __init__(self, host: str, port: str) -> None:
         self._boot = read("/proc/sys/kernel/random/boot_id").strip()
@@ -71,6 +71,8 @@ class Output:
         """Write a line with this node's time in seconds since the epoch."""
         line = f"boot={self._boot} at={at_s:.6f} {fact}"
         print(line, flush=True)
+        if not self._hypervisor[1]:
+            return
         try:
             self._socket.sendto(line.encode(), self._hypervisor)
         except OSError:
@@ -207,15 +209,15 @@ class Stream:
 class Streams:
     """The streams that are open. One that has ended is opened again."""
 
-    def __init__(self, output: Output) -> None:
+    def __init__(self, output: Output, names: list[str]) -> None:
         self.open: list[Stream] = []
         self._output = output
-        self._due_s = dict.fromkeys(STREAMS, 0.0)
+        self._due_s = dict.fromkeys(names, 0.0)
 
     def reopen(self, now_s: float) -> None:
         """Open those that are not open, each at most once in `REOPEN_S`."""
         names = {stream.name for stream in self.open}
-        for name in [one for one in STREAMS if one not in names and now_s >= self._due_s[one]]:
+        for name in [one for one, s in self._due_s.items() if one not in names and now_s >= s]:
             if self._due_s[name]:
                 self._output.write(f"opened={name}", time.time())
             self.open.append(Stream(name, STREAMS[name]))
@@ -230,7 +232,7 @@ class Streams:
 
 def guest_of(pid: int, program: str) -> str | None:
     """Return the guest of a QEMU process; None for any other process and for a thread."""
-    if not program.startswith(("qemu-system", "kvm")):
+    if not program.startswith(("qemu-system", "qemu-kvm", "kvm")):
         return None
     if f"\nTgid:\t{pid}\n" not in read(f"/proc/{pid}/status"):
         return None
@@ -341,10 +343,10 @@ def listen(streams: Streams, guests: Guests, output: Output, until_s: float) -> 
             return
 
 
-def main(host: str, port: str) -> None:
-    """Sample and listen until killed."""
+def main(host: str, port: str, names: str = ",".join(STREAMS)) -> None:
+    """Sample and listen to the named streams until killed."""
     output, guests = Output(host, port), Guests()
-    streams = Streams(output)
+    streams = Streams(output, [name for name in names.split(",") if name])
     last, due_s = "", 0.0
     while True:
         # The time is read before the sample, so that each fact was certainly true at that time.

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
+from typing import cast
 
 from quorate.errors import first_line
 from quorate.observe.agents import NodeAgents
@@ -18,41 +19,54 @@ from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
 from quorate.record.events import Failure, ObservationEnds, Watching
 from quorate.record.events.client import Terms
+from quorate.record.observers import COPIES, FINAL_STATE, OBSERVERS, POWER_LOG, READS
 from quorate.record.timeline import Timeline
-from quorate.target.target import Capability, Needs, Target, require
+from quorate.target.target import Capability, Target
+
+Observers = Callable[[Target, Timeline, str], Iterable[Observer]]
+"""Makes the observers for the trial of that name. A `ReadProbe` must be among them."""
+
+
+def all_observers(target: Target, timeline: Timeline, run: str) -> list[Observer]:
+    """Return all observers. To add one, write its module and add it here."""
+    guests, timings = target.topology.guests.values(), target.timings
+    echoes = timedelta(milliseconds=timings.echo_period_ms)
+    writes = timedelta(milliseconds=timings.write_period_ms)
+    return [
+        NodeAgents(target, timeline),
+        Journals(target, timeline, run=run),
+        Consoles(target, timeline),
+        HostLoad(target, timeline),
+        FinalState(target, timeline),
+        ReadProbe(guests, timeline, patience=timings.patience),
+        IcmpProbe(guests, timeline, usual=echoes),
+        WriteWorkload(guests, timeline, run=run, period=writes),
+        PowerLog(target, timeline),
+    ]
 
 
 class Observation:
-    """All observers of the cluster.
+    """The observers that a target can offer."""
 
-    To add an observer, write its module and add it to a list below.
-    """
-
-    def __init__(self, target: Target, timeline: Timeline, *, run: str) -> None:
-        """`run` names the trial. Raises Unsupported if the target lacks a capability."""
+    def __init__(
+        self, target: Target, timeline: Timeline, *, run: str, observers: Observers = all_observers
+    ) -> None:
+        """`run` names the trial."""
         self._timeline = timeline
         self._stopped = False
-        guests, timings = target.plan.guests.values(), target.timings
-        echoes = timedelta(milliseconds=timings.echo_period_ms)
-        writes = timedelta(milliseconds=timings.write_period_ms)
-        self._reads = ReadProbe(guests, timeline, patience=timings.patience)
-        self._power = PowerLog(target, timeline)
-        self._final_state = FinalState(target, timeline)
-        self._of_nodes: tuple[Observer, ...] = (
-            NodeAgents(target, timeline),
-            Journals(target, timeline, run=run),
-            Consoles(target, timeline),
-            HostLoad(target, timeline),
-            self._final_state,
+        offered = {
+            o.name: o for o in observers(target, timeline, run) if o.needs <= target.capabilities
+        }
+        absent = [scope.name for scope in OBSERVERS if scope.name not in offered]
+        self.unoffered = tuple(
+            absent if Capability.HOST in target.capabilities else [*absent, COPIES]
         )
-        self._of_guests: tuple[Observer, ...] = (
-            self._reads,
-            IcmpProbe(guests, timeline, usual=echoes),
-            WriteWorkload(guests, timeline, run=run, period=writes),
-        )
-        self._observers = (*self._of_nodes, *self._of_guests)
-        needs = (observer.needs for observer in (*self._observers, self._power))
-        require(target, Needs({Capability.BASELINE}).union(*needs), "a judged test")
+        self._reads = cast(ReadProbe, offered[READS.name])
+        self._power = [one for name, one in offered.items() if name == POWER_LOG.name]
+        self._observers = [one for one in offered.values() if one not in self._power]
+        clients = {scope.name for scope in OBSERVERS if scope.access}
+        self._of_guests = [one for one in self._observers if one.name in clients]
+        self._of_nodes = [one for one in self._observers if one.name not in clients]
 
     @property
     def clients(self) -> dict[str, GuestClient]:
@@ -67,7 +81,7 @@ class Observation:
     @property
     def watching(self) -> dict[str, Watching]:
         """The limits of each observer."""
-        return {one.name: one.watching for one in (*self._observers, self._power)}
+        return {one.name: one.watching for one in (*self._observers, *self._power)}
 
     def begin(self, verify: Callable[[], None]) -> None:
         """Start all observers. `verify` the cluster while the observers of the nodes start.
@@ -84,7 +98,8 @@ class Observation:
             verify()
             _side_by_side(observer.start for observer in self._of_guests)
 
-        self._power.start()
+        for power in self._power:
+            power.start()
         _side_by_side([*(observer.start for observer in self._of_nodes), verify_then_ask])
 
     def before_fault(self) -> None:
@@ -111,16 +126,18 @@ class Observation:
         0.3 s late, so that a clock seemed to have been set.
         """
         self.stop()
-        others = [one for one in self._observers if one is not self._final_state]
+        last = [one for one in self._observers if one.name == FINAL_STATE.name]
+        others = [one for one in self._observers if one not in last]
         self._guarded(lambda: _side_by_side(one.collect for one in others))
-        self._guarded(self._final_state.collect)
-        self._guarded(self._power.collect)
-        self._guarded(self._power.stop)
+        for one in (*last, *self._power):
+            self._guarded(one.collect)
+        self.close()
 
     def close(self) -> None:
         """Stop all observers without reading what they hold. May be called again."""
         self.stop()
-        self._guarded(self._power.stop)
+        for power in self._power:
+            self._guarded(power.stop)
 
     def _guarded(self, act: Callable[[], None]) -> None:
         """Call `act`. Note its error as the lab's failure, so that the verdict is still stored."""

@@ -12,7 +12,7 @@ class PowerLog:
     """Notes each node's power at the start and the end, and every change in between."""
 
     name, watching = POWER_LOG.name, POWER_LOG.limits
-    needs = Needs({Capability.POWER})
+    needs = Needs({Capability.POWER, Capability.HOST})
 
     def __init__(self, target: Target, timeline: Timeline) -> None:
         self._target = target
@@ -22,7 +22,7 @@ class PowerLog:
     def start(self) -> None:
         """See `Observer.start`. It subscribes before it asks, so that no change is missed."""
         self._subscription = self._target.power.subscribe(self._note_change)
-        for node in self._target.plan.nodes:
+        for node in self._target.topology.machines:
             self._note_state(node)
 
     def before_fault(self) -> None:
@@ -36,7 +36,7 @@ class PowerLog:
 
     def collect(self) -> None:
         """See `Observer.collect`. Notes each node's power at the end."""
-        for node in self._target.plan.nodes:
+        for node in self._target.topology.machines:
             try:
                 self._note_state(node)
             except LabError as error:
@@ -46,7 +46,7 @@ class PowerLog:
     def _note_change(self, node: str, change: str) -> None:
         self._timeline.note(PowerChange(node=node, change=change))
         if change in POWER_LOST:  # a command on the dead connection would wait for 15 s
-            self._target.shell.forget(self._target.plan.nodes[node])
+            self._target.shell.forget(self._target.topology.machines[node])
 
     def _note_state(self, node: str) -> None:
         try:

@@ -12,7 +12,7 @@ from quorate.observe.guest_client import GuestClient
 from quorate.observe.observer import observer_thread
 from quorate.observe.pace import PROBE_PERIOD, Backoff, next_due_s
 from quorate.observe.service_reader import ServiceReader
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.record.events import Read, ReadHeld
 from quorate.record.observers import READS
 from quorate.record.timeline import Timeline
@@ -31,8 +31,14 @@ class ReadProbe:
     needs = Needs()
 
     def __init__(
-        self, guests: Iterable[GuestPlan], timeline: Timeline, *, patience: timedelta
+        self,
+        guests: Iterable[Guest],
+        timeline: Timeline,
+        *,
+        patience: timedelta,
+        reader: Callable[[], Readable] = READ,
     ) -> None:
+        self._reader = reader
         self.of = {guest.name: GuestClient(guest, timeline, patience=patience) for guest in guests}
         self._timeline = timeline
         self._backoffs = {name: Backoff() for name in self.of}
@@ -77,7 +83,7 @@ class ReadProbe:
             raise group.exceptions[0] from None
 
     async def _ask_repeatedly(self) -> None:
-        async with aclosing(READ()) as service, asyncio.TaskGroup() as questions:
+        async with aclosing(self._reader()) as service, asyncio.TaskGroup() as questions:
             due_s = lab_time.now_s()
             while not self._end.is_set():
                 for name, client in self.of.items():

@@ -15,7 +15,7 @@ from quorate.errors import LabError, first_line
 from quorate.observe.burst import Burst
 from quorate.observe.observer import observer_thread, wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD, REST, next_due_s
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.record.events import Blind, FaultInjecting, StoreRead, StoreUnread, Write
 from quorate.record.events.client import entry
 from quorate.record.observers import WRITES
@@ -49,7 +49,7 @@ class WriteWorkload:
     needs = Needs()
 
     def __init__(
-        self, guests: Iterable[GuestPlan], timeline: Timeline, *, run: str, period: timedelta
+        self, guests: Iterable[Guest], timeline: Timeline, *, run: str, period: timedelta
     ) -> None:
         """`run` names this trial in each entry. `period` is that of the built-in stores."""
         self._timeline = timeline

@@ -14,7 +14,7 @@ from quorate.plan.strict_yaml import StrictModel
 LAX = Strict(False)
 """For a type that a file contains as text, and pydantic converts."""
 StorageKind = Literal["drbd", "shared-disk", "none"]
-"""Each has a module of its name in `quorate.storage`."""
+"""The keys of `STORAGES` in `storage/catalogue.py`."""
 Host = Annotated[
     Annotated[IPv4Address, LAX] | Annotated[str, Field(pattern=r"^[\w:][\w.:-]*$")],
     Field(union_mode="left_to_right"),

@@ -41,11 +41,9 @@ RESERVED_SUFFIXES = (
 def check_names(plan: Plan) -> Iterator[str]:
     """Yield each mistake as `key: what is wrong; what to write`."""
     volumes = [name for name in plan.volumes if name not in plan.guests]
-    wrong = []
-    for kind, names in (("nodes", [*plan.nodes]), ("guests", [*plan.guests]), ("volumes", volumes)):
-        for name in names:
-            if problem := _problem(plan, kind, name):
-                wrong.append(f"{kind}.{cut(name)}: {problem}")
+    kinds = {"nodes": [*plan.nodes], "guests": [*plan.guests], "volumes": volumes}
+    problems = ((kind, name, _problem(plan, kind, name)) for kind in kinds for name in kinds[kind])
+    wrong = [f"{kind}.{cut(name)}: {problem}" for kind, name, problem in problems if problem]
     yield from wrong or [*_ambiguous(plan), *_used_twice(plan)]
 
 

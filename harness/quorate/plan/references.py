@@ -13,10 +13,11 @@ from typing import Annotated
 
 from pydantic import AfterValidator, BeforeValidator, PlainSerializer, ValidationInfo
 
-from quorate.plan.plan import NETWORKS, GuestPlan, NodePlan, Plan
+from quorate.plan import elements
+from quorate.plan.plan import NETWORKS, Plan
 
 
-def _part(value: str, parts: Mapping[str, NodePlan | GuestPlan], what: str) -> object:
+def _part(value: str, parts: Mapping[str, elements.Named], what: str) -> object:
     if value not in parts:
         raise ValueError(f"the plan has no {what} {value!r}, it has {', '.join(parts)}")
     return parts[value]
@@ -30,11 +31,11 @@ def _plan(info: ValidationInfo) -> Plan:
 
 
 def _node(value: object, info: ValidationInfo) -> object:
-    return _part(value, _plan(info).nodes, "node") if isinstance(value, str) else value
+    return _part(value, _plan(info).topology.machines, "node") if isinstance(value, str) else value
 
 
 def _guest(value: object, info: ValidationInfo) -> object:
-    return _part(value, _plan(info).guests, "guest") if isinstance(value, str) else value
+    return _part(value, _plan(info).topology.guests, "guest") if isinstance(value, str) else value
 
 
 def _like(pattern: str, what: str) -> AfterValidator:
@@ -48,9 +49,9 @@ def _like(pattern: str, what: str) -> AfterValidator:
     return AfterValidator(check)
 
 
-Node = Annotated[NodePlan, BeforeValidator(_node), PlainSerializer(str)]
-Guest = Annotated[GuestPlan, BeforeValidator(_guest), PlainSerializer(str)]
-Network = Annotated[str, _like("|".join(NETWORKS), f"one of {', '.join(NETWORKS)}")]
+Node = Annotated[elements.Node, BeforeValidator(_node), PlainSerializer(str)]
+Guest = Annotated[elements.Guest, BeforeValidator(_guest), PlainSerializer(str)]
+Network = Annotated[str, _like("|".join((*NETWORKS, r"link\d")), f"one of {', '.join(NETWORKS)}")]
 Name = Annotated[str, _like(r"\w[\w.@:-]*", "a name of letters, digits and _ . @ : -")]
 """The name of a program, a service or a volume group. A shell does not interpret it."""
 AbsolutePath = Annotated[str, _like(r"/[\w./@:-]*", "a path from / on, without blanks")]

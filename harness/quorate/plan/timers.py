@@ -26,9 +26,15 @@ class Timers:
     @property
     def membership_s(self) -> float:
         """Until Corosync has dropped a silent node."""
-        corosync, further_nodes = self.plan.corosync, len(self.plan.nodes) - 2
+        corosync, further_nodes = self.plan.corosync, len(self.plan.members) - 2
         token_ms = corosync.token_ms + further_nodes * corosync.token_coefficient_ms
         return (1 + CONSENSUS) * token_ms / 1000
+
+    @property
+    def fence_delay_s(self) -> int:
+        """The longest delay of a fence device."""
+        devices = self.plan.topology.fencing.devices.values()
+        return max((max(one.delay_s, one.delay_max_s) for one in devices), default=0)
 
     @property
     def disconnect_s(self) -> float:
@@ -38,9 +44,11 @@ class Timers:
     @property
     def held_writes_s(self) -> float:
         """Until a DRBD primary writes again after the loss of the other data node."""
+        if self.plan.storage != "drbd":
+            return 0.0
         if self.plan.drbd.fencing != "resource-and-stonith":
             return self.disconnect_s
-        return max(self.disconnect_s, self.membership_s + HANDLER_POLL_S)
+        return max(self.disconnect_s, self.membership_s + self.fence_delay_s + HANDLER_POLL_S)
 
     @property
     def stalled_peer_s(self) -> float:

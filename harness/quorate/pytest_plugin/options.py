@@ -117,6 +117,7 @@ MARKS = (
     "quick: one of the few tests to run first: the installation, power cuts, and a move",
     "common: a common fault of another kind, for -m 'quick or common'",
     "one_guest: runs for the first guest only, because the data nodes are alike",
+    "needs(*features): is skipped on a cluster without them, as needs('arbitrator', 'drbd')",
     "returns: waits until the cluster is as before; other tests end when their promise is kept",
     "minutes: takes more than two minutes in emulation; -m 'not minutes' leaves it out",
     "power: a fault of power or of a whole machine",

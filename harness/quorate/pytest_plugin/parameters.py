@@ -11,7 +11,7 @@ def parametrize(test: pytest.Metafunc, ours: set[str]) -> None:
     `ours` are the fixtures that the test gets from Quorate.
     """
     plan = plan_of(test.config)
-    for name, parts in (("guest", plan.guests), ("node", plan.nodes)):
+    for name, parts in (("guest", plan.guests), ("node", plan.topology.nodes)):
         if name in ours:
             first = name == "guest" and test.definition.get_closest_marker("one_guest")
             names = list(parts)[:1] if first else list(parts)

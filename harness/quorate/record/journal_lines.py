@@ -47,14 +47,11 @@ def memberships(record: Record) -> Iterator[JournalLine]:
 
 
 def members_of(record: Record, line: JournalLine) -> frozenset[str]:
-    """Return the nodes of the membership that a line reports; all if the line was cut short.
-
-    Corosync's node ids number the nodes from 1.
-    """
+    """Return the nodes of the membership that a line reports; all if the line was cut short."""
     nodes, match = record.opened.nodes, MEMBERS.search(line.text)
     if match is None or match["ids"] is None:
         return frozenset(nodes)
-    by_id = {str(number): node for number, node in enumerate(nodes, start=1)}
+    by_id = record.topology.by_id
     ids = match["ids"].split()
     if ids and by_id.keys() >= {*ids}:
         return frozenset(by_id[one] for one in ids)

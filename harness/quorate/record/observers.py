@@ -46,7 +46,7 @@ class Watched:
 
 @dataclass(frozen=True)
 class Scope:
-    """What an observer watches. Every test needs all observers."""
+    """What an observer watches. A test needs each one that its target can offer."""
 
     name: str
     limits: Watching
@@ -112,6 +112,8 @@ JOURNALS = Scope("journals", Watching(longest_hole_s=3))
 CONSOLES = Scope("consoles", Watching(longest_hole_s=60))
 POWER_LOG = Scope("power_log", Watching(longest_hole_s=60))
 FINAL_STATE = Scope("final_state", Watching(longest_hole_s=60))
+COPIES = "copies"
+"""The part of `FINAL_STATE` that compares disks. Only a hypervisor can offer it."""
 OBSERVERS = (
     *(READS, ECHOES, WRITES, HOST_LOAD, AGENTS, JOURNALS, CONSOLES, POWER_LOG, FINAL_STATE),
 )

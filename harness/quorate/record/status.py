@@ -15,6 +15,11 @@ class Replica:
     connection: str = "Unknown"
     peer_disk: str = "Unknown"
 
+    @property
+    def writable(self) -> bool:
+        """Whether its node may write to it. Each storage calls that role `Primary`."""
+        return self.role == "Primary"
+
 
 @dataclass(frozen=True)
 class Member:
@@ -54,6 +59,7 @@ class Resource:
             "Stopped",
             "Promoted",
             "Unpromoted",
+            *("Master", "Slave"),  # before Pacemaker 2.1
         )
 
 

@@ -11,6 +11,8 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 from pydantic import ValidationError
 
 from quorate.errors import Invalid, one_line
+from quorate.plan.topology import Topology
+from quorate.record.earlier_topology import earlier_topology
 from quorate.record.events import (
     EVENT,
     FORMATS,
@@ -76,6 +78,15 @@ class Record:
         if found := self.of(Opened):
             return found[0]
         raise Damaged("the record has no `opened` event")
+
+    @cached_property
+    def topology(self) -> Topology:
+        """What the cluster is."""
+        return self.opened.topology or earlier_topology(self.opened)
+
+    def offers(self, *observers: str) -> bool:
+        """Return whether the target could offer all these observers."""
+        return not any(name in self.opened.unoffered for name in observers)
 
     @cached_property
     def settled_s(self) -> float:

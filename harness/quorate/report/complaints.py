@@ -8,7 +8,6 @@ from quorate.record.events import ClusterView, ConsoleLine, JournalLine
 from quorate.record.journal_lines import quorum_changes, refusals
 from quorate.record.timeline import Record
 from quorate.report.suspects import Cause
-from quorate.storage import storage
 
 ERROR = 3
 """LOG_ERR of syslog(3)."""
@@ -50,7 +49,8 @@ def last_words(record: Record, at: Recovery) -> Iterator[Cause]:
 
 def _failed_operation(record: Record, at: Recovery) -> Iterator[Cause]:
     """Yield the failed operation, after the error of libvirt or DRBD: agents do not pass it on."""
-    resource = storage.resource_of(at.guest) if at.step == "promotion" else at.guest
+    guest = record.topology.guests[at.guest]
+    resource = guest.disk.resource if at.step == "promotion" else guest.resource
     key = f"{resource}_{OPERATIONS.get(at.step)}_0 on {at.node}:"
     failures = (one for event in record.of(ClusterView) for one in event.view.failures)
     if failure := next((one for one in failures if one.startswith(key)), None):

@@ -20,6 +20,7 @@ from quorate.report.suspects import Cause, forbidding, mistakes
 from quorate.report.verdicts import told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import TIMELINE
+from quorate.storage.catalogue import promoted
 
 GRAVEST = (
     "I5 I1 I2 I7.copies I6 I3 I4 I10 I13 assertion unended.reads expected I11 I12 "
@@ -57,9 +58,9 @@ def state(
     """Make the statement of a failed test. `test` is the folder with its evidence."""
     lead = min(judged.broken, key=_rank)
     if lead.is_of("unended.reads") and (at := recovery(record, lead.subject, lead.from_s or 0)):
-        what = [*_still_out(judged), _stopped(at)]
+        what = [*_still_out(judged), _stopped(record, at)]
         placed = at.step not in ("promotion", "start")
-        asked = () if placed else forbidding(test, at.guest, schedule)
+        asked = () if placed else forbidding(test, record.topology.guests[at.guest], schedule)
         said = chain(complaints(record, at), asked, last_words(record, at))
     elif slow := _slow_step(judged, record, lead):
         at, what = slow[0], [_broken(judged, lead), slow[1]]
@@ -132,8 +133,10 @@ def _suffered(judged: Judgement, lead: Finding) -> Iterator[str]:
             yield f"{guest} was down for {worst.length_s:.1f} s{end}."
 
 
-def _stopped(at: Recovery) -> str:
+def _stopped(record: Record, at: Recovery) -> str:
     text = STOPPED[at.step].format(guest=at.guest, node=at.node)
+    if at.step == "start" and at.guest not in promoted(record.topology):
+        text = f"{at.guest} did not start on {at.node}"
     if at.fenced:
         return f"{at.fenced} was fenced{', but' if at.step == 'promotion' else ' and'} {text}."
     return f"{re.sub('^the ', 'The ', text)}."

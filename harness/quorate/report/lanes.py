@@ -13,6 +13,7 @@ from quorate.record.journal_lines import members_of, memberships, quorum_changes
 from quorate.record.power import off, suspended
 from quorate.record.timeline import Record
 from quorate.report.limits import STEPS, WHAT
+from quorate.storage.catalogue import promoted
 
 MOST_TICKS = 5
 """As many fit on a phone."""
@@ -70,7 +71,7 @@ def _all(record: Record) -> Iterator[tuple[str, Iterable[Bar]]]:
     for number, fault in enumerate(record.faults, start=1):
         bar = Bar(fault.at_s, record.lifted_s(fault) or record.end_s, fault.fault, "fault")
         yield f"fault {number}", [bar]
-    for node in record.opened.nodes:
+    for node in record.topology.machines:
         yield from _of_node(record, node)
     for guest in record.opened.guests:
         yield from _of_guest(record, guest)
@@ -81,11 +82,11 @@ def _of_node(record: Record, node: str) -> Iterator[tuple[str, Iterable[Bar]]]:
     frozen = [Bar(*period, "frozen", "away") for period in suspended(record, node)]
     yield f"{node} power", [*(Bar(*period, "off", "away") for period in off(record, node)), *frozen]
     reports = ((line.at_s, members_of(record, line)) for line in memberships(record))
-    half = len(record.opened.nodes) / 2
-    member = [(at_s, node in members) for at_s, members in reports if len(members) > half]
+    quorate = record.topology.may_be_quorate
+    member = [(at_s, node in members) for at_s, members in reports if quorate(members)]
     quorum = [(line.at_s, has) for line, has in quorum_changes(record) if line.node == node]
     for name, changes in (("member", member), ("quorum", quorum)):
-        if bars := [*_without(changes, f"no {name}")]:
+        if node in record.topology.nodes and (bars := [*_without(changes, f"no {name}")]):
             yield f"{node} {name}", bars
 
 
@@ -100,7 +101,8 @@ def _without(changes: Iterable[tuple[float, bool]], text: str) -> Iterator[Bar]:
 
 
 def _of_guest(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]:
-    yield f"{guest} primary", _places(record, primary(record, guest))
+    if guest in promoted(record.topology):
+        yield f"{guest} primary", _places(record, primary(record, guest))
     yield f"{guest} runs", _places(record, running(record, guest))
     for phase in phases(record, guest, reads(record, guest)):
         end = phase.end.what

@@ -154,6 +154,18 @@ class Overview:
             return []
         return [words for mark, words in FAMILIES.items() if (mark in marks) is tested]
 
+    @property
+    def ended_early(self) -> list[Entry]:
+        """The tests that did not wait until the cluster was as before."""
+        rules = "untested.return", "untested.end"
+        return [e for e in self.valid if any(one.is_of(*rules) for one in e.judged.untested)]
+
+    @property
+    def unobserved(self) -> list[str]:
+        """What the target could not show."""
+        found = (one for entry in self.valid for one in entry.judged.untested)
+        return [*dict.fromkeys(one.subject for one in found if one.is_of("untested.unobserved"))]
+
     def invariants(self) -> Iterator[tuple[str, str, Counter[str]]]:
         """Yield each invariant's number, its words, and in how many valid tests it was held."""
         known = [entry.judged.invariants for entry in self.valid if entry.judged.invariants]

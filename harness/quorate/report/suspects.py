@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from quorate.errors import InputError
 from quorate.judge.scheduling import Element, NoAnswer, Scheduler, obstacles
-from quorate.storage import storage
+from quorate.plan.elements import Guest
+from quorate.storage.catalogue import CONSTRAINTS
 
 FENCING = (
     "fencing-off fence-device-missing fence-device-stopped fence-device-banned fence-level-broken "
@@ -56,7 +57,7 @@ class Cause(NamedTuple):
     fix: str = ""
 
 
-def forbidding(test: Path, guest: str, schedule: Scheduler | None) -> Iterator[Cause]:
+def forbidding(test: Path, guest: Guest, schedule: Scheduler | None) -> Iterator[Cause]:
     """Yield what keeps the scheduler from starting a guest. By default, this machine's is asked."""
     for file in _cibs(test)[:1]:
         try:
@@ -124,6 +125,6 @@ def _obstacle(element: Element) -> Cause:
     pairs = (pair for part in element.iter("*") for pair in part.items())
     words = " ".join(f"{key!s}={value!s}" for key, value in pairs if key != "id")
     fix = f"Change the constraint, or remove it: `crm configure delete {name}`."
-    if name.startswith(storage.CONSTRAINT):
+    if name.startswith(CONSTRAINTS):
         fix = "This replica may be outdated. Bring its peer back, and let DRBD resynchronize."
     return Cause(f"The constraint {name} forbids it ({words}).", fix)

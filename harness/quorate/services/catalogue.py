@@ -8,7 +8,8 @@ from typing import TypeVar
 
 from quorate.errors import InputError
 from quorate.plan.consistency import PACKAGE
-from quorate.plan.plan import SERVICE_NAME, GuestPlan, Plan
+from quorate.plan.elements import Guest
+from quorate.plan.plan import SERVICE_NAME, Plan
 from quorate.services.client import ServiceClient
 from quorate.services.file import File
 from quorate.services.guest_service import GuestService
@@ -72,7 +73,7 @@ def _built_in() -> list[str]:
     return [service.kind for service in SERVICES]
 
 
-def packaged_of(guest: GuestPlan) -> list[type[GuestService]]:
+def packaged_of(guest: Guest) -> list[type[GuestService]]:
     """Return the services of a guest that are not built in.
 
     Raises:
@@ -95,11 +96,11 @@ def packaged_in(plan: Plan) -> list[type[GuestService]]:
     return sorted(services, key=lambda service: service.kind)
 
 
-def clients_of(guest: GuestPlan) -> list[ServiceClient]:
+def clients_of(guest: Guest) -> list[ServiceClient]:
     """Return a new client for each packaged service of a guest."""
     return [ServiceClient(service, guest) for service in packaged_of(guest)]
 
 
-def stores_of(guest: GuestPlan) -> list[Writer]:
+def stores_of(guest: Guest) -> list[Writer]:
     """Return a new writer for each service of a guest, but for its page."""
     return [*(store(guest) for store in STORES if store.kind in guest.services), *clients_of(guest)]

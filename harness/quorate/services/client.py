@@ -8,7 +8,7 @@ from datetime import timedelta
 from typing import Any, TypeVar
 
 from quorate import lab_time
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.services.connection import RefusedError, raise_if_ours
 from quorate.services.guest_service import GuestService
 
@@ -24,7 +24,7 @@ class ServiceClient:
     machine cannot send it.
     """
 
-    def __init__(self, service: type[GuestService], guest: GuestPlan) -> None:
+    def __init__(self, service: type[GuestService], guest: Guest) -> None:
         self.service = service
         self.name = f"{guest.name}.{service.kind}"
         """As records name the service: `office.dns`."""

@@ -8,7 +8,7 @@ from datetime import timedelta
 import httpx
 
 from quorate import lab_time
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.services.connection import RefusedError, raise_if_ours
 from quorate.services.service import Readable
 
@@ -28,7 +28,7 @@ class Http(Readable):
     def __init__(self) -> None:
         self._client = httpx.AsyncClient(timeout=lab_time.machine_s(PATIENCE))
 
-    async def read(self, guest: GuestPlan, connected: Callable[[], None]) -> str:
+    async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
         """Return the boot id in the guest's page."""
 
         async def trace(event: str, _: object) -> None:

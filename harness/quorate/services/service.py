@@ -4,7 +4,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import ClassVar
 
-from quorate.plan.plan import GuestPlan
+from quorate.plan.elements import Guest
 from quorate.services.connection import LineConnection
 
 
@@ -22,7 +22,7 @@ class Readable(Service, ABC):
     """A service that is read all the time. Its answer tells which boot of the guest gave it."""
 
     @abstractmethod
-    async def read(self, guest: GuestPlan, connected: Callable[[], None]) -> str:
+    async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
         """Return the boot id in the guest's answer. Calls `connected` if it makes a new connection.
 
         Raises:
@@ -38,7 +38,7 @@ class Readable(Service, ABC):
 class Store(Service, ABC):
     """A service that stores entries in the order in which they arrive."""
 
-    def __init__(self, guest: GuestPlan) -> None:
+    def __init__(self, guest: Guest) -> None:
         self.name = f"{guest.name}.{self.kind}"
         """As records name the store: `web.file`."""
         self._address = str(guest.address)

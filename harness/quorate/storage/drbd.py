@@ -3,14 +3,14 @@
 import re
 from collections.abc import Mapping
 
+from quorate.plan.elements import Volume
 from quorate.record.boots import Life
 from quorate.record.events import JournalLine, ReplicaChange
 from quorate.record.expected_lines import ERROR_WORDS, Alarm, Expected, Period
 from quorate.record.status import Replica
 from quorate.record.timeline import Record
+from quorate.storage.kind import OWN, PEER, Storage
 
-OWN, PEER = "own", "peer"
-"""The replica of the node that reports, and that of the other data node."""
 NAME = "drbd"
 """As the node agent and the survey mark its lines."""
 CONSTRAINT = "drbd-fence-by-handler-"
@@ -36,11 +36,6 @@ DISKS = {"device": (OWN, "disk"), "peer-device": (PEER, "peer-disk")}
 """By the part that an event is about: whose state it reports, and for a disk under which key."""
 
 
-def resource_of(guest: str) -> str:
-    """Return the resource of Pacemaker that keeps the guest's replicas."""
-    return f"drbd-{guest}"
-
-
 def is_healthy(replica: Replica) -> bool:
     """Return whether it is connected, and up to date on both sides."""
     states = replica.connection, replica.disk, replica.peer_disk
@@ -49,7 +44,7 @@ def is_healthy(replica: Replica) -> bool:
 
 def may_write(replica: Replica) -> bool:
     """Return whether its node may write to it."""
-    return replica.role == "Primary"
+    return replica.writable
 
 
 def is_alone(replica: Replica) -> bool:
@@ -67,17 +62,18 @@ def knows_peer_is_old(replica: Replica) -> bool:
     return replica.peer_disk == "Outdated"
 
 
-def read_replicas(text: str, minors: Mapping[int, str]) -> dict[str, Replica]:
-    """Parse /proc/drbd. `minors` maps the minor number of each device to its guest."""
+def read_replicas(text: str, volumes: Mapping[str, Volume]) -> dict[str, Replica]:
+    """Parse /proc/drbd. Return the replica of each of the volumes that it lists."""
     return {
-        minors[int(minor)]: Replica(
+        name: Replica(
             role=role or "Unknown",
             disk=disk or "Unknown",
             connection=connection,
             peer_disk=peer_disk or "Unknown",
         )
         for minor, connection, role, disk, peer_disk in STATE.findall(text)
-        if int(minor) in minors
+        for name, volume in volumes.items()
+        if volume.minor == int(minor)
     }
 
 
@@ -252,3 +248,25 @@ def split_brains(record: Record) -> set[str]:
     """
     lines = (line.text for line in record.of(JournalLine) if line.who == "kernel")
     return {found["guest"] or "" for text in lines if (found := SPLIT.search(text))}
+
+
+STORAGE = Storage(
+    NAME,
+    promotes=True,
+    replicates=True,
+    survey=SURVEY,
+    read_survey=read_replicas,
+    is_healthy=is_healthy,
+    is_at_rest=is_at_rest,
+    read_change=read_change,
+    writers=writers,
+    disks=disks,
+    was_found=was_found,
+    alarm_of=alarm_of,
+    alarms=ALARMS,
+    errors=ERRORS,
+    expected=EXPECTED,
+    ambiguous=(AMBIGUOUS,),
+    constraints=(CONSTRAINT,),
+    split_brains=split_brains,
+)

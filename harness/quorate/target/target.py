@@ -4,7 +4,7 @@ Faults, observers and `Cluster` depend on these protocols alone. The lab is one 
 cluster that only SSH can reach is another.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import timedelta
 from enum import StrEnum
@@ -12,9 +12,11 @@ from pathlib import Path
 from typing import Protocol, TypeVar
 
 from quorate.errors import Unsupported as Unsupported
-from quorate.plan.plan import Acceleration, NodePlan, Plan
+from quorate.plan.elements import Node
+from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
+from quorate.record.status import Fencing
 from quorate.target.shell import DEFAULT_DEADLINE, Result
 
 T = TypeVar("T")
@@ -36,31 +38,32 @@ Needs = frozenset[Capability]
 class Shell(Protocol):
     """Root access to all nodes."""
 
-    def run(
-        self, node: NodePlan, command: str, *, deadline: timedelta = DEFAULT_DEADLINE
-    ) -> Result:
+    def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
         """See `SshShell.run`."""
 
-    def check(self, node: NodePlan, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
+    def check(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
         """See `SshShell.check`."""
 
     def dialog(
-        self, node: NodePlan, command: str, *, deadline: timedelta = DEFAULT_DEADLINE
+        self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE
     ) -> AbstractContextManager[Callable[[], str]]:
         """See `SshShell.dialog`."""
 
-    def put(self, node: NodePlan, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
+    def put(self, node: Node, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
         """See `SshShell.put`."""
 
-    def each(self, nodes: Iterable[NodePlan], act: Callable[[NodePlan], T]) -> dict[str, T]:
+    def each(self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
         """See `SshShell.each`."""
 
-    def forget(self, node: NodePlan) -> None:
+    def forget(self, node: Node) -> None:
         """See `SshShell.forget`."""
 
 
 class Power(Protocol):
-    """The power supply of each node, by the node's name."""
+    """The power supply of each node, by the node's name.
+
+    Only a target with `Capability.HOST` is asked to pause a node, or for a subscription.
+    """
 
     def is_running(self, name: str) -> bool:
         """Return whether the node has power."""
@@ -160,9 +163,9 @@ class Host(Protocol):
         """Return the logs of the programs that run the nodes, by name. A file may be missing."""
 
     def compare_copies(self) -> dict[str, int | None]:
-        """Compare both copies of each guest's disk.
+        """Compare both copies of each volume.
 
-        Returns the offset in bytes of the first difference by guest, None if there is none.
+        Returns the offset in bytes of the first difference by volume, None if there is none.
 
         Raises:
             ShellError: a data node does not report where its volumes are.
@@ -193,6 +196,10 @@ class Target(Protocol):
     @property
     def topology(self) -> Topology:
         """What the cluster is. It equals `plan.topology`."""
+
+    @property
+    def earlier_fencings(self) -> Collection[Fencing]:
+        """What Pacemaker's history had before the test. Snapshots leave it out."""
 
     @property
     def capabilities(self) -> frozenset[Capability]:
@@ -234,7 +241,7 @@ class Target(Protocol):
     def host(self) -> Host:
         """The machine that runs the nodes."""
 
-    def is_off(self, node: NodePlan) -> bool:
+    def is_off(self, node: Node) -> bool:
         """Return whether the node is known to have no power, so that it cannot answer."""
 
     def redact(self, text: bytes) -> bytes:

@@ -8,7 +8,7 @@ from typing import Any
 from testinfra.backend.base import BaseBackend, CommandResult
 from testinfra.host import Host
 
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.target.target import Shell
 
 
@@ -17,7 +17,7 @@ class ShellBackend(BaseBackend):  # type: ignore[misc]  # testinfra is untyped
 
     NAME = "quorate"
 
-    def __init__(self, node: NodePlan, shell: Shell, *args: Any, **kwargs: Any) -> None:
+    def __init__(self, node: Node, shell: Shell, *args: Any, **kwargs: Any) -> None:
         super().__init__(node.name, *args, **kwargs)
         self._node = node
         self._shell = shell
@@ -28,6 +28,6 @@ class ShellBackend(BaseBackend):  # type: ignore[misc]  # testinfra is untyped
         return self.result(done.code, self.encode(done.command), done.stdout, done.stderr)
 
 
-def host_of(node: NodePlan, shell: Shell) -> Host:
+def host_of(node: Node, shell: Shell) -> Host:
     """Return testinfra's host object for a node."""
     return Host(ShellBackend(node, shell))

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from contextlib import contextmanager
 from pathlib import Path
 
+from quorate.cluster.asking import HAS_PACEMAKER
 from quorate.plan.plan import Acceleration
 from quorate.target.shell import DEFAULT_DEADLINE, Result, SshShell, Unreachable
 from quorate.target.target import Capability
@@ -41,6 +42,7 @@ class FakeShell(SshShell):
         super().__init__(Path("no-key"))
         self._answers: list[tuple[str, str | None, Result]] = []
         self.silent: set[str] = set()
+        self.without_pacemaker: set[str] = set()
         self.asked: list[tuple[str, str]] = []
         self.files: dict[tuple[str, str], bytes] = {}
         self.modes: dict[tuple[str, str], int] = {}
@@ -53,6 +55,8 @@ class FakeShell(SshShell):
     def run(self, node, command, *, deadline=DEFAULT_DEADLINE):
         if node.name in self.silent:
             raise Unreachable(f"{node}: does not answer (it is a fake)")
+        if command == HAS_PACEMAKER:
+            return Result(node.name, command, int(node.name in self.without_pacemaker), "", "")
         self.asked.append((node.name, command))
         for pattern, on, answer in self._answers:
             if on in (None, node.name) and re.search(pattern, command):
@@ -188,6 +192,7 @@ class FakeTarget:
     """The smallest `Target` with all capabilities."""
 
     capabilities = frozenset(Capability)
+    earlier_fencings = ()
     accel = Acceleration.TCG
     gone: str | None = None
 

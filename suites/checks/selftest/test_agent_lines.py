@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 from quorate.observe.agent_lines import events, parse
+from quorate.plan.load import load
 from quorate.record.boots import Life
 from quorate.record.events import (
     Blind,
@@ -17,13 +18,15 @@ from quorate.record.events import (
 )
 
 CAPTURED = Path(__file__).parent / "captured"
-GUESTS = {"1": "web", "2": "shop"}
+TOPOLOGY = load().topology
 
 
 def read(fact):
     """Of a node whose clock shows 1000 s more than this machine's."""
     life = Life("alpha", "b1")
-    return list(events(fact, life, 12.5, guests=GUESTS, monotonic=lambda epoch_s: epoch_s - 1000))
+    return list(
+        events(fact, life, 12.5, topology=TOPOLOGY, monotonic=lambda epoch_s: epoch_s - 1000)
+    )
 
 
 def captured(file, kind):

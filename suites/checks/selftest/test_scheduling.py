@@ -8,12 +8,14 @@ from quorate.cluster import scheduler
 from quorate.cluster.condition import Awaited
 from quorate.cluster.outlook import ASK_AFTER_S, Outlook
 from quorate.judge.scheduling import may_fence, may_start, obstacles
+from quorate.plan.load import load
 from quorate.record.timeline import Timeline
 from quorate.report.suspects import _schedule as schedule
 
 from suites.checks.selftest.broken_runs import files
 from suites.checks.selftest.views import healthy, seen, started
 
+WEB = load().guests["web"]
 BAN = '<rsc_location id="{0}" rsc="web" node="bravo" score="-INFINITY"/>'
 RULE = '<rsc_location id="x" rsc="web"><rule id="r" score="-INFINITY">{0}</rule></rsc_location>'
 
@@ -35,13 +37,13 @@ def cib(constraints):
     ids=["nothing", "two bans", "apart", "attribute", "date"],
 )
 def test_what_forbids_a_start_and_whether_time_can_change_it(constraints, named, may):
-    assert [one.get("id") for one in obstacles(cib(constraints), "web", schedule)] == named
-    assert may_start(cib(constraints), "web", schedule, may_resync=False) is may
+    assert [one.get("id") for one in obstacles(cib(constraints), WEB, schedule)] == named
+    assert may_start(cib(constraints), WEB, schedule, may_resync=False) is may
 
 
 def test_a_guest_that_does_not_fit_names_its_utilization():
     large = re.sub(rb'(id="web-utilization-memory"[^>]*value=")', rb"\g<1>99", cib(""))
-    assert [one.get("name") for one in obstacles(large, "web", schedule)] == ["hv_memory"]
+    assert [one.get("name") for one in obstacles(large, WEB, schedule)] == ["hv_memory"]
 
 
 def test_only_a_node_that_no_device_can_cover_is_given_up():
@@ -53,13 +55,13 @@ def test_only_a_node_that_no_device_can_cover_is_given_up():
 
 def test_a_monitor_may_yet_give_a_promotion_score():
     unscored = re.sub(rb'<nvpair [^>]*name="master-drbd-web"[^>]*>', b"", cib(""))
-    assert may_start(unscored, "web", schedule, may_resync=False)
+    assert may_start(unscored, WEB, schedule, may_resync=False)
 
 
 @pytest.mark.parametrize("may_resync", [False, True])
 def test_a_ban_of_the_handler_ends_only_with_a_resynchronization(may_resync):
     banned = cib(BAN.format("drbd-fence-by-handler-web"))
-    assert may_start(banned, "web", schedule, may_resync=may_resync) is may_resync
+    assert may_start(banned, WEB, schedule, may_resync=may_resync) is may_resync
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from quorate.cluster.status import ClusterStatus
 from quorate.record.status import Pacemaker, Replica, Resource
-from quorate.storage import storage
+from quorate.storage import drbd
 
 from suites.checks.selftest.views import IN_ORDER, changed, healthy, seen, silent, started
 
@@ -45,7 +45,7 @@ def test_a_primary_is_where_the_replica_says_so(status):
     ],
 )
 def test_a_replica_is_healthy_on_both_sides_or_not_at_all(side, good):
-    assert storage.is_healthy(side) is good
+    assert drbd.is_healthy(side) is good
 
 
 @pytest.mark.parametrize(

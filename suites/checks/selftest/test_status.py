@@ -7,20 +7,21 @@ import pytest
 from quorate.cluster.conditions import nothing_failed, settled
 from quorate.cluster.snapshot import VIEW as QUERY, parse_pacemaker, parse_survey
 from quorate.cluster.status import ClusterStatus
+from quorate.plan.load import load
 from quorate.record.status import Barred, NodeStatus, Pacemaker, Replica, Resource
-from quorate.storage import storage
+from quorate.storage import drbd
 
 CAPTURED = Path(__file__).parent / "captured"
 VIEW = (CAPTURED / "view-settled-arbiter.xml").read_text()
 REFUSED = (CAPTURED / "view-failed-promotion.xml").read_text()
 """What Pacemaker's crm_mon prints after three failures were written into a real cluster's CIB."""
 ALPHA = (CAPTURED / "survey-settled-alpha.txt").read_text()
-MINORS = {1: "web", 2: "shop"}
+TOPOLOGY = load().topology
 GOOD = ("UpToDate", "Connected", "UpToDate")
 
 
 def survey(name):
-    return parse_survey((CAPTURED / f"survey-settled-{name}.txt").read_text(), MINORS)
+    return parse_survey((CAPTURED / f"survey-settled-{name}.txt").read_text(), TOPOLOGY)
 
 
 def test_a_data_node_tells_its_boot_replicas_and_guests():
@@ -196,12 +197,16 @@ def test_words_before_the_view_do_not_matter():
 )
 def test_a_replica_in_trouble_is_told_in_drbds_words(line, replica):
     """DRBD 8.4's own wording (user's guide, /proc/drbd); the others here are captured."""
-    assert storage.read_replicas(line, MINORS) == {"web": replica}
+    assert drbd.read_replicas(line, TOPOLOGY.disks) == {"web": replica}
 
 
 def test_a_device_that_is_no_guests_is_left_out():
-    assert list(parse_survey(ALPHA, {2: "shop"}).replicas) == ["shop"]
+    assert list(
+        parse_survey(
+            ALPHA, load(settings=["guests.web=null", "volumes.shop.minor=2"]).topology
+        ).replicas
+    ) == ["shop"]
 
 
 def test_a_node_that_says_nothing_has_nothing():
-    assert parse_survey("", MINORS) == NodeStatus("", {}, ())
+    assert parse_survey("", TOPOLOGY) == NodeStatus("", {}, ())

@@ -3,7 +3,7 @@
 import pytest
 from quorate.record.events import ReplicaChange
 from quorate.record.status import Replica
-from quorate.storage import storage
+from quorate.storage import drbd
 
 from suites.checks.selftest.node_events import line
 from suites.checks.selftest.records import record
@@ -26,7 +26,7 @@ def change(what, how="change", **states):
     ],
 )
 def test_a_role_is_that_of_one_side(reported, writers):
-    assert storage.writers(reported) == writers
+    assert drbd.writers(reported) == writers
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,7 @@ def test_a_role_is_that_of_one_side(reported, writers):
     ],
 )
 def test_a_disk_is_good_or_not_or_gone(reported, disks):
-    assert storage.disks(reported) == disks
+    assert drbd.disks(reported) == disks
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_a_disk_is_good_or_not_or_gone(reported, disks):
 )
 def test_a_replica_is_alone_at_rest_or_copying(connection, alone, at_rest):
     replica = Replica(connection=connection)
-    assert (storage.is_alone(replica), storage.is_at_rest(replica)) == (alone, at_rest)
+    assert (drbd.is_alone(replica), drbd.is_at_rest(replica)) == (alone, at_rest)
 
 
 def test_a_split_brain_is_named_by_the_guest_if_the_kernel_names_it():
@@ -65,4 +65,4 @@ def test_a_split_brain_is_named_by_the_guest_if_the_kernel_names_it():
         line(2, "bravo", "kernel", f"block drbd1: {text}"),
         line(3, "bravo", "crm_mon", f"drbd shop: {text}"),
     )
-    assert storage.split_brains(found) == {"web", ""}
+    assert drbd.split_brains(found) == {"web", ""}

@@ -4,13 +4,17 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from quorate.cluster.snapshot import SURVEY, parse_survey
+from quorate.cluster import snapshot
+from quorate.plan.load import load
+from quorate.storage import drbd
+
+SURVEY = drbd.SURVEY + snapshot.SURVEY
 
 
 def survey():
     done = subprocess.run(["bash", "-c", SURVEY], capture_output=True, text=True, check=True)
     assert done.stderr == ""
-    return parse_survey(done.stdout, {})
+    return snapshot.parse_survey(done.stdout, load().topology)
 
 
 @pytest.fixture
@@ -43,4 +47,4 @@ def test_no_other_process_is_started():
     programs = {"cat", "sed", "grep", "awk", "pgrep", "tr", "crm_mon", "drbdsetup", "virsh"}
     assert not programs & set(SURVEY.split())
     assert "$(" not in SURVEY
-    assert "|" not in SURVEY.replace("|kvm)", "").replace("||", "")
+    assert "|" not in SURVEY.replace("|qemu-kvm|kvm)", "").replace("||", "")

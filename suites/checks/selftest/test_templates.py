@@ -19,7 +19,7 @@ def lab(request, lab):
 @pytest.fixture
 def drbd(lab, plan):
     return render(
-        lab, "drbd.res", guest=plan.guests["shop"], volume_group="vg", fence_handler="/sbin/fence"
+        lab, "drbd.res", volume=plan.volumes["shop"], volume_group="vg", fence_handler="/sbin/fence"
     )
 
 

@@ -10,11 +10,11 @@ from quorate.record.finding import Doubt
 from quorate.record.power import off
 from quorate.record.rules import unseen
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import STORAGES, replicated
 
 CONTRADICTED_S = 5.0
 """Period before and after a survey in which the agent's samples are compared with it."""
-STREAMS = (storage.NAME, "libvirt")
+STREAMS = (*(storage.name for storage in STORAGES.values()), "libvirt")
 """The programs whose events an agent reports."""
 
 
@@ -59,7 +59,8 @@ def _powered(record: Record, event: Blind) -> bool:
 
 def _contradictions(record: Record) -> Iterator[Doubt]:
     """Yield a contradiction between a node's survey and its agent's samples around that time."""
-    samples = samples_by_boot(record)
+    samples, disks = samples_by_boot(record), record.topology.disks
+    opened = [name for name in replicated(record.topology) if not disks[name].mount]
     for survey in record.of(NodeSurvey):
         near = [
             sample
@@ -68,11 +69,11 @@ def _contradictions(record: Record) -> Iterator[Doubt]:
         ]
         if not near or not near[0].at_s <= survey.at_s <= near[-1].at_s:
             continue
-        for guest in record.opened.guests:
+        for guest in record.topology.by_domain.values():
             # A process without its disk is about to end, or has just begun: either is right.
             seen = {guest in sample.guests for sample in near}
             unsure = any(guest in sample.guests and guest not in sample.open for sample in near)
-            if not unsure and seen == {guest not in survey.status.guests}:
+            if not (unsure and guest in opened) and seen == {guest not in survey.status.guests}:
                 found = unseen.contradiction(survey.node, survey.at_s, guest=guest)
                 yield found.blinding(f"{AGENT} {survey.node}")
                 return

@@ -7,6 +7,7 @@ from quorate.record.boots import Life, booted_in_test, boots, clock_uncertainty_
 from quorate.record.events import ClockReading, JournalLine, NodeLoad
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import confirmations, memberships
+from quorate.record.observers import JOURNALS
 from quorate.record.power import is_gone, suspended
 from quorate.record.rules import unseen
 from quorate.record.timeline import Record
@@ -28,7 +29,8 @@ def unsure_clocks(record: Record) -> Iterator[Doubt]:
     """Yield each clock that was stepped, not measured, or measured badly or too early."""
     yield from stepped_clocks(record)
     read = {life_of(reading) for reading in record.of(ClockReading)}
-    for life in sorted(boots(record) - read):
+    everywhere = record.offers(JOURNALS.name)  # only their reader measures each clock
+    for life in sorted(boots(record) - read) if everywhere else ():
         yield _of_clock(unseen.clock(life.node, boot=life.boot))
     for life in sorted(read):
         if (off_s := clock_uncertainty_s(record, life)) > MOST_UNSURE_S:
@@ -36,7 +38,7 @@ def unsure_clocks(record: Record) -> Iterator[Doubt]:
     for node in record.opened.nodes:
         last_s = max((e.at_s for e in record.of(ClockReading) if e.node == node), default=0.0)
         late = last_s < record.observed_until_s and not is_gone(record, node)
-        if record.ended_well and late:
+        if record.ended_well and late and everywhere:
             yield _of_clock(unseen.late_clock(node))
 
 

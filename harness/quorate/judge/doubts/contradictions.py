@@ -29,7 +29,7 @@ from quorate.record.journal_lines import confirmations, memberships, quorum_chan
 from quorate.record.power import Stretch, losses_of_power
 from quorate.record.rules import unseen
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import exclusive, storage_of
 
 APART_S = 2.0
 """Two witnesses report the same event within this time."""
@@ -48,18 +48,22 @@ def contradictions(record: Record) -> Iterator[Doubt]:
     }
     of_nodes |= {
         "libvirt": partial(_stream, DomainChange),
-        storage.NAME: partial(_stream, ReplicaChange),
+        storage_of(record.topology).name: partial(_stream, ReplicaChange),
     }
     for node in record.opened.nodes:
-        for witness, check in of_nodes.items():
+        for witness, check in _offered(record, of_nodes):
             for what, other in [*check(record, node)][:1]:
                 found = unseen.unconfirmed(node, what=what, seen_by=other, missed_by=witness)
                 yield found.blinding(f"{witness} {node}")
     of_guests: dict[str, Check] = {AGENT: _agents, "consoles": _consoles}
-    for guest in record.opened.guests:
-        for witness, check in of_guests.items():
+    for guest in record.topology.by_domain.values():
+        for witness, check in _offered(record, of_guests):
             for what, other in [*check(record, guest)][:1]:
                 yield unseen.unconfirmed(guest, what=what, seen_by=other, missed_by=witness)
+
+
+def _offered(record: Record, checks: dict[str, Check]) -> list[tuple[str, Check]]:
+    return [(witness, check) for witness, check in checks.items() if record.offers(witness)]
 
 
 def _power_log(record: Record, node: str) -> Missed:
@@ -85,9 +89,9 @@ def _journal(record: Record, node: str) -> Missed:
     for change in (e for e in record.of(ReplicaChange) if e.node == node):
         if any(one.has(change.at_s) for one in unsynced):
             continue
-        alarm = storage.alarm_of(change)
+        alarm = storage_of(record.topology).alarm_of(change)
         if alarm not in logged and any(one.has(change.at_s) for one in read):
-            yield f"{change.guest} had the alarm {alarm}", storage.NAME
+            yield f"{change.guest} had the alarm {alarm}", storage_of(record.topology).name
     if read and _spared(record, node):
         yield from _of_the_cluster(record, node)
         if not any(line.node == node for line in record.of(JournalLine)):
@@ -117,7 +121,8 @@ def _of_the_cluster(record: Record, node: str) -> Missed:
 
 def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str) -> Missed:
     if _spared(record, node) and not any(e.node == node for e in record.of(kind)):
-        moved = (guest for guest in record.opened.guests if node in _new_hosts(record, guest))
+        guests = record.opened.guests if kind is DomainChange else exclusive(record.topology)
+        moved = (guest for guest in guests if node in _new_hosts(record, guest))
         yield from ((f"{guest} was taken over", AGENT) for guest in moved)
 
 
@@ -139,7 +144,8 @@ def _agents(record: Record, guest: str) -> Missed:
         if state == "Stopped" and stayed and _spared(record, node):
             yield f"it stopped on {node}", "libvirt"
     for last in views(record)[-1:] if record.of(Recovered) else ():
-        said = {node for one in last.view.resources if one.name == guest for node in one.nodes}
+        own = record.topology.guests[guest].resource
+        said = {node for one in last.view.resources if one.name == own for node in one.nodes}
         for node in sorted(said - hosts(last.at_s, APART_S)):
             yield f"it runs on {node} at the end", "Pacemaker"
 

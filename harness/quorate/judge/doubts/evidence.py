@@ -22,9 +22,10 @@ from quorate.record.events import (
     Traces,
 )
 from quorate.record.finding import Doubt
-from quorate.record.observers import terms_of
+from quorate.record.observers import COPIES, FINAL_STATE, terms_of
 from quorate.record.rules import disturbed, unseen
 from quorate.record.timeline import Record
+from quorate.storage.catalogue import replicated
 
 LEAST_HZ = 0.5
 """Lowest rate of acknowledged writes before the fault. With fewer writes in flight, the absence of
@@ -100,14 +101,15 @@ def final_state(record: Record) -> Iterator[Doubt]:
     if not (recovered := record.of(Recovered)):
         return
     nodes = set(record.opened.nodes)
-    for moment in ("beginning", "end"):
+    for moment in ("beginning", "end") if record.offers(FINAL_STATE.name) else ():
         told = (e for e in record.of(Configuration) if e.moment == moment)
         configured = {e.node for e in told if e.elements and e.files}
         searched = {e.node for e in record.of(Traces) if e.moment == moment}
         yield from _missing(f"the configuration at the {moment}", nodes - configured)
         yield from _missing(f"the leftovers at the {moment}", nodes - searched)
     compared = {guest for e in record.of(CopiesCompared) for guest in e.differ}
-    yield from _missing("both copies of the disk", set(record.opened.guests) - compared)
+    if record.offers(FINAL_STATE.name, COPIES):
+        yield from _missing("both copies of the disk", {*replicated(record.topology)} - compared)
     last_fault_s = max([*record.lifts_s, *(fault.at_s for fault in record.faults)], default=0.0)
     surveyed = {e.node for e in record.of(NodeSurvey) if last_fault_s < e.at_s and e.status.boot}
     yield from _missing("the state after the fault", nodes - surveyed)

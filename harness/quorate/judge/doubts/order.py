@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from quorate.judge.invariants.catalogue import violations
+from quorate.judge.invariants.catalogue import checked, violations
 from quorate.judge.invariants.fencing import nothing_before_fencing
 from quorate.judge.invariants.placement import only_with_quorum
 from quorate.judge.invariants.single_copy import guest_never_twice, never_two_primaries
@@ -22,7 +22,8 @@ def unsure_order(record: Record) -> Iterator[Doubt]:
     """
     exact = record.without(ClockReading)
     told = {(one.rule, one.subject) for one in violations(record)}
-    for one in (one for check in CHECKS for one in check(exact)):
+    checks = [invariant.check for invariant in checked(record) if invariant.check in CHECKS]
+    for one in (one for check in checks for one in check(exact)):
         migrated = old_host(record, one.subject, one.from_s or 0.0)
         if (one.rule, one.subject) not in told and not migrated:
             yield unseen.order(one.subject, one.from_s, invariant=one.rule.partition(".")[0])

@@ -6,6 +6,7 @@ from quorate.judge.doubts.agents import unreliable_agents
 from quorate.judge.doubts.clocks import unsure_clocks
 from quorate.judge.doubts.coverage import blind
 from quorate.judge.doubts.journals import incomplete_journals
+from quorate.record.boots import AGENT
 from quorate.record.events import Blind, PowerState, Recovered, ReplicaChange
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import memberships
@@ -13,15 +14,17 @@ from quorate.record.observers import CONSOLES, JOURNALS, POWER_LOG
 from quorate.record.power import losses_of_power, off
 from quorate.record.rules import unseen
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import replicated, storage_of
 
 
 def unreliable(record: Record) -> Iterator[Doubt]:
     """Yield every reason not to rely on an observer."""
     yield from unreliable_agents(record)
-    yield from incomplete_journals(record)
+    if record.offers(JOURNALS.name):
+        yield from incomplete_journals(record)
     yield from unsure_clocks(record)
-    yield from _power(record)
+    if record.offers(POWER_LOG.name):
+        yield from _power(record)
     yield from _silent(record)
     yield from (blind(event) for event in record.of(Blind) if event.observer == CONSOLES.name)
 
@@ -29,7 +32,7 @@ def unreliable(record: Record) -> Iterator[Doubt]:
 def _silent(record: Record) -> Iterator[Doubt]:
     """Yield each journal and stream of events that ends before a victim of a fault is back."""
     for fault in record.faults if record.of(Recovered) else ():
-        for victim in fault.may_be_fenced:
+        for victim in (node for node in fault.may_be_fenced if node in record.opened.nodes):
             losses = (one for one in losses_of_power(record, victim) if one.from_s >= fault.at_s)
             if loss := next(losses, None):
                 back_s = loss.until_s if loss.until_s <= record.end_s else loss.from_s
@@ -45,9 +48,11 @@ def _unaware(record: Record, victim: str, back_s: float) -> Iterator[Doubt]:
     joined = {line.node for line in memberships(record) if line.at_s > back_s}
     connected = {event.node for event in record.of(ReplicaChange) if event.at_s > back_s}
     silent = [(JOURNALS.name, node) for node in sorted(nodes - joined - {victim})]
-    if victim in data:
-        silent += [(storage.NAME, node) for node in sorted(data - connected - {victim})]
-    for observer, node in silent:
+    if victim in data and replicated(record.topology) and record.offers(AGENT):
+        silent += [
+            (storage_of(record.topology).name, node) for node in sorted(data - connected - {victim})
+        ]
+    for observer, node in (one for one in silent if record.offers(one[0])):
         found = unseen.came_back(node, (back_s, None), observer=observer, victim=victim)
         yield found.blinding(f"{observer} {node}")
 

@@ -1,7 +1,7 @@
 """The log lines that fail a test. Each row is an alarm, a program and a text."""
 
 from quorate.record.expected_lines import Alarm
-from quorate.storage import storage
+from quorate.storage.catalogue import STORAGES
 
 DAEMON = r"(?:corosync\S*|pacemaker\S*|libvirtd|virt\w+d|sbd)"
 """The programs of the cluster. Another service that fails is only news."""
@@ -18,7 +18,7 @@ ON_CONSOLES = (
 """These need no other line to be understood, so they also count on a serial console."""
 ALARMS = (
     *ON_CONSOLES,
-    *storage.ALARMS,
+    *(line for storage in STORAGES.values() for line in storage.alarms),
     (Alarm.KERNEL_BUG, "kernel", r"^WARNING: CPU:"),
     (Alarm.ACTIVE_TWICE, r"pacemaker\S*", r"error: .* active on \d+ nodes"),
     (Alarm.FOREIGN_START, DAEMON, r"Failed to autostart VM|Unable to restore from managed state"),

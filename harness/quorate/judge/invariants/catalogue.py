@@ -4,8 +4,7 @@ This is the one source of their numbers and sentences. docs/verdicts.md repeats 
 self-test keeps it in step.
 """
 
-from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
 
 from quorate.judge.invariants.convergence import (
     configuration_restored,
@@ -32,22 +31,23 @@ from quorate.judge.invariants.placement import (
 from quorate.judge.invariants.relocation import bystanders_undisturbed, no_failback
 from quorate.judge.invariants.single_copy import guest_never_twice, never_two_primaries
 from quorate.judge.measures.write_loss import Losses, guest_of, losses, stores_read
+from quorate.plan.topology import Topology
+from quorate.record.boots import AGENT
 from quorate.record.events import LossObjective
 from quorate.record.finding import Finding
+from quorate.record.invariant import Invariant as Invariant
+from quorate.record.observers import COPIES, FINAL_STATE, JOURNALS, POWER_LOG, WRITES
 from quorate.record.rules import safety
 from quorate.record.timeline import Record, once
+from quorate.storage.catalogue import exclusive, promoted, replicated, storage_of
+
+JOURNAL, STATE = (JOURNALS.name,), (FINAL_STATE.name,)
+INSIDE, BOTH = (AGENT,), (AGENT, JOURNALS.name)
+"""Observers that invariants need."""
 
 
-@dataclass(frozen=True)
-class Invariant:
-    """A property that must hold in every test, and the function that checks it."""
-
-    number: str
-    """`I1` to `I13`. Several entries may share a number. Their rules begin with it."""
-    sentence: str
-    """The property in words, as the manual lists it."""
-    check: Callable[[Record], Iterator[Finding]]
-    """Yields a finding for each breach."""
+def _has_vms(topology: Topology) -> bool:
+    return bool(topology.by_domain)
 
 
 def every_write_is_there(record: Record) -> Iterator[Finding]:
@@ -67,35 +67,79 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
 
 
 CATALOGUE: tuple[Invariant, ...] = (
-    Invariant("I1", "no guest runs twice", guest_never_twice),
-    Invariant("I2", "no replica set has two primaries", never_two_primaries),
+    Invariant("I1", "no guest runs twice", guest_never_twice, INSIDE, _has_vms),
+    Invariant("I2", "no replica set has two primaries", never_two_primaries, INSIDE, exclusive),
     Invariant(
-        "I3", "no guest is taken over before the fencing is confirmed", nothing_before_fencing
+        "I3",
+        "no guest is taken over before the fencing is confirmed",
+        nothing_before_fencing,
+        BOTH,
+        lambda t: _has_vms(t) or exclusive(t),
     ),
-    Invariant("I3", "each confirmation of a fencing is true", fencing_is_true),
-    Invariant("I4", "only a quorate node runs guests", only_with_quorum),
+    Invariant(
+        "I3", "each confirmation of a fencing is true", fencing_is_true, (*JOURNAL, POWER_LOG.name)
+    ),
+    Invariant(
+        "I4",
+        "only a quorate node runs guests",
+        only_with_quorum,
+        BOTH,
+        lambda t: _has_vms(t) and not t.ignores_quorum,
+    ),
     Invariant(
         "I5",
         "each acknowledged write is kept once, in order and unchanged",
         every_write_is_there,
+        (WRITES.name,),
     ),
     Invariant(
-        "I6", "only the intended nodes lose power, each once", only_intended_nodes_lose_power
+        "I6",
+        "only the intended nodes lose power, each once",
+        only_intended_nodes_lose_power,
+        JOURNAL,
     ),
-    Invariant("I7", "the configuration is as at the beginning", configuration_restored),
+    Invariant("I7", "the configuration is as at the beginning", configuration_restored, STATE),
     Invariant("I7", "members and resources are as at the beginning", view_restored),
     Invariant("I7", "fence devices and ping run", guards_run),
-    Invariant("I7", "all links of Corosync are up", links_restored),
-    Invariant("I7", "all replicas are connected and up to date", replicas_healthy),
-    Invariant("I7", "both copies of each disk are equal", copies_equal),
-    Invariant("I8", "nothing is left behind", nothing_left_behind),
-    Invariant("I9", "no journal or console holds an alarm", nothing_unexpected),
-    Invariant("I10", "a guest runs only where its replica is primary", only_on_its_primary),
-    Invariant("I10", "no guest is started before the promotion", only_after_promotion),
-    Invariant("I10", "no guest runs on the arbitrator", never_on_arbitrator),
-    Invariant("I11", "no fault disturbs a guest that it does not hit", bystanders_undisturbed),
-    Invariant("I12", "no guest fails back by itself", no_failback),
-    Invariant("I13", "no member, quorum or token is lost without a cause", only_with_cause),
+    Invariant("I7", "all links of Corosync are up", links_restored, JOURNAL),
+    Invariant(
+        "I7",
+        "all replicas are connected and up to date",
+        replicas_healthy,
+        applies=lambda t: storage_of(t).survey,
+    ),
+    Invariant(
+        "I7", "both copies of each disk are equal", copies_equal, (*STATE, COPIES), replicated
+    ),
+    Invariant("I8", "nothing is left behind", nothing_left_behind, STATE),
+    Invariant("I9", "no journal or console holds an alarm", nothing_unexpected, JOURNAL),
+    Invariant(
+        "I10",
+        "a guest runs only where its replica is primary",
+        only_on_its_primary,
+        INSIDE,
+        lambda t: _has_vms(t) and promoted(t),
+    ),
+    Invariant(
+        "I10", "no guest is started before the promotion", only_after_promotion, BOTH, promoted
+    ),
+    Invariant(
+        "I10",
+        "no guest runs on the arbitrator",
+        never_on_arbitrator,
+        applies=lambda t: t.arbitrator and _has_vms(t),
+    ),
+    Invariant(
+        "I11",
+        "no fault disturbs a guest that it does not hit",
+        bystanders_undisturbed,
+        INSIDE,
+        _has_vms,
+    ),
+    Invariant("I12", "no guest fails back by itself", no_failback, INSIDE, _has_vms),
+    Invariant(
+        "I13", "no member, quorum or token is lost without a cause", only_with_cause, JOURNAL
+    ),
 )
 """All invariants, in the order of their numbers."""
 
@@ -109,7 +153,18 @@ def unknown_numbers(numbers: Iterable[str]) -> str | None:
     return f"no invariant {', '.join(unknown)}, write some of {', '.join(known)}"
 
 
+def invariants_of(record: Record) -> list[Invariant]:
+    """Return the invariants that apply to the record's cluster."""
+    known = (*CATALOGUE, *storage_of(record.topology).invariants)
+    return [one for one in known if one.applies(record.topology)]
+
+
+def checked(record: Record) -> list[Invariant]:
+    """Return those of them whose observers the target could offer."""
+    return [one for one in invariants_of(record) if record.offers(*one.needs)]
+
+
 @once
 def violations(record: Record) -> list[Finding]:
     """Return all breaches in a record, in the order of the catalogue."""
-    return [found for invariant in CATALOGUE for found in invariant.check(record)]
+    return [found for invariant in checked(record) for found in invariant.check(record)]

@@ -11,7 +11,7 @@ from quorate.record.journal_lines import link_changes, quorum_changes
 from quorate.record.rules import ending
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import storage_of
 
 Roles = Mapping[str, Counter[str]]
 LINK_BACK_S = 15.0
@@ -63,9 +63,9 @@ def guards_run(record: Record) -> Iterator[Finding]:
     """I7: no fence device and no ping is stopped throughout. That is as at the beginning, too."""
     seen = [one for event in views(record) for one in event.view.resources]
     stopped = {one.name for one in seen} - {one.name for one in seen if one.role != "Stopped"}
-    yield from (
-        ending.stopped(name) for name in sorted(stopped) if record.faults and GUARDS.search(name)
-    )
+    for name in sorted(stopped) if record.faults else ():
+        if name in record.topology.fencing.devices or GUARDS.search(name):
+            yield ending.stopped(name)
 
 
 def links_restored(record: Record) -> Iterator[Finding]:
@@ -76,7 +76,7 @@ def links_restored(record: Record) -> Iterator[Finding]:
     if not record.of(Recovered):
         return
     victims = {node for fault in record.faults for node in fault.victims}
-    ids = {str(number): node for number, node in enumerate(record.opened.nodes, start=1)}
+    ids = record.topology.by_id
     boots = {line.node: line.boot for line in record.of(JournalLine)}
     last: dict[tuple[str, str, str], tuple[str, float]] = {}
     for line, host, link, state in link_changes(record):
@@ -171,10 +171,10 @@ def _of_resources(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
 
 
 def _of_replicas(record: Record, survey: NodeSurvey) -> Iterator[Finding]:
-    for guest in record.opened.guests:
+    for guest in record.topology.disks:
         if (replica := survey.status.replicas.get(guest)) is None:
             yield ending.no_replica(guest, node=survey.node)
-        elif not storage.is_healthy(replica):
+        elif not storage_of(record.topology).is_healthy(replica):
             states = f"{replica.connection} {replica.disk}/{replica.peer_disk}"
             yield ending.replica(guest, node=survey.node, states=states)
 

@@ -11,7 +11,7 @@ from quorate.record.boots import clock_uncertainty_s, life_of
 from quorate.record.events import ConsoleLine, DomainChange, JournalLine
 from quorate.record.expected_lines import ERROR_WORDS, Alarm
 from quorate.record.timeline import Record, once
-from quorate.storage import storage
+from quorate.storage.catalogue import STORAGES
 
 CRITICAL, ERROR = 2, 3
 """LOG_CRIT and LOG_ERR of syslog(3). A smaller number is more severe."""
@@ -21,7 +21,7 @@ ERRORS = (
     (r"pacemaker\S*", r"^ *error:"),
     (r"corosync|libvirtd|virt\w+", ERROR_WORDS),
     (r"systemd.*", r"Failed with result|Failed to start|code=dumped|dumped core"),
-    *storage.ERRORS,
+    *(line for storage in STORAGES.values() for line in storage.errors),
     *((who, text) for _, who, text in ALARMS),
 )
 """Pairs of a program and a text: errors, also if they are logged with a lower severity."""
@@ -121,5 +121,5 @@ def _trace(lines: Sequence[JournalLine], number: int) -> Iterator[str]:
     if line.text.startswith("WARNING: CPU:"):
         first = islice(kernel, LONGEST_TRACE)
         yield from takewhile(lambda text: not text.startswith(TRACE_END), first)
-    elif storage.AMBIGUOUS.search(line.text):
+    elif any(one.search(line.text) for storage in STORAGES.values() for one in storage.ambiguous):
         yield from islice(kernel, LONGEST_TRACE // 4)

@@ -6,15 +6,24 @@ from itertools import product
 from quorate.judge.measures.effects import intended
 from quorate.judge.measures.spans import Span, primary, running, surely_overlap
 from quorate.judge.measures.states import views
-from quorate.record.boots import Life, clock_uncertainty_s, life_of, lives, lives_of
+from quorate.record.boots import (
+    Life,
+    clock_uncertainty_s,
+    life_of,
+    lives,
+    lives_of,
+    samples_by_boot,
+)
 from quorate.record.effects import effects_of
 from quorate.record.events import ClusterView, JournalLine, JournalRead, NodeSample, ReplicaChange
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations, requester, requests
+from quorate.record.observers import POWER_LOG
 from quorate.record.power import Stretch, losses_of_power
 from quorate.record.rules import safety
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import exclusive, storage_of
+from quorate.storage.kind import OWN
 
 BY_HAND = "stonith_admin"
 """The program with which an administrator fences a node, as the journal names it."""
@@ -34,9 +43,12 @@ TAKEOVERS: Sequence[tuple[str, Callable[[Record, str], list[Span]]]] = (
 def nothing_before_fencing(record: Record) -> Iterator[Finding]:
     """I3: a guest of a lost node is taken over only after the node's fencing was confirmed."""
     signs = lives(record)
-    for guest in record.opened.guests:
+    one_primary = exclusive(record.topology)
+    for guest in dict.fromkeys((*record.opened.guests, *one_primary)):
         holders = _last_holders(record, guest)
         for how, spans_of in TAKEOVERS:
+            if spans_of is primary and guest not in one_primary:
+                continue
             reported: set[tuple[str, Life]] = set()
             for takeover, held in _takeovers(signs, holders, spans_of(record, guest)):
                 early = _too_early(record, guest, how, takeover, held)
@@ -101,11 +113,15 @@ def fencings(record: Record) -> Iterator[tuple[JournalLine, str, float]]:
 
 def _last_holders(record: Record, guest: str) -> set[Life]:
     """Return the boots whose last report shows that they run the guest or are primary for it."""
+    if guest not in exclusive(record.topology):  # then a primary holds nothing
+        return {life for life, own in samples_by_boot(record).items() if guest in own[-1].guests}
     holds: dict[Life, tuple[float, bool]] = {}
     for sample in record.of(NodeSample):
         holds[life_of(sample)] = sample.at_s, guest in sample.guests | {*sample.primary}
     for change in record.of(ReplicaChange):
-        writes = storage.writers(change).get(storage.OWN) if change.guest == guest else None
+        writes = (
+            storage_of(record.topology).writers(change).get(OWN) if change.guest == guest else None
+        )
         at_s, _ = holds.get(life_of(change), (0.0, False))
         if writes is not None and change.at_s >= at_s:
             holds[life_of(change)] = change.at_s, writes
@@ -212,7 +228,7 @@ def _attempted(record: Record, node: str) -> Iterator[Finding]:
 
 def _without_reason(record: Record, node: str) -> Iterator[Finding]:
     """Yield a loss of power for which the journals give no reason. They are read at the end."""
-    if not record.of(JournalRead):
+    if not (record.of(JournalRead) and record.offers(POWER_LOG.name)):
         return
     journals = tuple(f"journals {one}" for one in record.opened.nodes)
     losses, since_s = losses_of_power(record, node), record.opened.at_s

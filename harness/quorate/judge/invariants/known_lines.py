@@ -1,14 +1,14 @@
 """The error lines that a healthy cluster logs in any test, each with its reason."""
 
 from quorate.record.expected_lines import Expected, Period
-from quorate.storage import storage
+from quorate.storage.catalogue import STORAGES
 
 _EARLY = (
     "the controller of Pacemaker 2.1 publishes its feature set when it has joined, and does not "
     "wait for the attribute manager, which was 0.04 s late; pacemakerd reports one that crashes"
 )
 EXPECTED = (
-    *storage.EXPECTED,
+    *(line for storage in STORAGES.values() for line in storage.expected),
     Expected(
         r"^corosync: +\[TOTEM \] A processor failed, forming new configuration: token timed out",
         "Corosync 3.1 logs this when it forms a membership without a node that lost the token",

@@ -9,9 +9,9 @@ from quorate.record.finding import Finding
 from quorate.record.rules import ending
 from quorate.record.status import FAIL_COUNT, Pacemaker
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import CONSTRAINTS
 
-MADE = ("cli-", storage.CONSTRAINT)
+MADE = ("cli-", *CONSTRAINTS)
 """Prefixes of the ids of constraints created by crm_resource and by the storage's handler."""
 PART = re.compile(r"-(rule|expr)-")
 """Found in the ids of a constraint's parts, as `cli-ban-web-on-alpha-rule-0`."""

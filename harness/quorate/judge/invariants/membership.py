@@ -50,8 +50,8 @@ def _left(record: Record) -> Iterator[Finding]:
     A node that is alone misses all others. So its report counts only if no majority has one.
     """
     found = [one for one in departures(record) if not _has_cause(record, one)]
-    half = len(record.opened.nodes) / 2
-    for one in [one for one in found if len(members_of(record, one.line)) > half] or found:
+    is_majority = record.topology.is_majority
+    for one in [one for one in found if is_majority(members_of(record, one.line))] or found:
         yield conduct.left(one.node, one.line.at_s, journal=one.line.node)
 
 
@@ -60,7 +60,7 @@ def _lost_quorum(record: Record) -> Iterator[Finding]:
     for line, has in quorum_changes(record):
         if not has and _observed(record, line):
             safe = [one.node for one in _members(record, line) if not _has_cause(record, one)]
-            if line.node in safe and len(safe) > len(record.opened.nodes) / 2:
+            if line.node in safe and record.topology.is_majority(safe):
                 yield conduct.lost_quorum(line.node, line.at_s)
 
 

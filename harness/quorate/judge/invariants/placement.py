@@ -19,6 +19,7 @@ from quorate.record.journal_lines import members_of, memberships, quorum_changes
 from quorate.record.power import Stretch
 from quorate.record.rules import conduct, safety
 from quorate.record.timeline import Record
+from quorate.storage.catalogue import promoted
 
 NEXT_SAMPLE_S = 2.0
 """An agent reports each second. A later sample may show what came after a start."""
@@ -44,8 +45,9 @@ def only_on_its_primary(record: Record) -> Iterator[Finding]:
     that never existed. An open disk is no better evidence: its replica cannot be demoted.
     """
     misplaced: dict[tuple[str, str], float] = {}
+    known = {*promoted(record.topology)}
     for earlier, later in _consecutive(record):
-        for guest in _without_primary(earlier) & _without_primary(later):
+        for guest in _without_primary(earlier) & _without_primary(later) & known:
             if old_host(record, guest, earlier.at_s) != earlier.node:
                 misplaced.setdefault((guest, earlier.node), earlier.at_s)
     for (guest, node), at_s in misplaced.items():
@@ -57,13 +59,14 @@ def only_after_promotion(record: Record) -> Iterator[Finding]:
 
     Without an order of both, the promotion often wins the race, and nothing else shows it.
     """
-    for line, guest in starts(record):
+    guests = {one.resource: one.name for one in record.topology.guests.values() if one.volume}
+    for line, resource in starts(record):
         life = life_of(line)
         off_s = sum(clock_uncertainty_s(record, life, reader) for reader in (AGENT, "journals"))
         samples = samples_by_boot(record).get(life, ())
         later = (one for one in samples if off_s <= one.at_s - line.at_s <= off_s + NEXT_SAMPLE_S)
         if (
-            guest in record.opened.guests
+            (guest := guests.get(resource))
             and (one := next(later, None))
             and guest not in one.primary
         ):
@@ -76,7 +79,7 @@ def never_on_arbitrator(record: Record) -> Iterator[Finding]:
     misplaced: dict[tuple[str, str], float] = {}
     for survey in record.of(NodeSurvey):
         if record.opened.nodes.get(survey.node) == "arbitrator":
-            for guest in survey.status.guests:
+            for guest in (one for one in survey.status.guests if one in record.opened.guests):
                 misplaced.setdefault((guest, survey.node), survey.at_s)
     for (guest, node), at_s in misplaced.items():
         yield conduct.on_arbitrator(guest, at_s, node=node)
@@ -107,10 +110,9 @@ def _quorum(record: Record, life: Life) -> list[tuple[float, bool]]:
     A Corosync that was killed logs nothing, but the others drop its node.
     """
     own = [(line.at_s, has) for line, has in quorum_changes(record) if life_of(line) == life]
-    majority = len(record.opened.nodes) / 2
     for line in memberships(record):
         members = members_of(record, line)
-        if line.node != life.node and len(members) > majority:
+        if line.node != life.node and record.topology.is_majority(members):
             own.append((line.at_s, life.node in members))
     return sorted(own)
 

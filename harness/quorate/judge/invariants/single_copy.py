@@ -13,7 +13,8 @@ from quorate.record.rules import safety
 from quorate.record.rules.rule import Rule
 from quorate.record.status import NodeStatus
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import exclusive, storage_of
+from quorate.storage.kind import OWN, PEER
 
 SURVEY_S = 20.0
 """Longest time from a node's state to the survey that reports it: the deadline of a survey."""
@@ -29,8 +30,8 @@ def guest_never_twice(record: Record) -> Iterator[Finding]:
 
 
 def never_two_primaries(record: Record) -> Iterator[Finding]:
-    """I2: no replica set is primary on two nodes at the same time."""
-    for guest in record.opened.guests:
+    """I2: no replica set is primary on two nodes at the same time, unless it may have two."""
+    for guest in exclusive(record.topology):
         spans = [piece for span in primary(record, guest) for piece in awake(record, span)]
         yield from _on_two_nodes(safety.primary_on_two, guest, spans)
         yield from _surveyed(
@@ -76,8 +77,8 @@ def _by_peer(record: Record, guest: str) -> Iterator[Finding]:
     known: dict[Life, dict[str, bool]] = {}
     for change in (change for change in record.of(ReplicaChange) if change.guest == guest):
         writers = known.setdefault(life_of(change), {})
-        writers |= storage.writers(change)
-        if writers == {storage.OWN: True, storage.PEER: True}:
+        writers |= storage_of(record.topology).writers(change)
+        if writers == {OWN: True, PEER: True}:
             yield safety.primary_by_peer(guest, change.at_s, node=change.node)
             return
 
@@ -104,4 +105,4 @@ def _runs(guest: str, status: NodeStatus) -> bool:
 
 
 def _is_primary(guest: str, status: NodeStatus) -> bool:
-    return guest in status.replicas and storage.may_write(status.replicas[guest])
+    return guest in status.replicas and status.replicas[guest].writable

@@ -12,7 +12,8 @@ from quorate.record.boots import clock_uncertainty_s, life_of, samples_by_boot
 from quorate.record.events import FaultInjecting, JournalLine, ReplicaChange
 from quorate.record.journal_lines import confirmations, members_of, memberships
 from quorate.record.timeline import Record
-from quorate.storage import storage
+from quorate.storage.catalogue import exclusive, storage_of
+from quorate.storage.kind import OWN
 
 
 @dataclass(frozen=True)
@@ -126,7 +127,8 @@ def _at_start(outages: Iterable[Outage], moments: Iterable[Moment]) -> Outage | 
 def _failover(record: Record, guest: str, fault: FaultInjecting) -> Iterator[Moment]:
     """Yield the moments of the failover of a guest whose node was hit."""
     yield from _reported(record, "membership", exclusions(record, fault.victims[0]), fault)
-    yield from _promoted(record, guest, fault)
+    if guest in exclusive(record.topology):
+        yield from _promoted(record, guest, fault)
     for span in _elsewhere(running(record, guest), fault):
         yield _within("started", span.first_s, span.first_s, span.uncertainty_s)
 
@@ -161,8 +163,8 @@ def _reported_by_storage(record: Record, guest: str, span: Span) -> bool:
     """Return whether the storage reported the change. A state that an agent found is no change."""
     return any(
         (life_of(event), event.guest, event.at_s) == (span.life, guest, span.first_s)
-        and storage.writers(event).get(storage.OWN)
-        and not storage.was_found(event)
+        and storage_of(record.topology).writers(event).get(OWN)
+        and not storage_of(record.topology).was_found(event)
         for event in record.of(ReplicaChange)
     )
 

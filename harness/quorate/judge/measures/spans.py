@@ -22,7 +22,8 @@ from quorate.record.boots import (
 from quorate.record.events import NodeSample, PowerChange, ReplicaChange
 from quorate.record.power import SUSPENDED, Stretch, power_loss_s, suspensions
 from quorate.record.timeline import Record, once
-from quorate.storage import storage
+from quorate.storage.catalogue import storage_of
+from quorate.storage.kind import OWN
 
 
 @dataclass(frozen=True)
@@ -118,7 +119,9 @@ def primary(record: Record, guest: str) -> list[Span]:
     for sample in record.of(NodeSample):
         signals.setdefault(life_of(sample), []).append(Signal(sample.at_s, guest in sample.primary))
     for change in record.of(ReplicaChange):
-        writes = storage.writers(change).get(storage.OWN) if change.guest == guest else None
+        writes = (
+            storage_of(record.topology).writers(change).get(OWN) if change.guest == guest else None
+        )
         if writes is not None:
             signals.setdefault(life_of(change), []).append(Signal(change.at_s, writes))
     found = [

@@ -18,7 +18,8 @@ from quorate.record.events.client import entry
 from quorate.record.observers import terms_of
 from quorate.record.power import POWER_LOST
 from quorate.record.timeline import Record, once
-from quorate.storage import storage
+from quorate.storage.catalogue import storage_of
+from quorate.storage.kind import OWN, PEER
 
 BEFORE_S = 4.0
 """Period before the fault over which the rate of writes is measured."""
@@ -173,7 +174,7 @@ def _stale(preserved: Iterable[Write], before: int) -> Iterator[int]:
             yield write.number
 
 
-GOOD = {storage.OWN: True, storage.PEER: True}
+GOOD = {OWN: True, PEER: True}
 """Both disks of a replica set are up to date, as one node reports them."""
 Disks = dict[str, bool]
 
@@ -194,7 +195,7 @@ def redundant_again(record: Record, guest: str) -> timedelta | None:
     good_since_s: float | None = record.settled_s
     for event in record.events:
         if isinstance(event, ReplicaChange) and event.guest == guest:
-            _enter(event, known.setdefault(life_of(event), {}))
+            _enter(storage_of(record.topology).disks(event), known.setdefault(life_of(event), {}))
         elif isinstance(event, PowerChange) and event.change in POWER_LOST:
             known = {life: disks for life, disks in known.items() if life.node != event.node}
         good_s = event.at_s if good_since_s is None else good_since_s
@@ -203,9 +204,9 @@ def redundant_again(record: Record, guest: str) -> timedelta | None:
     return timedelta(seconds=max(0.0, until_s - max(record.lifts_s)))
 
 
-def _enter(change: ReplicaChange, known: Disks) -> None:
+def _enter(reported: dict[str, bool | None], known: Disks) -> None:
     """Enter what a node reports about one of both disks."""
-    for side, good in storage.disks(change).items():
+    for side, good in reported.items():
         known.pop(side, None)
         if good is not None:
             known[side] = good

@@ -4,6 +4,7 @@ from typing import Literal
 
 from pydantic import AliasChoices, Field, JsonValue
 
+from quorate.plan.topology import Topology
 from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
 from quorate.record.events.client import Terms
 from quorate.record.events.effects import Effects
@@ -54,6 +55,10 @@ class Opened(Event):
     """The rate of the lab's clocks in this test. Records up to version 0.2.0 do not state it."""
     fail_on_new_lines: bool = True
     """Whether each new error line fails the test, as it did in all records up to version 0.2.0."""
+    topology: Topology | None = None
+    """None in records up to version 0.2.0. Ask `Record.topology`."""
+    unoffered: tuple[str, ...] = ()
+    """The observers that the target cannot offer. What needs them is not tested."""
 
     @property
     def data_nodes(self) -> tuple[str, ...]:

@@ -8,6 +8,7 @@ from quorate.record.rules.rule import placed, rule, says
 
 untested_return = rule("untested.return")(says("the return of {subject}"))
 untested_end = rule("untested.end")(says("the state of the cluster after the test"))
+unobserved = rule("untested.unobserved")(says("{subject}"))
 reads_out = rule("gave.reads")(says("{subject} reads: out for {value:.1f} s"))
 writes_out = rule("gave.writes")(says("{subject} writes: out for {value:.1f} s"))
 failed = rule("gave.failure")(says("{subject}"))

@@ -50,8 +50,7 @@ def test_a_device_that_is_not_there_neither_stalls_nor_is_gone(site, machine):
 
 
 def test_dashes_in_names_are_doubled_as_the_device_mapper_does(site, machine):
-    guest = GUEST.model_copy()
-    guest._name = "web-2-b"
+    guest = GUEST.model_copy(update={"volume": "web-2-b"})
     machine.install("dmsetup", '[ "$6" = vg--a-web--2--b ] && echo Active')
     assert StalledReplica(HOST, guest, volume_group="vg-a").gone(site)
 

@@ -1,0 +1,41 @@
+"""Which member to ask about the whole cluster, or to give a command for Pacemaker."""
+
+from collections.abc import Collection
+from contextlib import suppress
+from datetime import timedelta
+
+from quorate.plan.elements import Node, Role
+from quorate.plan.topology import Topology
+from quorate.record.events import FaultInjecting
+from quorate.record.timeline import Timeline
+from quorate.target.shell import Unreachable
+from quorate.target.target import Target
+
+HAS_PACEMAKER = "pidof pacemakerd"
+DEADLINE = timedelta(seconds=20)
+
+
+def some_member(target: Target, victims: Collection[str] = ()) -> Node:
+    """Return a member whose Pacemaker runs, and a victim only if there is no other.
+
+    If none answers, it is the first choice: a command then fails there, with its own message.
+    """
+    members = by_preference(target.topology, victims)
+    for node in members:
+        with suppress(Unreachable):
+            if (
+                not target.is_off(node)
+                and target.shell.run(node, HAS_PACEMAKER, deadline=DEADLINE).ok
+            ):
+                return node
+    return members[0]
+
+
+def by_preference(topology: Topology, victims: Collection[str]) -> list[Node]:
+    """Return the members: first an arbitrator, which has the least load, and the victims last."""
+    return sorted(topology.nodes.values(), key=lambda n: (n.name in victims, n.role is Role.DATA))
+
+
+def victims_so_far(timeline: Timeline) -> set[str]:
+    """Return the nodes that the faults of a test have hit."""
+    return {node for fault in timeline.of(FaultInjecting) for node in fault.victims}

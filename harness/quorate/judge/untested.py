@@ -1,0 +1,97 @@
+"""What a test did not test: it ended with its promise, or its target cannot show it."""
+
+from collections.abc import Iterator, Sequence
+
+from quorate.judge.invariants.catalogue import CATALOGUE, invariants_of
+from quorate.judge.measures.write_loss import stores_of, stores_read
+from quorate.judge.results import Timed
+from quorate.record.boots import AGENT
+from quorate.record.events import (
+    LossObjective,
+    OutageObjective,
+    PhaseObjective,
+    Recovered,
+    RedundancyObjective,
+)
+from quorate.record.finding import Finding
+from quorate.record.observers import CONSOLES, ECHOES, HOST_LOAD, JOURNALS, POWER_LOG
+from quorate.record.power import away
+from quorate.record.rules import notes
+from quorate.record.timeline import Record
+from quorate.storage.catalogue import exclusive, replicated
+
+AFTER_RETURN = ("I7", "I8", "I12")
+"""Invariants that only show when the cluster is as before the fault."""
+SHOWS = {
+    ECHOES.name: "outages of ping",
+    HOST_LOAD.name: "whether the nodes got enough CPU time",
+    CONSOLES.name: "alarms on the consoles (I9)",
+    POWER_LOG.name: "whether a node that rebooted had lost its power (I6)",
+    AGENT: "the phases of a failover, and the time until redundancy",
+    JOURNALS.name: "the times of detection and fencing",
+}
+"""What an observer shows, beside the invariants that need it."""
+
+
+def untested(record: Record) -> Iterator[Finding]:
+    """Yield what the test did not see."""
+    if not record.return_awaited:
+        absent = [node for node in record.opened.nodes if away(record, node)]
+        yield from [notes.untested_return(node) for node in absent] or [notes.untested_end()]
+    yield from (notes.unobserved(what) for what in _unobserved(record))
+
+
+def _unobserved(record: Record) -> Iterator[str]:
+    for one in invariants_of(record):
+        if not record.offers(*one.needs):
+            yield f"that {one.sentence} ({one.number})"
+    yield from (what for observer, what in SHOWS.items() if not record.offers(observer))
+    for name, guest in record.topology.guests.items():
+        if not _takes_writes(record, name):
+            yield f"writes to {name}"
+        if guest.kind != "vm":
+            yield f"where {name} ran, apart from what Pacemaker says"
+
+
+def is_measurable(record: Record, objective: Timed | LossObjective) -> bool:
+    """Return whether the cluster has what an objective limits, and the target can show it."""
+    guest, topology = objective.guest, record.topology
+    if guest not in topology.guests:
+        return True  # a mistake of the test, which must not pass
+    match objective:
+        case OutageObjective(service="reads"):
+            return True
+        case PhaseObjective():
+            exists = objective.ends_with != "promoted" or guest in exclusive(topology)
+            is_vm = topology.guests[guest].kind == "vm"
+            return exists and is_vm and record.offers(AGENT, JOURNALS.name)
+        case RedundancyObjective():
+            return guest in replicated(topology) and record.offers(AGENT)
+    return _takes_writes(record, guest)
+
+
+def _takes_writes(record: Record, guest: str) -> bool:
+    """Up to version 0.2.0, each guest had to."""
+    return bool(stores_of(record, guest)) or record.opened.topology is None
+
+
+def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, str]:
+    """Return by number whether an invariant held. See `Judgement.invariants`."""
+    offered: dict[str, list[bool]] = {one.number: [] for one in CATALOGUE}
+    for one in invariants_of(record):
+        offered.setdefault(one.number, []).append(record.offers(*one.needs))
+    return {
+        number: "broken" if any(f.is_of(number) for f in found) else _state(record, number, parts)
+        for number, parts in offered.items()
+    }
+
+
+def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
+    if not offered:
+        seen = all(guest.kind == "vm" for guest in record.topology.guests.values())
+        return "does not apply" if seen else "not tested"
+    stores = {*record.opened.stores}
+    unread = number == "I5" and (not stores or stores - {*stores_read(record)})
+    if unread or not any(offered) or (number in AFTER_RETURN and not record.of(Recovered)):
+        return "not tested"
+    return "held" if all(offered) else "held in part"

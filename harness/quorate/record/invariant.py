@@ -1,0 +1,24 @@
+"""What an invariant is. The judge lists those of any cluster, and a storage may bring more."""
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+
+from quorate.plan.topology import Topology
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+
+
+@dataclass(frozen=True)
+class Invariant:
+    """A property that must hold in every test, and the function that checks it."""
+
+    number: str
+    """`I1` to `I13`. Several entries may share a number. Their rules begin with it."""
+    sentence: str
+    """The property in words, as the manual lists it."""
+    check: Callable[[Record], Iterator[Finding]]
+    """Yields a finding for each breach."""
+    needs: tuple[str, ...] = ()
+    """The observers without which it is not tested."""
+    applies: Callable[[Topology], object] = lambda _: True
+    """Whether a cluster has what it is about."""

@@ -1,0 +1,56 @@
+"""What a kind of storage tells conditions, observers and the judge."""
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from quorate.plan.elements import Volume
+from quorate.record.boots import Life
+from quorate.record.events import ReplicaChange
+from quorate.record.expected_lines import Alarm, Expected
+from quorate.record.invariant import Invariant
+from quorate.record.status import Replica
+from quorate.record.timeline import Record
+
+OWN, PEER = "own", "peer"
+"""The replica of the node that reports, and that of the other data node."""
+
+
+@dataclass(frozen=True)
+class Storage:
+    """A kind of storage. The defaults are those of one that is absent."""
+
+    name: str
+    """The first word of its lines in a survey, and the name of its stream in the node agent."""
+    promotes: bool = False
+    """Whether a node is promoted before it runs a guest. That brings I2, I10 and a phase."""
+    replicates: bool = False
+    """Whether each data node has a copy. The copies are compared, and redundancy is measured."""
+    invariants: Sequence[Invariant] = ()
+    """Those of its own."""
+
+    survey: str = ""
+    """Lines of bash that print how a node sees the volumes. They should start no process."""
+    read_survey: Callable[[str, Mapping[str, Volume]], dict[str, Replica]] = lambda *_: {}
+    """Parses that for `Topology.disks`."""
+    is_healthy: Callable[[Replica], bool] = lambda _: True
+    is_at_rest: Callable[[Replica], bool] = lambda _: True
+
+    read_change: Callable[[str, Life, float], ReplicaChange | None] | None = None
+    """Parses a line of its stream of events, if it has one. The next four read the result."""
+    writers: Callable[[ReplicaChange], dict[str, bool]] = lambda _: {}
+    disks: Callable[[ReplicaChange], dict[str, bool | None]] = lambda _: {}
+    was_found: Callable[[ReplicaChange], bool] = lambda _: False
+    alarm_of: Callable[[ReplicaChange], Alarm | None] = lambda _: None
+
+    alarms: Sequence[tuple[Alarm, str, str]] = ()
+    """Log lines that fail a test: an alarm, a program and a text."""
+    errors: Sequence[tuple[str, str]] = ()
+    """Errors that it logs with a lower severity: a program and a text."""
+    expected: Sequence[Expected] = ()
+    """Errors that it logs though all is well."""
+    ambiguous: Sequence[re.Pattern[str]] = ()
+    """Lines of the kernel that only the next lines explain."""
+    constraints: Sequence[str] = ()
+    """Prefixes of the ids of the constraints that it creates."""
+    split_brains: Callable[[Record], set[str]] = lambda _: set()
