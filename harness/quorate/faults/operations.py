@@ -105,7 +105,7 @@ class Standby(NodeFault):
     def effects(self, plan: Plan) -> Effects:
         return Effects(leave=())
 
-    def place(self, plan: Plan) -> None:
+    def place(self, plan: Plan) -> Node | None:
         return None
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from quorate import lab_time
 from quorate.errors import LabError
-from quorate.plan.plan import NodePlan
+from quorate.plan.elements import Node
 from quorate.target.target import Shell
 
 APART_S = 2.0
@@ -17,7 +17,7 @@ TROUBLE = re.compile(r"BUG: |WARNING: CPU|Oops|rcu.* stall|VM(CB|CS) .*last atte
 """Lines of a kernel that has hung or failed, or could not enter a guest."""
 
 
-def check_clock(shell: Shell, node: NodePlan) -> None:
+def check_clock(shell: Shell, node: Node) -> None:
     """Check that a node's clock runs at the lab's rate.
 
     Raises:
@@ -44,6 +44,6 @@ def check_rate(name: str, read_s: Callable[[], float], *, apart_s: float = APART
         raise LabError(f"the clock of {name} runs at rate {measured:.1f} instead of {rate:g}")
 
 
-def kernel_trouble(shell: Shell, node: NodePlan) -> list[str]:
+def kernel_trouble(shell: Shell, node: Node) -> list[str]:
     """Return the lines of a node's kernel log that show a hang or a failure."""
     return list(filter(TROUBLE.search, shell.check(node, "dmesg").splitlines()))

@@ -79,3 +79,11 @@ def test_a_checkpoint_that_comes_back_ill_is_not_trusted(living_cluster, verifie
     verified(trouble)
     assert not module._resumed(living_cluster, keep=False)
     assert f"the checkpoint cannot be restored, building anew: {trouble}" in caplog.text
+
+
+@pytest.mark.needs("drbd", "watchdog")
+def test_a_test_that_needs_what_the_cluster_lacks_is_skipped(living_cluster, request):
+    living_cluster.baseline.begin_test()
+    with pytest.raises(Unsupported, match="the test needs a watchdog, which this cluster does not"):
+        request.getfixturevalue("restored")
+    assert living_cluster.done == []
