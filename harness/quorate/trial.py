@@ -19,6 +19,7 @@ from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation, Observers, all_observers
 from quorate.plan.elements import Role
+from quorate.plan.topology import Topology
 from quorate.progress import log, reporter
 from quorate.record.events import (
     Blame,
@@ -257,7 +258,7 @@ class Trial:
             clock_rate=target.plan.clock_rate,
             fail_on_new_lines=self._fail_on_new_lines,
             services=self._observation.services,
-            topology=target.topology,
+            topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab
             unoffered=self._observation.unoffered,
         )
 

@@ -10,9 +10,12 @@ from quorate.errors import ClusterError, Invalid, LabError
 from quorate.faults.inject import Injector
 from quorate.fixtures import cluster as module
 from quorate.lab.lab import Lab
+from quorate.observe.guest_client import NoClient
 from quorate.pytest_plugin.stash import TRIAL, UNFIT
 from quorate.record.timeline import Timeline
 from quorate.waiting import Timeout
+
+from suites.checks.selftest.views import healthy
 
 
 class FakeTrial:
@@ -127,11 +130,18 @@ def test_a_fault_is_lifted_unless_the_lab_is_gone(lab, cluster, gone, lifted):
     assert len(owed) == lifted
 
 
-def test_a_test_has_the_guest_under_test_and_a_bystander(plan, lab):
+def test_a_test_has_the_guest_under_test_and_a_bystander(plan):
     trial, web = FakeTrial(), plan.guests["web"]
     assert value(module.clients, trial) == trial.clients
     assert value(module.probe, trial, web) == "web's client"
-    assert value(module.bystander, trial, lab, web) == "shop's client"
+    others = value(module.bystanders, trial, SimpleNamespace(last_seen=healthy(plan)), web)
+    assert value(module.bystander, others) == "shop's client"
+
+
+def test_a_guest_on_the_same_node_is_no_bystander(plan):
+    together = SimpleNamespace(last_seen=SimpleNamespace(running=lambda _: ("alpha",)))
+    others = value(module.bystanders, FakeTrial(), together, plan.guests["web"])
+    assert isinstance(value(module.bystander, others), NoClient)
 
 
 @pytest.mark.parametrize(("asked_for", "verified"), [(["trial"], 0), ([], 1)])

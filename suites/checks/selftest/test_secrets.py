@@ -84,7 +84,7 @@ class Settled(Cluster):
 class Quiet:
     """An observer that sees nothing."""
 
-    name, watching = "quiet", Watching(longest_hole_s=1)
+    name, watching = "http_probe", Watching(longest_hole_s=1)
     needs = Needs()
 
     def __init__(self, *_, **__):

@@ -58,7 +58,7 @@ def test_the_data_nodes_join_when_the_arbitrator_is_the_controller(forming):
 )
 def test_nobody_joins_before_the_arbitrator_is_the_controller(forming, said):
     forming.shell.answer("crm_mon -1 --include=none,dc$", said)
-    with pytest.raises(Timeout, match="the arbitrator is the controller"):
+    with pytest.raises(Timeout, match="arbiter is the controller"):
         membership.verify(forming)
     assert pacemaker_started(forming) == []
 

@@ -114,7 +114,9 @@ def test_pacemaker_accepts_the_cib(target):
     assert 'rsc="p_vm" with-rsc="p_drbd-clone"' in cib
     epochs = 'epoch="1" num_updates="0" admin_epoch="0"'
     head = f'<cib validate-with="pacemaker-3.9" have-quorum="1" {epochs}>'
-    whole = f"{head}{cib}<status/></cib>"
+    up = 'in_ccm="true" crmd="online" join="member" expected="member"'
+    states = "".join(f'<node_state id="{n.id}" uname="{n}" {up}/>' for n in PLAN.members)
+    whole = f"{head}{cib}<status>{states}</status></cib>"
     subprocess.run(
         ["/usr/sbin/crm_verify", "-VV", "--xml-pipe"], input=whole, text=True, check=True
     )

@@ -15,7 +15,7 @@ EPOCH_S = 1_795_000_000
 WEB = "boot={0} at=1795000012.500000 runs=web/7@1795000002.25 open=1 primary=1"
 BOTH = "boot={0} at=1795000013.500000 runs=web/7@1795000002.25,shop/8@1795000001.00 open= primary="
 LINE = "boot={0} at=1795000014.500000 {1}"
-STARTED = r"(?s)setsid python3 .*' (\S+) (\d+) >>"
+STARTED = r"(?s)setsid python3 .*' (\S+) (\d+) drbd,domain "
 TIME, ENDED = "while read -r _", "^cat /run"
 
 

@@ -27,7 +27,10 @@ def test_the_agent_of_each_data_node_is_started_and_heard(agents, timeline, shel
     observer: Observer = agents
     begin(agents, timeline)
     observer.before_fault()
-    assert nodes_queried(shell, r"(?s)setsid python3 .* 127\.77\.0\.1 \d+ >>") == ["alpha", "bravo"]
+    assert nodes_queried(shell, r"(?s)setsid python3 .* 127\.77\.0\.1 \d+ drbd") == [
+        "alpha",
+        "bravo",
+    ]
     assert nodes_queried(shell, "") == ["alpha", "bravo"]
     assert samples(timeline) == [("alpha", ["web"]), ("bravo", ["web"])]
     started = sorted((e.node, e.boot) for e in timeline.of(AgentStarted))

@@ -17,7 +17,7 @@ TAKEN = "this name has a meaning in the stack; write another one"
     "name", ["b;log", "-b", "b-", "b--log", "b log", "b" * 32, "blög", "1st", "a.b", "../a"]
 )
 def test_a_name_that_no_command_should_see_is_refused(complaint, file, name):
-    write_edited(file, f"guests/{name}" if "/" not in name else "guests/b_c", GUEST)
+    write_edited(file, "guests", {name: GUEST})
     assert SMALL in complaint(file)
 
 

@@ -4,6 +4,7 @@ import re
 import shutil
 import subprocess
 
+from quorate.cluster.asking import HAS_PACEMAKER
 from quorate.target.shell import DEFAULT_DEADLINE, Result, Unreachable
 
 from suites.checks.selftest.fakes import FakeShell
@@ -62,6 +63,8 @@ class NodeShell(FakeShell):
     def run(self, node, command, *, deadline=DEFAULT_DEADLINE):
         if node.name in self.silent:
             raise Unreachable(f"{node}: does not answer (it is a fake)")
+        if command == HAS_PACEMAKER:
+            return Result(node.name, command, 0, "", "")
         self.asked.append((node.name, command))
         done = subprocess.run(
             ["bash", "-uc", self._moved(command)],

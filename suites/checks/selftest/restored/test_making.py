@@ -81,7 +81,7 @@ def test_in_a_checkpoint_the_agent_of_each_data_node_runs(making):
     module._save(making)
     agents = [(node, command) for node, command in making.shell.asked if "setsid" in command]
     assert {node for node, _ in agents} == {"alpha", "bravo"}
-    assert all(f" 10.77.0.1 {PORT} >>" in command for _, command in agents)
+    assert all(f" 10.77.0.1 {PORT} drbd,domain " in command for _, command in agents)
 
 
 def test_a_write_may_be_on_its_way_to_one_copy(making, monkeypatch, clock):

@@ -6,7 +6,7 @@ import pytest
 from quorate.cluster.cluster import Cluster
 from quorate.record.events import Opened, Settled
 from quorate.record.timeline import Timeline
-from quorate.target.target import Capability, Unsupported
+from quorate.target.target import Capability
 from quorate.trial import Trial
 from quorate.waiting import Timeout
 
@@ -57,12 +57,11 @@ def test_what_a_trial_writes_names_that_trial_alone(trial, stage, folder):
     assert stage.given["write_workload"]["run"] != run
 
 
-def test_a_target_that_cannot_be_observed_bears_no_trial(target, folder):
-    """Each observer names what it needs."""
+def test_the_record_names_what_a_target_cannot_offer(target, folder):
     target.capabilities = frozenset({Capability.LINKS})
-    needs = r"^a judged test needs baseline and host and power; this target offers links$"
-    with pytest.raises(Unsupported, match=needs):
-        Trial(Cluster(target, Timeline()), folder)
+    opened = Trial(Cluster(target, Timeline()), folder)._opened()
+    assert {"consoles", "power_log"} <= {*opened.unoffered} - {*opened.observers}
+    assert not opened.restored
 
 
 def test_a_trial_that_is_discarded_leaves_no_record(trial, folder):
