@@ -62,7 +62,10 @@ class Twin(StrictModel):
 
 def plan_file(path: Path) -> Path:
     """Return the file that `--plan` means. It may name the folder."""
-    return path / PLAN if (path / PLAN).is_file() else path
+    try:
+        return path / PLAN if (path / PLAN).is_file() else path
+    except OSError:  # the reader of the plan reports it
+        return path
 
 
 def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:

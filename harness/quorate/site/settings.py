@@ -83,7 +83,7 @@ def timed_like(site: Site) -> Plan:
     token_ms = min(60_000, max(300, site.corosync.token_ms))
     token = {"corosync.token_ms": token_ms, "corosync.token_coefficient_ms": 0}
     reference = load().model_dump(mode="json")
-    return Plan.model_validate(merge(reference, nested(settings_of(site) | token)))
+    return Plan.model_validate(merge(reference, nested({**settings_of(site), **token})))
 
 
 def resources_of(site: Site, kind: str) -> list[Resource]:
