@@ -23,6 +23,7 @@ nav:
       - glossary.md
   - Your own cluster:
       - check.md
+      - twin.md
       - findings.md
       - migration.md
       - existing-cluster.md

@@ -10,7 +10,7 @@ from typer.core import TyperCommand, TyperGroup
 Function = TypeVar("Function", bound=Callable[..., Any])
 GROUPS = {
     "Check your own cluster (no lab, no root)": ("check", "collect", "rules", "fence-peer"),
-    "Run tests in the lab": ("doctor", "init", "test", "gate", "night"),
+    "Run tests in the lab": ("doctor", "init", "twin", "test", "gate", "night"),
     "Read the results": ("list", "report", "compare", "judge", "accept"),
     "Use the lab by hand": ("up", "status", "ssh", "console", "fault", "thaw", "down"),
 }
@@ -22,6 +22,7 @@ EXAMPLES = (
     "fence-peer > fence-peer",
     "doctor",
     "init my-cluster",
+    "twin cluster/ --into twin --guest mail",
     "test failover -m quick",
     "gate corosync.token_ms=1000 -- -m quick",
     "night --until 06:00",

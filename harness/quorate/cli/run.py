@@ -22,6 +22,7 @@ MODULES = (
     "project_commands",
     "run_commands",
     "status_command",
+    "twin_command",
 )
 """Each adds its commands to `app` when it is imported."""
 OF_SITE = {"check", "collect", "fence-peer", "rules"}

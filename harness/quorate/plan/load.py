@@ -4,7 +4,7 @@
 processes read.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
@@ -59,14 +59,22 @@ def load(
         *((f"--set {setting}", parse_setting(setting)) for setting in settings),
     ]
     file = plan_file(file)
-    own = located(content(file, Plan), file)
+    return plan_from(located(content(file, Plan), file), str(file), overlays)
+
+
+def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] = ()) -> Plan:
+    """Return the plan that a file with this content gives, with overlays by their names.
+
+    Raises:
+        InputError: as `load`.
+    """
     raw = _reference_for(own, _profile_of([own, *(overlay for _, overlay in overlays)]))
-    for name, overlay in [(str(file), own), *overlays]:
+    for name, overlay in [(file, own), *overlays]:
         if wrong := first_of(wrong_names(raw, overlay)):
             raise InputError(f"{name}: {wrong}")
         raw = without_removed(merge(raw, overlay))
     names = ", ".join(name for name, _ in overlays)
-    source = f"{file} with {names}" if names else str(file)
+    source = f"{file} with {names}" if names else file
     plan = checked(raw, Plan, source=source)
     idle = [one for _, part in overlays if plan.twin for one in without_effect(plan.twin, part)]
     if findings := idle or inconsistencies(plan):

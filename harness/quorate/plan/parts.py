@@ -12,12 +12,12 @@ def inherited(own: Raw, reference: Raw, kind: str) -> dict[str, Any]:
     """Return the nodes or the guests of the reference plan on which a plan builds.
 
     A plan with a new name lists all that it wants, unless it removes the others with `null`. A plan
-    without a version is of an earlier release, and does the same.
+    without a version is of an earlier release, and does the same. So does a twin.
     """
     names, known = own.get(kind), dict(reference[kind])
     if not isinstance(names, Mapping):
         return known
-    lists_all = names.keys() - known.keys() or "version" not in own
+    lists_all = names.keys() - known.keys() or "version" not in own or "twin" in own
     if lists_all and None not in names.values():
         return {name: known.get(name, {}) for name in names}
     return known

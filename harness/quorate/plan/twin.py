@@ -16,7 +16,7 @@ PLAN, OBJECTIVES = "plan.yml", "objectives.yml"
 CIB, COROSYNC, DRBD = "cib.xml", "corosync.conf", "drbd.res"
 CLOCK_RATE = 0.12
 """Of emulated nodes, as in the profile hardware-timers."""
-IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations")
+IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
 """Sections of a plan that the files of a twin take the place of."""
 
 
@@ -25,6 +25,8 @@ class Disk(StrictModel):
 
     group: Id = ""
     logical_volume: Id = ""
+    system_id: bool = False
+    """Whether the volume group belongs to one node at a time, as LVM-activate wants it."""
     folder: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /mnt/vms")
     """Where the file system with its image is mounted."""
     cache: Literal["default", "none", "writethrough", "writeback", "directsync", "unsafe"] = "none"

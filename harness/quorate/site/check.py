@@ -140,7 +140,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
         InputError: as `check`.
     """
     ignored = dict(_ignored(site.files))
-    checked = Checked(site, _secrets(site))
+    checked = Checked(site, secrets_of(site))
     hide = checked.secrets.hide
     for line in (*site.failed, *_not_collected(site.files)):
         checked.note_failure(line)
@@ -162,7 +162,8 @@ def _not_collected(files: Files) -> Iterator[str]:
             yield f"{source.name}: could not read {named(paths)}; collect as root, or with --sudo"
 
 
-def _secrets(site: Site) -> Secrets:
+def secrets_of(site: Site) -> Secrets:
+    """Return the secrets in a site's files."""
     sources = site.files.sources
     public = [*site.nodes, *site.cib.resources, *(source.name for source in sources)]
     public += [f"{rule.title} {rule.consequence} {rule.instead}" for rule in RULES.values()]

@@ -151,7 +151,7 @@ def of(site: Site, node: str, online: Collection[str]) -> Fencing:
         ]
         for device in level:
             if accepts(site, device, node):
-                defects += [*_unusable(site, device, others), *_misdirected(site, device, node)]
+                defects += [*_unusable(site, device, others), *misdirected(site, device, node)]
             else:
                 defects.append(
                     Defect("other", place, f"{device.id} in its level is not for {node}")
@@ -210,7 +210,8 @@ def _unusable(site: Site, device: Resource, others: list[str]) -> Iterator[Defec
         yield from (Defect("other", one.place, f"{name} has no SBD_DEVICE") for one in without)
 
 
-def _misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
+def misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
+    """Yield why a device switches another machine than the node, or none."""
     named = fence_device.listed(device)
     if node.lower() in named:
         yield from _wrong_plug(site, device, node)
@@ -224,7 +225,7 @@ def _wrong_plug(site: Site, device: Resource, node: str) -> Iterator[Defect]:
     plug, mapped = fence_device.plug(device, node), fence_device.host_map(device)
     if (other := node_named(plug, site.nodes)) not in ("", node):
         yield Defect("swapped", device.place, f"{device.id} fences {other} instead of {node}")
-    for other in {_owners(site)[one] for one in fence_device.outlets(device, node)} - {node}:
+    for other in {owners(site)[one] for one in fence_device.outlets(device, node)} - {node}:
         what = "plug" if plug else "address"
         yield Defect("swapped", device.place, f"{device.id}: {node} has the {what} of {other}")
     strays = mapped.keys() - {*fence_device.host_list(device), *map(str.lower, site.nodes)}
@@ -236,7 +237,7 @@ def _wrong_plug(site: Site, device: Resource, node: str) -> Iterator[Defect]:
 
 
 @once
-def _owners(site: Site) -> dict[tuple[str, ...], str]:
+def owners(site: Site) -> dict[tuple[str, ...], str]:
     """Return the first node that each outlet is given to. A stopped device comes last."""
     found: dict[tuple[str, ...], str] = {}
     for device in sorted(devices(site), key=lambda one: one.is_stopped):

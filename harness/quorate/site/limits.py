@@ -37,7 +37,9 @@ def limits_of(site: Site) -> dict[str, Any]:
         stated = getattr(getattr(getattr(shipped, fault), part).limits, section)
         if limit_s := found.get(key) or getattr(stated, name, None):
             found[key] = limit_s + more_s
-    return {"kvm": nested({key: min(limits.LONGEST_S, ceil(s)) for key, s in found.items()})}
+    return {
+        "kvm": nested({key: min(limits.LONGEST_S, ceil(round(s, 3))) for key, s in found.items()})
+    }
 
 
 def _timers(plan: Plan) -> Timers:
@@ -46,23 +48,30 @@ def _timers(plan: Plan) -> Timers:
 
 def _waits(site: Site, for_drbd_s: float) -> dict[str, float]:
     """Return by the key of a limit the seconds of those waits that the reference plan lacks."""
-    corosync, waits = site.corosync, defaultdict[str, float](float)
-    consensus_s = (
-        max(0, corosync.totem["consensus"].number(0) - CONSENSUS * corosync.token_ms) / 1e3
-    )
+    forming_s, waits = _forming_s(site), defaultdict[str, float](float)
     delay_s, starts_s = _fence_delay_s(site), STEP_S * _further_starts(site)
     for fault in FENCED:
         for part in ("hit.reads", "hit.writes", "bystander.writes"):
-            waits[f"{fault}.{part}.longest_s"] += consensus_s + delay_s
-        phases = {"membership": consensus_s, "fenced": delay_s, "promoted": for_drbd_s + starts_s}
+            waits[f"{fault}.{part}.longest_s"] += forming_s + delay_s
+        phases = {"membership": forming_s, "fenced": delay_s, "promoted": for_drbd_s + starts_s}
         for phase, seconds in (phases | {"started": starts_s, "answer": starts_s}).items():
             waits[f"{fault}.hit.phases.{phase}_s"] += seconds
+    for part in ("hit.reads", "hit.writes", "bystander.writes"):  # the second attempt
+        waits[f"fence_retry.{part}.longest_s"] += delay_s
     for fault in MOVED:
         for access in ("reads", "writes"):
             waits[f"{fault}.hit.{access}.longest_s"] += starts_s
     for part in ("hit", "bystander"):  # the second loss holds the writes again
-        waits[f"flapping_node.{part}.writes.further_s"] += consensus_s + delay_s + for_drbd_s
+        waits[f"flapping_node.{part}.writes.further_s"] += forming_s + delay_s + for_drbd_s
     return waits
+
+
+def _forming_s(site: Site) -> float:
+    """Return what a stated consensus and the vote of a quorum device add to a new membership."""
+    corosync = site.corosync
+    consensus_ms = max(0, corosync.totem["consensus"].number(0) - CONSENSUS * corosync.token_ms)
+    vote_ms = corosync.device["sync_timeout"].number(30_000) if corosync.device else 0
+    return (consensus_ms + vote_ms) / 1000
 
 
 def _fence_delay_s(site: Site) -> float:

@@ -30,7 +30,7 @@ def prepared(site: Site, *, with_state: bool = True) -> bytes:
     root.attrib.update({"validate-with": "none", "epoch": "1", "admin_epoch": "0"})
     own = tuple(map(score, root.get("crm_feature_set", "9").split(".")))
     root.set("crm_feature_set", ".".join(map(str, min(own, FEATURES))))
-    _modernize(site, root)
+    modernize(site, root)
     for section in root.iterfind("configuration/constraints"):
         for constraint in [*section]:
             if not all(map(site.cib.members, references(constraint))):
@@ -56,7 +56,8 @@ def _set_options(site: Site, root: Element) -> None:
         set_option(root, "stonith-enabled", "false")  # else Pacemaker would start nothing
 
 
-def _modernize(site: Site, root: Element) -> None:
+def modernize(site: Site, root: Element) -> None:
+    """Give a copy of the site's CIB the names of Pacemaker 2.1."""
     configuration = root.findall("configuration")[0]
     for tag in ("crm_config", "nodes", "rsc_defaults", "op_defaults"):
         if configuration.find(tag) is None:
@@ -110,10 +111,11 @@ def _boot(site: Site, root: Element) -> None:
         etree.SubElement(tickets, "ticket_state", id=name, granted="true")
     for rule in root.findall("configuration/constraints/rsc_location/rule"):
         if reported.read_by(rule) & reported.unknown(site):
-            _allow_everywhere(rule)
+            allow_everywhere(rule)
 
 
-def _allow_everywhere(rule: Element) -> None:
+def allow_everywhere(rule: Element) -> None:
+    """Make a rule of a location hold on each node, with the score 0."""
     name = rule.get("id", "")
     rule.clear()
     rule.attrib.update({"id": name, "score": "0"})

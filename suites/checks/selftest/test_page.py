@@ -239,3 +239,13 @@ def test_a_new_log_line_stands_beside_a_pass(tmp_path):
     page = page_of(tmp_path)
     assert "1 passed, 0 failed, 0 invalid. 1 new error in the logs" in text(page)
     assert MARKUP in text(page, "//*[@id='lines']/following-sibling::p/code")
+
+
+def test_first_screen_says_that_it_was_a_twin(tmp_path):
+    store(tmp_path)
+    twin = {"of": "office", "replaced": [MARKUP], "left_out": ["Alerts: pager"]}
+    (tmp_path / "plan.json").write_text(json.dumps({"twin": twin}))
+
+    first = page_of(tmp_path).find(".//header").text_content()
+
+    assert all(words in first for words in ("a twin of office", MARKUP, "Alerts: pager"))

@@ -1,0 +1,83 @@
+"""The agent and the parameters that each resource has in the lab."""
+
+import re
+from collections.abc import Iterator
+
+from quorate.plan.plan import Plan
+from quorate.site.read.cib import Resource
+from quorate.site.twin.notes import Notes
+from quorate.site.twin.vms import Vm
+
+Agent = tuple[str, dict[str, str]]
+KEPT = {
+    "VirtualDomain": "force_stop migration_downtime migration_speed",
+    "drbd": """adjust_master_score stop_outdates_secondary ignore_missing_notifications wfc_timeout
+        remove_master_score_if_peer_primary fail_promote_early_if_peer_primary
+        unfence_if_all_uptodate connect_only_after_promote""",
+    "Filesystem": "run_fsck fast_stop force_unmount",
+    "ping": "name dampen multiplier attempts timeout failure_score",
+}
+"""The parameters that name no path, address or program."""
+MOUNT_OPTION = re.compile(r"(no|rel|nodir)atime|(dir)?sync|nobarrier|(barrier|commit|data)=\w+")
+UTILIZATIONS = ("cpu", "host_memory", "hv_memory")
+
+
+def of_vm(vm: Vm, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
+    """Yield the id and the agent of a VM, and of each resource below it."""
+    params = {"config": f"/etc/guests/{vm.name}.xml", "hypervisor": "qemu:///system"}
+    # The agent would overwrite the user's sizes with those of the lab's guest.
+    params |= {f"autoset_utilization_{name}": "false" for name in UTILIZATIONS}
+    if plan.guests[vm.name].live:
+        params |= {"migration_transport": "ssh", "migrateuri": "tcp://%n"}
+        notes.replaced.add("Live migration goes over SSH and the backplane", vm.name)
+        if "--unsafe" in vm.owner.params["migrate_options"].text:
+            params["migrate_options"] = "--unsafe"
+    agent = "ocf:heartbeat:VirtualDomain"
+    yield vm.id, _own(vm.owner, agent, params, notes) if vm.owner.is_guest else (agent, params)
+    for one in vm.storage:
+        yield one.id, _own(one, *_of_storage(one, vm, plan, notes), notes)
+
+
+def of_other(one: Resource, plan: Plan, notes: Notes) -> Agent:
+    """Return the agent of a resource that no real VM needs."""
+    if one.type in ("ping", "pingd"):
+        hosts = [str(plan.gateway("lan")) for _ in one.params["host_list"].text.split() or [""]]
+        notes.replaced.add("The lab's gateway, for each ping target", one.id)
+        quick = {"attempts": "1"} if one.type == "pingd" else {}  # its monitor did not wait
+        return _own(one, "ocf:pacemaker:ping", {"host_list": " ".join(hosts), **quick}, notes)
+    name = "Stateful" if one.is_promotable else "Dummy"
+    notes.replaced.add(f"Pacemaker's {name}, which does nothing", f"{one.id} ({one.type})")
+    return f"ocf:pacemaker:{name}", {}
+
+
+def _of_storage(one: Resource, vm: Vm, plan: Plan, notes: Notes) -> Agent:
+    disk = vm.disk
+    if one.type == "drbd":
+        return "ocf:linbit:drbd", {"drbd_resource": vm.volume}
+    if one.type == "Filesystem":
+        device = disk.device(f"/dev/drbd{plan.volumes[vm.volume].minor}")
+        params = {"device": device, "directory": disk.folder, "fstype": "ext4"}
+        if options := [*filter(MOUNT_OPTION.fullmatch, one.params["options"].text.split(","))]:
+            params["options"] = ",".join(options)
+        notes.replaced.add("A new ext4 below /mnt", f"{one.id} ({one.params['fstype']})")
+        return "ocf:heartbeat:Filesystem", params
+    notes.replaced.add("A new volume group, without tags", one.id)
+    if not disk.system_id:
+        return "ocf:heartbeat:LVM", {"volgrpname": disk.group}
+    params = {"vgname": disk.group, "vg_access_mode": "system_id"}
+    if one.params["lvname"]:
+        params["lvname"] = disk.logical_volume
+    return "ocf:heartbeat:LVM-activate", params
+
+
+def _own(one: Resource, agent: str, given: dict[str, str], notes: Notes) -> Agent:
+    """Add the user's harmless parameters to those that the lab gives."""
+    names, params = KEPT.get(agent.rpartition(":")[2], "").split(), dict(given)
+    if one.type != agent.rpartition(":")[2] or one.agent == "ocf:heartbeat:drbd":
+        notes.replaced.add(f"{agent}, for another agent of the same job", one.id)
+    for name, value in one.params.items():
+        if name in names and re.fullmatch(r"[\w .-]+", value.text, re.ASCII):
+            params[name] = value.text
+        elif name not in given:
+            notes.left_out.add("Parameters", f"{name} of {one.id}")
+    return agent, params

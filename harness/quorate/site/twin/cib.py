@@ -1,0 +1,111 @@
+"""The CIB of a twin: the site's own, with other agents where the lab needs them."""
+
+from collections.abc import Sequence
+
+from lxml import etree
+
+from quorate.plan.plan import Plan
+from quorate.site import reported
+from quorate.site.read.cib import Resource
+from quorate.site.read.xml import Element
+from quorate.site.scheduler_input import allow_everywhere, child, set_value
+from quorate.site.site import Site
+from quorate.site.twin import agents, devices
+from quorate.site.twin.cleaning import clean
+from quorate.site.twin.notes import Notes
+from quorate.site.twin.syntax import remove, set_agent, text_of, uniform
+from quorate.site.twin.vms import Vm
+
+
+def cib_of(site: Site, vms: Sequence[Vm], plan: Plan, notes: Notes) -> str:
+    """Return the CIB for the machines of a plan, in which these VMs are real."""
+    root, address = uniform(site), str(plan.gateway("mgmt"))
+    configuration = child(root, "configuration")
+    arbitrators = [node.name for node in plan.members if node not in plan.data_nodes]
+    notes.own.add("Pacemaker's options, ids, constraints, operations, timeouts and fencing levels")
+    clean(site, root, arbitrators, notes)
+    _set_nodes(site, child(configuration, "nodes"), plan, notes)
+    for vm in (vm for vm in vms if not vm.owner.is_guest):
+        _add_follower(configuration, vm, site.nodes)
+    real = dict(pair for vm in vms for pair in agents.of_vm(vm, plan, notes))
+    for primitive in [*root.iter("primitive")]:
+        name = primitive.get("id", "")
+        one = site.cib.resources.get(name)
+        if not one or name in real:
+            set_agent(primitive, *real[name])
+            _keep_off(configuration, primitive, arbitrators, notes)
+        elif one.is_fence_device:
+            devices.replace(site, one, primitive, address, notes)
+        else:
+            set_agent(primitive, *agents.of_other(one, plan, notes))
+        if one and one.type == "VirtualDomain":
+            _set_memory(site, one, primitive)
+    devices.add_missing(site, root, address, notes)
+    for rule in configuration.findall("constraints/rsc_location/rule"):
+        if unknown := sorted(reported.read_by(rule) & reported.unknown(site)):
+            notes.left_out.add("Rules on attributes that nothing sets in the lab", *unknown)
+            allow_everywhere(rule)
+    return text_of(root)
+
+
+def with_ties_broken(cib: str, node: str, notes: Notes) -> str:
+    """Return a CIB whose resources prefer one node where the scores are equal.
+
+    A service that needs two unrelated resources runs only if these happen to start on one node.
+    """
+    root = etree.fromstring(cib)
+    notes.replaced.add("Your constraints leave a start to chance; all get a score of 1 for", node)
+    if root.find(".//nvpair[@name='symmetric-cluster'][@value='false']") is None:
+        where = {"id": "lab-tie", "rsc-pattern": ".*", "node": node, "score": "1"}
+        etree.SubElement(root.findall("configuration/constraints")[0], "rsc_location", where)
+    return text_of(root)
+
+
+def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
+    """Give each member Corosync's id, and the attributes that a replaced agent would set."""
+    known = {node.get("uname"): node for node in nodes}
+    for node in [*nodes]:
+        remove(node)
+    pinged = [name for name, one in reported.watchers(site).items() if "ping" in one.type]
+    for member in plan.members:
+        nodes.append(node := known.get(member.name, etree.Element("node", uname=member.name)))
+        node.set("id", str(member.id))
+        for name, value in reported.when_healthy(site).items():
+            if name not in pinged and not name.startswith("master-"):
+                notes.replaced.add("Node attributes that always say healthy", name)
+                set_value(node, "instance_attributes", name, value)
+
+
+def _add_follower(configuration: Element, vm: Vm, nodes: Sequence[str]) -> None:
+    """Add a VM that runs where a service runs, and after it. An opt-in cluster needs locations."""
+    primitive = etree.SubElement(child(configuration, "resources"), "primitive", id=vm.id)
+    for name, interval in (("start", "0"), ("stop", "0"), ("monitor", "10s")):
+        op = {"id": f"{vm.id}-{name}", "name": name, "interval": interval, "timeout": "90s"}
+        etree.SubElement(child(primitive, "operations"), "op", op)
+    constraints = child(configuration, "constraints")
+    together = {"rsc": vm.id, "with-rsc": vm.owner.id, "score": "INFINITY"}
+    etree.SubElement(constraints, "rsc_colocation", together, id=f"{vm.id}-with")
+    etree.SubElement(constraints, "rsc_order", id=f"{vm.id}-after", first=vm.owner.id, then=vm.id)
+    for node in nodes:
+        where = {"rsc": vm.id, "node": node, "score": "0"}
+        etree.SubElement(constraints, "rsc_location", where, id=f"{vm.id}-on-{node}")
+
+
+def _keep_off(configuration: Element, real: Element, nodes: Sequence[str], notes: Notes) -> None:
+    """The lab's third node has no disk. DRBD's agent refuses more than two copies of 8.4."""
+    top = [real, *real.iterancestors("group", "clone")][-1]
+    name, constraints = top.get("id", ""), child(configuration, "constraints")
+    for node in nodes:
+        notes.replaced.add("A node that only votes, with a ban of VMs and their storage", node)
+        ban = {"rsc": name, "node": node, "score": "-INFINITY", "resource-discovery": "never"}
+        etree.SubElement(constraints, "rsc_location", ban, id=f"lab-{real.get('id')}-not-on-{node}")
+        if real.get("type") == "drbd":
+            set_value(top, "meta_attributes", "clone-max", "2")
+
+
+def _set_memory(site: Site, guest: Resource, primitive: Element) -> None:
+    """Write the utilization that the agent would take from the user's VM."""
+    is_off = guest.params["autoset_utilization_hv_memory"].off
+    counts = any(node.utilization["hv_memory"] for node in site.cib.nodes.values())
+    if counts and not (is_off or guest.utilization["hv_memory"]) and site.memory_mib(guest):
+        set_value(primitive, "utilization", "hv_memory", str(site.memory_mib(guest)))

@@ -1,0 +1,93 @@
+"""Takes from a CIB what is state, what may be a secret, and what would reach out of the lab.
+
+A setting stays only if its name is known. So no list of secrets has to be complete.
+"""
+
+import re
+from collections.abc import Collection
+
+from quorate.site import reported
+from quorate.site.read.cib import Value
+from quorate.site.read.xml import Element
+from quorate.site.rules.options import KNOWN
+from quorate.site.secrets import SECRET
+from quorate.site.site import Site
+from quorate.site.twin.notes import Notes
+from quorate.site.twin.syntax import remove
+from quorate.storage.drbd import CONSTRAINT
+
+MORE = """requires critical collocated enabled role OCF_CHECK_LEVEL allow-unhealthy-nodes standby
+    cluster-delay election-timeout enable-startup-probes fence-reaction load-threshold
+    join-finalization-timeout join-integration-timeout transition-delay node-action-limit
+    node-pending-timeout node-health-strategy node-health-base node-health-green node-health-red
+    node-health-yellow pe-error-series-max pe-input-series-max pe-warn-series-max
+    cluster-ipc-limit"""
+KEPT = {*KNOWN, *MORE.split()} - {"default-resource-failure-stickiness"}  # no schema takes it
+UNSAID = """dc-version cluster-infrastructure cluster-name have-watchdog last-lrm-refresh
+    expected-quorum-votes stonith-watchdog-timeout provides"""
+"""What a cluster writes itself, and what belongs to the fence devices that are replaced."""
+STATE = ("maintenance-mode", "maintenance", "standby", "stop-all-resources")
+PLAIN = re.compile(r"[\w #%:.+-]{0,80}", re.ASCII)
+DROPPED = {"alerts/*": "Alerts", "acls/*": "ACLs", "constraints/rsc_ticket": "Tickets"}
+
+
+def _drop_elements(root: Element, notes: Notes) -> None:
+    for path, what in DROPPED.items():
+        for one in root.findall(f"configuration/{path}"):
+            notes.left_out.add(what, one.get("id", ""))
+            remove(one)
+    for one in root.findall("configuration/constraints/*"):
+        if (name := one.get("id", "")).startswith(CONSTRAINT):
+            notes.left_out.add("State of the moment", name)
+            remove(one)
+        elif name.startswith("cli-"):
+            notes.own.add("Constraints that a move by hand has left", name)
+    for one in [*root.iter("instance_attributes")]:
+        if next(one.iterancestors()).tag not in ("node", "op"):
+            remove(one)
+
+
+def clean(site: Site, root: Element, arbitrators: Collection[str], notes: Notes) -> None:
+    """Clean a CIB. Its resources then have no parameters."""
+    _drop_elements(root, notes)
+    read = _read_attributes(root)
+    for pair in [*root.iter("nvpair")]:
+        if (pair.get("name"), pair.get("value")) == ("requires", "unfencing"):
+            pair.set("value", "fencing")
+        if not _stays(site, pair, read, arbitrators, notes):
+            remove(pair)
+
+
+def _read_attributes(root: Element) -> set[str]:
+    keys = ("node-attribute", "target-attribute")
+    names = {one.get(key, "") for one in root.iter() for key in keys}
+    names.update(*map(reported.read_by, root.iter("rule")))
+    return {name for name in names if not re.search(SECRET, name, re.IGNORECASE)}
+
+
+def _stays(
+    site: Site, pair: Element, read: set[str], arbitrators: Collection[str], notes: Notes
+) -> bool:
+    value = Value(pair.get("name", ""), pair.get("value", ""), site.options.place)
+    within, owner, *_ = pair.iterancestors()
+    whose = owner.get("uname") or owner.get("id") or "the cluster"
+    if value.name in UNSAID.split():
+        return False
+    devices = [one for one in site.cib.members(whose) if one.is_fence_device]
+    is_meant = devices if value.name == "target-role" else whose in arbitrators
+    if _is_state(value) and not (is_meant and value.name in ("target-role", "standby")):
+        notes.left_out.add("State of the moment", f"{value} of {whose}")
+        return False
+    is_amount = within.tag == "utilization" and value.text.isdecimal()
+    is_known = value.name in KEPT or is_amount or (owner.tag == "node" and value.name in read)
+    is_refused = value.name == "stonith-action" and value.text not in ("reboot", "off")
+    if is_known and PLAIN.fullmatch(value.text) and not is_refused:
+        return True
+    notes.left_out.add("Unknown or invalid settings", value.name)
+    return False
+
+
+def _is_state(value: Value) -> bool:
+    if value.name == "target-role":
+        return value.is_("stopped", "slave", "unpromoted")
+    return value.off if value.name == "is-managed" else value.name in STATE and value.on

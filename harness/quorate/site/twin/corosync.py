@@ -1,0 +1,96 @@
+"""The corosync.conf of a twin: the site's timers and quorum, with the lab's addresses and key."""
+
+import re
+from collections.abc import Iterable, Iterator
+
+from quorate.plan.plan import Plan
+from quorate.site import versions
+from quorate.site.read.sections import Directive
+from quorate.site.site import Site
+from quorate.site.twin.notes import Notes
+
+KEPT = {
+    "totem": """token token_coefficient token_retransmit token_warning hold join send_join consensus
+        token_retransmits_before_loss_const merge downcheck fail_recv_const seqno_unchanged_const
+        max_network_delay window_size max_messages miss_count_const heartbeat_failures_allowed
+        cancel_token_hold_on_retransmit crypto_cipher crypto_hash secauth link_mode
+        knet_pmtud_interval block_unlisted_ips""",
+    "interface": """knet_link_priority knet_ping_interval knet_ping_timeout knet_ping_precision
+        knet_pong_count""",
+    "quorum": """expected_votes two_node wait_for_all auto_tie_breaker auto_tie_breaker_node
+        allow_downscale last_man_standing last_man_standing_window""",
+    "device": "votes timeout sync_timeout",
+    "net": "algorithm tie_breaker connect_timeout",
+}
+REPLACED = """version cluster_name transport interface key keyfile provider device net model host
+    port tls ringnumber linknumber bindnetaddr mcastaddr mcastport broadcast member ttl
+    ip_version"""
+
+
+def corosync_of(site: Site, plan: Plan, notes: Notes) -> str:
+    """Return the file for the machines of a plan."""
+    nodes = []
+    for node in plan.members:
+        lines = [f"name: {node}", f"nodeid: {node.id}", f"quorum_votes: {node.votes}"]
+        lines += (f"ring{n}_addr: {node.addresses[r]}" for n, r in enumerate(plan.corosync.rings))
+        nodes += section("node", lines)
+    lines = [
+        *section("totem", _totem(site, plan, notes)),
+        *section("nodelist", nodes),
+        *section("quorum", _quorum(site, plan, notes)),
+        *section("logging", ["to_syslog: yes", "to_stderr: no"]),
+    ]
+    return "\n".join(lines) + "\n"
+
+
+def section(name: str, lines: Iterable[str]) -> list[str]:
+    """Return the lines of a section, for Corosync or DRBD."""
+    return [f"{name} {{", *(f"    {line}" for line in lines), "}"]
+
+
+def assumes_two_node(site: Site) -> bool:
+    """Return whether the files leave open how one of two nodes goes on alone."""
+    is_open = len(site.nodes) == 2 and not site.corosync.quorum
+    return is_open and not site.options["no-quorum-policy"].is_("ignore")
+
+
+def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
+    totem, rings = site.corosync.totem, len(plan.corosync.rings)
+    own = totem["transport"].value
+    is_keyed = (totem["crypto_hash"] or totem["secauth"]).value not in ("", "none", "off")
+    transport = "udpu" if own == "udpu" and not is_keyed and rings == 1 else "knet"
+    is_old = () < versions.pacemaker(site) < (2,)
+    if not totem:
+        notes.replaced.add("The files have no corosync.conf, so one ring and defaults are assumed")
+    elif own != transport and (own or is_old):
+        notes.replaced.add("Corosync's transport is knet")
+    yield from ("version: 2", f"cluster_name: {plan.corosync.cluster_name}")
+    yield f"transport: {transport}"
+    yield from _kept(totem, notes)
+    for one in totem.all("interface"):
+        number = (one["linknumber"] or one["ringnumber"]).number(0)
+        if (lines := [*_kept(one, notes)]) and number < rings:
+            yield from section("interface", [f"linknumber: {number}", *lines])
+
+
+def _quorum(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
+    yield "provider: corosync_votequorum"
+    yield from _kept(site.corosync.quorum, notes)
+    if assumes_two_node(site):
+        notes.replaced.add("The files show no quorum settings, so two_node is assumed")
+        yield "two_node: 1"
+    for server in plan.topology.qdevices.values():
+        device = site.corosync.device
+        notes.replaced.add("A quorum device on the clients' network", server.name)
+        net = [f"host: {server.addresses['lan']}", *_kept(device["net"], notes)]
+        yield from section("device", ["model: net", *_kept(device, notes), *section("net", net)])
+
+
+def _kept(own: Directive, notes: Notes) -> Iterator[str]:
+    names = KEPT.get(own.name.rstrip(":"), "").split()
+    for one in own.entries:
+        if one.name in names and re.fullmatch(r"\w+( \d+)*", one.value, re.ASCII):
+            notes.own.add("Corosync", str(one))
+            yield f"{one.name}: {one.value}"
+        elif one.name not in REPLACED.split():
+            notes.left_out.add("Of corosync.conf", one.name)

@@ -1,0 +1,100 @@
+"""DRBD's resources in a twin: the site's options as 8.4 spells them, on the lab's disks."""
+
+import re
+from collections.abc import Iterator
+
+from quorate.plan.elements import Volume
+from quorate.plan.plan import Plan
+from quorate.site import replication
+from quorate.site.read.drbd import Drbd, Options
+from quorate.site.site import Site
+from quorate.site.twin.corosync import section
+from quorate.site.twin.notes import Notes
+from quorate.site.twin.vms import LAB_GROUP
+
+OPTIONS = {
+    "options": "on-no-data-accessible",
+    "startup": "wfc-timeout degr-wfc-timeout outdated-wfc-timeout wait-after-sb",
+    "disk": """on-io-error fencing disk-barrier disk-flushes disk-drain md-flushes resync-rate
+        al-extents al-updates discard-zeroes-if-aligned disable-write-same c-plan-ahead
+        c-delay-target c-fill-target c-max-rate c-min-rate disk-timeout read-balancing
+        rs-discard-granularity""",
+    "net": """protocol timeout max-epoch-size max-buffers unplug-watermark connect-int ping-int
+        sndbuf-size rcvbuf-size ko-count allow-two-primaries after-sb-0pri after-sb-1pri
+        after-sb-2pri always-asbp rr-conflict ping-timeout data-integrity-alg tcp-cork on-congestion
+        congestion-fill congestion-extents csums-alg csums-after-crash-only verify-alg use-rle
+        socket-check-timeout""",
+    "handlers": "fence-peer after-resync-target",
+}
+"""By section, as `drbdsetup-84 xml-help` lists them."""
+SECTION = {name: within for within, names in OPTIONS.items() for name in names.split()}
+PLACES = "device disk meta-disk flexible-meta-disk address node-id host hosts"
+UNFIT = "shared-secret cram-hmac-alg cpu-mask size resync-after after become-primary-on"
+WRAPPER, SCRIPTS = "/usr/local/sbin/fence-peer", "/usr/lib/drbd"
+ARGUMENT = re.compile(r" (?:-t|--(?:dc-)?timeout|--net-hickup-time)[ =]\d+\b| --suicide[a-z-]+")
+
+
+def drbd_of(site: Site, plan: Plan, notes: Notes) -> str:
+    """Return one file with the volumes of a plan."""
+    volumes = plan.volumes.values() if plan.storage == "drbd" else ()
+    return "".join(f"{line}\n" for one in volumes for line in _resource(site, one, plan, notes))
+
+
+def has_stock_handler(link: Options) -> bool:
+    """Return whether it calls the fence-peer script of DRBD 8 itself."""
+    return link.fences and link.handler.value.partition(" ")[0].endswith("/crm-fence-peer.sh")
+
+
+def _resource(site: Site, volume: Volume, plan: Plan, notes: Notes) -> list[str]:
+    if own := site.drbd_of(site.cib.resources[volume.resource]):
+        link = [*replication.links(site, own), own][0]
+        options = dict((*_options(own, link, notes), *_handlers(link, notes)))
+        if own.hosts[2:] or len(own.devices) > 1:
+            notes.left_out.add("Further hosts or volumes of DRBD", own.name)
+    else:
+        notes.replaced.add("DRBD's defaults, without fencing, since its files lack", volume.name)
+        options = {"allow-two-primaries": "yes"} if volume.primaries == 2 else {}
+    lines = [f"device /dev/drbd{volume.minor};", f"disk /dev/{LAB_GROUP}/{volume};"]
+    lines.append("meta-disk internal;")
+    for within in OPTIONS:
+        stated = [
+            f"{n} {value}".strip() + ";" for n, value in options.items() if SECTION[n] == within
+        ]
+        if stated or within in ("disk", "net"):
+            lines += section(within, stated)
+    for node in plan.data_nodes:
+        lines.append(f'on "{node}" {{ address {node.addresses[plan.replication]}:{volume.port}; }}')
+    return section(f'resource "{volume}"', lines)
+
+
+def _options(own: Drbd, link: Options, notes: Notes) -> Iterator[tuple[str, str]]:
+    for within, one in (*own.common.walk(), *own.section.walk()):
+        if one.is_section or one is not link[one.name] or one.name in PLACES.split():
+            continue
+        name, value = "resync-rate" if one.name == "rate" else one.name, link.word(one.name)
+        if name.startswith("no-") and name[3:] in SECTION:
+            name, value = name[3:], "no"
+        if within.endswith("handlers") or SECTION.get(name) == "handlers":
+            if one is not link.handler and "crm-unfence-peer" not in one.value:
+                notes.left_out.add("DRBD's handlers", name)
+        elif name in SECTION and re.fullmatch(r"[\w-]*", value, re.ASCII):
+            notes.own.add("DRBD", f"{name} {value}".strip())
+            yield name, value
+        elif name in UNFIT.split():
+            notes.left_out.add("Of DRBD's files", name)
+        else:
+            notes.left_out.add("Options that DRBD 8.4 lacks", name)
+
+
+def _handlers(link: Options, notes: Notes) -> Iterator[tuple[str, str]]:
+    """Yield only programs that the lab's nodes have from Debian or from Quorate."""
+    command = link.handler.value
+    program = command.partition(" ")[0].rpartition("/")[2]
+    if program in ("crm-fence-peer.sh", "stonith_admin-fence-peer.sh"):
+        notes.own.add("DRBD", f"fence-peer {program}")
+        yield "fence-peer", f'"{SCRIPTS}/{program}{"".join(ARGUMENT.findall(command))}"'
+    elif command:
+        notes.replaced.add("The script of `quorate fence-peer`, for the fence-peer of", link.name)
+        yield "fence-peer", f'"{WRAPPER}"'
+    if "crm-unfence-peer" in link["after-resync-target"].value + link["unfence-peer"].value:
+        yield "after-resync-target", f'"{SCRIPTS}/crm-unfence-peer.sh"'

@@ -1,0 +1,81 @@
+"""The folder of a twin. A file that the user has edited is never overwritten."""
+
+import hashlib
+import io
+import textwrap
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ruamel.yaml import YAML
+
+from quorate.errors import InputError, one_line
+from quorate.files import write_text
+from quorate.plan.twin import OBJECTIVES, PLAN
+from quorate.site.twin.make import Made
+
+WRITTEN = ".quorate-twin"
+"""Has the digest of each file that was written."""
+ABOUT_PLAN = """\
+# The plan of a twin. The cluster is built from cib.xml, corosync.conf and drbd.res beside it.
+# Tests take their waits from the settings here.
+# A setting that differs from twin.as_read overrides those files.
+"""
+ABOUT_LIMITS = """\
+# Limits in seconds: those of the reference plan, plus what your timers and fence delays add.
+# Write what you promise instead. `quorate twin` keeps this file once you have edited it.
+# `hit` is the VM on the failed node, `bystander` one on the other. `kvm` holds in emulation, too.
+"""
+
+
+def told(made: Made) -> str:
+    """Return what is the user's own, what is replaced and what is left out."""
+    lines = [one_line(f"The twin of {made.plan['twin']['of']}")]
+    wrapper = textwrap.TextWrapper(100, "  ", "    ", break_on_hyphens=False)
+    for title, sentences in made.told.items():
+        lines += ["", title, *(wrapper.fill(one_line(one)) for one in sentences)]
+    return "\n".join(lines) + "\n"
+
+
+def write(made: Made, folder: Path) -> list[str]:
+    """Write or renew a folder. Return the files that were kept, each now beside a `NAME.new`.
+
+    Raises:
+        InputError: it has other files, or edits that may not fit the new files.
+    """
+    files = made.files | {
+        OBJECTIVES: ABOUT_LIMITS + _yaml(made.objectives),
+        "README": told(made),
+        PLAN: ABOUT_PLAN + _yaml(made.plan),
+    }
+    known = _known(folder)
+    known |= {_digest(text.encode()) for text in files.values()}
+    there = (name for name in files if (folder / name).exists())
+    edited = [name for name in there if _digest((folder / name).read_bytes()) not in known]
+    if others := [name for name in edited if name != OBJECTIVES]:
+        way_out = "move that away, or name another folder with --into"
+        raise InputError(f"{folder}: you have edited {', '.join(others)}; {way_out}")
+    folder.mkdir(parents=True, exist_ok=True)
+    write_text(folder / WRITTEN, "\n".join(sorted(known)) + "\n")  # first, in case it is killed
+    for name, text in files.items():
+        write_text(folder / (f"{name}.new" if name in edited else name), text)
+    return edited
+
+
+def _known(folder: Path) -> set[str]:
+    if (folder / WRITTEN).is_file():
+        return {*(folder / WRITTEN).read_text(errors="replace").split()}
+    if folder.exists() and any(folder.iterdir()):
+        raise InputError(f"{folder}: is not empty, and no twin; name another folder with --into")
+    return set()
+
+
+def _digest(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()
+
+
+def _yaml(values: Mapping[str, Any]) -> str:
+    yaml, text = YAML(), io.StringIO()
+    yaml.width = 10_000
+    yaml.dump(values, text)
+    return text.getvalue()

@@ -1,0 +1,30 @@
+"""What a twin has of the user's, what stands for something else, and what is left out."""
+
+from collections.abc import Callable
+
+from quorate.site.unchecked import named
+
+
+class Topics:
+    """Sentences, each with the names that it holds for."""
+
+    def __init__(self) -> None:
+        self._names: dict[str, list[str]] = {}
+
+    def add(self, text: str, *names: str) -> None:
+        """Add a sentence, or more names to it."""
+        self._names.setdefault(text, []).extend(names)
+
+    def lines(self, hide: Callable[[str], str], most: int = 10_000) -> list[str]:
+        """Return each sentence with its first names, and without secrets."""
+        return [
+            f"{text}: {hide(named([*dict.fromkeys(names)], most))}" if names else text
+            for text, names in self._names.items()
+        ]
+
+
+class Notes:
+    """All that the user is told about a twin. Words from the user's files go into the names."""
+
+    def __init__(self) -> None:
+        self.own, self.replaced, self.left_out = Topics(), Topics(), Topics()

@@ -1,0 +1,89 @@
+"""The files of a twin as the lab loads them: with what `--set` or a change has altered."""
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import TypeVar
+
+from lxml import etree
+
+from quorate.errors import InputError
+from quorate.plan.plan import Plan
+from quorate.plan.twin import CIB, COROSYNC, DRBD
+from quorate.site import settings
+from quorate.site.read.cib import PROMOTED, Resource
+from quorate.site.read.xml import Element
+from quorate.site.scheduler_input import child, set_option, set_value
+from quorate.site.site import Site
+from quorate.site.twin.drbd import SECTION
+from quorate.site.twin.make import read_back
+from quorate.site.twin.syntax import text_of
+
+T = TypeVar("T")
+
+
+def corosync(plan: Plan) -> str:
+    """Return corosync.conf."""
+    text = plan.twin.text(COROSYNC)
+    for (name, _), value in _altered(plan, settings.TOTEM):
+        text = re.sub(rf"(?m)^\s*{name}\s*:.*\n", "", text)
+        text = re.sub(r"\btotem\s*{", rf"\g<0>\n    {name}: {value}", text)
+    return text
+
+
+def drbd(plan: Plan) -> str:
+    """Return DRBD's resources."""
+    text = plan.twin.text(DRBD)
+    for (name, _), value in _altered(plan, settings.DRBD):
+        text = re.sub(rf"\s+{name} +[\w-]+;", "", text)
+        text = re.sub(rf"\s{SECTION[name]}\s*{{", rf"\g<0>\n        {name} {value};", text)
+    return text
+
+
+def cib(plan: Plan, elected: Mapping[str, str]) -> str:
+    """Return the CIB, with the options that the lab's controller has written.
+
+    Raises:
+        InputError: an edit has damaged the file.
+    """
+    site = read_back({CIB: plan.twin.text(CIB)})
+    for _, text in site.unread:
+        raise InputError(f"{plan.twin.folder}/{CIB}: {text}")
+    root = site.cib.root
+    for name, value in elected.items():
+        set_option(root, name, value)
+    for (name, _), value in _altered(plan, settings.OPTIONS):
+        set_option(root, name, value)
+    for (name, _), value in _altered(plan, settings.DEFAULTS):
+        defaults = child(child(root, "configuration"), "rsc_defaults")
+        set_value(defaults, "meta_attributes", name, value)
+    for (name, _), value in _altered(plan, settings.PING):
+        for one in settings.resources_of(site, "ping"):
+            set_value(one.element, "instance_attributes", name, value)
+    _set_operations(site, plan)
+    return text_of(root)
+
+
+def _set_operations(site: Site, plan: Plan) -> None:
+    for (kind, action), value in _altered(plan, settings.TIMEOUTS):
+        for op in (op for one in settings.resources_of(site, kind) for op in _ops(one, action)):
+            op.set("timeout", value)
+    for (kind, promoted), value in _altered(plan, settings.INTERVALS):
+        for one in settings.resources_of(site, kind):
+            ops = _ops(one, "monitor")
+            for op in [op for op in ops if (op.get("role", "").lower() in PROMOTED) == promoted][
+                :1
+            ]:
+                op.set("interval", value)
+
+
+def _altered(plan: Plan, table: Mapping[str, T]) -> Iterator[tuple[T, str]]:
+    for key, read in plan.twin.as_read.items():
+        if key in table and (value := plan.at(key)) != read:
+            yield table[key], str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def _ops(one: Resource, action: str) -> list[Element]:
+    """Return the operations of a name. One is added if there is none."""
+    found = [op for op in one.element.iter("op") if op.get("name") == action]
+    new = {"id": f"{one.id}-{action}", "name": action, "interval": "0"}
+    return found or [etree.SubElement(child(one.element, "operations"), "op", new)]

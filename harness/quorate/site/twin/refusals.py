@@ -1,0 +1,76 @@
+"""What the lab cannot build."""
+
+import re
+from collections.abc import Iterator
+
+from quorate.plan.names import NAMES
+from quorate.site import fencing, needs, sbd
+from quorate.site.read.constraints import references
+from quorate.site.site import Site
+from quorate.site.topology import data_nodes
+from quorate.site.unchecked import named
+
+WHOLE = "add the output of `cibadmin -Q`"
+INSTEAD = "test the cluster itself with --inventory"
+SHARED = ("gfs", "gfs2", "ocfs2", "glusterfs", "lustre", "gpfs", "ceph")
+
+
+class Refused(Exception):
+    """There is no twin of a site. The message has the reason and the way out."""
+
+
+def reasons(site: Site) -> Iterator[str]:
+    """Yield why a site has no twin, the most basic reason first."""
+    yield from (f"the lab has no {what}; {INSTEAD}" for what in (*_storage(site), *_others(site)))
+    yield from site.files.damaged
+    yield from (f"{at}: {text}; `quorate check` says more" for at, text in site.unread)
+    if not site.resources:
+        yield f"the files have no resource of Pacemaker; {WHOLE}"
+    if site.cib.find("/attributes"):
+        yield "the CIB is older than Pacemaker 1.0; type `cibadmin --upgrade`, and save it again"
+    yield from _of_nodes(site)
+    for name in (name for one in site.cib.find("constraints/*") for name in references(one)):
+        if name not in site.cib.by_id:
+            yield f"a constraint names {name}, which the files lack; {WHOLE}"
+    is_stated = site.options["stonith-enabled"].on or site.options["dc-version"]
+    is_unfenced = fencing.is_on(site) and not (fencing.devices(site) or sbd.is_trusted(site))
+    if is_unfenced and is_stated and site.cib.whole:
+        yield "STONITH is on without a device, so Pacemaker starts nothing; add a fence device"
+
+
+def _storage(site: Site) -> Iterator[str]:
+    for guest in site.definitions:
+        for disk in guest.root.iterfind("devices/disk/source"):
+            if disk.get("protocol") == "rbd" or disk.get("dev", "").startswith("/dev/rbd"):
+                yield f"Ceph, which has the disk of {guest.name}"
+            elif disk.get("protocol") in ("gluster", "sheepdog"):
+                yield f"cluster file system, which has the disk of {guest.name}"
+    for one in site.cib.of_type("Filesystem"):
+        if one.params["fstype"].is_(*SHARED):
+            yield f"cluster file system ({one.id} is {one.params['fstype'].text})"
+
+
+def _others(site: Site) -> Iterator[str]:
+    for one in site.resources:
+        if one.type == "rbd" or ":ceph:" in one.agent:
+            yield f"Ceph ({one.id})"
+        if one.type in (*needs.LOCK_MANAGERS, *needs.LVM_LOCKERS) and site.replicas:
+            yield f"DLM on DRBD ({one.id})"
+        if one.type == "remote" or one.meta["remote-node"]:
+            yield f"Pacemaker Remote ({one.id})"
+    yield from (f"containers ({one.get('id')})" for one in site.cib.find("resources/bundle"))
+    for _, drbd in site.managed:
+        if drbd.section.all("stacked-on-top-of", "floating"):
+            yield f"stacked or floating DRBD ({drbd.name})"
+
+
+def _of_nodes(site: Site) -> Iterator[str]:
+    if len(site.nodes) < 2:
+        yield f"the files name fewer than two nodes; {WHOLE}"
+    if len(data := data_nodes(site)) > 2:
+        yield f"{named(data)} can all run resources, and the lab has two such nodes; {INSTEAD}"
+    if len(site.nodes) + bool(site.corosync.device) > 3:
+        yield f"the lab has at most three machines; {INSTEAD}"
+    for name in site.nodes:
+        if not re.fullmatch(NAMES["nodes"][0], name):
+            yield f"node {name} needs a host name that begins with a letter; rename it in a copy"

@@ -1,0 +1,212 @@
+"""Twins of examples/cluster with edits. Pacemaker's and DRBD's own programs check each."""
+
+import pytest
+from lxml import etree
+from quorate.build.component import load_stack
+from quorate.errors import InputError
+from quorate.fixtures.stack import twin_drbd, twin_guests
+from quorate.judge import limits
+from quorate.judge.least_limits import too_low
+from quorate.plan.load import load, resolve
+from quorate.plan.timers import Timers
+from quorate.site import tools
+from quorate.site.check import clusters
+from quorate.site.settings import settings_of
+from quorate.site.site import Site
+from quorate.site.topology import topology_of
+from quorate.site.twin import folder, make, overrides
+
+from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited
+
+SECOND = (
+    "crm.txt | | primitive web VirtualDomain config=/vms/Win.2019.xml",
+    "crm.txt | | colocation on-store inf: ( mail web ) store",
+    "crm.txt | | order after-store Mandatory: store ( mail web )",
+    "crm.txt | inf: mail disks | inf: store disks",
+    "crm.txt | mail:start | store:start",
+)
+IMAGES = (
+    *SECOND,
+    "crm.txt | | primitive store Filesystem device=/dev/drbd0 directory=/vms fstype=xfs",
+    "mail.xml | dev='/dev/drbd0' | file='/vms/mail.qcow2'",
+    "mail.xml | cache='none' | cache='writeback'",
+)
+LVM = (
+    *SECOND,
+    "crm.txt | | primitive store LVM-activate vgname=vms vg_access_mode=tagging",
+    "mail.xml | /dev/drbd0 | /dev/vms/mail",
+)
+SECRETS = (
+    "crm.txt | plug=1 | plug=1 password=PRIVATE1 odd=PRIVATE2",
+    "crm.txt | | primitive db mysql a=PRIVATE3 meta b=PRIVATE4 op monitor interval=9 x=PRIVATE5",
+    "crm.txt | | alert pager /opt/PRIVATE6 to PRIVATE7@example.org",
+    "crm.txt | east utilization | east attributes pin=PRIVATE8 utilization",
+    "crm.txt | params config= | description=PRIVATE9 params monitor_scripts=/opt/PRIVATEa config=",
+    'drbd.res | protocol C; | protocol C; cram-hmac-alg sha1; shared-secret "PRIVATEb";',
+    "drbd.res | crm-fence-peer.sh | crm-fence-peer.sh --timeout 50; mail PRIVATEc",
+    "drbd.res | .sh root | .sh PRIVATEd",
+    "corosync.conf | token: 3000 | token: 3000\\nkey: PRIVATEe",
+)
+KEPT = {
+    "wrong host list": (["crm.txt | list=west | list=wset"], 'pcmk_host_list" value="wset"'),
+    "wrong plug": (["crm.txt | 202 plug=2 | 201 plug=1"], 'value="west:east"'),
+    "kdump": (["crm.txt | west stonith:fence_apc | west stonith:fence_kdump"], "west:no-such-plug"),
+    "stopped device": (["crm.txt | list=west | list=west meta target-role=Stopped"], '"Stopped"'),
+    "levels": (["crm.txt | | fencing_topology west: fence-west"], 'devices="fence-west"'),
+    "standby": (["crm.txt | west util | west attributes standby=on util"], "standby=on of west"),
+    "third node": (["THIRD"], "role: arbitrator"),
+    "quorum device": (["QDEVICE"], "host: 10.77.2.13"),
+    "watchdog": (["WATCHDOG"], 'pcmk_delay_base" value="70s"'),
+    "DRBD 9": (["DRBD_9", "TIEBREAKER"], "Options that DRBD 8.4 lacks: quorum"),
+    "DRBD 8.3": (["drbd.res | c-min-rate 30M | no-md-flushes"], "md-flushes no;"),
+    "old Pacemaker": (["crm.txt | | property dc-version=2.0.5"], "release: bookworm"),
+    "hidden error": (["corosync.conf | 100.12 | 100.11"], "check`: nodes-share-address"),
+    "no VM": (["crm.txt | VirtualDomain | postfix"], '<primitive id="with-mail"'),
+    "odd name": (["mail.xml | >mail< | >a $(b) &lt;c<"], "domain: a___b___c"),
+    "template": (
+        [
+            "crm.txt | mail VirtualDomain | mail @vm",
+            "crm.txt | | rsc_template vm VirtualDomain op start timeout=77",
+        ],
+        "guest_start_timeout_s: 77",
+    ),
+}
+REFUSED = {
+    "no Ceph": ["mail.xml | dev='/dev/drbd0' | protocol='rbd' name='vms/mail'"],
+    "no cluster file system": ["crm.txt | | primitive fs Filesystem fstype=gfs2"],
+    "without a device": ["NO_DEVICES"],
+    "notify=true": ["crm.txt | notify=true |"],
+    "mail would run nowhere": ["crm.txt | hv_memory=4096 | hv_memory=9999"],
+    "on no file system": ["mail.xml | dev='/dev/drbd0' | file='/local/mail.img'"],
+    "DRBD 8.4 refuses": ["drbd.res | ko-count 3 | ko-count 9999"],
+    "needs a host name": ["crm.txt | 1: east | 1: 192.0.2.11"],
+}
+STATEMENTS = crm_statements(
+    [IMAGES, LVM, SECRETS, *REFUSED.values(), *(edits for edits, _ in KEPT.values())]
+)
+
+
+@pytest.fixture
+def twin(tmp_path):
+    tools.crmsh(STATEMENTS)
+
+    def write(*edits, guests=()):
+        [files] = clusters([edited(tmp_path / "site", *edits)])
+        folder.write(make.make(files, guests), tmp_path / "twin")
+        return tmp_path / "twin"
+
+    return write
+
+
+def everything(path):
+    return "".join(file.read_text() for file in path.iterdir())
+
+
+@pytest.mark.usefixtures("twin")
+def test_topology_has_the_names_and_addresses_of_the_site():
+    topology = topology_of(Site(*clusters([EXAMPLE])), {"mail": "192.0.2.25"})
+
+    addresses = {name: str(one) for name, one in topology.nodes["west"].addresses.items()}
+    assert addresses == {"backplane": "198.51.100.12", "lan": "192.0.2.12"}
+    assert topology.guests["mail"].resources == ("mail", "disk")
+    assert topology.fencing.devices["fence-east"].delay_s == 15
+
+
+@pytest.mark.parametrize("case", KEPT)
+def test_twin_has(twin, case):
+    edits, words = KEPT[case]
+    assert words in everything(twin(*edits))
+
+
+@pytest.mark.parametrize("words", REFUSED)
+def test_refusal_writes_nothing(twin, tmp_path, words):
+    with pytest.raises(InputError, match=words):
+        twin(*REFUSED[words])
+    assert not (tmp_path / "twin").exists()
+
+
+def test_no_secret_address_or_script_is_copied(twin):
+    text = everything(twin(*SECRETS))
+
+    assert not [word for word in ("PRIVATE", "192.0.2.", "198.51.100.") if word in text]
+    assert 'crm-fence-peer.sh --timeout 50"' in text
+
+
+@pytest.mark.parametrize(
+    ("edits", "source", "cache", "made_once"),
+    [
+        (IMAGES, {"file": "/mnt/store/mail.img"}, "writeback", "mkfs.ext4"),
+        (LVM, {"dev": "/dev/vms/mail"}, "none", "vgcreate"),
+    ],
+)
+def test_vms_share_a_volume(twin, lab, edits, source, cache, made_once):
+    lab.plan = plan = load(twin(*edits))
+    lab.shell.answer("", "")
+    assert twin_guests.COMPONENT in load_stack(plan.stack)
+
+    twin_guests.install(lab)
+
+    disk = etree.fromstring(lab.shell.files["west", "/etc/guests/mail.xml.new"]).find(".//disk")
+    assert (disk.find("source").attrib, disk.find("driver").get("cache")) == (source, cache)
+    script = "\n".join(twin_drbd.layers(plan, plan.volumes["mail"]))
+    assert [script.count(word) for word in (made_once, *source.values(), "qemu-img")] == [1, 1, 2]
+
+
+def test_guest_of_the_reference_plan_is_not_added(twin):
+    assert [*load(twin("mail.xml | >mail< | >web<")).guests] == ["web"]
+
+
+def test_user_chooses_the_vms_that_do_not_all_fit(twin, monkeypatch):
+    monkeypatch.setattr(make, "most_vms", lambda _: 1)
+    with pytest.raises(InputError, match=r"holds 1 of the 2 VMs.*--guest"):
+        twin(*IMAGES)
+
+    plan = load(twin(*IMAGES, guests=["web"]))
+
+    assert plan.topology.by_domain == {"Win.2019": "Win_2019"}
+    assert 'id="mail" class="ocf" type="Dummy"' in plan.twin.text("cib.xml")
+
+
+def test_limits_follow_the_timers(twin):
+    path = twin("corosync.conf | token: 3000 | token: 8000")
+    plan, derived = load(path), limits.load("kvm", path / "objectives.yml")
+
+    assert derived.power_cut.hit.limits.reads.longest_s == 24 + 11 + 15
+    assert not too_low(derived, Timers(plan, plan.timings["kvm"]))
+
+
+def test_each_number_of_the_plan_reaches_the_files(twin):
+    path = twin()
+    read = load(path).twin.as_read
+    wanted = {key: abs(value - 1) for key, value in read.items() if type(value) is int}
+    wanted |= {"drbd.fencing": "resource-only", "pacemaker.no_quorum_policy": "freeze"}
+    plan = load(path, settings=[f"{key}={value}" for key, value in wanted.items()])
+
+    cib, drbd = overrides.cib(plan, {"dc-version": "3.0.0"}), overrides.drbd(plan)
+
+    files = {"cib.xml": cib, "drbd.res": drbd, "corosync.conf": overrides.corosync(plan)}
+    assert settings_of(make.read_back(files)) == read | wanted
+    assert not tools.verify(cib.encode())
+    assert not next(tools.drbd_complaints(drbd, "east"))
+    with pytest.raises(InputError, match="no such setting"):
+        load(path, settings=["pacemaker.preference=1"])
+
+
+def test_edits_are_kept_and_give_a_new_checkpoint(twin, tmp_path):
+    path = twin()
+    (path / "objectives.yml").write_text("kvm: {}")
+
+    plan = load(twin("corosync.conf | token: 3000 | token: 8000"))
+
+    assert (plan.corosync.token_ms, (path / "objectives.yml").read_text()) == (8000, "kvm: {}")
+    resolve(plan, tmp_path / "plan.json")
+    assert load(tmp_path / "plan.json").digest == plan.digest
+    (path / "drbd.res").write_text("# mine")
+    before = everything(path)
+    with pytest.raises(InputError, match=r"you have edited drbd\.res"):
+        twin()
+    assert everything(path) == before
+    assert load(path).digest != plan.digest
+    (path / folder.WRITTEN).unlink()
+    with pytest.raises(InputError, match="is not empty"):
+        twin()
