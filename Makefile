@@ -50,6 +50,9 @@ kills: ready ## kill runs and labs at 40 random moments, and look for what is le
 forecast: tools ## hold the forecast of `quorate check` against ten faults on the real lab
 	$(BIN)/pytest suites/checks/forecast -m slow $(ARGS)
 
+existing: ready ## accept a lab with two nodes through SSH and its fence devices alone
+	$(BIN)/pytest suites/checks/existing -m slow -s --plan=suites/checks/existing/plan.yml $(ARGS)
+
 servers: ready ## each service's client against its real server on loopback (root, no lab)
 	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
 
@@ -128,4 +131,4 @@ check-host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help check check-host servers docs failover tools test lint prove night kills forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help check check-host servers docs failover tools test lint prove night kills existing forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

@@ -25,13 +25,14 @@ def bare(plan, pytestconfig):
 
 
 @pytest.mark.slow
+@pytest.mark.lab_only
 def test_a_bare_debian_becomes_the_cluster(bare):
-    """Given three machines with Debian and no package of the stack,
+    """Given machines with Debian and no package of the stack,
     when it is installed by apt, configured and started,
     then the cluster settles, and every guest answers its clients.
     """
     for node in bare.plan.nodes.values():
-        assert len(unmet(bare, node)) == len(bare.plan.packages[node.role])
+        assert len(unmet(bare, node)) == len(bare.plan.packages_of(node))
 
     build(bare, load_stack(bare.plan.stack))
     verify(bare, within=bare.timings.rejoin_patience)

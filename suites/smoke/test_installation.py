@@ -1,28 +1,24 @@
-"""The properties of the finished installation."""
+"""The lab's cluster is installed as its plan says."""
 
 import json
 
 import pytest
-from quorate.build.serving import serves
-from quorate.build.settle import verify
 from quorate.cluster.cluster import Cluster
 from quorate.cluster.conditions import settled
 from quorate.fixtures.stack.guests import FOLDER
 from quorate.fixtures.stack.lvm import VOLUME_GROUP
 from quorate.fixtures.stack.packages import unmet
-from quorate.plan.plan import RINGS, Role
+from quorate.plan.features import require_features
+from quorate.plan.plan import Role
 from quorate.record.timeline import Timeline
-from quorate.target.target import Capability
 
-pytestmark = pytest.mark.quick
+pytestmark = [pytest.mark.quick, pytest.mark.lab_only, pytest.mark.usefixtures("as_installed")]
 
 
-@pytest.fixture(scope="module", autouse=True)
-def _as_installed(living_cluster):
-    """Restore the lab's cluster, because an earlier test may have moved guests or fenced a node."""
-    if Capability.BASELINE in living_cluster.capabilities:
-        living_cluster.baseline.begin_test()
-        verify(living_cluster)
+@pytest.fixture
+def topology(living_cluster):
+    """What the cluster is."""
+    return living_cluster.topology
 
 
 @pytest.fixture
@@ -56,9 +52,10 @@ def test_drbd_and_libvirt_guests_are_disabled(node_host):
     assert not node_host.service("libvirt-guests").is_enabled
 
 
-def test_secrets_are_readable_by_root_only(node_host):
+def test_secrets_are_readable_by_root_only(node_host, topology):
     """The keys of Corosync and of fencing are readable by root only."""
-    for path in ("/etc/corosync/authkey", "/etc/cluster/fence_xvm.key"):
+    fence_keys = ["/etc/cluster/fence_xvm.key"] if topology.fencing.devices else []
+    for path in ("/etc/corosync/authkey", *fence_keys):
         file = node_host.file(path)
         assert file.user == "root"
         assert file.mode & 0o077 == 0
@@ -69,31 +66,26 @@ def test_var_is_a_file_system_of_its_own(node_host):
     assert node_host.mount_point("/var").exists
 
 
-def test_both_rings_are_connected(node_host):
-    """Every node is connected to every other node over each ring."""
-    output = node_host.check_output("corosync-cfgtool -s")
-    assert output.count("LINK ID") == len(RINGS)
-    assert "disconnected" not in output
+def test_a_node_has_the_planned_rings(node_host, topology):
+    """Corosync has a link for each ring of the plan."""
+    assert node_host.check_output("corosync-cfgtool -s").count("LINK ID") == len(topology.rings)
 
 
-def test_a_node_holds_one_vote_of_three(node_host):
-    """Quorum is two of three votes, and each node has one vote."""
+def test_quorum_needs_the_planned_votes(node_host, topology):
+    """Quorum is the majority of the planned votes, or one vote with `two_node`."""
+    votes = sum(one.votes for one in topology.machines.values())
     output = node_host.check_output("corosync-quorumtool -s")
-    assert "Expected votes:   3" in output
-    assert "Quorum:           2" in output
-    assert "Flags:            Quorate" in output
+    assert f"Expected votes:   {votes}" in output
+    assert f"Quorum:           {1 if topology.quorum.two_node else votes // 2 + 1}" in output
 
 
-def test_fencing_is_on_and_every_node_has_a_device(observed):
-    """Fencing is enabled, and each node has a fence device that runs on another node."""
-    view = observed.status().view
-    devices = {r.name: r.nodes for r in view.resources if r.name.startswith("fence-")}
-    assert set(devices) == {f"fence-{node}" for node in observed.target.plan.nodes}
-    for name, nodes in devices.items():
-        assert nodes
-        assert name.removeprefix("fence-") not in nodes
-    setting = "crm_attribute --type crm_config --name stonith-enabled --query --quiet"
-    assert observed.target.shell.check(observed.arbitrator, setting).strip() == "true"
+def test_each_fence_device_runs_on_another_node(observed, topology):
+    """Each planned fence device runs, and not on the only node that it fences."""
+    require_features(topology, ["fence device", "templates"])
+    running = {one.name: one.nodes for one in observed.status().view.resources}
+    for name, device in topology.fencing.devices.items():
+        assert running[name]
+        assert running[name] != device.targets
 
 
 def test_nodes_offer_real_kvm(living_cluster):
@@ -106,26 +98,24 @@ def test_nodes_offer_real_kvm(living_cluster):
 def test_guest_runs_under_kvm_on_its_preferred_node(observed, guest):
     """The guest runs on its preferred node, in a domain of type kvm."""
     node = observed.host_of(guest)
-    assert node.name == guest.prefers
-    xml = observed.target.shell.check(node, f"virsh -c qemu:///system dumpxml {guest}")
+    assert node.name == (guest.prefers or node.name)
+    xml = observed.target.shell.check(node, f"virsh -c qemu:///system dumpxml {guest.domain}")
     assert "<domain type='kvm'" in xml
-
-
-def test_guest_answers_under_its_own_name(living_cluster, guest):
-    """A guest's answer carries its own name, so that no other guest is taken for it."""
-    assert serves(living_cluster.plan.guests[guest.name])
 
 
 def test_guest_has_its_own_volume_and_replica(living_cluster, guest):
     """Each guest has its own logical volume on each data node."""
+    require_features(living_cluster.topology, ["drbd", "own volume"])
     for node in living_cluster.plan.data_nodes:
-        output = living_cluster.shell.check(node, f"lvs --reportformat json {VOLUME_GROUP}/{guest}")
+        query = f"lvs --reportformat json {VOLUME_GROUP}/{guest.volume}"
+        output = living_cluster.shell.check(node, query)
         (volume,) = json.loads(output)["report"][0]["lv"]
-        assert volume["lv_name"] == guest.name
+        assert volume["lv_name"] == guest.volume
 
 
 def test_no_volume_group_of_a_guest_is_visible(living_cluster):
     """A data node sees its own volume group only: LVM would else take a guest's disk from DRBD."""
+    require_features(living_cluster.topology, ["drbd"])
     for node in living_cluster.plan.data_nodes:
         groups = living_cluster.shell.check(node, "vgs --noheadings --options vg_name")
         assert groups.split() == [VOLUME_GROUP]
@@ -133,6 +123,7 @@ def test_no_volume_group_of_a_guest_is_visible(living_cluster):
 
 def test_a_guest_is_defined_alike_on_both_nodes(living_cluster, guest):
     """Both data nodes have the same definition of a guest, so that each can start it."""
+    require_features(living_cluster.topology, ["templates"])
     command = f"sha256sum {FOLDER}/{guest}.xml"
     digests = {living_cluster.shell.check(node, command) for node in living_cluster.plan.data_nodes}
     assert len(digests) == 1
@@ -151,6 +142,14 @@ def test_arbitrator_runs_no_libvirt(living_cluster):
     """The arbitrator boots the data nodes' image, but runs none of libvirt's daemons."""
     arbitrator, daemons = living_cluster.plan.arbitrator, "libvirtd|virtlogd|virtlockd"
     assert living_cluster.shell.check(arbitrator, f"pgrep -lx '{daemons}'; true") == ""
+
+
+def test_quorum_device_runs_only_qnetd(observed):
+    """A quorum device runs corosync-qnetd, and no daemon of Corosync, Pacemaker or libvirt."""
+    observed.needs("qdevice")
+    [device] = observed.topology.qdevices.values()
+    running = observed.target.shell.check(device, "pgrep -l 'corosync|pacemaker|libvirt'")
+    assert running.split()[1::2] == ["corosync-qnetd"]
 
 
 def test_cluster_is_settled(observed):

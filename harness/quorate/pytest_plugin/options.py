@@ -44,8 +44,16 @@ OPTIONS: dict[str, dict[str, str]] = {
     },
     "inventory": {
         "metavar": "FILE",
-        "help": "test an existing cluster; the file has its nodes' addresses and root's SSH key "
-        "(QUORATE_INVENTORY)",
+        "help": "test an existing cluster; the file names its nodes, its services and the allowed "
+        "faults (QUORATE_INVENTORY)",
+    },
+    "cluster-name": {
+        "metavar": "NAME",
+        "help": "inject the faults that the inventory allows; NAME must be the cluster's name",
+    },
+    "dry-run": {
+        "action": "store_true",
+        "help": "print the commands of the faults that the inventory allows, and inject none",
     },
     "accel": {
         "metavar": "{" + ",".join(ACCELERATIONS) + "}",
@@ -120,6 +128,8 @@ MARKS = (
     "needs(*features): is skipped on a cluster without them, as needs('arbitrator', 'drbd')",
     "returns: waits until the cluster is as before; other tests end when their promise is kept",
     "minutes: takes more than two minutes in emulation; -m 'not minutes' leaves it out",
+    "allowed_as(name): injects that fault into an existing cluster, if its inventory allows it",
+    "lab_only: is left out with --inventory",
     "power: a fault of power or of a whole machine",
     "network: a fault of links and packets",
     "storage: a fault of disks, file systems and replicas",

@@ -86,7 +86,7 @@ def _may_rerun(item: pytest.Item) -> bool:
 
     A worker of pytest-xdist runs only the items that it got at the beginning.
     """
-    if CONFIRMS in item.stash:
+    if CONFIRMS in item.stash or item.get_closest_marker("allowed_as"):
         return False
     worker = hasattr(item.config, "workerinput")
     return RUN in item.config.stash and item.stash[BEGUN] < RUNS and not worker

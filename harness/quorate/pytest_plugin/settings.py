@@ -150,7 +150,7 @@ def changes_of(config: pytest.Config) -> tuple[list[Change], Plan]:
 def check(config: pytest.Config) -> None:
     """Check all options, and the files that are used only after minutes of building.
 
-    This also adds the plugin for `--shard`, which checks its options itself.
+    This also adds the plugins for `--shard` and `--inventory`.
 
     Raises:
         UsageError: names the file or the option.
@@ -159,18 +159,30 @@ def check(config: pytest.Config) -> None:
         way_out = "`pip uninstall quorate`, then install quorate-ha again"
         raise pytest.UsageError(f"Quorate 0.1.0 is installed, too: {way_out}")
     try:
-        options, plan = settings(config), plan_of(config)
+        options = settings(config)
+        plan_of(config)
         check_objectives(options.objectives)
         changes_of(config)
         if _given(config, "shard") or _given(config, "shard-by"):
             config.pluginmanager.register(Shard(config))
-        if options.inventory is not None:
-            load_inventory(options.inventory, plan)
-            if options.changes:
-                why = "a cluster of your own is not changed; leave out --inventory"
-                raise InputError(f"--change: {why}")
+        _check_existing(config, options)
     except InputError as error:
         raise pytest.UsageError(str(error)) from None
+
+
+def _check_existing(config: pytest.Config, options: Settings) -> None:
+    if options.inventory is None:
+        for name in (name for name in ("dry-run", "cluster-name") if _given(config, name)):
+            raise InputError(f"--{name} is for an existing cluster; add --inventory FILE")
+        return
+    load_inventory(options.inventory)
+    if options.changes:
+        raise InputError("--change: a cluster of your own is not changed; leave out --inventory")
+    again = {"--confirm": options.confirm, "-n": config.getoption("dist", "no") != "no"}
+    for name in (name for name in again if again[name] and _given(config, "cluster-name")):
+        why = "an existing cluster gets one fault at a time, and none after a failure"
+        raise InputError(f"{name}: {why}; leave it out")
+    config.pluginmanager.import_plugin("quorate.pytest_plugin.existing")
 
 
 def _objectives_of(plan: Path) -> Path:

@@ -33,6 +33,7 @@ FaultName = Literal["move", "standby", "kill-corosync", "cut-link", "power-cut"]
 FAULTS: tuple[str, ...] = get_args(FaultName)
 PROBES = "http://HOST/PATH, tcp://HOST:PORT, ping://HOST, or a service as dns://HOST"
 REVERT_AFTER_S = 60
+RESTART_S = 120
 
 
 class Probed(StrictModel):
@@ -61,6 +62,7 @@ class _File(StrictModel):
     ssh_config: str = Field(default="", min_length=1, description="the path of an ssh_config")
     services: dict[str, Probed] = Field(default={}, description="a probe for each resource id")
     allow: list[FaultName] = Field(default=[], description=f"some of [{', '.join(FAULTS)}]")
+    restart_s: int = Field(default=RESTART_S, ge=0, le=900, description="whole seconds up to 900")
     revert_after_s: int = Field(
         default=REVERT_AFTER_S, ge=30, le=3600, description="whole seconds from 30 to 3600"
     )
@@ -79,6 +81,8 @@ class Inventory:
     services: Mapping[str, Probed] = field(default_factory=dict)
     """By Pacemaker's resource id."""
     allow: tuple[str, ...] = ()
+    restart_s: int = RESTART_S
+    """Time that the slowest service takes to stop and to start."""
     revert_after_s: int = REVERT_AFTER_S
     """Time without a sign of Quorate after which a node reverts a fault and ends its observers."""
     is_former: bool = True
@@ -114,6 +118,7 @@ def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
         ssh_config=files.get("ssh_config"),
         services=content.services,
         allow=tuple(content.allow),
+        restart_s=content.restart_s,
         revert_after_s=content.revert_after_s,
         is_former=content.model_fields_set == {"key", "nodes"},
     )

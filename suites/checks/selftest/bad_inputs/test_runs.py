@@ -157,8 +157,6 @@ NODES = "\n  alpha: 192.0.2.11\n  bravo: bravo.example.net\n  arbiter: 192.0.2.1
         (f"key: ~nobody-here/x\nnodes:{NODES}", "key: there is no file"),
         (f"key: {'k' * 300}\nnodes:{NODES}", "key: there is no file kkk"),
         (f"key: .\nnodes:{NODES}", "key: there is no file"),
-        (f"key: key\nnodes:{NODES}  delta: 192.0.2.14\n", "nodes.delta: no node of the plan"),
-        ("key: key\nnodes: {alpha: a, bravo: b}\n", "nodes.arbiter: missing; write an"),
         (f"key: key\nport: 22\nnodes:{NODES}", "port: unknown key"),
         ("key: key\nnodes: {alpha: 1}\n", "nodes.alpha: found 1, write an address or host"),
         (f"key: key\nkey: other\nnodes:{NODES}", "line 2: key is written twice"),

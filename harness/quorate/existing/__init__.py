@@ -1,0 +1,1 @@
+"""The acceptance of an existing cluster, through SSH and its own fence devices alone."""

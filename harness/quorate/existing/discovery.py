@@ -1,0 +1,62 @@
+"""What an existing cluster is, from the files of its nodes. Nothing is written."""
+
+import shlex
+from collections.abc import Iterable
+from io import BytesIO
+
+from quorate.errors import InputError, LabError
+from quorate.existing.health import Health
+from quorate.plan.elements import Node
+from quorate.plan.mistakes import first_of
+from quorate.plan.topology import Topology
+from quorate.site import collect
+from quorate.site.read.files import Files
+from quorate.site.site import Site, short
+from quorate.site.topology import key_of, topology_of
+from quorate.target.inventory import Inventory, other_nodes
+from quorate.target.target import Shell
+
+NAME = "timeout 30 crm_node --name || uname -n"
+
+
+def read_site(shell: Shell, nodes: Iterable[Node]) -> Site:
+    """Read what `quorate collect` does, with the secrets masked.
+
+    Raises:
+        LabError: a node does not answer, or has no CIB.
+        InputError: an address leads to another node.
+    """
+    command = f"{NAME}; sh -c {shlex.quote(collect.SCRIPT.read_text())}"
+    files, shared = Files("the cluster"), list[str]()
+    for name, output in shell.each(nodes, lambda node: shell.check(node, command)).items():
+        try:
+            _, found = collect.unpack(name, output, shared)
+        except LabError:
+            raise LabError(f"{name}: has no CIB; name only nodes that run Pacemaker") from None
+        if short(own := output.partition("\0")[0].strip()) != short(name):
+            raise InputError(f"nodes.{name}: that address leads to {own}; correct the inventory")
+        for path, text in found.items():
+            files.read(f"{name}/{path}", BytesIO(text.encode()))
+    return Site(files)
+
+
+def topology_for(site: Site, inventory: Inventory, nodes: Iterable[Health]) -> Topology:
+    """Return the topology with the inventory's services. It lists only stores that may be written.
+
+    Raises:
+        InputError: the cluster has other nodes, or lacks a service.
+    """
+    if wrong := [*other_nodes(inventory.addresses, site.nodes, "the cluster")]:
+        raise InputError(first_of(wrong))
+    found = topology_of(site, {name: one.host for name, one in inventory.services.items()})
+    # The observers read /proc/drbd, where DRBD 9 shows no state.
+    is_seen = found.storage == "drbd" and not any(node.has_drbd_9 for node in nodes)
+    guests = {
+        key_of(name): found.guests[key_of(name)].model_copy(
+            update={"services": tuple(dict.fromkeys(one.write))}
+            | ({} if is_seen else {"volume": ""})
+        )
+        for name, one in inventory.services.items()
+    }
+    storage = {} if is_seen else {"storage": "none", "volumes": {}}
+    return Topology(**{**dict(found), "guests": guests, **storage})

@@ -1,0 +1,39 @@
+"""The observers of an existing cluster. What only the others would see is not tested."""
+
+from collections.abc import Iterator
+from datetime import timedelta
+from functools import partial
+
+from quorate.existing.agents import SshAgents
+from quorate.existing.boot_log import BootLog
+from quorate.existing.probes import Probes
+from quorate.existing.target import ExistingCluster
+from quorate.faults.fault import succeeds
+from quorate.observe.final_state import FinalState
+from quorate.observe.journals import Journals
+from quorate.observe.observer import Observer
+from quorate.observe.read_probe import ReadProbe
+from quorate.observe.write_workload import WriteWorkload
+from quorate.record.timeline import Timeline
+from quorate.site.topology import key_of
+from quorate.target.target import Target
+
+KEEPS_JOURNAL = "journalctl --header | grep -qi '^File path: /var/'"
+"""A journal in memory is lost when its node is fenced."""
+
+
+def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Observer]:
+    """Yield those that the nodes and the inventory allow."""
+    assert isinstance(target, ExistingCluster)
+    guests, timings, inventory = target.topology.guests.values(), target.timings, target.inventory
+    probes = partial(Probes, {key_of(name): one for name, one in inventory.services.items()})
+    yield ReadProbe(guests, timeline, patience=timings.patience, reader=probes)
+    yield BootLog(target, timeline, after_s=inventory.revert_after_s)
+    yield FinalState(target, timeline)
+    if any(guest.services for guest in guests):
+        period = timedelta(milliseconds=timings.write_period_ms)
+        yield WriteWorkload(guests, timeline, run=run, period=period)
+    if all(succeeds(target, node, KEEPS_JOURNAL) for node in target.topology.nodes.values()):
+        yield Journals(target, timeline, run=run)
+    if (agents := SshAgents(target, timeline)).can_run():
+        yield agents

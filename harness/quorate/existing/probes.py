@@ -1,0 +1,130 @@
+"""The probes that an inventory names: HTTP, TCP, ping, or the read of a service. None writes."""
+
+import asyncio
+import shutil
+import ssl
+import subprocess
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import aclosing, suppress
+from functools import cache
+
+import httpx
+
+from quorate import lab_time
+from quorate.errors import InputError
+from quorate.plan.elements import Guest
+from quorate.services.catalogue import SERVICES, clients_of
+from quorate.services.client import ServiceClient
+from quorate.services.connection import RefusedError, raise_if_ours
+from quorate.services.http import PATIENCE
+from quorate.services.service import Readable
+from quorate.target.inventory import Probed
+
+PLAIN = ("http", "https", "tcp", "ping")
+_trusted = cache(ssl.create_default_context)
+"""The certificates of this machine."""
+
+
+class Probes(Readable):
+    """Reads each service as the inventory says, by the guest's name. No answer has a boot id."""
+
+    def __init__(self, services: Mapping[str, Probed]) -> None:
+        self._services = services
+        # Neither a proxy nor a redirect leads to another address.
+        self._http = httpx.AsyncClient(timeout=None, trust_env=False, verify=_trusted())
+        self._clients = {name: _client(one) for name, one in services.items()}
+        self._reads: dict[ServiceClient, asyncio.Task[str]] = {}
+
+    async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
+        """See `Readable.read`."""
+        del connected
+        try:
+            async with asyncio.timeout(lab_time.machine_s(PATIENCE)):
+                problem = await self._ask(guest.name)
+        except (httpx.HTTPError, OSError) as error:
+            raise_if_ours(error)
+            problem = type(error).__name__
+        if problem:
+            raise RefusedError(problem)
+        return ""
+
+    async def aclose(self) -> None:
+        """See `Readable.aclose`."""
+        await self._http.aclose()
+        for client, read in self._reads.items():
+            await read
+            client.close()
+
+    async def _ask(self, name: str) -> str:
+        """Return what is wrong, or ""."""
+        service = self._services[name]
+        if client := self._clients[name]:  # it takes one request at a time
+            if client not in self._reads or self._reads[client].done():
+                self._reads[client] = asyncio.create_task(asyncio.to_thread(_read, client))
+            return await asyncio.shield(self._reads[client])
+        if service.url.scheme == "ping":
+            return await _ping(service.host)
+        if service.url.scheme == "tcp":
+            _, writer = await asyncio.open_connection(service.host, service.url.port)
+            writer.close()
+            return ""
+        reply = await self._http.get(service.probe)
+        return f"answer {reply.status_code}" if reply.is_error else ""
+
+
+def mistakes(services: Mapping[str, Probed]) -> Iterator[str]:
+    """Yield each unknown service. Ask only when each conftest.py has added its own."""
+    for name, service in services.items():
+        kind = service.url.scheme
+        try:
+            _client(service)
+            clients_of(Guest(address=service.host, services=tuple(service.write)))
+        except InputError as error:
+            yield f"services.{name}: {str(error).partition(': ')[2]}"
+        if kind not in PLAIN and kind in (one.kind for one in SERVICES):
+            yield f"services.{name}.probe: {kind} is only written to; write tcp://HOST:PORT"
+        if "http" in service.write:
+            yield f"services.{name}.write: http is only read; leave it out"
+        if kind == "ping" and not shutil.which("ping"):
+            yield f"services.{name}.probe: no ping; type: sudo apt-get install iputils-ping"
+
+
+def silent(services: Mapping[str, Probed]) -> list[str]:
+    """Probe each service once, and return those that do not answer."""
+
+    async def ask() -> list[str]:
+        found = []
+        async with aclosing(Probes(services)) as probes:
+            for name, service in services.items():
+                try:
+                    await probes.read(Guest(address=service.host).named(name), lambda: None)
+                except RefusedError as error:
+                    found.append(f"{name} does not answer at {service.host} ({error})")
+        return found
+
+    return asyncio.run(ask())
+
+
+def _client(service: Probed) -> ServiceClient | None:
+    kinds = () if service.url.scheme in PLAIN else (service.url.scheme,)
+    return next(iter(clients_of(Guest(address=service.host, services=kinds))), None)
+
+
+def _read(client: ServiceClient) -> str:
+    try:
+        client.read()
+    except RefusedError as error:
+        return str(error)
+    return ""
+
+
+async def _ping(host: str) -> str:
+    """The program needs no root, unlike a raw socket."""
+    quiet = subprocess.DEVNULL
+    ping = await asyncio.create_subprocess_exec("ping", "-nc1", host, stdout=quiet, stderr=quiet)
+    try:
+        return "no reply" if await ping.wait() else ""
+    finally:
+        with suppress(ProcessLookupError):
+            ping.kill()
+        await ping.wait()

@@ -1,0 +1,68 @@
+import socket
+from contextlib import ExitStack
+
+import pytest
+from quorate.existing.target import ExistingCluster
+from quorate.target.inventory import FAULTS, load_inventory
+from quorate.target.user_ssh import UserSsh
+
+from suites.checks.selftest.existing.loopback import NODES, Loopback
+
+
+@pytest.fixture(scope="package")
+def daemons(tmp_path_factory):
+    found = Loopback(tmp_path_factory.mktemp("nodes"))
+    try:
+        for node in NODES:
+            found.start(node)
+        yield found
+    finally:
+        for daemon in found.daemons:
+            daemon.terminate()
+            daemon.wait()
+
+
+@pytest.fixture
+def nodes(daemons, tmp_path, monkeypatch):
+    """A sound cluster. Nothing reads this machine's configuration, or writes to its /run."""
+    daemons.reset(tmp_path)
+    monkeypatch.setattr("quorate.site.collect.SCRIPT", tmp_path / "collect.sh")
+    monkeypatch.setattr("quorate.cluster.snapshot.SURVEY", "\ncat survey-$NODE")
+    monkeypatch.setattr("quorate.existing.probes.PATIENCE", 30)
+    for module in ("timer", "guard"):
+        monkeypatch.setattr(f"quorate.existing.{module}.FOLDER", str(tmp_path))
+    return daemons
+
+
+@pytest.fixture
+def alpha(plan):
+    return plan.nodes["alpha"]
+
+
+@pytest.fixture
+def ssh(nodes, tmp_path):
+    shell = UserSsh(load_inventory(nodes.inventory()), tmp_path / "lab")
+    yield shell
+    shell.close()
+
+
+@pytest.fixture
+def allowing():
+    """The keys of an inventory with one service and all faults."""
+    with socket.create_server(("127.0.0.1", 0), backlog=1000) as server:
+        probe = f"tcp://localhost:{server.getsockname()[1]}"
+        yield {"services": {"web": {"probe": probe}}, "allow": [*FAULTS]}
+
+
+@pytest.fixture
+def connect(nodes, allowing, plan, tmp_path):
+    """Return the target for an inventory with some other keys."""
+    with ExitStack() as cleanup:
+
+        def target(**keys):
+            inventory = load_inventory(nodes.inventory(**allowing | keys))
+            found = ExistingCluster(plan, inventory, tmp_path)
+            cleanup.callback(found.shell.close)
+            return found
+
+        yield target

@@ -1,0 +1,154 @@
+"""What is read from an existing cluster, which faults reach it, and which are refused."""
+
+import json
+
+import pytest
+from quorate.errors import InputError, LabError, Unsupported
+from quorate.existing import faults, health
+from quorate.existing.guard import Guard, Refused
+from quorate.existing.limits import limits_for
+from quorate.existing.scenarios import aimed
+from quorate.faults.inject import Injector
+from quorate.faults.operations import Standby
+from quorate.faults.power import PowerOff
+from quorate.judge import limits
+from quorate.record.timeline import Timeline
+
+from suites.checks.selftest.existing.loopback import free_port
+
+DEGRADED = [
+    ("crm_mon", 'online="true"', 'online="false"', "alpha is offline"),
+    ("crm_mon", 'standby="false"', 'standby="true"', "alpha is in standby"),
+    ("crm_mon", 'with_quorum="true"', 'with_quorum="false"', "has no quorum"),
+    ("crm_mon", 'maintenance="false"', 'maintenance="true"', "alpha is in maintenance"),
+    ("crm_mon", 'managed="true"', 'managed="false"', "web is failed, blocked or unmanaged"),
+    ("crm_mon", 'id="fence-alpha"', 'id="other"', "fence-alpha is stopped"),
+    ("corosync-quorumtool", "Total votes:      3", "Total votes: 2", "sees 2 of 3 votes"),
+    ("corosync-cfgtool", "\tconnected", "\tdisconnected", "link 0 of alpha is down"),
+    ("drbdsetup", "Connected", "StandAlone", "shop on alpha has connection:StandAlone"),
+    ("drbdsetup", "peer-disk:UpToDate", "peer-disk:Inconsistent", "peer-disk:Inconsistent"),
+]
+
+
+def guard_of(target, **other):
+    return Guard(target, **{"name": target.topology.name, "dry_run": False} | other)
+
+
+def fault_of(name, target):
+    return aimed(name, target, target.topology.guests["web"])
+
+
+def test_the_topology_is_the_clusters_and_only_named_stores_are_written(connect, allowing):
+    web = allowing["services"]["web"]
+    topology = connect(services={"web": web, "shop": web | {"write": ["redis"]}}).topology
+    assert [node.name for node in topology.data_nodes] == ["alpha", "bravo"]
+    found = {name: (g.services, g.minor, str(g.address)) for name, g in topology.guests.items()}
+    assert found == {"web": ((), 1, "localhost"), "shop": (("redis",), 2, "localhost")}
+
+
+@pytest.mark.parametrize(
+    ("keys", "why"),
+    [
+        ({"nodes": {"alpha": "alpha"}}, "nodes.bravo: missing"),
+        ({"nodes": {"alpha": "bravo"}}, "nodes.alpha: that address leads to bravo"),
+        ({"services": {"mail": {"probe": "ping://127.0.0.1"}}}, "mail: the cluster has no such"),
+    ],
+)
+def test_an_inventory_of_another_cluster_is_refused(connect, keys, why):
+    with pytest.raises(InputError, match=why):
+        connect(**keys)
+
+
+def test_each_kind_of_degradation_is_found(connect, nodes, alpha):
+    target = connect()
+    guard_of(target).require_sound()
+    for file, old, new, why in DEGRADED:
+        nodes.edit(file, old, new)
+        assert why in str(health.degraded(target.site, [health.ask(target.shell, alpha)]))
+        nodes.edit(file, new, old)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "why"),
+    [
+        ('"stonith-enabled" value="true"', '"stonith-enabled" value="no"', "stonith-enabled is"),
+        ('"pcmk_host_list" value="bravo"', '"pcmk_host_list" value="x"', "bravo cannot be fenced"),
+    ],
+)
+def test_no_fault_without_fencing_though_it_was_on_at_first(connect, nodes, old, new, why):
+    guard = guard_of(connect())
+    nodes.edit("collected", old, new)
+    with pytest.raises(Refused, match=f"without fencing: {why}"):
+        guard.require_sound()
+
+
+def test_no_fault_while_a_service_is_down(connect):
+    target = connect(services={"web": {"probe": f"tcp://127.0.0.1:{free_port()}"}})
+    with pytest.raises(Refused, match="degraded cluster: web does not answer"):
+        guard_of(target).require_sound()
+
+
+def test_only_an_allowed_and_confirmed_fault_passes_an_injector(connect, nodes):
+    target = connect(allow=["standby"])
+    node = target.topology.nodes["alpha"]
+    for fault, expiry, why in [
+        (faults.PowerCut(node), guard_of(target).arm, "power-cut is not allowed"),
+        (faults.Standby(node), guard_of(target, name="").arm, "need --cluster-name"),
+        (faults.Standby(node), guard_of(target, name="other").arm, "need --cluster-name"),
+        (faults.Standby(node), guard_of(target, dry_run=True).arm, "a dry run"),
+        (Standby(node), guard_of(target).arm, "a fault for the lab"),
+        (PowerOff(node), None, "cannot run later"),
+    ]:
+        inject = Injector(target, Timeline(), ready=lambda: None, expiry=expiry)
+        with pytest.raises(Unsupported, match=why), inject(fault):
+            pass
+        inject.close()
+    with pytest.raises(Unsupported, match="only an allowed power-cut"):
+        target.power.power_off("alpha")
+    assert nodes.changes == []
+
+
+def test_the_way_to_power_on_is_printed_and_timed_before_a_cut(connect, nodes, terminal):
+    target = connect()
+    guard, fault = guard_of(target), fault_of("power-cut", target)
+    timer = guard.arm(target, fault)
+    [script] = nodes.state.glob("quorate-revert-*/script")
+    assert target.power.command("alpha", "on") in terminal.getvalue()
+    assert target.power.command("alpha", "on") in script.read_text()
+    with pytest.raises(Unsupported, match="only one fault"):
+        guard.arm(target, fault)
+    with pytest.raises(Refused, match="a fault of another run is in place"):
+        guard_of(target).require_sound()
+    fault.inject(target)
+    timer.cancel()
+    given = "action=off plug=alpha ipaddr=its ipaddr key_file=its key_file"
+    assert nodes.changes == [f"bravo fence_virt {given}"]
+
+
+def test_no_fault_that_could_not_be_reverted(connect, nodes):
+    target = connect()
+    (nodes.state / "cibadmin").write_text('<rsc_location id="cli-prefer-web"/>')
+    nodes.edit("power", "0", "1")
+    for name, why in (("move", "an earlier move"), ("power-cut", "does not report")):
+        with pytest.raises(Refused, match=why):
+            guard_of(target).require_ready(fault_of(name, target))
+    with pytest.raises(LabError, match="fence-alpha does not report the power of alpha"):
+        target.power.is_running("alpha")
+    nodes.edit("collected", "fence_virt", "fence_scsi")
+    target.refresh()
+    with pytest.raises(Unsupported, match="no fence device is known to switch"):
+        guard_of(target).require_ready(fault_of("power-cut", target))
+
+
+def test_limits_have_time_for_a_restart_and_yield_to_the_users(connect, tmp_path):
+    site, file = connect().site, tmp_path / "objectives.yml"
+    file.write_text("kvm: {power_cut: {hit: {reads: {longest_s: 7}}}}")
+    quick = limits_for(site, 0)["kvm"]["power_cut"]["hit"]["writes"]["longest_s"]
+    file.write_text(json.dumps(limits_for(site, 100, file)))
+    hit = limits.load("kvm", file).power_cut.hit.limits
+    assert (hit.reads.longest_s, hit.writes.longest_s, hit.phases) == (7, quick + 100, None)
+
+
+def test_a_journal_without_its_secrets_is_still_json(connect):
+    line = json.dumps({"__CURSOR": "s=1", "MESSAGE": 'fence_ipmilan password="hunter2"'})
+    assert json.loads(connect().redact(line.encode()))["MESSAGE"] == 'fence_ipmilan password="****"'

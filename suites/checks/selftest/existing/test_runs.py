@@ -1,0 +1,92 @@
+"""Runs of pytest with an inventory."""
+
+from dataclasses import replace
+
+import pytest
+from quorate.errors import Invalid
+from quorate.paths import CHECKOUT
+from quorate.pytest_plugin import existing
+from quorate.target.inventory import FAULTS, load_inventory
+
+from suites.checks.selftest.bad_inputs.conftest import OPTIONS
+
+pytest_plugins = ["pytester"]
+NAMED = "--cluster-name=quorate"
+
+
+@pytest.fixture
+def run(pytester, nodes, allowing):
+    def start(suite, *options, **keys):
+        pytester.makeini(f"[pytest]\naddopts = {OPTIONS} -ra -Werror --import-mode=importlib")
+        given = f"--inventory={nodes.inventory(**allowing | keys)}", f"--lab-dir={pytester.path}"
+        path = CHECKOUT / "suites" / suite
+        return pytester.runpytest_inprocess(
+            path, "-c", "tox.ini", *given, *options, no_reraise_ctrlc=True
+        )
+
+    return start
+
+
+def test_a_dry_run_passes_the_smoke_tests_and_prints_each_command(run, nodes, pytester):
+    result = run("smoke", "--dry-run", NAMED)
+    result.assert_outcomes(passed=8, skipped=6)
+    commands = ("--move --node bravo", "--update on", "kill -KILL", "counter drop", "action=off")
+    for text in (*commands, *(f"{name}: " for name in FAULTS), "If alpha stays off", "systemd-run"):
+        assert text in result.stdout.str()
+    page = (pytester.path / "reports/latest/report.html").read_text()
+    assert "an existing cluster" in page
+    assert "reference plan" not in page
+    assert nodes.changes == []
+
+
+def test_faults_need_both_the_list_and_the_name(run, nodes):
+    result = run("smoke/test_faults.py", allow=["move"])
+    result.assert_outcomes(skipped=6)
+    result.stdout.fnmatch_lines_random(["*need --cluster-name*", "*power-cut is not allowed*"])
+    assert nodes.changes == []
+
+
+def test_no_test_of_another_suite_reaches_the_cluster(run, nodes):
+    result = run("failover/test_power_cut.py", NAMED)
+    assert result.parseoutcomes().keys() == {"skipped"}
+    assert nodes.changes == []
+
+
+def test_a_degraded_cluster_fails_the_first_test_which_ends_the_run(run, nodes):
+    nodes.edit("drbdsetup", "Connected", "StandAlone")
+    result = run("smoke/test_faults.py", NAMED)
+    result.assert_outcomes(failed=1)
+    result.stdout.fnmatch_lines(["*into a degraded cluster: DRBD shop*", "*first failure ends*"])
+    assert (result.ret, nodes.changes) == (1, [])
+
+
+def test_an_invalid_test_ends_the_run_too_and_is_not_repeated(run, monkeypatch):
+    def blind(_):
+        raise Invalid("nothing was seen")
+
+    monkeypatch.setattr(existing.Guard, "require_sound", blind)
+    result = run("smoke/test_faults.py", NAMED)
+    assert (result.parseoutcomes(), result.ret) == ({"errors": 1}, 10)
+
+
+def test_an_inventory_of_0_2_0_keeps_the_plan_and_gets_no_fault(run, nodes, monkeypatch):
+    def former(file):  # with a config, since the nodes are not on port 22
+        return replace(load_inventory(file), is_former=True)
+
+    monkeypatch.setattr(existing, "load_inventory", former)
+    result = run("smoke", "-k", "online or be_moved", services={}, allow=[])
+    result.assert_outcomes(passed=1, skipped=2)
+    assert nodes.changes == []
+
+
+@pytest.mark.parametrize(
+    ("options", "why"),
+    [
+        (["--cluster-name=other"], "the inventory leads to the cluster quorate"),
+        ([NAMED, "--confirm=1"], "none after a failure"),
+    ],
+)
+def test_wrong_options_are_refused(run, options, why):
+    result = run("smoke", *options)
+    assert why in result.stderr.str()
+    assert result.ret == 2
