@@ -164,16 +164,16 @@ def outdated(guest: Guest) -> Condition:
 
 
 def up_to_date(guest: Guest) -> Condition:
-    """Both replicas are connected and up to date. One is primary, or both if they may be."""
+    """Both replicas are connected and up to date. One is primary, or both with two primaries."""
     return _healthy(guest.name, guest.disk)
 
 
 def _healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
-    storage = storage_of(volume)
+    storage, least = storage_of(volume), volume.primaries if used else 0
 
     def holds(status: ClusterStatus) -> bool:
         sides, primaries = _replicas(status, name), len(status.primaries(name))
-        roles_fit = not storage.promotes or (1 if used else 0) <= primaries <= volume.primaries
+        roles_fit = not storage.promotes or least <= primaries <= volume.primaries
         return len(sides) == 2 and all(map(storage.is_healthy, sides)) and roles_fit
 
     if storage.replicates:

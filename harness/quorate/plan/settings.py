@@ -181,6 +181,8 @@ class Operations(StrictModel):
     guest_stop_timeout_s: Duration
     guest_monitor_s: Duration
     guest_monitor_timeout_s: Duration
+    guest_migrate_to_timeout_s: Duration = 120
+    guest_migrate_from_timeout_s: Duration = 60
 
     @property
     def longest_monitor_s(self) -> int:

@@ -1,0 +1,103 @@
+"""Pacemaker moves a running guest by live migration."""
+
+import pytest
+from quorate import Move, PowerOff, Standby, fenced, nobody_fenced_but, runs_on, stopped_on
+from quorate.errors import Invalid
+from quorate.record.events import DomainChange, Read
+from quorate.waiting import wait_until
+
+pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.needs("live migration")]
+
+SLOWLY = "virsh migrate-setspeed {guest.domain} 1"
+"""In MiB/s. At full speed the memory of the lab's guest is copied in a second."""
+
+
+@pytest.fixture(autouse=True)
+def _migrates(guest):
+    if not guest.live:
+        pytest.skip(f"the test needs live migration, and {guest} has no allow-migrate")
+
+
+@pytest.mark.returns
+def test_guest_is_moved_without_a_reboot(cluster, guest, probe, bystander, inject, objectives):
+    """Given a guest with allow-migrate,
+    when the administrator moves it to the other data node and then clears the constraint,
+    then it runs on there without a reboot, its clients see at most a short pause, no acknowledged
+    write is lost, the other guest is not disturbed, no node is fenced, and nothing fails back.
+    """
+    host = cluster.host_of(guest)
+    peer = cluster.peer_of(host)
+    probe.require(objectives.live_migration.hit)
+    bystander.require(objectives.live_migration.bystander)
+
+    with inject(Move(guest, peer, source=host)):
+        cluster.wait_until(runs_on(guest, peer) & stopped_on(guest, host) & nobody_fenced_but())
+        probe.wait_until_answered()
+    assert_migrated_once(cluster, guest)
+
+
+@pytest.mark.returns
+def test_standby_moves_the_guest_without_a_reboot(
+    cluster, guest, probe, bystander, inject, objectives
+):
+    """Given a guest with allow-migrate,
+    when the administrator puts its node into standby, and takes it out once it runs nothing,
+    then the guest migrates live as in a move, and the node's return restarts no guest.
+    """
+    host = cluster.host_of(guest)
+    peer = cluster.peer_of(host)
+    probe.require(objectives.live_migration.hit)
+    bystander.require(objectives.live_migration.bystander)
+
+    with inject(Standby(host)):
+        cluster.wait_until(runs_on(guest, peer) & stopped_on(guest, host) & nobody_fenced_but())
+        cluster.wait_for_pacemaker(within=cluster.target.timings.patience)
+        probe.wait_until_answered()
+    assert_migrated_once(cluster, guest)
+
+
+@pytest.mark.power
+def test_guest_restarts_when_the_source_loses_power(
+    cluster, guest, probe, bystander, inject, objectives
+):
+    """Given a live migration that has copied a part of the guest's memory,
+    when its source loses power,
+    then the incomplete copy never runs, the source is fenced, the guest boots on the destination as
+    after any power cut, and no acknowledged write is lost.
+    """
+    source = cluster.host_of(guest)
+    destination = cluster.peer_of(source)
+    probe.require(objectives.power_cut.hit)
+    bystander.require(objectives.power_cut.bystander)
+    cluster.expects(
+        rf"^pacemaker-schedulerd: .* {guest.resource} .*active on 2 nodes",
+        "Pacemaker cannot know how far the migration came, so it stops the guest on both nodes",
+        alarms="active_twice",
+        during_faults=True,
+    )
+    cluster.target.shell.check(source, SLOWLY.format(guest=guest))
+
+    with inject(Move(guest, destination, source=source)):
+        wait_until(
+            f"the memory of {guest} is being copied",
+            lambda: any(one.event == "migration-iteration" for one in changes(cluster, guest)),
+            within=cluster.target.timings.patience,
+        )
+        with inject(PowerOff(source)):
+            if any(one.detail == "Suspended Migrated" for one in changes(cluster, guest)):
+                raise Invalid("the copy was complete before the power cut; lower migration_speed")
+            cluster.wait_until(fenced(source) & runs_on(guest, destination))
+            probe.wait_until_answered()
+    assert not any(one.detail == "Resumed Migrated" for one in changes(cluster, guest))
+
+
+def changes(cluster, guest):
+    """Return what libvirt has reported about the guest."""
+    return [one for one in cluster.timeline.of(DomainChange) if one.guest == guest.name]
+
+
+def assert_migrated_once(cluster, guest):
+    """libvirt must have seen a migration, and the clients one boot id."""
+    assert cluster.ends_of(guest) == ["Stopped Migrated"], f"{guest} was not migrated live"
+    boots = {one.boot for one in cluster.timeline.of(Read) if one.guest == guest.name and one.boot}
+    assert len(boots) == 1, f"{guest} has rebooted"
