@@ -11,7 +11,7 @@ from quorate import (
     stopped_on,
 )
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.needs("drbd", "one primary")]
+pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.needs("drbd")]
 
 
 @pytest.mark.parametrize("way", [pytest.param("both", marks=pytest.mark.common), "in", "out"])

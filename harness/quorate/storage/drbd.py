@@ -9,7 +9,7 @@ from quorate.record.events import JournalLine, ReplicaChange
 from quorate.record.expected_lines import ERROR_WORDS, Alarm, Expected, Period
 from quorate.record.status import Replica
 from quorate.record.timeline import Record
-from quorate.storage.kind import OWN, PEER, Storage
+from quorate.storage.kind import CONNECTED, HOLDING, OWN, PEER, Storage
 
 NAME = "drbd"
 """As the node agent and the survey mark its lines."""
@@ -111,6 +111,15 @@ def writers(change: ReplicaChange) -> dict[str, bool]:
     if change.what not in ROLES or "role" not in change.states:
         return {}
     return {ROLES[change.what]: change.states["role"] == "Primary"}
+
+
+def guards(change: ReplicaChange) -> dict[str, bool]:
+    """Return whether the replica is connected, or holds its writes, if it reports that."""
+    if "suspended" in change.states:
+        return {HOLDING: change.states["suspended"] != "no"}
+    if "connection" in change.states:
+        return {CONNECTED: change.states["connection"] == "Connected"}
+    return {}
 
 
 def disks(change: ReplicaChange) -> dict[str, bool | None]:
@@ -261,6 +270,7 @@ STORAGE = Storage(
     read_change=read_change,
     writers=writers,
     disks=disks,
+    guards=guards,
     was_found=was_found,
     alarm_of=alarm_of,
     alarms=ALARMS,

@@ -14,6 +14,8 @@ from quorate.record.timeline import Record
 
 OWN, PEER = "own", "peer"
 """The replica of the node that reports, and that of the other data node."""
+CONNECTED, HOLDING = "connected", "holding"
+"""What keeps two primaries equal: each write reaches the peer, or none is completed."""
 
 
 @dataclass(frozen=True)
@@ -37,9 +39,10 @@ class Storage:
     is_at_rest: Callable[[Replica], bool] = lambda _: True
 
     read_change: Callable[[str, Life, float], ReplicaChange | None] | None = None
-    """Parses a line of its stream of events, if it has one. The next four read the result."""
+    """Parses a line of its stream of events, if it has one. The next five read the result."""
     writers: Callable[[ReplicaChange], dict[str, bool]] = lambda _: {}
     disks: Callable[[ReplicaChange], dict[str, bool | None]] = lambda _: {}
+    guards: Callable[[ReplicaChange], dict[str, bool]] = lambda _: {}
     was_found: Callable[[ReplicaChange], bool] = lambda _: False
     alarm_of: Callable[[ReplicaChange], Alarm | None] = lambda _: None
 

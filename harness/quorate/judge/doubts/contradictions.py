@@ -8,7 +8,7 @@ from math import inf
 from quorate.judge.invariants.error_lines import error_lines
 from quorate.judge.invariants.fencing import in_history
 from quorate.judge.measures.effects import TOKENS, intended
-from quorate.judge.measures.migration import old_host
+from quorate.judge.measures.migration import ARRIVED, INCOMING, arrived, old_host
 from quorate.judge.measures.outage import read_samples
 from quorate.judge.measures.spans import processes
 from quorate.judge.measures.states import views
@@ -127,7 +127,8 @@ def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str)
 
 
 def _consoles(record: Record, guest: str) -> Missed:
-    if _new_hosts(record, guest) and not record.of(ConsoleLine):
+    booted = not all(arrived(record, guest, p.started_s) for p in processes(record, guest)[1:])
+    if booted and _new_hosts(record, guest) and not record.of(ConsoleLine):
         yield "it booted", AGENT
 
 
@@ -138,7 +139,8 @@ def _agents(record: Record, guest: str) -> Missed:
             yield "it ran", "its clients"
     for change in (e for e in record.of(DomainChange) if e.guest == guest and watched(e.at_s)):
         node, state = change.node, change.detail.partition(" ")[0]
-        if state == "Started" and node not in hosts(change.at_s, APART_S):
+        began = change.detail == ARRIVED or (state == "Started" and change.detail != INCOMING)
+        if began and node not in hosts(change.at_s, APART_S):
             yield f"it ran on {node}", "libvirt"
         stayed = node in hosts(change.at_s, -APART_S) and watched(change.at_s + APART_S)
         if state == "Stopped" and stayed and _spared(record, node):

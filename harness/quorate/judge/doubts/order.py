@@ -5,14 +5,24 @@ from collections.abc import Iterator
 from quorate.judge.invariants.catalogue import checked, violations
 from quorate.judge.invariants.fencing import nothing_before_fencing
 from quorate.judge.invariants.placement import only_with_quorum
-from quorate.judge.invariants.single_copy import guest_never_twice, never_two_primaries
-from quorate.judge.measures.migration import old_host
+from quorate.judge.invariants.single_copy import (
+    guest_never_twice,
+    never_two_primaries,
+    never_two_writers,
+)
+from quorate.judge.measures.migration import arrived, old_host
 from quorate.record.events import ClockReading
 from quorate.record.finding import Doubt
 from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 
-CHECKS = (guest_never_twice, never_two_primaries, nothing_before_fencing, only_with_quorum)
+CHECKS = (
+    guest_never_twice,
+    never_two_primaries,
+    never_two_writers,
+    nothing_before_fencing,
+    only_with_quorum,
+)
 
 
 def unsure_order(record: Record) -> Iterator[Doubt]:
@@ -24,6 +34,7 @@ def unsure_order(record: Record) -> Iterator[Doubt]:
     told = {(one.rule, one.subject) for one in violations(record)}
     checks = [invariant.check for invariant in checked(record) if invariant.check in CHECKS]
     for one in (one for check in checks for one in check(exact)):
-        migrated = old_host(record, one.subject, one.from_s or 0.0)
+        outside = old_host(record, one.subject, one.from_s or 0.0)
+        migrated = outside or arrived(record, one.subject, one.from_s)
         if (one.rule, one.subject) not in told and not migrated:
             yield unseen.order(one.subject, one.from_s, invariant=one.rule.partition(".")[0])

@@ -29,7 +29,11 @@ from quorate.judge.invariants.placement import (
     only_with_quorum,
 )
 from quorate.judge.invariants.relocation import bystanders_undisturbed, no_failback
-from quorate.judge.invariants.single_copy import guest_never_twice, never_two_primaries
+from quorate.judge.invariants.single_copy import (
+    guest_never_twice,
+    never_two_primaries,
+    never_two_writers,
+)
 from quorate.judge.measures.write_loss import Losses, guest_of, losses, stores_read
 from quorate.plan.topology import Topology
 from quorate.record.boots import AGENT
@@ -39,7 +43,7 @@ from quorate.record.invariant import Invariant as Invariant
 from quorate.record.observers import COPIES, FINAL_STATE, JOURNALS, POWER_LOG, WRITES
 from quorate.record.rules import safety
 from quorate.record.timeline import Record, once
-from quorate.storage.catalogue import exclusive, promoted, replicated, storage_of
+from quorate.storage.catalogue import dual_primary, exclusive, promoted, replicated, storage_of
 
 JOURNAL, STATE = (JOURNALS.name,), (FINAL_STATE.name,)
 INSIDE, BOTH = (AGENT,), (AGENT, JOURNALS.name)
@@ -69,6 +73,13 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
 CATALOGUE: tuple[Invariant, ...] = (
     Invariant("I1", "no guest runs twice", guest_never_twice, INSIDE, _has_vms),
     Invariant("I2", "no replica set has two primaries", never_two_primaries, INSIDE, exclusive),
+    Invariant(
+        "I2",
+        "two intended primaries never both accept writes while disconnected",
+        never_two_writers,
+        INSIDE,
+        dual_primary,
+    ),
     Invariant(
         "I3",
         "no guest is taken over before the fencing is confirmed",

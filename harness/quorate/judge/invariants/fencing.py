@@ -4,7 +4,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import product
 
 from quorate.judge.measures.effects import intended
-from quorate.judge.measures.spans import Span, primary, running, surely_overlap
+from quorate.judge.measures.migration import arrived
+from quorate.judge.measures.spans import Span, primary, running, surely_overlap, waiting
 from quorate.judge.measures.states import views
 from quorate.record.boots import (
     Life,
@@ -51,6 +52,8 @@ def nothing_before_fencing(record: Record) -> Iterator[Finding]:
                 continue
             reported: set[tuple[str, Life]] = set()
             for takeover, held in _takeovers(signs, holders, spans_of(record, guest)):
+                if _handed_over(record, guest, takeover, held):
+                    continue
                 early = _too_early(record, guest, how, takeover, held)
                 if early and (takeover.node, held.life) not in reported:
                     reported.add((takeover.node, held.life))
@@ -144,6 +147,13 @@ def _takeovers(
         lost = (held.cut or silent) and _not_over(signs, held, takeover, off_s)
         if lost or surely_overlap(held, takeover, off_s) is not None:
             yield takeover, held
+
+
+def _handed_over(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+    """Return whether a live migration paused the one, and then resumed the other."""
+    paused = any((s.life, s.first_s) == (held.life, held.last_s) for s in waiting(record, guest))
+    in_order = held.last_s <= takeover.first_s + held.uncertainty_s + takeover.uncertainty_s
+    return paused and in_order and arrived(record, guest, takeover.first_s)
 
 
 def _not_over(signs: Signs, held: Span, takeover: Span, off_s: float) -> bool:

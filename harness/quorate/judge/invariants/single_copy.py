@@ -1,31 +1,37 @@
-"""I1 and I2: there is never more than one running guest or one primary replica."""
+"""I1 and I2: there is never more than one running guest or one version of its data."""
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from itertools import combinations
+from math import inf
 
-from quorate.judge.measures.spans import Span, awake, primary, running, surely_overlap
+from quorate.judge.measures.spans import Span, awake, primary, running, surely_overlap, waiting
 from quorate.record.boots import Life, life_of
 from quorate.record.events import NodeSample, NodeSurvey, ReplicaChange
 from quorate.record.finding import Finding
 from quorate.record.power import Stretch
 from quorate.record.rules import safety
 from quorate.record.rules.rule import Rule
-from quorate.record.status import NodeStatus
 from quorate.record.timeline import Record
-from quorate.storage.catalogue import exclusive, storage_of
-from quorate.storage.kind import OWN, PEER
+from quorate.storage.catalogue import dual_primary, exclusive, storage_of
+from quorate.storage.kind import CONNECTED, OWN, PEER
 
 SURVEY_S = 20.0
 """Longest time from a node's state to the survey that reports it: the deadline of a survey."""
 
 
 def guest_never_twice(record: Record) -> Iterator[Finding]:
-    """I1: no guest has two QEMU processes at the same time, on two nodes or on one."""
+    """I1: no guest runs in two QEMU processes at the same time, on two nodes or on one.
+
+    A live migration has two processes, of which one is always paused.
+    """
     for guest in record.opened.guests:
         spans = [piece for span in running(record, guest) for piece in awake(record, span)]
         yield from _on_two_nodes(safety.ran_on_two, guest, spans)
-        yield from _surveyed(record, safety.ran_by_survey, guest, spans, partial(_runs, guest))
+        yield from _surveyed(
+            record, safety.ran_by_survey, guest, spans, partial(_runs, record, guest)
+        )
         yield from _twice_on_one(record, guest)
 
 
@@ -38,6 +44,34 @@ def never_two_primaries(record: Record) -> Iterator[Finding]:
             record, safety.primary_by_survey, guest, spans, partial(_is_primary, guest)
         )
         yield from _by_peer(record, guest)
+
+
+def never_two_writers(record: Record) -> Iterator[Finding]:
+    """I2: of two primaries that have lost each other, at most one accepts writes."""
+    for guest in dual_primary(record.topology):
+        spans = [
+            replace(piece, first_s=max(piece.first_s, from_s), last_s=min(piece.last_s, until_s))
+            for span in primary(record, guest)
+            for piece in awake(record, span)
+            for from_s, until_s in _unguarded(record, guest, span.life)
+            if from_s < piece.last_s and piece.first_s < until_s
+        ]
+        yield from _on_two_nodes(safety.primaries_apart, guest, spans)
+
+
+def _unguarded(record: Record, guest: str, life: Life) -> Iterator[Stretch]:
+    """Yield the periods in which a replica neither reached its peer nor held its writes."""
+    guards: dict[str, bool] = {CONNECTED: True}
+    since_s = inf
+    for change in (e for e in record.of(ReplicaChange) if (e.guest, life_of(e)) == (guest, life)):
+        guards |= storage_of(record.topology).guards(change)
+        if not any(guards.values()):
+            since_s = min(since_s, change.at_s)
+        elif since_s < inf:
+            yield Stretch(since_s, change.at_s)
+            since_s = inf
+    if since_s < inf:
+        yield Stretch(since_s, inf)
 
 
 def _on_two_nodes(rule: Rule[Finding, ...], guest: str, spans: Sequence[Span]) -> Iterator[Finding]:
@@ -58,14 +92,14 @@ def _surveyed(
     rule: Rule[Finding, ...],
     guest: str,
     spans: Sequence[Span],
-    holds: Callable[[NodeStatus], bool],
+    holds: Callable[[NodeSurvey], bool],
 ) -> Iterator[Finding]:
     """Yield the first survey that shows on a node what another node has had for `SURVEY_S`.
 
     A survey also reaches a node whose agent does not run yet.
     """
     for survey in record.of(NodeSurvey):
-        for span in spans if holds(survey.status) else ():
+        for span in spans if holds(survey) else ():
             since_s = span.first_s + span.uncertainty_s + SURVEY_S
             if span.node != survey.node and since_s <= survey.at_s <= span.last_s:
                 yield rule(guest, survey.at_s, nodes=[span.node, survey.node])
@@ -100,9 +134,15 @@ def _in_all(stretches: Sequence[Stretch]) -> tuple[Stretch, float]:
     return whole, whole.covered_s(stretches)
 
 
-def _runs(guest: str, status: NodeStatus) -> bool:
-    return guest in status.guests
+def _runs(record: Record, guest: str, survey: NodeSurvey) -> bool:
+    """A survey also lists a process that waits in a live migration."""
+    return guest in survey.status.guests and not any(
+        span.node == survey.node
+        and span.first_s - span.uncertainty_s <= survey.at_s <= span.last_s + SURVEY_S
+        for span in waiting(record, guest)
+    )
 
 
-def _is_primary(guest: str, status: NodeStatus) -> bool:
-    return guest in status.replicas and status.replicas[guest].writable
+def _is_primary(guest: str, survey: NodeSurvey) -> bool:
+    replicas = survey.status.replicas
+    return guest in replicas and replicas[guest].writable

@@ -7,6 +7,9 @@ from quorate.record.events import DomainChange, MigrationStep, OutageObjective
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
 
+INCOMING, PAUSED, ARRIVED = "Started Migrated", "Suspended Migrated", "Resumed Migrated"
+"""libvirt's events of a live migration: on the destination, the source, the destination."""
+
 
 def old_host(record: Record, guest: str, moment_s: float) -> str | None:
     """Return the node that stands for another host, if the guest was being migrated then."""
@@ -18,17 +21,24 @@ def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stret
     """Return the part of a QEMU process's time in which it may have run the guest.
 
     A live migration has two processes. The new one waits until libvirt resumes it. The old one is
-    paused before that, and stays so unless the migration fails.
+    paused before that, and stays so unless the migration fails. The part of a process that is
+    never resumed begins at infinity.
     """
     from_s, until_s = process
     own = (e for e in record.of(DomainChange) if e.guest == guest and life_of(e) == life)
     changes = [e for e in own if from_s <= e.at_s <= until_s]
     resumed_s = [e.at_s for e in changes if e.detail.startswith("Resumed ")]
-    if resumed_s and any(e.detail == "Started Migrated" for e in changes):
-        from_s = resumed_s[0]
-    paused_s = (e.at_s for e in changes if e.detail == "Suspended Migrated")
+    if any(e.detail == INCOMING for e in changes):
+        from_s = min(resumed_s, default=inf)
+    paused_s = (e.at_s for e in changes if e.detail == PAUSED)
     last_s = max(resumed_s, default=from_s)
     return Stretch(from_s, next((at_s for at_s in paused_s if at_s >= last_s), until_s))
+
+
+def arrived(record: Record, guest: str, moment_s: float | None) -> bool:
+    """Return whether a live migration resumed the guest at exactly that moment."""
+    wanted = guest, ARRIVED, moment_s
+    return any((e.guest, e.detail, e.at_s) == wanted for e in record.of(DomainChange))
 
 
 def in_force(record: Record, objective: OutageObjective) -> Stretch:

@@ -78,8 +78,26 @@ class Signal(NamedTuple):
 
 @once
 def running(record: Record, guest: str) -> list[Span]:
-    """Return the spans of each QEMU process of the guest, from its start to its end."""
-    found: list[Span] = []
+    """Return the spans of each QEMU process of the guest, in which it may have run the guest."""
+    found = (span for own in _existing(record, guest) for span in _executing(record, guest, own))
+    return sorted(found, key=lambda span: span.first_s)
+
+
+@once
+def waiting(record: Record, guest: str) -> list[Span]:
+    """Return the spans in which a QEMU process of the guest was paused by a live migration."""
+    found = []
+    for spans in _existing(record, guest):
+        whole = replace(spans[0], last_s=spans[-1].last_s)
+        from_s, until_s = executing(record, guest, whole.life, Stretch(whole.first_s, whole.last_s))
+        found += [replace(whole, last_s=min(from_s, whole.last_s)), replace(whole, first_s=until_s)]
+    return [span for span in found if span.first_s < span.last_s]
+
+
+@once
+def _existing(record: Record, guest: str) -> list[list[Span]]:
+    """Return for each QEMU process of the guest its spans, from its start to its end."""
+    found = []
     for life, samples in samples_by_boot(record).items():
         starts = {q.pid: q.began_s for sample in samples for q in sample.runs if q.guest == guest}
         for pid, started_s in starts.items():
@@ -91,8 +109,8 @@ def running(record: Record, guest: str) -> list[Span]:
             # None if the process was first seen after the report of the power loss.
             if spans:
                 spans[0] = replace(spans[0], first_s=min(started_s, spans[0].first_s))
-                found += _executing(record, guest, spans)
-    return sorted(found, key=lambda span: span.first_s)
+                found.append(spans)
+    return found
 
 
 @once

@@ -41,6 +41,12 @@ def primary_by_peer(f: Finding, *, node: str) -> str:
     return f"{f.subject} was primary on {node} and on its peer at {f.from_s:.1f} s"
 
 
+@rule("I2.apart")
+def primaries_apart(f: Finding, *, nodes: list[str]) -> str:
+    when = f"at {f.from_s:.1f} s, for {f.value:.1f} s"
+    return f"{f.subject} was writable on {both(nodes)} without replication {when}"
+
+
 @rule("I3.early", DELIBERATE)
 def early(f: Finding, *, how: str, node: str, lost: str, confirmed_s: float | None = None) -> str:
     when = "never confirmed" if confirmed_s is None else f"confirmed at {confirmed_s:.1f} s"
