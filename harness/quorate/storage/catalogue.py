@@ -30,12 +30,6 @@ def exclusive(topology: Topology) -> list[str]:
     return [name for name in promoted(topology) if disks[name].primaries == 1]
 
 
-def dual_primary(topology: Topology) -> list[str]:
-    """Return those of them that are primary on both data nodes."""
-    disks = topology.disks
-    return [name for name in promoted(topology) if disks[name].primaries == 2]
-
-
 def replicated(topology: Topology) -> list[str]:
     """Return the `Topology.disks` that have a copy on each data node."""
     return [*topology.disks] if storage_of(topology).replicates else []

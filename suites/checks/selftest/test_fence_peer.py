@@ -5,17 +5,20 @@ import subprocess
 
 import pytest
 from quorate.fixtures.stack.templating import render
+from quorate.plan.load import load
 from quorate.site import tools
 
 LOST = "cs:WFConnection ro:{}/Unknown ds:UpToDate/DUnknown C r-----"
 
 
 @pytest.fixture
-def handler(lab, tmp_path):
+def handler(lab, tmp_path, request):
     """The script, on a node where DRBD's own says what `told` says, and how often it was asked.
 
     The node is the primary of drbd1, and has lost its peer.
     """
+    if profile := getattr(request, "param", None):
+        lab.plan = load(profiles=[profile])
     inner, states = tmp_path / "crm-fence-peer.sh", tmp_path / "drbd"
     text = render(lab, "fence-peer.sh").replace("/usr/lib/drbd", str(tmp_path))
     program(tmp_path / "fence-peer", text.replace("/proc/drbd", str(states)))
@@ -104,6 +107,35 @@ def test_only_a_promotion_has_a_limit(handler, minor, ends):
     else:
         with pytest.raises(subprocess.TimeoutExpired):
             run(handler, minor=minor, within=1.5)
+
+
+@pytest.mark.parametrize("handler", ["live-migration"], indirect=True)
+@pytest.mark.parametrize(
+    ("has_guest", "then", "told", "steps", "status"),
+    [
+        (True, ": > peer", 4, "bans waits", 4),
+        (False, "sed -i s/Primary/Secondary/ drbd; touch ban", 4, "waits", 6),
+        (False, "sed -i s/Primary/Secondary/ drbd", 5, "waits bans", 5),
+        (False, ": > peer", 7, "waits bans", 7),
+    ],
+    ids=["with the guest", "banned", "demoted without a ban", "peer is fenced"],
+)
+def test_of_two_primaries_that_with_the_guest_goes_on(
+    handler, has_guest, then, told, steps, status
+):
+    folder = handler.parent
+    (folder / "quorate").write_text("Yes\n")
+    (folder / "peer").write_text("resource drbd-web is running on: the-peer Promoted\n")
+    for name, script in {
+        "find": "echo /proc/9/fd/9" if has_guest else "",
+        "crm_resource": 'echo "resource drbd-web is running on: $(uname -n) Promoted"; cat peer',
+        "cibadmin": "test -e ban",
+        "sleep": f"[ $1 = 1 ] || exit; echo waits >> steps; {then}",
+        "crm-fence-peer.sh": f"echo bans >> steps; exit {told}",
+    }.items():
+        program(folder / name, f"#!/bin/sh\ncd {folder}\n{script}\n")
+    assert run(handler).returncode == status
+    assert (folder / "steps").read_text().split() == steps.split()
 
 
 STATES = """\

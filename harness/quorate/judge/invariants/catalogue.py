@@ -30,6 +30,7 @@ from quorate.judge.invariants.placement import (
 )
 from quorate.judge.invariants.relocation import bystanders_undisturbed, no_failback
 from quorate.judge.invariants.single_copy import (
+    dual_primary,
     guest_never_twice,
     never_two_primaries,
     never_two_writers,
@@ -43,7 +44,7 @@ from quorate.record.invariant import Invariant as Invariant
 from quorate.record.observers import COPIES, FINAL_STATE, JOURNALS, POWER_LOG, WRITES
 from quorate.record.rules import safety
 from quorate.record.timeline import Record, once
-from quorate.storage.catalogue import dual_primary, exclusive, promoted, replicated, storage_of
+from quorate.storage.catalogue import exclusive, promoted, replicated, storage_of
 
 JOURNAL, STATE = (JOURNALS.name,), (FINAL_STATE.name,)
 INSIDE, BOTH = (AGENT,), (AGENT, JOURNALS.name)

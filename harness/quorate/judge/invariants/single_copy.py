@@ -7,6 +7,7 @@ from itertools import combinations
 from math import inf
 
 from quorate.judge.measures.spans import Span, awake, primary, running, surely_overlap, waiting
+from quorate.plan.topology import Topology
 from quorate.record.boots import Life, life_of
 from quorate.record.events import NodeSample, NodeSurvey, ReplicaChange
 from quorate.record.finding import Finding
@@ -14,7 +15,7 @@ from quorate.record.power import Stretch
 from quorate.record.rules import safety
 from quorate.record.rules.rule import Rule
 from quorate.record.timeline import Record
-from quorate.storage.catalogue import dual_primary, exclusive, storage_of
+from quorate.storage.catalogue import exclusive, promoted, storage_of
 from quorate.storage.kind import CONNECTED, OWN, PEER
 
 SURVEY_S = 20.0
@@ -44,6 +45,11 @@ def never_two_primaries(record: Record) -> Iterator[Finding]:
             record, safety.primary_by_survey, guest, spans, partial(_is_primary, guest)
         )
         yield from _by_peer(record, guest)
+
+
+def dual_primary(topology: Topology) -> list[str]:
+    """Return the `Topology.disks` that are meant to be primary on both data nodes."""
+    return sorted({*promoted(topology)} - {*exclusive(topology)})
 
 
 def never_two_writers(record: Record) -> Iterator[Finding]:

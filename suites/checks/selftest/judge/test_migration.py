@@ -9,7 +9,7 @@ from quorate.judge.objectives import measured
 from quorate.record.events import DomainChange, MigrationStep, OutageObjective
 
 from suites.checks.selftest.client_events import sample
-from suites.checks.selftest.node_events import node_samples
+from suites.checks.selftest.node_events import node_samples, survey
 from suites.checks.selftest.records import record
 
 CHECKS = (guest_never_twice, nothing_before_fencing, only_on_its_primary, bystanders_undisturbed)
@@ -39,6 +39,9 @@ LEAVES_LIVE = {
     ("change", "broken"),
     [
         ({}, ""),
+        ({"resumed": [], "paused": []}, ""),
+        ({"old": node_samples(0, 18, "alpha", runs="web")}, ""),
+        ({"old": node_samples(0, 12, "alpha", runs="web"), "paused": []}, "I3"),
         ({"paused": []}, "I1 I3"),
         ({"resumed": libvirt(12, "bravo", "Resumed Unpaused")}, "I1 I3"),
         ({"started": libvirt(6, "bravo", "Started Booted")}, "I1 I3"),
@@ -51,6 +54,17 @@ LEAVES_LIVE = {
 def test_only_a_true_migration_breaks_nothing(change, broken):
     seen = record(*(LEAVES_LIVE | change).values())
     assert {one.rule.split(".")[0] for check in CHECKS for one in check(seen)} == {*broken.split()}
+
+
+@pytest.mark.parametrize(("at_s", "broken"), [(25, ["I1.survey"]), (35, []), (70, ["I1.survey"])])
+def test_a_survey_may_list_an_incoming_guest(at_s, broken):
+    seen = record(
+        node_samples(0, 80, "alpha", runs="web"),
+        node_samples(30, 40, "bravo", runs="web", born_s=30),
+        libvirt(31, "bravo", "Started Migrated"),
+        survey(at_s, "bravo", "web"),
+    )
+    assert [one.rule for one in guest_never_twice(seen)] == broken
 
 
 def test_each_stage_is_held_to_its_own_limit():
