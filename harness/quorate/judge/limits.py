@@ -7,10 +7,12 @@ from typing import Any
 
 from pydantic import Field
 
+from quorate.judge.design_waits import add_waits
 from quorate.paths import FIXTURES
 from quorate.plan.load import merge
 from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import StrictModel, checked, content
+from quorate.plan.timers import Timers
 from quorate.record.events import (
     Access,
     Event,
@@ -210,13 +212,16 @@ def check(file: Path) -> None:
     _read(file)
 
 
-def load(accel: Acceleration, file: Path = DEFAULT) -> Objectives:
+def load(accel: Acceleration, file: Path = DEFAULT, timers: Timers | None = None) -> Objectives:
     """Read the objectives of an acceleration. The file states what differs from the shipped one.
+
+    With `timers`, the shipped limits include their fencing delay and their wait for a quorum
+    device. A limit in another file stands as it is written.
 
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
     """
-    limits: AccelerationLimits = getattr(_read(file), accel)
+    limits: AccelerationLimits = getattr(_read(file, timers), accel)
     unaffected = GuestObjective("unaffected", limits.unaffected)
     return Objectives(
         unaffected=unaffected,
@@ -229,13 +234,16 @@ def load(accel: Acceleration, file: Path = DEFAULT) -> Objectives:
     )
 
 
-def _read(file: Path) -> FileLimits:
+def _read(file: Path, timers: Timers | None = None) -> FileLimits:
     """Read a file over the shipped limits.
 
     A complete file stands as it is written: a phase that it leaves out has no limit.
     """
     own = content(file, FileLimits)
     shipped = own if file == DEFAULT else content(DEFAULT, FileLimits)
+    if timers:
+        for classes in shipped.values():
+            add_waits(classes, timers, most_s=LONGEST_S)
     stated = {accel: own[accel] for accel in shipped if isinstance(own.get(accel), dict)}
     if all(stated.get(accel, {}).keys() >= COMPLETE for accel in shipped):
         raw = own | {accel: shipped[accel] | stated[accel] for accel in shipped}

@@ -10,6 +10,7 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
     "qdevice": ("a quorum device", lambda t: t.qdevices),
     "third vote": ("a third vote", lambda t: len(t.machines) > 2),
     "two nodes": ("two nodes without a third vote", lambda t: len(t.machines) == 2),
+    "two members": ("exactly two nodes with Pacemaker", lambda t: len(t.nodes) == 2),
     "second ring": ("a second Corosync ring", lambda t: t.rings[1:]),
     "backplane": (
         "a ring and the replication apart from the clients' network",

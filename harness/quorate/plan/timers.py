@@ -10,6 +10,8 @@ CONSENSUS = 1.2
 HANDLER_POLL_S = 5.6
 """crm-fence-peer.sh reads the CIB again after this time while the lost peer is listed as online:
 it waits 3.6 s for the peer's controller, and sleeps for 2 s."""
+QNETD_S = 12.0
+"""corosync-qnetd drops a silent node after 1.5 heartbeats, of 8 s by default."""
 
 
 @dataclass(frozen=True)
@@ -25,7 +27,16 @@ class Timers:
 
     @property
     def membership_s(self) -> float:
-        """Until Corosync has dropped a silent node."""
+        """Until Corosync has dropped a silent node, and knows whether it has quorum."""
+        return self._consensus_s + self.vote_s
+
+    @property
+    def vote_s(self) -> float:
+        """How long a new membership waits for a quorum device, which must miss the node too."""
+        return max(0.0, QNETD_S - self._consensus_s) if self.plan.topology.qdevices else 0.0
+
+    @property
+    def _consensus_s(self) -> float:
         corosync, further_nodes = self.plan.corosync, len(self.plan.members) - 2
         token_ms = corosync.token_ms + further_nodes * corosync.token_coefficient_ms
         return (1 + CONSENSUS) * token_ms / 1000
