@@ -28,14 +28,17 @@ def test_nothing_moves_when_a_daemon_of_pacemaker_is_killed(
     cluster, guest, clients, inject, objectives, program
 ):
     """Given a guest on one data node,
-    when a daemon of Pacemaker is killed there,
+    when a daemon of Pacemaker is killed there, or on its peer if it is the DC,
     then it is started again, no node is fenced, and no guest moves or is disturbed.
     """
     host = cluster.host_of(guest)
     for client in clients.values():
         client.require(objectives.unaffected)
 
-    with inject(KilledProcess(host, program)):
+    # The controller of a DC ends with its scheduler.
+    node = cluster.peer_of(host) if cluster.last_seen.view.dc == host.name else host
+
+    with inject(KilledProcess(node, program)):
         cluster.holds(nobody_fenced_but() & runs_on(guest, host))
 
 

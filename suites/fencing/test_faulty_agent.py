@@ -169,6 +169,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=confirmation_s)):
         with inject(PowerOff(host)):
             cluster.wait_until(offline(host))
+            lab_time.sleep(timers(cluster).fence_delay_s)  # else the device would end its new boot
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
         cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)

@@ -37,13 +37,17 @@ def test_host_is_fenced_by_the_node_that_reaches_the_device(
 
 
 def expect_failed_start(cluster):
-    """Declare what is left of a fence device that moves to a node which cannot reach it."""
+    """Declare what is left of a fence device that moves to a node which cannot reach it.
+
+    Of two members, each runs the device of the other one, so none has a node to move to.
+    """
     cluster.known_gap(
         "I8",
         "Pacemaker does not start a fence device again on a node where its start has failed "
         "(start-failure-is-fatal)",
         "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
         subject=rf"(fail-count-)?({'|'.join(cluster.topology.fencing.devices)}).+",
+        strict=len(cluster.nodes) > 2,
     )
 
 

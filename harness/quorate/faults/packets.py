@@ -185,6 +185,7 @@ cat nf_conntrack_buckets > nf_conntrack_max"""
 
     def words(self, plan: Plan) -> dict[str, Any]:
         connections = len(plan.topology.rings) * (len(plan.topology.nodes) - 1)
+        connections += len(plan.topology.qdevices)
         if plan.topology.replication and self.node in plan.topology.data_nodes:
             connections += 2 * len(plan.topology.volumes)  # DRBD has two for each
         return {

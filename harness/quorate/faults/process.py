@@ -31,6 +31,7 @@ ENDED = (
     r"^(pacemakerd: .*(terminated with signal|exited with status|is unresponsive)"
     r"|systemd: (pacemaker|corosync)\.service: Failed with result 'signal')"
 )
+QDEVICE_ENDED = r"^(corosync-qdevice: |systemd: .*corosync-qdevice\.service)"
 DISCONNECTED = r"^pacemaker\S*: +error: (.*(?i:connect)|Result of \S+ operation )"
 LIBVIRT = (
     r"^((libvirtd|pacemaker\S*|VirtualDomain\S*): "
@@ -68,6 +69,9 @@ class ProcessFault(NodeFault):
             yield self.logs(ENDED, why, Alarm.CRASHED_DAEMON)
             yield self.logs(DISCONNECTED, why, Alarm.FAILED_AGENT)
             yield self.logs("", why, Alarm.CRIT)
+        if self.program == "corosync" and plan.topology.qdevices:
+            why = "corosync-qdevice ends without Corosync"
+            yield self.logs(QDEVICE_ENDED, why, Alarm.CRASHED_DAEMON)
         if self.program in ENDS_CONTROLLER:
             yield from refused_promotion(self.node, plan)
         if self.program in ENDS_ATTRIBUTES:

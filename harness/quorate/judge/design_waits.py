@@ -7,7 +7,7 @@ from quorate.plan.timers import Timers
 
 FENCED = (
     *("power_cut", "isolation", "full_disk", "flapping_node", "starved_node", "lost_daemon"),
-    *("fence_retry", "converted_power_cut"),
+    "fence_retry",
 )
 """The classes of fault in which a node is fenced."""
 
@@ -22,11 +22,11 @@ def add_waits(classes: dict[str, Any], timers: Timers, *, most_s: float) -> None
 
 
 def _waits(timers: Timers) -> Iterator[tuple[str, float]]:
-    both_s = timers.vote_s + timers.fence_delay_s
-    for fault in FENCED:
+    for fault in (*FENCED, "converted_power_cut"):
+        attempts = 2 if fault == "fence_retry" else 1
         yield f"{fault}.hit.phases.membership_s", timers.vote_s
         yield f"{fault}.hit.phases.fenced_s", timers.fence_delay_s
         for outage in ("hit.reads", "hit.writes", "bystander.writes"):
-            yield f"{fault}.{outage}.longest_s", both_s
+            yield f"{fault}.{outage}.longest_s", timers.vote_s + attempts * timers.fence_delay_s
     for part in ("hit", "bystander"):  # the second loss holds the writes again
-        yield f"flapping_node.{part}.writes.further_s", both_s
+        yield f"flapping_node.{part}.writes.further_s", timers.vote_s + timers.fence_delay_s

@@ -10,7 +10,7 @@ from quorate.plan.names import check_names
 from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, OVERHEAD_MIB, Acceleration, Plan, Role
 
 NEEDED_COMPONENTS = ("packages", "network", "membership", "lvm", "drbd", "guests", "resources")
-OPTIONAL_COMPONENTS = ("processor", "memory")
+OPTIONAL_COMPONENTS = ("processor", "memory", "qdevice")
 PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 VERSION = re.compile(r"[0-9A-Za-z.+:~*?-]+")
 PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")))
@@ -21,6 +21,7 @@ def inconsistencies(plan: Plan) -> list[str]:
     """Return all findings, or an empty list if the plan can be built."""
     checks = (
         _check_roles,
+        _check_qdevice,
         _check_timings,
         check_names,
         _check_networks,
@@ -45,6 +46,18 @@ def _check_roles(plan: Plan) -> Iterator[str]:
         yield "nodes: no member has a vote; write `votes: 1`"
     if len({*plan.corosync.rings}) < len(plan.corosync.rings):
         yield "corosync.rings: a network is there twice; write each once"
+
+
+def _check_qdevice(plan: Plan) -> Iterator[str]:
+    has_device = len(plan.members) < len(plan.nodes)
+    if "qdevice" not in plan.stack:
+        if has_device and "membership" in plan.stack:
+            yield "stack: no component builds a quorum device; write --profile qdevice"
+    elif not has_device:
+        yield "nodes: the component qdevice has no machine; write a node with `role: qdevice`"
+    else:
+        for node in (node for node in plan.nodes.values() if node.votes != 1):
+            yield f"nodes.{node}.votes: a quorum device needs one vote for each machine; write 1"
 
 
 def _check_timings(plan: Plan) -> Iterator[str]:
@@ -178,7 +191,6 @@ def _check_stack(plan: Plan) -> Iterator[str]:
         f"`storage: {plan.storage}`": plan.storage != "drbd",
         "a guest without a volume": not all(guest.volume for guest in plan.guests.values()),
         "a file system on a volume": any(volume.mount for volume in plan.volumes.values()),
-        "a quorum device": len(plan.members) < len(plan.nodes),
         "live migration": any(guest.live for guest in plan.guests.values()),
         "a watchdog": plan.fencing.watchdog_s,
     }

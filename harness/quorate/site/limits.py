@@ -5,6 +5,7 @@ from math import ceil
 from typing import Any
 
 from quorate.judge import limits
+from quorate.judge.design_waits import FENCED
 from quorate.judge.least_limits import floors
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration, Plan
@@ -13,11 +14,6 @@ from quorate.site import fence_device, fencing, layers, sbd
 from quorate.site.settings import nested, timed_like
 from quorate.site.site import Site
 
-FENCED = (
-    *("power_cut", "isolation", "full_disk", "flapping_node", "starved_node", "lost_daemon"),
-    "fence_retry",
-)
-"""The classes of fault in which a node is fenced."""
 MOVED = (*FENCED, "planned_move", "lan_loss")
 STEP_S = 2
 """For each further VM, file system or volume group that starts. A VM's start took 0.8 to 1.2 s."""

@@ -100,16 +100,17 @@ def test_a_cluster_that_is_not_caught_is_an_error(runs, capsys, monkeypatch):
 def test_healthy_by_name_gets_the_tests_of_all_broken_clusters(runs, monkeypatch):
     monkeypatch.setattr(module, "tests_of", lambda selection: selection[:1])
     assert module.main(["cache-unsafe", "healthy"]) == 0
-    assert [run[0] for run in runs] == ["cache-unsafe", "healthy", "healthy"]
-    plain, with_profile = runs[1:]
+    broken, plain, *with_profiles = runs
+    assert (broken[0], plain[0]) == ("cache-unsafe", "healthy")
     assert {"suites/failover", "suites/capacity"} < set(plain)
-    assert with_profile == ("healthy", "--profile=services", "suites/services")
+    assert ("healthy", "--profile=services", "suites/services") in with_profiles
+    assert ("healthy", "--profile=two-nodes", "suites/designs/test_split.py") in with_profiles
 
 
 @pytest.mark.parametrize(
     ("names", "at", "left"),
     [
-        ([], "two-node", "two-node healthy"),
+        ([], "two-node", "two-node two-nodes-unfenced healthy"),
         ([], "healthy", "healthy"),
         (["cache-unsafe", "one-ring", "two-node"], "one-ring", "one-ring two-node"),
         (["cache-unsafe", "--set", "clock_rate=0.5"], "healthy", "healthy --set clock_rate=0.5"),
@@ -184,4 +185,5 @@ def test_two_short_nights_prove_each_cluster_once(monkeypatch, tmp_path):
     monkeypatch.setattr(module, "tests_of", lambda _: ["one"])
     words = ["one-ring", "two-node", "healthy", f"--stamps={tmp_path}"]
     assert [module.main(words) for _ in range(3)] == [Exit.INTERRUPTED, Exit.OK, Exit.OK]
-    assert begun == ["one-ring", "two-node", "two-node", "healthy", "healthy"]  # one for each plan
+    assert begun[:3] == ["one-ring", "two-node", "two-node"]
+    assert {*begun[3:]} == {"healthy"}  # once for each plan

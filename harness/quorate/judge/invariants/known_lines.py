@@ -20,6 +20,11 @@ EXPECTED = (
         (Period.IN_PLACE, Period.AFTER_CHANGE),
     ),
     Expected(
+        r"^corosync-qdevice: (Server didn't send echo|Connect timeout|Can't connect to qnetd)",
+        "corosync-qdevice reports each attempt to reach a quorum device that does not answer",
+        (Period.IN_FAULT, Period.AT_BOOT),
+    ),
+    Expected(
         r"^kernel: (?:kvm: )?kvm \[\d+\]: (vcpu\d+, guest rIP: \w+ )?"
         r"(?i:(unhandled|ignored|disabled perfctr) (wr|rd)msr)\b",
         "a guest's kernel probes registers of the CPU when it starts, and KVM lacks some of them",
