@@ -86,6 +86,7 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
         evidence=rf"Actions: \w+ +{guest.disk.resource}:\d+ +\( *Promoted",
         lengthens="restart",
         most=objectives.lost_daemon.hit.limits.writes.longest_s,
+        strict=not guest.live,  # it may migrate without an outage
     )
 
     with inject(KilledProcess(host, "pacemaker-attrd")):

@@ -10,7 +10,7 @@ from quorate.plan.names import check_names
 from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, OVERHEAD_MIB, Acceleration, Plan, Role
 
 NEEDED_COMPONENTS = ("packages", "network", "membership", "lvm", "drbd", "guests", "resources")
-OPTIONAL_COMPONENTS = ("processor", "memory", "qdevice")
+OPTIONAL_COMPONENTS = ("processor", "memory", "qdevice", "migration")
 PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 VERSION = re.compile(r"[0-9A-Za-z.+:~*?-]+")
 PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")))
@@ -28,6 +28,7 @@ def inconsistencies(plan: Plan) -> list[str]:
         _check_addresses,
         _check_guests,
         _check_volumes,
+        _check_migration,
         _check_services,
         _check_stack,
         _check_packages,
@@ -170,6 +171,21 @@ def _check_volumes(plan: Plan) -> Iterator[str]:
         yield f"data_disk_mib: the guests' disks do not fit; write {disks_mib} or more"
 
 
+def _check_migration(plan: Plan) -> Iterator[str]:
+    if plan.twin:  # its settings are the user's, right or wrong
+        return
+    live = [guest for guest in plan.guests.values() if guest.live]
+    if live and "migration" not in plan.stack:
+        yield "stack: no component builds live migration; write --profile live-migration"
+    elif plan.storage == "drbd" and any(g.volume and g.disk.primaries == 1 for g in live):
+        yield "drbd.primaries: a live migration opens the disk on both nodes; write 2"
+    if live and plan.guest_disk.cache not in ("none", "directsync"):
+        yield "guest_disk.cache: libvirt refuses a live migration with this cache; write none"
+    dual = plan.storage == "drbd" and any(one.primaries == 2 for one in plan.volumes.values())
+    if dual and plan.drbd.protocol != "C":
+        yield "drbd.protocol: DRBD allows two primaries only with protocol C; write C"
+
+
 def _check_services(plan: Plan) -> Iterator[str]:
     """Check the lists. Their names are checked later, when each conftest.py has added its own."""
     for guest in plan.guests.values():
@@ -191,7 +207,6 @@ def _check_stack(plan: Plan) -> Iterator[str]:
         f"`storage: {plan.storage}`": plan.storage != "drbd",
         "a guest without a volume": not all(guest.volume for guest in plan.guests.values()),
         "a file system on a volume": any(volume.mount for volume in plan.volumes.values()),
-        "live migration": any(guest.live for guest in plan.guests.values()),
         "a watchdog": plan.fencing.watchdog_s,
     }
     for what in [what for what, stated in wanted.items() if stated][:1]:
