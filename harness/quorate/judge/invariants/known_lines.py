@@ -25,6 +25,10 @@ EXPECTED = (
         (Period.IN_FAULT, Period.AT_BOOT),
     ),
     Expected(
+        r"^pacemaker-fenced: +error: pcmk_delay_base: empty value in mapping$",
+        "the fencer of Pacemaker 3.0 logs this for a delay that names no node, and applies it",
+    ),
+    Expected(
         r"^kernel: (?:kvm: )?kvm \[\d+\]: (vcpu\d+, guest rIP: \w+ )?"
         r"(?i:(unhandled|ignored|disabled perfctr) (wr|rd)msr)\b",
         "a guest's kernel probes registers of the CPU when it starts, and KVM lacks some of them",
