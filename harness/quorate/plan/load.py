@@ -53,6 +53,9 @@ def load(
     Raises:
         InputError: the plan has mistakes. One line names keys, and what to write instead.
     """
+    profiles = [*profiles]
+    if {"two-nodes", "qdevice"} <= {*profiles}:
+        raise InputError("--profile qdevice: two-nodes has no third vote; write one of them")
     overlays: list[tuple[str, Overlay]] = [
         *((str(path), content(path, Plan)) for path in map(profile_file, profiles)),
         *(changes or {}).items(),

@@ -1,0 +1,64 @@
+"""The profiles two-nodes and qdevice: their plans, their limits, and what real labs left."""
+
+import pytest
+from quorate.errors import InputError
+from quorate.judge import limits
+from quorate.judge.least_limits import too_low
+from quorate.plan.load import load
+from quorate.plan.plan import Acceleration
+from quorate.plan.timers import Timers
+
+KVM = Acceleration.KVM
+each_profile = pytest.mark.parametrize("profile", ["two-nodes", "qdevice"])
+
+
+def timers(*profiles):
+    plan = load(profiles=profiles)
+    return Timers(plan, plan.timings[KVM])
+
+
+@each_profile
+def test_it_combines_with_other_profiles_in_any_order(profile):
+    others = ["debian-12", "raid1", "services", "hardware-timers"]
+    plan = load(profiles=[profile, *others])
+    assert plan == load(profiles=[*others, profile])
+    assert [*plan.topology.nodes] == ["alpha", "bravo"]
+    assert plan.topology.may_be_quorate(["bravo"])
+
+
+@pytest.mark.parametrize(
+    ("profiles", "settings", "words"),
+    [
+        (["two-nodes", "qdevice"], [], "two-nodes has no third vote"),
+        (["qdevice", "two-nodes"], [], "two-nodes has no third vote"),
+        (["qdevice"], ["nodes.arbiter=null"], "qdevice has no machine"),
+        (["qdevice"], ["corosync.two_node=true"], "refuses it beside a quorum device"),
+        (["qdevice"], ["nodes.alpha.votes=2"], "one vote for each machine"),
+        ([], ["nodes.arbiter.role=qdevice"], "write --profile qdevice"),
+    ],
+)
+def test_what_makes_no_cluster_is_refused(profiles, settings, words):
+    with pytest.raises(InputError, match=words):
+        load(profiles=profiles, settings=settings)
+
+
+@pytest.mark.parametrize(
+    ("profile", "seconds"), [("two-nodes", (10, 15, 34)), ("qdevice", (15.4, 5, 29.4))]
+)
+def test_a_wait_is_added_to_its_phase_and_to_the_outage(profile, seconds):
+    own = timers(profile)
+    objectives = limits.load(KVM, timers=own)
+    hit = objectives.power_cut.hit.limits
+    assert (hit.phases.membership_s, hit.phases.fenced_s, hit.reads.longest_s) == seconds
+    assert objectives.planned_move == limits.load(KVM).planned_move
+    assert too_low(objectives, own) == []
+
+
+def test_nothing_is_added_for_the_reference_plan():
+    assert limits.load(KVM, timers=timers()) == limits.load(KVM)
+
+
+def test_a_limit_of_your_own_stands_as_it_is_written(tmp_path):
+    file = tmp_path / "own.yml"
+    file.write_text("kvm: {power_cut: {hit: {reads: {longest_s: 30}}}}")
+    assert limits.load(KVM, file, timers("two-nodes")).power_cut.hit.limits.reads.longest_s == 30
