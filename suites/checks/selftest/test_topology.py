@@ -82,12 +82,12 @@ def test_profiles_add_up(tmp_path):
     texts = {
         "a.yml": "nodes: {arbiter: {role: qdevice}}\ncomponents: {qdevice: after membership}",
         "b.yml": "live_migration: true\ndrbd: {primaries: 2}",
-        "c.yml": "components: {migration: instead of lvm}",
+        "c.yml": "components: {b: instead of lvm, migration: before guests}",
     }
     for name, text in texts.items():
         (tmp_path / name).write_text(text)
     plan = load(profiles=[*(str(tmp_path / name) for name in texts), "services"])
-    assert plan.stack[4:8] == ["membership", "qdevice", "migration", "drbd"]
+    assert plan.stack[4:8] == ["membership", "qdevice", "b", "drbd"]
     assert [(g.live, g.disk.primaries) for g in plan.guests.values()] == [(True, 2)] * 2
     assert [*plan.topology.nodes] == ["alpha", "bravo"]
     assert plan.topology.may_be_quorate(["alpha"])
