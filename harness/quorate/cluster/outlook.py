@@ -23,6 +23,8 @@ ACTS_S = 20.0
 """Time from the result of a monitor until a snapshot shows that Pacemaker acts on it."""
 ASK_AFTER_S = 10.0
 """The scheduler is asked once the cluster has rested so long. A failover in progress never does."""
+SERVES_S = 10.0
+"""Time for a guest that was taken over without a fencing to serve, so that its writes count."""
 
 
 class Outlook:
@@ -33,14 +35,20 @@ class Outlook:
     """
 
     def __init__(
-        self, target: Target, timeline: Timeline, awaits: Sequence[Awaited], *, end_s: float
+        self,
+        target: Target,
+        timeline: Timeline,
+        awaits: Sequence[Awaited],
+        *,
+        end_s: float,
+        fences: Sequence[str] = (),
     ) -> None:
-        """`end_s` is the end of the wait."""
+        """`end_s` is the end of the wait. It also needs a fencing of each node in `fences`."""
         self._target, self._timeline = target, timeline
         self._topology = target.topology
-        self._awaits, self._end_s = awaits, end_s
+        self._awaits, self._fences, self._end_s = awaits, fences, end_s
         self._last: ClusterStatus | None = None
-        self._quiet_since_s = inf
+        self._quiet_since_s = self._taken_over_s = inf
         self._asked = False
 
     def impossible(self, status: ClusterStatus) -> str | None:
@@ -48,6 +56,8 @@ class Outlook:
         if fenced := _unintended_fencing(self._timeline, status):
             return fenced
         missing = [one for one in self._awaits if not _runs(self._guest(one), one, status.view)]
+        if unfenced := self._unfenced(status, moved=bool(self._awaits) and not missing):
+            return unfenced
         if not (missing and self._at_rest(status)):
             self._last = None
             return None
@@ -56,6 +66,18 @@ class Outlook:
             self._asked = False
         reasons = filter(None, (self._barred(one, status.view) for one in missing))
         return next(reasons, None) or self._nowhere(status) or self._idle(status.view)
+
+    def _unfenced(self, status: ClusterStatus, *, moved: bool) -> str | None:
+        """Return why a cluster without STONITH has shown all that it will do."""
+        if self._topology.fencing.enabled:
+            return None
+        cold = (one.name for one in self._topology.guests.values() if not one.live)
+        reasons = [f"{name} runs twice" for name in cold if status.running(name)[1:]]
+        reasons += [NO_DEVICE.format(node=node) for node in self._fences if moved]
+        now_s = lab_time.now_s()
+        self._taken_over_s = min(self._taken_over_s, now_s) if reasons else inf
+        is_due = now_s - self._taken_over_s >= SERVES_S
+        return f"STONITH is off, so {reasons[0]}" if is_due else None
 
     def _guest(self, awaited: Awaited) -> Guest:
         return self._topology.guests[awaited.guest]

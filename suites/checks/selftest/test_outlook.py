@@ -8,6 +8,7 @@ from quorate.cluster.condition import Awaited, every
 from quorate.cluster.conditions import runs_on, settled
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.status import ClusterStatus
+from quorate.plan.load import load
 from quorate.record.status import Barred
 from quorate.record.timeline import Timeline
 
@@ -56,6 +57,26 @@ def ask(lab, clock, plan):
 
 def test_a_guest_does_not_come_to_a_node_that_its_failures_keep_it_from(ask, status):
     assert ask(status, ON_BRAVO) == WHY
+
+
+@pytest.mark.parametrize(
+    ("stonith", "awaited", "on_bravo", "why"),
+    [
+        ("false", ANYWHERE, (), "STONITH is off, so no fence device covers bravo"),
+        ("false", ON_BRAVO, ("web",), "STONITH is off, so web runs twice"),
+        ("false", ON_BRAVO, (), None),
+        ("true", ANYWHERE, ("web",), None),
+    ],
+)
+def test_without_stonith_a_wait_ends_after_the_takeover(
+    lab, clock, stonith, awaited, on_bravo, why
+):
+    lab.plan = load(settings=[f"pacemaker.stonith_enabled={stonith}"])
+    status = seen(changed(healthy(lab.plan), "bravo", guests=on_bravo), dc=None)
+    outlook = Outlook(lab, Timeline(), [awaited], end_s=clock.now_s + PATIENCE_S, fences=["bravo"])
+    assert outlook.impossible(status) is None
+    clock.now_s += 11
+    assert outlook.impossible(status) == why
 
 
 def test_a_guest_may_run_where_nothing_keeps_it_away(ask, status):
