@@ -48,7 +48,8 @@ def view_restored(record: Record) -> Iterator[Finding]:
     if not (record.of(Recovered) and (seen := views(record))):
         return
     begin = (first_view(record) or seen[-1]).view
-    yield from lasting((one.at_s, [*_of_view(begin, one.view)]) for one in seen)
+    voters = {*record.opened.nodes} - {*record.opened.data_nodes}
+    yield from lasting((one.at_s, [*_of_view(begin, one.view, voters)]) for one in seen)
     last = {
         line.node: (has, line.at_s)
         for line, has in quorum_changes(record)
@@ -130,23 +131,24 @@ def _state(subject: str, state: str, nodes: Sequence[str] = ()) -> Finding:
     return rule(subject, state=state, nodes=[*nodes])
 
 
-def _of_members(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
+def _of_members(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator[Finding]:
     for node in sorted({*begin.members, *view.members}):
         if (member := view.members.get(node)) is None:
             yield _state(node, "no member")
             continue
+        only_votes = node in voters and node in begin.members and begin.members[node].standby
         states = {
             "offline": not member.online,
             "unclean": member.unclean,
             "pending": member.pending,
-            "in standby": member.standby,
+            "in standby": member.standby and not only_votes,
             "in maintenance": member.maintenance,
         }
         yield from (_state(node, state) for state, on in states.items() if on)
 
 
-def _of_view(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
-    yield from _of_members(begin, view)
+def _of_view(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator[Finding]:
+    yield from _of_members(begin, view, voters)
     if view.dc is None:
         yield ending.no_dc()
     if not view.quorate:

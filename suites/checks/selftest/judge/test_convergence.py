@@ -75,6 +75,12 @@ def test_each_member_must_be_in_good_standing(change, text):
     assert seen(GOOD, ill) == [text]
 
 
+def test_only_a_quorum_node_may_be_in_standby_throughout():
+    standby = replace(GOOD, members=dict.fromkeys(NODES, replace(WELL, standby=True)))
+    assert seen(standby, standby) == ["alpha is in standby", "bravo is in standby"]
+    assert "arbiter is in standby" in seen(GOOD, standby)
+
+
 def test_a_member_that_is_gone_is_missed():
     others = {node: WELL for node in NODES if node != "arbiter"}
     assert seen(GOOD, replace(GOOD, members=others)) == ["arbiter is no member"]
