@@ -12,6 +12,7 @@ from quorate.build.settle import (
     AGAIN,
     LAB_ERRORS,
     clean_history,
+    come_to_rest,
     sync_files,
     verify,
     verify_serving,
@@ -161,6 +162,8 @@ def _settle(lab: Lab) -> None:
     """Wait until a new cluster has settled, and both copies of each disk are equal."""
     with reporter.step("waiting for the cluster to settle and the guests to serve"):
         verify(lab, within=lab.timings.rejoin_patience)
+        if lab.plan.twin:
+            come_to_rest(lab)
     milestones.reach("settled")
     sync_files(lab)
     clean_history(lab)

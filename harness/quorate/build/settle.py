@@ -45,6 +45,17 @@ def verify_serving(target: Target, within: timedelta) -> None:
     wait_for("all services answer", silent, lambda names: not names, within=within)
 
 
+def come_to_rest(target: Target) -> None:
+    """Wait until a new cluster has also started what no guest needs.
+
+    A dampened attribute is written now. Else its rules would move or start something in each test.
+    """
+    cluster, within = Cluster(target, Timeline()), target.timings.rejoin_patience
+    target.shell.each(cluster.nodes, lambda node: target.shell.check(node, "attrd_updater -R"))
+    cluster.wait_for_pacemaker(within=within)
+    verify(target, within=within)
+
+
 def clean_history(lab: Lab) -> None:
     """Clear Pacemaker's history of fencing and failures, so that no test starts with it."""
     node = some_member(lab)

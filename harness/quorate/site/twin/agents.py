@@ -76,7 +76,7 @@ def _own(one: Resource, agent: str, given: dict[str, str], notes: Notes) -> Agen
     if one.type != agent.rpartition(":")[2] or one.agent == "ocf:heartbeat:drbd":
         notes.replaced.add(f"{agent}, for another agent of the same job", one.id)
     for name, value in one.params.items():
-        if name in names and re.fullmatch(r"[\w .-]+", value.text, re.ASCII):
+        if name in names and re.fullmatch(r"[\w.-]+|[\d -]+", value.text, re.ASCII):
             params[name] = value.text
         elif name not in given:
             notes.left_out.add("Parameters", f"{name} of {one.id}")

@@ -49,9 +49,11 @@ def section(name: str, lines: Iterable[str]) -> list[str]:
 
 
 def assumes_two_node(site: Site) -> bool:
-    """Return whether the files leave open how one of two nodes goes on alone."""
-    is_open = len(site.nodes) == 2 and not site.corosync.quorum
-    return is_open and not site.options["no-quorum-policy"].is_("ignore")
+    """Return whether the files leave open how one of two nodes keeps the quorum.
+
+    Also if Pacemaker ignores the quorum: the lab's fence-peer script waits for it.
+    """
+    return len(site.nodes) == 2 and not site.corosync.quorum
 
 
 def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
