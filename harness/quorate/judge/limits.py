@@ -1,11 +1,11 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any
 
-from pydantic import Field
+from pydantic import Field, create_model
 
 from quorate.judge.design_waits import add_waits
 from quorate.paths import FIXTURES
@@ -27,12 +27,6 @@ LONGEST_S = 1000
 """A larger limit for an outage was meant in milliseconds. No cluster could miss it."""
 LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
 COUNT = "a whole number from 0 to 1000"
-COMPLETE = {
-    *("unaffected", "power_cut", "isolation", "full_disk", "planned_move", "guest_crash"),
-    *("short_freeze", "replication_loss", "fence_retry", "lan_loss", "flapping_node"),
-    *("unsteady_link", "lossy_link", "starved_node", "lost_daemon", "stalled_disk"),
-}
-"""What a complete file has for both accelerations. Up to 0.2.0 each file had to."""
 
 
 class OutageLimits(StrictModel):
@@ -83,40 +77,6 @@ class FaultLimits(StrictModel):
     hit: HitLimits
     bystander: BystanderLimits | None = None
     """None if a bystander must stay unaffected."""
-
-
-class AccelerationLimits(StrictModel):
-    """Limits for one acceleration."""
-
-    unaffected: BystanderLimits
-    power_cut: FaultLimits
-    isolation: FaultLimits
-    full_disk: FaultLimits
-    planned_move: FaultLimits
-    guest_crash: FaultLimits
-    short_freeze: FaultLimits
-    replication_loss: FaultLimits
-    fence_retry: FaultLimits
-    lan_loss: FaultLimits
-    flapping_node: FaultLimits
-    unsteady_link: FaultLimits
-    lossy_link: FaultLimits
-    starved_node: FaultLimits
-    lost_daemon: FaultLimits
-    stalled_disk: FaultLimits
-    live_migration: FaultLimits
-    precopied_migration: FaultLimits
-    stopped_migration: FaultLimits
-    converted_migration: FaultLimits
-    converted_power_cut: FaultLimits
-    own: dict[str, FaultLimits] = Field(default={}, description="your own classes of fault by name")
-
-
-class FileLimits(StrictModel):
-    """The content of objectives.yml."""
-
-    kvm: AccelerationLimits
-    tcg: AccelerationLimits
 
 
 @dataclass(frozen=True)
@@ -203,6 +163,26 @@ class Objectives:
     """The classes that your file of objectives has under `own`."""
 
 
+CLASSES = [field.name for field in fields(Objectives) if field.type is FaultObjectives]
+COMPLETE = {"unaffected", *CLASSES[: CLASSES.index("live_migration")]}
+"""What a complete file has for both accelerations. Later classes are optional: add them last."""
+_KEYS: dict[str, Any] = {
+    "unaffected": (BystanderLimits, ...),
+    **dict.fromkeys(CLASSES, (FaultLimits, ...)),
+    "own": (dict[str, FaultLimits], Field({}, description="your own classes of fault by name")),
+}
+AccelerationLimits = create_model("AccelerationLimits", __base__=StrictModel, **_KEYS)
+FileLimits = create_model(
+    "FileLimits", __base__=StrictModel, kvm=(AccelerationLimits, ...), tcg=(AccelerationLimits, ...)
+)
+"""The content of objectives.yml."""
+
+
+class _OwnClasses(dict[str, FaultObjectives]):
+    def __missing__(self, name: str) -> FaultObjectives:
+        raise KeyError(f"no objective {name}; write it under kvm.own and tcg.own in --objectives")
+
+
 def check(file: Path) -> None:
     """Check a file of objectives, for all accelerations.
 
@@ -221,20 +201,14 @@ def load(accel: Acceleration, file: Path = DEFAULT, timers: Timers | None = None
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
     """
-    limits: AccelerationLimits = getattr(_read(file, timers), accel)
+    limits = getattr(_read(file, timers), accel)
     unaffected = GuestObjective("unaffected", limits.unaffected)
-    return Objectives(
-        unaffected=unaffected,
-        own={fault: _objectives_of(fault, of, unaffected) for fault, of in limits.own.items()},
-        **{
-            fault: _objectives_of(fault, of, unaffected)
-            for fault, of in limits
-            if isinstance(of, FaultLimits)
-        },
-    )
+    own = {name: _objectives_of(name, of, unaffected) for name, of in limits.own.items()}
+    shipped = {name: _objectives_of(name, getattr(limits, name), unaffected) for name in CLASSES}
+    return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
 
 
-def _read(file: Path, timers: Timers | None = None) -> FileLimits:
+def _read(file: Path, timers: Timers | None = None) -> StrictModel:
     """Read a file over the shipped limits.
 
     A complete file stands as it is written: a phase that it leaves out has no limit.
