@@ -16,6 +16,6 @@ def reacted(cluster: Cluster, interval_s: int, *, timeout_s: int = 0) -> timedel
     Example:
         cluster.holds(stay, throughout=reacted(cluster, plan.operations.guest_monitor_s))
     """
-    timings = cluster.target.timings
+    timings = cluster.timings
     longest_s = interval_s * timings.monitor_scale + timeout_s * timings.agent_scale
     return timedelta(seconds=longest_s) + MARGIN

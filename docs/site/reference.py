@@ -72,7 +72,9 @@ def fixtures() -> Iterator[str]:
                 yield f"### {one.name}\n\n{_markdown(ast.get_docstring(one))}"
     for fixture, kind in (("cluster", quorate.Cluster), ("probe", quorate.GuestClient)):
         yield f"## Methods of `{fixture}`"
-        for name, one in vars(kind).items():
+        for name, one in inspect.getmembers(kind):
+            if isinstance(one, property) and not name.startswith("_"):
+                yield f"### {fixture}.{name}\n\n{_markdown(inspect.getdoc(one))}"
             if inspect.isfunction(one) and one.__doc__ and not name.startswith("_"):
                 yield _function(f"{fixture}.{name}", one)
     yield "## Marks"

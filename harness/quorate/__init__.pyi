@@ -19,12 +19,13 @@ from quorate.cluster.conditions import (
     stopped_on as stopped_on,
     up_to_date as up_to_date,
 )
+from quorate.errors import Invalid as Invalid
 from quorate.faults.block_device import (
     BadReplica as BadReplica,
     FailedReplica as FailedReplica,
     StalledReplica as StalledReplica,
 )
-from quorate.faults.fault import Fault as Fault
+from quorate.faults.fault import Fault as Fault, NodeFault as NodeFault
 from quorate.faults.guest import (
     GuestStress as GuestStress,
     KilledGuest as KilledGuest,
@@ -89,14 +90,17 @@ from quorate.judge.limits import (
     GuestObjective as GuestObjective,
     Objectives as Objectives,
 )
+from quorate.lab_time import sleep as sleep
 from quorate.observe.guest_client import GuestClient as GuestClient
-from quorate.plan.elements import Guest as Guest, Node as Node
 from quorate.plan.plan import (
     GuestPlan as GuestPlan,
     NodePlan as NodePlan,
     Plan as Plan,
 )
+from quorate.plan.references import Guest as Guest, Node as Node
 from quorate.plan.topology import Topology as Topology
+from quorate.record.events.effects import Effects as Effects
 from quorate.services.catalogue import add_service as add_service
 from quorate.services.connection import RefusedError as RefusedError
 from quorate.services.guest_service import GuestService as GuestService
+from quorate.waiting import wait_until as wait_until

@@ -31,7 +31,7 @@ def sleep(seconds: float) -> None:
 
     Example:
         with inject(FrozenNode(victim)):
-            lab_time.sleep(1.5)
+            sleep(1.5)
     """
     time.sleep(machine_s(seconds))
 

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.capacity
 
 def require_planned_move(cluster, clients, objectives, survivor):
     """Allow an outage only to the guests that must move to the survivor."""
-    for guest in cluster.target.plan.guests.values():
+    for guest in cluster.guests:
         moves = cluster.host_of(guest) != survivor
         of = objectives.planned_move
         clients[guest.name].require(of.hit if moves else of.bystander)
@@ -25,11 +25,11 @@ def test_one_data_node_carries_all_guests(cluster, clients, inject, objectives, 
     then its guests move to the other node in time, which runs all guests undisturbed until the
     monitor of each has run. The report shows how much memory is left there.
     """
-    survivor = cluster.target.plan.data_nodes[left]
+    survivor = cluster.data_nodes[left]
     require_planned_move(cluster, clients, objectives, survivor)
-    guests = cluster.target.plan.guests.values()
+    guests = cluster.guests
     all_there = every(f"{survivor} runs all guests", [runs_on(guest, survivor) for guest in guests])
-    interval_s = cluster.target.plan.operations.guest_monitor_s
+    interval_s = cluster.plan.operations.guest_monitor_s
 
     with inject(Standby(cluster.peer_of(survivor))):
         cluster.wait_until(all_there)
@@ -56,7 +56,7 @@ def test_guest_that_does_not_fit_waits_for_its_node(
     with inject(MemoryNeed(guest, host.guests_mib)):
         with inject(Standby(host)):
             cluster.wait_until(refused)
-            cluster.wait_for_pacemaker(within=cluster.target.timings.patience)
+            cluster.wait_for_pacemaker(within=cluster.timings.patience)
             cluster.holds(refused & nobody_fenced_but())
         cluster.wait_until(runs_on(guest, host))
         probe.wait_until_answered()
@@ -69,8 +69,8 @@ def test_all_guests_compute_on_one_data_node(cluster, clients, inject, objective
     the node has,
     then each gets its share and keeps serving, nothing moves, and nobody is fenced.
     """
-    survivor, leaving = cluster.target.plan.data_nodes
-    guests = cluster.target.plan.guests.values()
+    survivor, leaving = cluster.data_nodes
+    guests = cluster.guests
     require_planned_move(cluster, clients, objectives, survivor)
     all_there = every(f"{survivor} runs all guests", [runs_on(guest, survivor) for guest in guests])
 
@@ -81,5 +81,5 @@ def test_all_guests_compute_on_one_data_node(cluster, clients, inject, objective
         with ExitStack() as busy:
             for guest in guests:
                 busy.enter_context(inject(GuestStress(survivor, guest, "processor")))
-            interval_s = cluster.target.plan.operations.guest_monitor_s
+            interval_s = cluster.plan.operations.guest_monitor_s
             cluster.holds(all_there & nobody_fenced_but(), throughout=reacted(cluster, interval_s))

@@ -36,10 +36,10 @@ def test_nothing_moves_when_the_connection_table_of_the_arbitrator_is_full(
     """
     for client in clients.values():
         client.require(objectives.unaffected)
-    stay = [runs_on(one, cluster.host_of(one)) for one in cluster.target.plan.guests.values()]
+    stay = [runs_on(one, cluster.host_of(one)) for one in cluster.guests]
 
     with inject(FullConnectionTable(cluster.arbitrator)):
-        interval_s = cluster.target.plan.operations.guest_monitor_s
+        interval_s = cluster.plan.operations.guest_monitor_s
         cluster.holds(
             every("no guest moves", stay) & nobody_fenced_but(),
             throughout=reacted(cluster, interval_s),

@@ -35,7 +35,7 @@ def test_guest_keeps_serving_or_fails_over_when_a_disk_of_its_node_is_full(
     then the guest keeps serving or fails over cleanly, the other guest is not disturbed,
     and the cluster settles without help when the space is free again.
     """
-    longest_s = cluster.target.plan.operations.longest_monitor_s
+    longest_s = cluster.plan.operations.longest_monitor_s
     probe.require(objectives.full_disk.hit)
     bystander.require(objectives.full_disk.bystander)
 
@@ -56,7 +56,7 @@ def test_nothing_moves_when_a_disk_of_the_arbitrator_is_full(
     """
     for client in clients.values():
         client.require(objectives.unaffected)
-    interval_s = cluster.target.plan.operations.guest_monitor_s
+    interval_s = cluster.plan.operations.guest_monitor_s
 
     with inject(full(cluster.arbitrator)):
         cluster.holds(nobody_fenced_but(), throughout=reacted(cluster, interval_s))

@@ -20,6 +20,6 @@ def test_nothing_moves_when_a_guest_uses_up_its_own_resource(
     bystander.require(objectives.unaffected)
 
     with inject(GuestStress(host, guest, resource)):
-        interval_s = cluster.target.plan.operations.guest_monitor_s
+        interval_s = cluster.plan.operations.guest_monitor_s
         stay = nobody_fenced_but() & runs_on(guest, host)
         cluster.holds(stay, throughout=reacted(cluster, interval_s))

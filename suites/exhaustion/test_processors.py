@@ -24,7 +24,7 @@ def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     host, node = cluster.host_of(guest), ROLES[role](cluster, guest)
     for client in clients.values():
         client.require(objectives.unaffected)
-    monitors = cluster.target.plan.operations
+    monitors = cluster.plan.operations
     interval_s = monitors.drbd_monitor_promoted_s
     # The arbitrator has no replica whose monitor could hang.
     timeout_s = 0 if role == "arbitrator" else monitors.drbd_monitor_timeout_s

@@ -2,14 +2,13 @@
 
 import pytest
 from quorate import Stress, nobody_fenced_but, runs_on
-from quorate.faults.stress import Resource
 from quorate.suites.exhaustion.roles import ROLES
 from quorate.suites.monitors import reacted
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.minutes, pytest.mark.exhaustion]
 
-RESOURCES: tuple[Resource, ...] = ("memory", "page_cache", "disk", "files", "tasks", "log")
-SHARED: tuple[Resource, ...] = ("memory", "page_cache", "disk")
+RESOURCES = ("memory", "page_cache", "disk", "files", "tasks", "log")
+SHARED = ("memory", "page_cache", "disk")
 """Resources that the replica on the peer needs, too, so a guest may wait for it when it writes."""
 
 
@@ -36,6 +35,6 @@ def test_nothing_moves_when_a_program_uses_up_a_resource_of_a_node(
         client.require(objectives.unaffected)
 
     with inject(Stress(node, resource)):
-        interval_s = cluster.target.plan.operations.guest_monitor_s
+        interval_s = cluster.plan.operations.guest_monitor_s
         stay = nobody_fenced_but() & runs_on(guest, host)
         cluster.holds(stay, throughout=reacted(cluster, interval_s))

@@ -25,7 +25,7 @@ def test_guests_keep_serving_when_libvirt_is_gone(cluster, guest, clients, injec
     then no guest moves or is disturbed, and nobody is fenced.
     """
     host = cluster.host_of(guest)
-    noticed = reacted(cluster, cluster.target.plan.operations.guest_monitor_s)
+    noticed = reacted(cluster, cluster.plan.operations.guest_monitor_s)
     for client in clients.values():
         client.require(objectives.unaffected)
 
@@ -40,7 +40,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     Pacemaker takes its time-out for a failure of the guest. Nobody is fenced.
     """
     host = cluster.host_of(guest)
-    operations = cluster.target.plan.operations
+    operations = cluster.plan.operations
     timeout_s = operations.guest_monitor_timeout_s
     timed_out = reacted(cluster, operations.guest_monitor_s, timeout_s=timeout_s)
     probe.require(objectives.unaffected)

@@ -26,7 +26,7 @@ def test_guest_that_dies_in_maintenance_mode_starts_when_it_ends(
     guest starts again on the same node when the mode ends.
     """
     host = cluster.host_of(guest)
-    noticed = reacted(cluster, cluster.target.plan.operations.guest_monitor_s)
+    noticed = reacted(cluster, cluster.plan.operations.guest_monitor_s)
     bystander.require(objectives.unaffected)
 
     with ExitStack() as maintenance:

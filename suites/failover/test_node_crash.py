@@ -9,9 +9,9 @@ from quorate import (
     PowerOff,
     StoppedProcess,
     fenced,
-    lab_time,
     nobody_fenced_but,
     runs_on,
+    sleep,
 )
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.power]
@@ -71,13 +71,13 @@ def test_nothing_moves_when_a_node_freezes_for_three_seconds(
     for client in (probe, bystander):
         client.require(objectives.short_freeze.hit)
     other = cluster.some_member(but=host)
-    joins = cluster.target.shell.check(other, JOINS)
+    joins = cluster.run(other, JOINS)
 
     with inject(FrozenNode(host)):
-        lab_time.sleep(PAUSE_S)  # the length of the freeze is the fault
+        sleep(PAUSE_S)  # the length of the freeze is the fault
     cluster.holds(nobody_fenced_but() & runs_on(guest, host))
     # A node that was dropped escapes its fencing if it is back before Pacemaker acts. That is luck.
-    joins_now = cluster.target.shell.check(other, JOINS)
+    joins_now = cluster.run(other, JOINS)
     assert joins_now == joins, "Corosync dropped a node, which then joined again"
 
 
@@ -89,13 +89,13 @@ def test_power_cut_soon_after_a_freeze_is_noticed_in_time(
     then the membership, the fencing and the failover take no longer than in a plain power cut (f8).
     """
     host = cluster.host_of(guest)
-    token_s = cluster.target.plan.corosync.token_ms / 1000
+    token_s = cluster.plan.corosync.token_ms / 1000
     probe.require(objectives.power_cut.hit)
     bystander.require(objectives.power_cut.bystander)
 
     with inject(StoppedProcess(host, "corosync")):
-        lab_time.sleep(UNNOTICED_S)  # the length of the freeze is the fault
-    lab_time.sleep(token_s)  # until the next token, so that these are two faults
+        sleep(UNNOTICED_S)  # the length of the freeze is the fault
+    sleep(token_s)  # until the next token, so that these are two faults
     cluster.holds(nobody_fenced_but() & runs_on(guest, host), throughout=timedelta())
     with inject(PowerOff(host)):
         cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))

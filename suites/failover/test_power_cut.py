@@ -35,8 +35,8 @@ def test_guest_moves_when_the_dc_loses_power(cluster, clients, inject, objective
     when that node loses power,
     then the others elect a DC, fence the node, and recover as from any other power cut.
     """
-    plan = cluster.target.plan
-    cluster.target.shell.check(cluster.arbitrator, "systemctl --no-block restart pacemaker")
+    plan = cluster.plan
+    cluster.run(cluster.arbitrator, "systemctl --no-block restart pacemaker")
     status = cluster.wait_until(dc_among(plan.data_nodes) & online(cluster.nodes))
     victim = plan.nodes[status.view.dc or ""]
     hit = [guest for guest in plan.guests.values() if cluster.host_of(guest) == victim]

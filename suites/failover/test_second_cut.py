@@ -26,6 +26,6 @@ def test_no_write_is_lost_when_the_survivor_loses_power_in_the_middle_of_a_failo
 
     with inject(PowerOff(host)), inject(PowerOff(survivor), when=trigger):
         cluster.holds(nobody_fenced_but(host, survivor))
-    cluster.wait_until(settled(cluster.target.plan), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()

@@ -29,7 +29,7 @@ def test_nothing_moves_when_the_arbitrator_is_shut_down(cluster, clients, inject
     when a person shuts it down,
     then no guest moves or is disturbed, and nobody is fenced.
     """
-    guests = cluster.target.plan.guests.values()
+    guests = cluster.guests
     hosts = {guest: cluster.host_of(guest) for guest in guests}
     for client in clients.values():
         client.require(objectives.unaffected)

@@ -28,7 +28,7 @@ def test_no_write_is_lost_when_a_node_with_slow_replication_loses_power(
     host = cluster.host_of(guest)
     bystander.require(objectives.power_cut.bystander)
 
-    with inject(SlowTraffic(host, ("backplane",), delay_ms=delay_ms(cluster.target.timings))):
+    with inject(SlowTraffic(host, ("backplane",), delay_ms=delay_ms(cluster.timings))):
         probe.wait_until_answered()
         with inject(PowerOff(host)):
             cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))

@@ -3,9 +3,7 @@
 from datetime import timedelta
 from math import ceil
 
-from quorate import Cluster
-from quorate.faults.operations import FAILED_FENCING
-from quorate.plan.timers import Timers
+from quorate import Cluster, FaultyFenceAgent
 
 FAILOVER = timedelta(seconds=45)
 """`failover_time` of the reference plan in emulation, where a guest starts within 28 s."""
@@ -13,21 +11,16 @@ AGENTS_S = 8
 """Time for the agents to promote a replica and start its guest, before `agent_scale`."""
 
 
-def timers(cluster: Cluster) -> Timers:
-    """Return the timers of the cluster under test."""
-    return Timers(cluster.target.plan, cluster.target.timings)
-
-
 def failover_time(cluster: Cluster) -> timedelta:
     """Return by when a guest starts after its host has lost power, if nothing prevents it."""
-    agents_s = AGENTS_S * cluster.target.timings.agent_scale
-    return timedelta(seconds=ceil(timers(cluster).held_writes_s + agents_s))
+    agents_s = AGENTS_S * cluster.timings.agent_scale
+    return timedelta(seconds=ceil(cluster.timers.held_writes_s + agents_s))
 
 
 def expect_failed_fencing(cluster: Cluster) -> None:
     """Declare the log lines of fencing that fails."""
     cluster.expects(
-        FAILED_FENCING,
+        FaultyFenceAgent.ERRORS,
         "Pacemaker reports each fencing that failed",
         alarms="failed_fencing failed_agent",
     )

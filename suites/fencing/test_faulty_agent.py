@@ -9,14 +9,14 @@ from quorate import (
     FrozenNode,
     PowerOff,
     fenced,
-    lab_time,
     not_fenced,
     offline,
     online,
     runs_on,
+    sleep,
     stopped_on,
 )
-from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time, timers
+from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time
 
 pytestmark = [
     pytest.mark.one_guest,
@@ -47,7 +47,7 @@ def test_guest_waits_for_a_slow_fence_device(
     others = tuple(node for node in cluster.nodes if node != host)
     probe.require(objectives.fence_retry.hit)
     bystander.require(objectives.fence_retry.bystander)
-    delay_s = timers(cluster).slow_fencing_s
+    delay_s = cluster.timers.slow_fencing_s
 
     with inject(FaultyFenceAgent(others, how, delay_s=delay_s)), inject(PowerOff(host)):
         cluster.holds(not_fenced(host), throughout=timedelta(seconds=delay_s))
@@ -95,12 +95,12 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         most=MOST_S,
         strict=False,
     )
-    delay_s = timers(cluster).slow_fencing_s
+    delay_s = cluster.timers.slow_fencing_s
 
     with inject(FaultyFenceAgent(others, "slow", delay_s=delay_s)):
         with inject(FrozenNode(host)):
             # The freeze lasts until the other nodes have requested the fencing.
-            lab_time.sleep(timers(cluster).membership_s + 0.3 * delay_s)
+            sleep(cluster.timers.membership_s + 0.3 * delay_s)
         cluster.holds(not_fenced(host), throughout=timedelta())
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
@@ -140,7 +140,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     others = tuple(node for node in cluster.nodes if node != host)
     bystander.require(objectives.fence_retry.bystander)
-    timings = cluster.target.timings
+    timings = cluster.timings
     confirmation_s = timings.stonith_timeout_s * 2 // 3
     expect_failed_fencing(cluster)
     cluster.expects(
@@ -169,7 +169,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=confirmation_s)):
         with inject(PowerOff(host)):
             cluster.wait_until(offline(host))
-            lab_time.sleep(timers(cluster).fence_delay_s)  # else the device would end its new boot
+            sleep(cluster.timers.fence_delay_s)  # else the device would end its new boot
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
         cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)

@@ -20,7 +20,7 @@ def test_guest_serves_again_when_its_fenced_node_returns_at_once(
     victim = cluster.host_of(guest)
     probe.require(objectives.planned_move.hit)
     bystander.require(objectives.power_cut.bystander)
-    cluster.target.shell.check(victim, BOOT_AT_ONCE)
+    cluster.run(victim, BOOT_AT_ONCE)
 
     with inject(Fencing(victim)):
         cluster.wait_until(fenced(victim))

@@ -2,9 +2,8 @@
 
 from datetime import timedelta
 
-from quorate import Cluster, NodePlan
+from quorate import Cluster, NodePlan, wait_until
 from quorate.suites.monitors import reacted
-from quorate.waiting import wait_until
 
 NOTICED = """attrd_updater --query --name pingd | grep -q 'value="0"'"""
 """The attribute daemon has the result of a monitor at once. It dampens only the way to the CIB."""
@@ -14,7 +13,7 @@ def wait_until_noticed(cluster: Cluster, node: NodePlan) -> None:
     """Wait until the node's monitor has missed the ping target."""
     wait_until(
         f"{node} misses its ping target",
-        lambda: cluster.target.shell.run(node, NOTICED).ok,
+        lambda: cluster.succeeds(node, NOTICED),
         within=time_to_act(cluster),
         every=timedelta(seconds=2),
     )
@@ -26,7 +25,7 @@ def time_to_act(cluster: Cluster) -> timedelta:
     Each node notices the loss at its next monitor, after some attempts. The attribute daemon then
     dampens the new value.
     """
-    plan = cluster.target.plan
+    plan = cluster.plan
     attempts_s = plan.ping.attempts * plan.ping.timeout_s
-    dampened = timedelta(seconds=attempts_s + cluster.target.timings.ping_dampen_s)
+    dampened = timedelta(seconds=attempts_s + cluster.timings.ping_dampen_s)
     return reacted(cluster, plan.operations.ping_monitor_s) + dampened

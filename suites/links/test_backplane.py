@@ -25,7 +25,7 @@ def test_guests_stay_when_a_data_node_loses_its_backplane(
     then the membership holds on ring 1, nobody is fenced, no guest moves, each primary outdates its
     peer's replica and goes on, and after the lift both replicas are equal again.
     """
-    node = cluster.target.plan.data_nodes[0]
+    node = cluster.data_nodes[0]
     for client in clients.values():
         client.require(objectives.replication_loss.hit)
 

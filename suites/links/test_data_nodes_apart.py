@@ -29,8 +29,8 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
           ╲      ╱
            arbiter
     """
-    one, other = cluster.target.plan.data_nodes
-    guests = list(cluster.target.plan.guests.values())
+    one, other = cluster.data_nodes
+    guests = cluster.guests
 
     for client in clients.values():
         client.require(objectives.isolation.hit)
@@ -55,17 +55,16 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
     with ExitStack() as deaf:
         for node, peer in [(one, other), (other, one)][:ways]:
             deaf.enter_context(inject(DroppedTraffic(node, way="in", peer=peer)))
-        within = max(cluster.target.timings.patience, timedelta(seconds=LONGEST_S))
-        cluster.wait_until(one_survivor(one, other, guests), within=within)
+        within = max(cluster.timings.patience, timedelta(seconds=LONGEST_S))
+        cluster.wait_until(all_on(one, guests) | all_on(other, guests), within=within)
         for client in clients.values():
             client.wait_until_answered()
         cluster.holds(at_most_one_fenced())
 
 
-def one_survivor(one, other, guests):
-    """All guests run on the same data node."""
-    sides = [every(f"all on {node}", [runs_on(g, node) for g in guests]) for node in (one, other)]
-    return Condition("one data node runs all guests", lambda s: any(x.holds(s) for x in sides))
+def all_on(node, guests):
+    """The node runs all guests."""
+    return every(f"{node} runs all guests", [runs_on(guest, node) for guest in guests])
 
 
 def at_most_one_fenced():

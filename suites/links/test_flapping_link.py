@@ -1,7 +1,7 @@
 """A link goes down and up again, several times."""
 
 import pytest
-from quorate import CarrierLoss, lab_time, nobody_fenced_but
+from quorate import CarrierLoss, nobody_fenced_but, sleep
 
 pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
@@ -17,12 +17,12 @@ def test_nothing_moves_when_the_link_of_a_data_node_flaps(
     when a data node loses its carrier on one of them for a second, five times,
     then nobody is fenced, and no guest moves or is out for longer than the link.
     """
-    node = cluster.target.plan.data_nodes[0]
+    node = cluster.data_nodes[0]
     for client in clients.values():
         client.require(objectives.unsteady_link.hit)
 
     for _ in range(TIMES):
         with inject(CarrierLoss(node, (network,))):
-            lab_time.sleep(DOWN_S)
-        lab_time.sleep(UP_S)
+            sleep(DOWN_S)
+        sleep(UP_S)
     cluster.holds(nobody_fenced_but())

@@ -47,11 +47,11 @@ def test_guests_stay_when_both_data_nodes_lose_the_lan(cluster, clients, inject)
     then no node is better than the other: no guest moves, nobody is fenced, and the guests answer
     again when the carrier returns.
     """
-    guests = cluster.target.plan.guests.values()
+    guests = cluster.guests
     stay = every("no guest moves", [runs_on(guest, cluster.host_of(guest)) for guest in guests])
 
     with ExitStack() as lost:
-        for node in cluster.target.plan.data_nodes:
+        for node in cluster.data_nodes:
             lost.enter_context(inject(CarrierLoss(node, ("lan",))))
         cluster.holds(stay & nobody_fenced_but(), throughout=time_to_act(cluster))
     for client in clients.values():

@@ -15,7 +15,7 @@ def test_nothing_moves_when_a_data_node_loses_some_packets(
     when a data node loses a share of its packets on one of them, in each direction,
     then nobody is fenced, no guest moves, and each guest goes on serving, with pauses.
     """
-    node = cluster.target.plan.data_nodes[0]
+    node = cluster.data_nodes[0]
     for client in clients.values():
         client.require(objectives.lossy_link.hit)
 

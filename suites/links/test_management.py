@@ -18,7 +18,7 @@ def test_nothing_moves_when_a_node_loses_the_management_network(
     """
     for client in clients.values():
         client.require(objectives.unaffected)
-    plan, timings = cluster.target.plan, cluster.target.timings
+    plan, timings = cluster.plan, cluster.timings
     interval_s = plan.operations.fence_monitor_s * timings.monitor_scale
     restart_fence_monitors(cluster)
 
@@ -30,5 +30,5 @@ def restart_fence_monitors(cluster):
     """Let Pacemaker probe the fence devices, so that their next monitors are an interval away."""
     for device in cluster.topology.fencing.devices:
         refresh = f"crm_resource --refresh --resource {device}"
-        cluster.target.shell.check(cluster.some_member(), refresh)
-    cluster.wait_for_pacemaker(within=cluster.target.timings.patience)
+        cluster.run(cluster.some_member(), refresh)
+    cluster.wait_for_pacemaker(within=cluster.timings.patience)

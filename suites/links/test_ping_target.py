@@ -12,8 +12,8 @@ def test_guests_stay_when_all_nodes_lose_the_ping_target(cluster, clients, injec
     when both data nodes lose it, and one notices that a whole monitor interval after the other,
     then no guest moves or is disturbed (f5: a dampening shorter than the monitor's interval).
     """
-    first, second = cluster.target.plan.data_nodes
-    guests = cluster.target.plan.guests.values()
+    first, second = cluster.data_nodes
+    guests = cluster.guests
     stay = every("no guest moves", [runs_on(guest, cluster.host_of(guest)) for guest in guests])
     for client in clients.values():
         client.require(objectives.unaffected)

@@ -50,5 +50,5 @@ def test_outdated_replica_is_not_promoted(cluster, guest, probe, bystander, inje
         with inject(PowerOff(host)):
             cluster.wait_until(fenced(host))
             cluster.holds(stopped_on(guest, peer))
-    cluster.wait_until(runs_on(guest, host), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(runs_on(guest, host), within=cluster.timings.rejoin_patience)
     probe.wait_until_answered()

@@ -1,20 +1,14 @@
 """One Corosync ring is lost: the other one carries the membership, and nothing else happens."""
 
-from typing import Literal
-
 import pytest
-from quorate import DroppedTraffic, nobody_fenced_but
-from quorate.fixtures.stack.membership import rings_connected
-from quorate.plan.plan import RINGS
-from quorate.waiting import wait_until
+from quorate import DroppedTraffic, nobody_fenced_but, wait_until
 
 pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
-Way = Literal["both", "in", "out"]
-WAYS: dict[str, Way] = {"all packets": "both", "incoming packets": "in", "outgoing packets": "out"}
+WAYS = {"all packets": "both", "incoming packets": "in", "outgoing packets": "out"}
 
 
-@pytest.mark.parametrize("network", RINGS)
+@pytest.mark.parametrize("network", ["backplane", "lan"])
 @pytest.mark.parametrize("way", WAYS.values(), ids=WAYS)
 def test_nothing_happens_when_a_data_node_loses_packets_of_one_ring(
     cluster, clients, inject, objectives, network, way
@@ -23,12 +17,19 @@ def test_nothing_happens_when_a_data_node_loses_packets_of_one_ring(
     when a data node loses all packets of one ring, in both directions or in one,
     then nobody is fenced, no guest moves or is disturbed, and both rings are connected at the end.
     """
-    node = cluster.target.plan.data_nodes[0]
+    node = cluster.data_nodes[0]
     ports = tuple(ring.port for ring in cluster.topology.rings if ring.network == network)
     for client in clients.values():
         client.require(objectives.unaffected)
 
     with inject(DroppedTraffic(node, (network,), way, ports=ports)):
         cluster.holds(nobody_fenced_but())
-    patience = cluster.target.timings.patience
-    wait_until("both rings are connected", lambda: rings_connected(cluster.target), within=patience)
+    patience = cluster.timings.patience
+    wait_until("both rings are connected", lambda: rings_connected(cluster), within=patience)
+
+
+def rings_connected(cluster):
+    """Return whether each member reaches the others on each ring."""
+    shown = (cluster.run(node, "corosync-cfgtool -s") for node in cluster.nodes)
+    rings = len(cluster.topology.rings)
+    return all(one.count("LINK ID") >= rings and "disconnected" not in one for one in shown)

@@ -22,7 +22,7 @@ def test_nothing_moves_when_a_link_of_a_data_node_is_slow(
     when what a data node sends on one network is delayed by 200 ms, or limited to 1 Mbit/s,
     then nobody is fenced, and no guest moves or is disturbed.
     """
-    node = cluster.target.plan.data_nodes[0]
+    node = cluster.data_nodes[0]
     for client in clients.values():
         client.require(objectives.unaffected)
 

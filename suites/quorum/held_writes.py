@@ -25,7 +25,7 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
     two minutes, the kernels of the node and of the guest name each task that waits. These lines
     can come long after the fault is lifted: in emulation the stop times out after six minutes.
     """
-    consoles = [f"{node}-{guest}" for node in nodes for guest in cluster.target.plan.guests]
+    consoles = [f"{node}-{guest}" for node in nodes for guest in cluster.plan.guests]
     expect = partial(cluster.expects, why=WHY)
     expect(BLOCKED, alarms="hung_task failed_agent", on=nodes)
     expect("", alarms="hung_task", on=consoles)
@@ -39,5 +39,5 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
         "no-quorum-policy=suicide with a watchdog; no write is acknowledged meanwhile",
         evidence=rf"^pacemaker-controld: .* stop operation (for )?({guests})[ _]",
         lengthens="stop",
-        most=(cluster.target.timings.rejoin_patience + LOST).total_seconds(),
+        most=(cluster.timings.rejoin_patience + LOST).total_seconds(),
     )

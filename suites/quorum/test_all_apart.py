@@ -16,12 +16,12 @@ def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
     DRBD holds its writes, and cannot be stopped. When the nodes hear each other, those that
     could not stop a guest are fenced, and all guests run again.
     """
-    guests = cluster.target.plan.guests.values()
+    guests = cluster.guests
     nothing_starts = every(
         "no guest starts",
         [stopped_on(guest, cluster.peer_of(cluster.host_of(guest))) for guest in guests],
     )
-    expect_failed_stop(cluster, *cluster.target.plan.data_nodes)
+    expect_failed_stop(cluster, *cluster.data_nodes)
     name = f"({'|'.join(guest.resource for guest in guests)})"
     cluster.known_gap(
         "I8.failure I8.fail_count",
@@ -36,6 +36,6 @@ def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
         for node in cluster.nodes:
             apart.enter_context(inject(CarrierLoss(node)))
         cluster.holds(nothing_starts & nobody_fenced, throughout=LOST)
-    cluster.wait_until(settled(cluster.target.plan), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()

@@ -22,7 +22,7 @@ def test_all_guests_come_back_after_a_blackout(cluster, clients, inject):
     with ExitStack() as blackout:
         for node in cluster.nodes:
             blackout.enter_context(inject(PowerOff(node)))
-    cluster.wait_until(settled(cluster.target.plan), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()
 
@@ -53,13 +53,11 @@ def test_newest_data_wins_after_a_blackout(cluster, guest, clients, inject, firs
         early.close()
         if first == "stale":
             cluster.wait_until(
-                online([stale, cluster.arbitrator]), within=cluster.target.timings.rejoin_patience
+                online([stale, cluster.arbitrator]), within=cluster.timings.rejoin_patience
             )
             cluster.holds(stopped_on(guest, stale), throughout=JOINED)
         else:
-            cluster.wait_until(
-                runs_on(guest, newest), within=cluster.target.timings.rejoin_patience
-            )
-    cluster.wait_until(settled(cluster.target.plan), within=cluster.target.timings.rejoin_patience)
+            cluster.wait_until(runs_on(guest, newest), within=cluster.timings.rejoin_patience)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()

@@ -22,17 +22,17 @@ def test_both_data_nodes_run_their_guests_after_a_cold_start_without_the_arbitra
     then they become quorate, fence the arbitrator, and run all guests without help, each once and
     with its newest data.
     """
-    guests = cluster.target.plan.guests.values()
+    guests = cluster.guests
     runs = [runs_on(guest, cluster.host_of(guest)) for guest in guests]
 
     with ExitStack() as arbitrator, ExitStack() as blackout:
         arbitrator.enter_context(inject(PowerOff(cluster.arbitrator)))
-        for node in cluster.target.plan.data_nodes:
+        for node in cluster.data_nodes:
             blackout.enter_context(inject(PowerOff(node)))
         blackout.close()
         cluster.wait_until(
             every("both data nodes run their guests", runs) & fenced(cluster.arbitrator),
-            within=cluster.target.timings.rejoin_patience,
+            within=cluster.timings.rejoin_patience,
         )
         for client in clients.values():
             client.wait_until_answered()
@@ -47,8 +47,8 @@ def test_guests_stay_down_after_a_cold_start_without_a_data_node(cluster, client
     there cannot know whether the other one has newer data (crm-fence-peer.sh answers 5). A person
     may decide that with `drbdadm primary --force`. When the other node returns, all guests run.
     """
-    guests = cluster.target.plan.guests.values()
-    missing: NodePlan = cluster.target.plan.data_nodes[number]
+    guests = cluster.guests
+    missing: NodePlan = cluster.data_nodes[number]
     present = cluster.peer_of(missing)
     down = every("no guest runs", [stopped_on(guest, present) for guest in guests])
 
@@ -57,7 +57,7 @@ def test_guests_stay_down_after_a_cold_start_without_a_data_node(cluster, client
         for node in (present, cluster.arbitrator):
             blackout.enter_context(inject(PowerOff(node)))
         blackout.close()
-        cluster.wait_until(fenced(missing), within=cluster.target.timings.rejoin_patience)
+        cluster.wait_until(fenced(missing), within=cluster.timings.rejoin_patience)
         cluster.holds(down, throughout=JOINED)
     for client in clients.values():
         client.wait_until_answered()

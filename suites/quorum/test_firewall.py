@@ -4,7 +4,6 @@ from datetime import timedelta
 
 import pytest
 from quorate import DroppedTraffic, PowerOff, every, fenced, runs_on, stopped_on
-from quorate.plan.plan import RING_PORTS
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
@@ -20,11 +19,12 @@ def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
     node runs the guest in time, and no acknowledged write is lost.
     """
     host = cluster.host_of(guest)
+    rings = [ring.port for ring in cluster.topology.rings]
     replication = [one.port for one in cluster.topology.volumes.values()]
     probe.require(objectives.isolation.hit)
     bystander.require(objectives.isolation.bystander)
 
-    with inject(DroppedTraffic(host, ports=(*RING_PORTS, *replication))):
+    with inject(DroppedTraffic(host, ports=(*rings, *replication))):
         cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
         probe.wait_until_answered()
 
@@ -38,13 +38,14 @@ def test_guests_stop_when_a_firewall_takes_the_quorum(cluster, guest, clients, i
     serve again, and no acknowledged write is lost.
     """
     host = cluster.host_of(guest)
-    guests = cluster.target.plan.guests.values()
+    guests = cluster.guests
     stopped = every("no guest runs", [stopped_on(one, cluster.host_of(one)) for one in guests])
-    overdue = timedelta(seconds=2 * cluster.target.timings.quorum_stop_s)
+    rings = tuple(ring.port for ring in cluster.topology.rings)
+    overdue = timedelta(seconds=2 * cluster.timings.quorum_stop_s)
 
     with inject(PowerOff(cluster.arbitrator)):
         cluster.wait_until(fenced(cluster.arbitrator))
-        with inject(DroppedTraffic(host, ports=RING_PORTS)):
+        with inject(DroppedTraffic(host, ports=rings)):
             cluster.wait_until(stopped, within=overdue)
         for client in clients.values():
             client.wait_until_answered()

@@ -48,7 +48,7 @@ def test_guest_fails_over_when_the_arbitrator_has_returned(
 
     with inject(PowerOff(cluster.arbitrator)):
         cluster.wait_until(fenced(cluster.arbitrator))
-    cluster.wait_until(settled(cluster.target.plan))
+    cluster.wait_until(settled(cluster.plan))
     with inject(PowerOff(host)):
         cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
         probe.wait_until_answered()

@@ -67,4 +67,4 @@ def test_replica_with_other_settings_stays_disconnected(
             probe.wait_until_answered()
         cluster.wait_until(disconnected(guest))
         cluster.holds(runs_on(guest, peer) & disconnected(guest))
-    cluster.target.shell.check(peer, f"drbdadm adjust {guest.volume}")
+    cluster.run(peer, f"drbdadm adjust {guest.volume}")

@@ -22,7 +22,7 @@ def test_guest_stays_on_the_steady_node_when_the_other_one_flaps(
     with inject(PowerOff(flapping)):
         cluster.wait_until(fenced(flapping) & runs_on(guest, steady))
         probe.wait_until_answered()
-    cluster.wait_until(settled(cluster.target.plan), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     with inject(PowerOff(flapping)):
         cluster.wait_until(fenced(flapping, times=2) & runs_on(guest, steady))
         probe.wait_until_answered()

@@ -31,7 +31,7 @@ def test_guest_stays_down_while_only_an_inconsistent_replica_is_there(
     with inject(SlowResync(peer, guest, percent=40)), inject(PowerOff(host)):
         cluster.wait_until(fenced(host))
         cluster.holds(stopped_on(guest, peer))
-    cluster.wait_until(runs_on(guest, host), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(runs_on(guest, host), within=cluster.timings.rejoin_patience)
     probe.wait_until_answered()
 
 
@@ -49,7 +49,7 @@ def test_guest_stays_down_when_the_source_of_a_resync_is_shut_down(
 
     with inject(SlowResync(peer, guest)), inject(Shutdown(host)):
         cluster.holds(stopped_on(guest, peer), throughout=MOVE)
-    cluster.wait_until(runs_on(guest, host), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(runs_on(guest, host), within=cluster.timings.rejoin_patience)
     probe.wait_until_answered()
 
 

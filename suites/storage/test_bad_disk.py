@@ -54,12 +54,12 @@ def test_writes_that_a_disk_has_forgotten_are_found_and_repaired(
     with inject(BadReplica(peer, guest, "forgetful")):
         cluster.holds(runs_on(guest, host), throughout=FORGOTTEN)
     assert differing_kib(cluster, host, guest) > 0
-    cluster.target.shell.check(peer, RECONNECT.format(guest=guest))
+    cluster.run(peer, RECONNECT.format(guest=guest))
     cluster.wait_until(up_to_date(guest))
     assert differing_kib(cluster, host, guest) == 0
 
 
 def differing_kib(cluster, node, guest):
     """Let DRBD compare both replicas online, and return by how many KiB they differ."""
-    shown = cluster.target.shell.check(node, VERIFY.format(guest=guest), deadline=VERIFIED)
+    shown = cluster.run(node, VERIFY.format(guest=guest), deadline=VERIFIED)
     return int(shown.rpartition(":")[2])

@@ -38,6 +38,6 @@ def test_guest_stays_when_the_disk_of_its_secondary_fails(
     for client in clients.values():
         client.require(objectives.unaffected)
 
-    noticed = reacted(cluster, cluster.target.plan.operations.drbd_monitor_unpromoted_s)
+    noticed = reacted(cluster, cluster.plan.operations.drbd_monitor_unpromoted_s)
     with inject(FailedReplica(cluster.peer_of(host), guest)):
         cluster.holds(runs_on(guest, host) & nobody_fenced_but(), throughout=noticed)

@@ -32,5 +32,5 @@ def test_nothing_moves_when_a_data_node_loses_one_of_its_system_disks(
     for client in clients.values():
         client.require(objectives.unaffected)
 
-    with inject(FailedSystemDisk(cluster.target.plan.data_nodes[number], disk)):
+    with inject(FailedSystemDisk(cluster.data_nodes[number], disk)):
         cluster.holds(nobody_fenced_but())

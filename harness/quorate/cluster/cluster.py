@@ -1,34 +1,33 @@
 """The cluster under test: its roles, its status, and waiting for conditions."""
 
-import re
-import warnings
 from collections.abc import Iterable
 from datetime import timedelta
 
 from quorate import lab_time
 from quorate.cluster.asking import some_member, victims_so_far
 from quorate.cluster.condition import Condition
+from quorate.cluster.expectations import Expectations
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.snapshot import take_snapshot
 from quorate.cluster.status import ClusterStatus, changes
-from quorate.errors import ClusterError, Invalid, OldName, Unsupported
+from quorate.cluster.votes import wait_for_votes
+from quorate.errors import ClusterError, Invalid, Unsupported
 from quorate.plan.elements import Guest, Node
 from quorate.plan.features import require_features
+from quorate.plan.plan import Plan
+from quorate.plan.settings import Timings
+from quorate.plan.timers import Timers
 from quorate.plan.topology import Topology
 from quorate.progress import log
 from quorate.record.events import (
     ConditionMet,
     DomainChange,
-    ExpectedError,
     Failure,
     FaultInjecting,
-    FencingAllowed,
-    KnownGap,
+    Read,
 )
-from quorate.record.events.trial import Lengthened, Occasion
-from quorate.record.expected_lines import Alarm
-from quorate.record.rules.catalogue import RULES
 from quorate.record.timeline import Timeline
+from quorate.target.shell import DEFAULT_DEADLINE
 from quorate.target.target import Target
 from quorate.waiting import Timeout, missing, observations, wait_for
 
@@ -41,16 +40,11 @@ started elsewhere. An emulated cluster needs 9 to 12 s to notice a lost node and
 observers watch for the reaction until the cluster has settled, which is at least 5 s longer."""
 
 
-GROUPS = {name.partition(".")[0] for name, rule in RULES.items() if rule.explained_by}
-RULE = re.compile(rf"(I\d+|{'|'.join(GROUPS)})(\.\w+)*")
-"""The name of a rule for a broken promise."""
-
-
 class Broken(ClusterError):
     """A condition that had to hold did not. The message has the last snapshot."""
 
 
-class Cluster:
+class Cluster(Expectations):
     """The cluster under test. The fixture `cluster` is one.
 
     Tests ask for a role, never for a node's name.
@@ -69,6 +63,31 @@ class Cluster:
     def topology(self) -> Topology:
         """What the cluster is."""
         return self.target.topology
+
+    @property
+    def plan(self) -> Plan:
+        """The settings of the cluster, as in `cluster.plan.corosync.token_ms`."""
+        return self.target.plan
+
+    @property
+    def timings(self) -> Timings:
+        """The plan's `timings` for this acceleration, as in `cluster.timings.patience`."""
+        return self.target.timings
+
+    @property
+    def timers(self) -> Timers:
+        """Seconds from a fault to each reaction, as in `cluster.timers.membership_s`."""
+        return Timers(self.plan, self.timings)
+
+    @property
+    def guests(self) -> tuple[Guest, ...]:
+        """All guests."""
+        return tuple(self.plan.guests.values())
+
+    @property
+    def data_nodes(self) -> tuple[Node, ...]:
+        """The two nodes that run guests."""
+        return self.plan.data_nodes
 
     @property
     def arbitrator(self) -> Node:
@@ -104,11 +123,19 @@ class Cluster:
         """Return a member that answers, for a command. If possible, no fault has hit it."""
         return some_member(self.target, [but.name] if but else victims_so_far(self.timeline))
 
+    def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
+        """Run a shell command as root, and return its output. If it fails, the test is invalid."""
+        return self.target.shell.check(node, command, deadline=deadline)
+
+    def succeeds(self, node: Node, command: str) -> bool:
+        """Return whether a shell command ends with status 0. The node must answer."""
+        return self.target.shell.run(node, command).ok
+
     def status(self) -> ClusterStatus:
         """Ask all nodes that have power, in parallel. A node that does not answer is None.
 
         Example:
-            assert settled(cluster.target.plan).holds(cluster.status())
+            assert settled(cluster.plan).holds(cluster.status())
         """
         return take_snapshot(self.target, self.timeline)
 
@@ -122,7 +149,7 @@ class Cluster:
         hosts = status.running(guest.name)
         if len(hosts) != 1:
             raise Broken(f"{guest} runs on {' and '.join(hosts) or 'no node'}: {status}")
-        return self.target.topology.nodes[hosts[0]]
+        return self.topology.nodes[hosts[0]]
 
     def ends_of(self, guest: Guest) -> list[str]:
         """Return how each process of the guest ended in this test, as libvirt on its node saw it.
@@ -132,12 +159,19 @@ class Cluster:
         Example:
             assert cluster.ends_of(guest) == ["Stopped Shutdown"]
         """
-        changes = (e for e in self.timeline.of(DomainChange) if e.guest == guest.name)
-        return [change.detail for change in changes if change.detail.startswith("Stopped ")]
+        return [one.detail for one in self.events_of(guest) if one.detail.startswith("Stopped ")]
+
+    def events_of(self, guest: Guest) -> list[DomainChange]:
+        """Return what `virsh event` has said about the guest: each has `event` and `detail`."""
+        return [one for one in self.timeline.of(DomainChange) if one.guest == guest.name]
+
+    def boots_of(self, guest: Guest) -> set[str]:
+        """Return the boot ids with which the guest has answered in this test."""
+        return {one.boot for one in self.timeline.of(Read) if one.guest == guest.name and one.boot}
 
     def peer_of(self, node: Node) -> Node:
         """Return the other data node."""
-        return next(other for other in self.target.topology.data_nodes if other.name != node.name)
+        return next(other for other in self.topology.data_nodes if other.name != node.name)
 
     def wait_until(
         self, condition: Condition, *, within: timedelta | None = None, every: timedelta = POLL
@@ -154,7 +188,7 @@ class Cluster:
             Impossible: Pacemaker will not do what the condition awaits, or, in a test, a node was
                 fenced and no injected fault allows that. The message is like that of `Timeout`.
         """
-        within = within or self.target.timings.patience
+        within = within or self.timings.patience
         end_s = lab_time.now_s() + within.total_seconds()
         outlook = Outlook(self.target, self.timeline, condition.awaits, end_s=end_s)
         seen = wait_for(
@@ -187,6 +221,10 @@ class Cluster:
             reason = done.stderr.strip() or done.stdout.strip()
             raise Timeout(f"not in {waited_s:.0f} s: Pacemaker has nothing left to do; {reason}")
 
+    def wait_for_votes(self, voters: Iterable[Node]) -> None:
+        """Wait until each member counts as many votes as these nodes and quorum devices have."""
+        wait_for_votes(self.target, voters)
+
     def holds(self, condition: Condition, *, throughout: timedelta = REACTION) -> None:
         """Check that the condition holds in every snapshot for that time, by default `REACTION`.
 
@@ -213,117 +251,6 @@ class Cluster:
         if not condition.holds(self._logged_status()):
             reason = f"did not hold: {condition.sentence}"
             self.timeline.note(Failure(reason=reason, blame="cluster"))
-
-    def expects(
-        self,
-        pattern: str,
-        why: str,
-        *,
-        alarms: str | None = None,
-        on: Iterable[Node | str] | None = None,
-        during_faults: bool = False,
-    ) -> None:
-        """Expect log lines that match a regular expression, from now on in this test.
-
-        The expression is searched in `who: text`, for example `kernel: drbd web: ...`. The verdict
-        counts these lines as known, with the reason `why`.
-
-        `alarms` names the only alarms that may be among them, separated by spaces. `on` names the
-        only machines: nodes, or a guest's console as `alpha-web`. With `during_faults`, they are
-        expected only from the first fault until 120 s after the last lift.
-
-        Example:
-            cluster.expects("EXT4-fs error", "the test breaks a disk", alarms="io_error", on=[host])
-
-        Raises:
-            re.error: the expression is not valid.
-            ValueError: there is no such alarm.
-        """
-        re.compile(pattern)
-        if unknown := sorted({*(alarms or "").split()} - {*Alarm}):
-            raise ValueError(f"expects: no alarm {unknown[0]}, write some of {' '.join(Alarm)}")
-        expected = ExpectedError(
-            pattern=pattern,
-            why=why,
-            alarms=None if alarms is None else tuple(map(Alarm, alarms.split())),
-            machines=None if on is None else tuple(map(str, on)),
-            during_faults=during_faults,
-        )
-        self.timeline.note(expected)
-
-    def known_gap(
-        self,
-        rule: str = "",
-        why: str = "",
-        remedy: str = "",
-        *,
-        subject: str = "",
-        most: float | None = None,
-        strict: bool = True,
-        evidence: str = "",
-        lengthens: Lengthened | None = None,
-        pattern: str = "",
-    ) -> None:
-        """State a promise that the stack under test cannot keep in this test.
-
-        `rule` names the findings that belong to it, as `record/rules/` lists them:
-        `I8.failure`, or `I8` for all of I8; several are separated by spaces. `subject` is a regular
-        expression for the whole name of the guest, store or action, and may begin with the name of
-        the objective. `most` is the largest value. Such a finding is reported as a known gap, and
-        does not fail the test. If the cluster returns without one, the test fails: the gap has
-        closed. For a race that the stack loses only in some runs, give `strict=False`. A second
-        copy of a guest, a second primary and a lost write are never known gaps.
-        `evidence` is a regular expression for the journal lines that show the cause: without such
-        a line there is no gap. `lengthens` names the phase that the cause lengthens: only that time
-        is taken off, and all limits stand. docs/verdicts.md explains the phases.
-
-        `why` is the fact of the stack behind it, `remedy` what a person can do about it.
-
-        Deprecated: `pattern`, or a first argument that names no rule, is searched in the sentence
-        of each finding.
-
-        Example:
-            cluster.known_gap(
-                "I4.stayed",
-                "a guest whose writes DRBD holds does not shut down",
-                "a shorter timeout of its stop operation shortens it",
-            )
-
-        Raises:
-            ValueError: there is neither a rule nor a pattern, so every finding would belong to it.
-            re.error: an expression is not valid.
-        """
-        if not (rule or pattern):
-            raise ValueError("known_gap: name a rule, as I8.failure")
-        if not rule or not all(RULE.fullmatch(word) for word in rule.split()):
-            rule, pattern = "", pattern or rule
-            message = f"known_gap({pattern!r}): name a rule, as I8.failure, instead of a pattern"
-            warnings.warn(message, OldName, stacklevel=2)
-        re.compile(pattern or subject)
-        re.compile(evidence)
-        gap = KnownGap(
-            rule=rule,
-            subject=subject,
-            most=most,
-            strict=strict,
-            evidence=evidence,
-            lengthens=lengthens,
-            pattern=pattern,
-            why=why,
-            remedy=remedy,
-        )
-        self.timeline.note(gap)
-
-    def allow_fencing(self, node: Node, why: str, *, when: Occasion | None = None) -> None:
-        """Allow that a node is fenced once in this test, though no fault hits it.
-
-        `why` is the fact of the stack that makes it right. With `when` it is allowed only in the
-        minute after the "quorum returns", or when "a stop fails" on that node.
-
-        Example:
-            cluster.allow_fencing(last, "its guest cannot be stopped while DRBD holds its writes")
-        """
-        self.timeline.note(FencingAllowed(node=node.name, why=why, when=when))
 
     def _logged_status(self) -> ClusterStatus:
         """Take a snapshot, and log what has changed since the last look."""

@@ -16,7 +16,7 @@ class Awaited:
 
 @dataclass(frozen=True)
 class Condition:
-    """A sentence that is true or false for a snapshot.
+    """A sentence that is true or false for a snapshot. `&` is "and", `|` is "or".
 
     Example:
         cluster.wait_until(fenced(victim) & runs_on(guest, survivor))
@@ -33,6 +33,13 @@ class Condition:
 
     def __and__(self, other: "Condition") -> "Condition":
         return every(f"{self.sentence}, and {other.sentence}", [self, other])
+
+    def __or__(self, other: "Condition") -> "Condition":
+        return Condition(
+            f"either ({self}) or ({other})",
+            lambda status: self.holds(status) or other.holds(status),
+            unknown=lambda status: not (self.broken(status) and other.broken(status)),
+        )
 
     def lacking(self, status: ClusterStatus) -> list[str]:
         """Return the sentences of the innermost parts that do not hold; empty if it holds."""

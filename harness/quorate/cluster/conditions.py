@@ -1,4 +1,4 @@
-"""The conditions that tests wait for. `&` combines two."""
+"""The conditions that tests wait for. `&` and `|` combine two."""
 
 from collections.abc import Iterable
 from dataclasses import replace

@@ -217,6 +217,8 @@ class FaultyFenceAgent(ShellFault):
     _: KW_ONLY
     kind: Literal["faulty_fence_agent"] = "faulty_fence_agent"
 
+    ERRORS = FAILED_FENCING
+    """What Pacemaker logs about any fencing that fails, for `cluster.expects`."""
     features = ("fence device",)
     disturbs_guests = False
 

@@ -19,7 +19,7 @@ class Timers:
     """Seconds from a fault to each reaction, if the fault comes at the worst moment.
 
     Example:
-        Timers(cluster.target.plan, cluster.target.timings).membership_s
+        cluster.timers.membership_s
     """
 
     plan: Plan

@@ -1,4 +1,4 @@
-"""What a test author imports from `harness`."""
+"""What a test author imports from `quorate`."""
 
 import subprocess
 import sys
@@ -8,9 +8,10 @@ import quorate
 from quorate.paths import CHECKOUT
 
 
-@pytest.mark.parametrize("name", quorate.__all__)
-def test_each_public_name_is_there(name):
-    assert getattr(quorate, name).__name__ == name
+def test_each_public_name_is_there():
+    for name in quorate.__all__:
+        found = getattr(quorate, name)
+        assert getattr(found, "__origin__", found).__name__ == name
 
 
 def test_another_name_is_not():
