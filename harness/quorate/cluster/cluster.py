@@ -190,7 +190,9 @@ class Cluster(Expectations):
         """
         within = within or self.timings.patience
         end_s = lab_time.now_s() + within.total_seconds()
-        outlook = Outlook(self.target, self.timeline, condition.awaits, end_s=end_s)
+        outlook = Outlook(
+            self.target, self.timeline, condition.awaits, end_s=end_s, fences=condition.fences
+        )
         seen = wait_for(
             condition.sentence,
             self._logged_status,

@@ -30,6 +30,8 @@ class Condition:
     """All of this must happen first. If it cannot, a wait for the condition ends early."""
     unknown: Callable[[ClusterStatus], bool] = lambda _: False
     """Whether the snapshot cannot tell, so that the condition neither holds nor is broken."""
+    fences: tuple[str, ...] = ()
+    """The nodes that must be fenced first."""
 
     def __and__(self, other: "Condition") -> "Condition":
         return every(f"{self.sentence}, and {other.sentence}", [self, other])
@@ -66,4 +68,7 @@ def every(sentence: str, parts: Iterable[Condition]) -> Condition:
     """
     chosen = tuple(parts)
     awaits = tuple(one for part in chosen for one in part.awaits)
-    return Condition(sentence, lambda s: all(part.holds(s) for part in chosen), chosen, awaits)
+    fences = tuple(node for part in chosen for node in part.fences)
+    return Condition(
+        sentence, lambda s: all(part.holds(s) for part in chosen), chosen, awaits, fences=fences
+    )

@@ -28,7 +28,8 @@ def fenced(node: Node, *, times: int = 1) -> Condition:
         found = [(f.target, f.status) for f in status.view.fencings]
         return found.count((node.name, "success")) >= times
 
-    return Condition(f"{node} is fenced" + (f" {times} times" if times > 1 else ""), holds)
+    often = f" {times} times" if times > 1 else ""
+    return Condition(f"{node} is fenced{often}", holds, fences=(node.name,))
 
 
 def not_fenced(node: Node) -> Condition:
