@@ -160,7 +160,7 @@ def check_keys(changes: Iterable[Change], living: Iterable[str]) -> None:
         if not any(fnmatch(f"{key}.", f"{pattern}.*") for pattern in known):
             can = f"it can take {', '.join(known)}; use --profile or --set to build with another"
             raise InputError(
-                f"--change {change.name}: plan.{key}: no change of a living cluster, {can} {key}"
+                f"--change {change.name}: plan.{key}: no change of a running cluster, {can} {key}"
             )
 
 

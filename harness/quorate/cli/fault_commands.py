@@ -63,8 +63,8 @@ def inject(words: Words, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) ->
             fault.check_fit(target.plan)
         Expiry(target, fault)
         fault.inject(target)
-        wait_until(f"{fault.name} bites", lambda: fault.bites(target), within=BITE)
-    print(f"in place: {fault.name}; `quorate fault lift --all` lifts it")
+        wait_until(f"{fault.name} takes effect", lambda: fault.bites(target), within=BITE)
+    print(f"in place: {fault.name}; `quorate fault lift --all` reverts it")
 
 
 @faults.command()
@@ -100,7 +100,7 @@ def _lift(target: "Lab", order: "Path", fault: "Fault") -> str | None:
     except (LabError, ClusterError) as error:
         return f"still in place: {fault.name}: {first_line(error)}"
     order.unlink(missing_ok=True)
-    print(f"lifted: {fault.name}")
+    print(f"reverted: {fault.name}")
     return None
 
 
@@ -123,6 +123,7 @@ def _attached(state: State) -> Iterator["Lab"]:
             attached.attach()
             yield attached
         except Timeout as error:
-            raise LabError(f"{error}; `quorate fault lift --all` lifts what is in place") from None
+            way_out = "`quorate fault lift --all` reverts what is in place"
+            raise LabError(f"{error}; {way_out}") from None
         finally:
             attached.close()

@@ -41,7 +41,7 @@ PROBLEMS: dict[int, str] = {
 }
 _TESTS = typer.Option(metavar="PATH", show_default="all suites", help="Tests; may be repeated.")
 _UNTIL = typer.Option(formats=["%H:%M"], metavar="HH:MM", help="End by this time of day.")
-_KEEP = typer.Option(min=1, metavar="NIGHTS", help="Remove older nights, but no accepted run.")
+_KEEP = typer.Option(min=1, metavar="NIGHTS", help="Remove older nightly runs, unless accepted.")
 _PROVE = typer.Option(help="Once a week, test the broken clusters too. Needs a checkout.")
 
 
@@ -80,7 +80,7 @@ def night(
 
 @app.command()
 def accept(runs: Runs) -> None:
-    """Compare later nights with these runs of reports/, and never remove them."""
+    """Compare later nightly runs with these runs of reports/, and never remove them."""
     for run in runs:
         check_run(run)
         if not verdicts(run):
@@ -106,7 +106,7 @@ def _alone(reports: Path) -> Iterator[None]:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise LabError(f"another night writes to {reports}; wait until it ends") from None
+            raise LabError(f"another nightly run writes to {reports}; wait until it ends") from None
         yield
 
 

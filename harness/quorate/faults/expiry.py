@@ -61,9 +61,9 @@ def expire(order: Path, target: Target) -> None:
         LabError: the order cannot be read, or the fault cannot be lifted.
     """
     fault = _read(order, target.plan)
-    print(f"not lifted within {EXPIRY}: {fault.name}", flush=True)
+    print(f"not reverted within {EXPIRY}: {fault.name}", flush=True)
     fault.lift(target)
-    print(f"lifted: {fault.name}", flush=True)
+    print(f"reverted: {fault.name}", flush=True)
     order.unlink()
 
 
@@ -71,4 +71,4 @@ def _read(order: Path, plan: Plan) -> Fault:
     try:
         return read_fault(json.loads(order.read_text()), plan)
     except ValueError:
-        raise LabError(f"{order}: no fault of this lab; lift it by hand, delete the file") from None
+        raise LabError(f"{order}: no fault of this lab; undo it by hand, delete the file") from None

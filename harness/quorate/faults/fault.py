@@ -153,7 +153,7 @@ class ShellFault:
         return succeeds(target, *self._order(target, self.GONE))
 
     def lift(self, target: Target) -> None:
-        run_when_reachable(target, *self._order(target, self.LIFT), f"{self.name} is lifted")
+        run_when_reachable(target, *self._order(target, self.LIFT), f"{self.name} is reverted")
 
     def _order(self, target: Target, template: str) -> tuple[Node, str]:
         """Return the node on which a command runs, and the command."""

@@ -14,6 +14,7 @@ from quorate.plan.plan import Plan
 from quorate.record.events import FaultInjecting, FaultStep, PowerChange, Step, Triggered
 from quorate.record.events.effects import Effects
 from quorate.record.power import POWER_LOST
+from quorate.record.rules.disturbed import STEPS
 from quorate.record.timeline import Timeline
 from quorate.target.target import Target, Unsupported, require
 from quorate.waiting import Timeout, wait_until
@@ -36,8 +37,8 @@ Expire = Callable[[Target, Fault], Pending]
 class Injector:
     """Injects a fault for the body of a `with` statement. The fixture `inject` is one.
 
-    A body that passes lifts its fault. A body that fails leaves the fault in place, so that the
-    evidence shows it; `close` lifts it afterwards.
+    A body that passes reverts its fault. A body that fails leaves the fault in place, so that the
+    evidence shows it; `close` reverts it afterwards.
 
     Example:
         victim = cluster.host_of(guest)
@@ -149,7 +150,7 @@ class Injector:
 
     def _prove(self, name: str, step: Step, fact: Callable[[], bool], within: timedelta) -> None:
         try:
-            wait_until(f"{name} {step}", fact, within=within)
+            wait_until(f"{name} {STEPS[step]}", fact, within=within)
         except Timeout as error:
             raise Invalid(f"no honest test: {error}") from None
         self._timeline.note(FaultStep(fault=name, step=step))

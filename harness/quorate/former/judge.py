@@ -21,10 +21,10 @@ from quorate.judge.objectives import measured, missed
 from quorate.record.events import HostLoad
 from quorate.record.finding import Finding
 from quorate.record.rules.catalogue import explained_by
+from quorate.record.rules.first_wording import first_wording
 from quorate.record.rules.rule import By
 from quorate.record.timeline import Record
-from quorate.report.sentences import limit, losses, sentence
-from quorate.report.verdicts import known_gap
+from quorate.report.sentences import losses
 from quorate.runs.store import VERDICT, WHOLE, NoVerdict, read_verdict
 
 SAME = {"verdict", "reads", "connections", "echoes", "writes", "detections_s", "acknowledged"}
@@ -50,7 +50,7 @@ def number(finding: Finding) -> str:
 
 def evidence(finding: Finding) -> str:
     """Return the sentence of a broken invariant, without its number."""
-    return sentence(finding).removeprefix(f"{number(finding)}: ")
+    return first_wording(finding).removeprefix(f"{number(finding)}: ")
 
 
 def is_sure(finding: Finding) -> bool:
@@ -85,7 +85,7 @@ def _in_words(judged: Judgement) -> dict[str, Any]:
     return {
         "broken": [str(worded(one)) for one in judged.broken],
         "unfit": _sentences(judged.doubts),
-        "gaps": [known_gap(gap) for gap in judged.gaps],
+        "gaps": [str(worded(gap)) for gap in judged.gaps],
         "causes": _sentences(judged.causes),
         "losses": {
             store: lost if isinstance(lost, str) else losses(lost.model_dump())
@@ -110,17 +110,17 @@ def doubted(judgement: Judgement) -> tuple[str, ...]:
 
 def unfit(record: Record) -> Iterator[str]:
     """Yield the doubts about a record, one line each."""
-    return map(sentence, doubts(record))
+    return map(first_wording, doubts(record))
 
 
 def host_unfit(loads: Sequence[HostLoad], token_s: float, **limits: float) -> Iterator[str]:
     """Yield why the lab did not get enough processor time, one line each."""
-    return map(sentence, too_busy(loads, token_s, **limits))
+    return map(first_wording, too_busy(loads, token_s, **limits))
 
 
 def starved(record: Record) -> Iterator[str]:
     """Yield what the hypervisor under this machine took, if too little was left for the lab."""
-    return (sentence(doubt) for doubt in lab_load(record) if doubt.is_of("load.stolen"))
+    return (first_wording(doubt) for doubt in lab_load(record) if doubt.is_of("load.stolen"))
 
 
 def too_few_writes(record: Record, store: str) -> str | None:
@@ -135,7 +135,7 @@ def slow_writes(record: Record, store: str) -> str | None:
 
 def lines(record: Record) -> list[str]:
     """Return each objective with its measured value, one line each."""
-    return [limit(one, met=one.met) for one in measured(record)]
+    return [str(worded(one)) for one in measured(record)]
 
 
 def explained(record: Record) -> bool:
@@ -150,8 +150,8 @@ def slowest(record: Record) -> float:
 
 def _of_store(record: Record, store: str, rule: str) -> str | None:
     found = (one for one in writes_at_stake(record) if (one.rule, one.subject) == (rule, store))
-    return next(map(sentence, found), None)
+    return next(map(first_wording, found), None)
 
 
 def _sentences(findings: Iterable[Finding]) -> list[str]:
-    return [sentence(finding) for finding in findings]
+    return [first_wording(finding) for finding in findings]

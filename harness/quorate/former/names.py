@@ -48,6 +48,6 @@ METHODS = {
     "judge.measures.performance": {"Performance.plain": "former.judge.plain"},
     "judge.measures.phases": {"Phase.plain": "former.judge.plain"},
     "record.expected_lines": {"Expected.covers": "former.records.covers"},
-    "record.finding": {"Finding.__str__": "report.sentences.sentence"},
+    "record.finding": {"Finding.__str__": "record.rules.first_wording.first_wording"},
 }
 """Methods that are now functions of the object."""

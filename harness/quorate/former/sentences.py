@@ -10,6 +10,7 @@ from quorate.judge.measures.performance import Performance
 from quorate.judge.measures.write_loss import Losses
 from quorate.judge.results import Measured
 from quorate.record.finding import Finding
+from quorate.record.rules.first_wording import first_wording
 from quorate.report.sentences import limit, losses, sentence
 from quorate.report.verdicts import known_gap
 from quorate.runs.comparison import Comparison, Outcome
@@ -50,7 +51,7 @@ FORMS: dict[type, Any] = {Judgement: _Judgement, Outage: _Outage, Phase: _Phase}
 def worded(value: Any) -> Any:
     """Return a result with a sentence in the place of each finding."""
     if isinstance(value, Finding | Gap | Losses):
-        text = Sentence(_text(value))
+        text = Sentence(_as_first_worded(value))
         text._found = value
         return text
     if form := FORMS.get(type(value)):
@@ -68,6 +69,13 @@ def _each(values: Any) -> Any:
     if type(values) is dict:
         return {key: worded(one) for key, one in values.items()}
     return type(values)(map(worded, values)) if type(values) in (list, tuple) else values
+
+
+def _as_first_worded(value: Finding | Gap | Losses) -> str:
+    found = value.finding if isinstance(value, Gap) else value
+    if isinstance(found, Losses):
+        return _text(value)
+    return _text(value).replace(sentence(found), first_wording(found), 1)
 
 
 def _text(value: Finding | Gap | Losses) -> str:

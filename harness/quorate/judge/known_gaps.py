@@ -19,7 +19,8 @@ from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations
 from quorate.record.power import Stretch
 from quorate.record.rules import promises
-from quorate.record.rules.catalogue import explained_by, sentence
+from quorate.record.rules.catalogue import explained_by
+from quorate.record.rules.first_wording import first_wording
 from quorate.record.rules.rule import By
 from quorate.record.timeline import Record, once
 
@@ -57,7 +58,7 @@ def _names(gap: KnownGap, finding: Finding) -> bool:
     if By.GAP not in explained_by(finding):
         return False
     if not gap.rule:
-        return re.search(gap.pattern, sentence(finding)) is not None
+        return re.search(gap.pattern, first_wording(finding)) is not None
     small = gap.most is None or (finding.value or 0.0) <= gap.most
     return finding.is_of(*gap.rule.split()) and small and finding.is_about(gap.subject)
 

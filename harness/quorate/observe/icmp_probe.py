@@ -57,7 +57,7 @@ class IcmpProbe:
         self._socket.setblocking(False)
         self._thread.start()
         wait_while_observed(
-            "each guest answers echoes",
+            "each guest answers pings",
             lambda: f"silent: {', '.join(sorted(self._silent))}",
             lambda _: not self._silent,
             timeline=self._timeline,

@@ -180,7 +180,7 @@ def merge(base: Overlay, overlay: Overlay) -> dict[str, Any]:
 
 
 def check_labs(plan: Plan, labs: int) -> None:
-    """Check that this machine bears so many labs at once. Each needs a processor and its memory.
+    """Check that this machine bears so many labs at once. Each needs a CPU and its memory.
 
     Raises:
         InputError: it does not. The message has how many it bears.
@@ -190,7 +190,7 @@ def check_labs(plan: Plan, labs: int) -> None:
     most = max(1, min(processors, int(total_mib * MOST_MEMORY) // needed_mib))
     if labs > most:
         raise InputError(
-            f"-n {labs}: each lab needs a processor and {needed_mib} MiB, this machine has "
+            f"-n {labs}: each lab needs a CPU and {needed_mib} MiB, this machine has "
             f"{processors} and {total_mib} MiB; write -n {most}"
         )
 

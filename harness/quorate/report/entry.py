@@ -29,7 +29,18 @@ from quorate.runs.store import TIMELINE, other_version
 
 NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
 """The id of a test, or the name of its folder."""
-ACRONYMS = re.compile(r"(?i)\b(cib|cpu|dc|dns|drbd|ftp|http|kvm|lan|lvm|nfs|qemu|raid|smtp|vm)\b")
+ACRONYMS = re.compile(
+    r"(?i)\b(cib|dc|dns|drbd|ftp|http|kvm|lan|lvm|nfs|oom|qemu|raid|smtp|vm)\b|\bcpu(?=s?\b)"
+)
+TITLES = {
+    "guest is moved by a person": "guest is moved by the administrator",
+    "when a person stops pacemaker": "when the administrator stops pacemaker",
+    "when a person fences": "when the administrator fences",
+    "when a daemon stands still": "when a daemon hangs",
+    "the kernel ends it to free memory": "the oom killer kills it",
+    "the processors of": "the cpus of",
+}
+"""Plainer words for some shipped tests. Their names stay: scripts and stored runs have them."""
 
 
 class Longest(NamedTuple):
@@ -125,6 +136,8 @@ def parts(test: str) -> tuple[str, str]:
 def title_of(test: str) -> str:
     """Return the words of a test's name."""
     name = re.split(r"[.:]", parts(test)[0])[-1].removeprefix("test_").replace("_", " ")
+    for words, plainer in TITLES.items():
+        name = name.replace(words, plainer)
     return ACRONYMS.sub(lambda word: word[0].upper(), name.capitalize())
 
 

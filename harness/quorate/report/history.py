@@ -91,7 +91,7 @@ def write_history(history: History, problems: Sequence[str], page: Path) -> None
 def _reference(history: History) -> str:
     if history.accepted:
         return f"the accepted results, the last of run {history.accepted[-1].name}"
-    before = "the night before" if len(history.nights) > 1 else "nothing"
+    before = "the previous nightly run" if len(history.nights) > 1 else "nothing"
     return f"{before}; `quorate accept RUN` names a run for that"
 
 

@@ -25,6 +25,7 @@ from quorate.record.events import (
     Triggered,
 )
 from quorate.record.events.client import ServiceRemark
+from quorate.record.rules.disturbed import STEPS
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Record
 
@@ -114,7 +115,7 @@ def _instances(view: Pacemaker) -> dict[str, list[str]]:
 # Each value takes events of the type that is its key. `dict` cannot express that, hence Any.
 INCIDENTS: Mapping[type[Event], Callable[[Any], Fact]] = {
     FaultInjecting: lambda event: Fact("injecting", event.fault),
-    FaultStep: lambda event: Fact(event.step, event.fault),
+    FaultStep: lambda event: Fact(event.fault, STEPS[event.step]),
     Triggered: lambda event: Fact(
         "trigger", f"{event.trigger}; {event.fault} came {1000 * event.late_s:.0f} ms late"
     ),

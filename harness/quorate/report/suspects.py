@@ -120,7 +120,7 @@ def _obstacle(element: Element) -> Cause:
         setting = f"{element.get('name')}={element.get('value')} of {whose}"
         if within.tag == "utilization":
             fix = "Give the node more capacity, or the guests less."
-            return Cause(f"No node has room for the utilization {setting}.", fix)
+            return Cause(f"No node has the capacity for the utilization {setting}.", fix)
         return Cause(f"The setting {setting} forbids it.", f"Remove {setting}.")
     pairs = (pair for part in element.iter("*") for pair in part.items())
     words = " ".join(f"{key!s}={value!s}" for key, value in pairs if key != "id")

@@ -26,7 +26,7 @@ def describe(judged: Judgement) -> Iterator[str]:
     yield f"verdict: {judged.verdict}"
     yield from (f"  {line}" for line in reasons(judged))
     for guest, reads in judged.reads.items():
-        clients = {"TCP": judged.connections.get(guest), "echo": judged.echoes.get(guest)}
+        clients = {"TCP": judged.connections.get(guest), "ping": judged.echoes.get(guest)}
         others = "; ".join(f"{name} {_client(service)}" for name, service in clients.items())
         yield f"{guest} reads: {_outages(reads)}{'' if '.' in guest else f'; {others}'}"
         yield from _details(reads)
@@ -75,16 +75,16 @@ def services(judged: Judgement) -> Rows:
 
 
 def performed(under: Performance) -> Iterator[str]:
-    """Yield latencies by guest, loads by data node, and what gave way under a fault."""
+    """Yield latencies by guest, loads by data node, and what a fault affected."""
     for guest, reads in under.reads.items():
         latencies = {"reads": reads, "writes": under.writes.get(guest)}
         yield f"{guest}: {', '.join(f'{what} {_latency(of)}' for what, of in latencies.items())}"
     for node, load in under.nodes.items():
-        waits = {"a processor": load.processor_wait, "memory": load.memory_wait}
+        waits = {"a CPU": load.processor_wait, "memory": load.memory_wait}
         waits |= {"a disk": load.disk_wait}
         waited = ", ".join(f"{share:.0%} for {what}" for what, share in waits.items())
         yield f"{node}: {load.free_mib} MiB left, programs waited {waited}"
-    yield from (f"gave way: {sentence(one)}" for one in under.gave)
+    yield from (f"affected: {sentence(one)}" for one in under.gave)
 
 
 def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:

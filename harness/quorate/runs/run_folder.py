@@ -109,7 +109,7 @@ def this_machine() -> dict[str, str]:
         commit = subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
         version += f", commit {commit}"
     memory_gib = psutil.virtual_memory().total / 2**30
-    machine = f"{platform.node()}: {psutil.cpu_count()} processors, {memory_gib:.0f} GiB"
+    machine = f"{platform.node()}: {psutil.cpu_count()} CPUs, {memory_gib:.0f} GiB"
     user = os.environ.get("SUDO_USER") or psutil.Process().username()
     return {"quorate": version, "user": user, "machine": f"{machine}, Linux {platform.release()}"}
 

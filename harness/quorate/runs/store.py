@@ -15,7 +15,7 @@ from quorate.files import write_text
 from quorate.judge.judgement import Judgement
 from quorate.judge.verdict import judge_file, unjudged
 from quorate.record.events import FORMATS
-from quorate.record.rules.catalogue import sentence
+from quorate.record.rules.first_wording import first_wording
 from quorate.runs import test_file
 from quorate.runs.former import read_judgement
 from quorate.runs.junit import durations
@@ -63,7 +63,7 @@ def write_verdict(test: Path, judgement: Judgement) -> None:
 
 def as_stored(judgement: Judgement) -> dict[str, Any]:
     """Return a judgement for JSON. `unfit` has its doubts as sentences, as in version 0.1.0."""
-    return judgement.model_dump(mode="json") | {"unfit": [*map(sentence, judgement.doubts)]}
+    return judgement.model_dump(mode="json") | {"unfit": [*map(first_wording, judgement.doubts)]}
 
 
 def read_verdict(test: Path) -> Judgement:

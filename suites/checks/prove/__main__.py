@@ -26,6 +26,7 @@ from quorate.changes.change import BROKEN, Change, load_change
 from quorate.errors import Exit, InputError
 from quorate.paths import HOME
 from quorate.record.finding import Finding
+from quorate.record.rules.first_wording import first_wording
 from quorate.report.comparison import WIDTH
 from quorate.report.sentences import sentence
 from quorate.runs.gate import PYTEST, run_pytest
@@ -52,7 +53,7 @@ class Wanted:
     def is_met_by(self, finding: Finding) -> bool:
         """Return whether it is this finding."""
         if self.sentence:
-            return re.search(self.sentence, sentence(finding)) is not None
+            return re.search(self.sentence, first_wording(finding)) is not None
         return finding.is_of(*self.rule.split()) and finding.is_about(self.subject)
 
     def __str__(self) -> str:

@@ -154,7 +154,7 @@ def test_a_guest_that_does_not_answer_itself_keeps_the_test_from_its_start(
     probe, wire, mood, sender
 ):
     wire.mood, wire.sender = mood, sender
-    with pytest.raises(Timeout, match="each guest answers echoes; last seen: silent: web"):
+    with pytest.raises(Timeout, match="each guest answers pings; last seen: silent: web"):
         probe.start()
 
 

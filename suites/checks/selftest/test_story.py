@@ -110,8 +110,8 @@ def test_a_gap_of_the_agent_that_comes_twice_has_two_lines():
     ("event", "line"),
     [
         (cut(1, "alpha"), "injecting: power cut of alpha"),
-        (FaultStep(at_s=1, fault="power cut of alpha", step="bites"), "bites: power cut of alpha"),
-        (FaultStep(at_s=1, fault="load", step="still bites"), "still bites: load"),
+        (FaultStep(at_s=1, fault="power cut", step="bites"), "power cut: takes effect"),
+        (FaultStep(at_s=1, fault="load", step="lifted"), "load: is reverted"),
         (
             Triggered(at_s=1, fault="load", trigger="web is promoted", aimed_s=0.9, late_s=0.03),
             "trigger: web is promoted; load came 30 ms late",

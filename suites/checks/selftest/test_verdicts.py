@@ -20,9 +20,9 @@ WRITES = "1 outage, 24.0 s (± 1.0 s), 0.3 s after the fault"
 def test_a_judgement_is_described_line_by_line():
     assert list(describe(verdict())) == [
         "verdict: pass",
-        "web reads: 1 outage, 22.4 s (± 0.1 s), 0.1 s after the fault; TCP 21.9 s; echo 20.1 s",
+        "web reads: 1 outage, 22.4 s (± 0.1 s), 0.1 s after the fault; TCP 21.9 s; ping 20.1 s",
         "    fault → membership: 6.5 s (± 0.1 s)",
-        "shop reads: no outage; TCP no outage; echo no outage",
+        "shop reads: no outage; TCP no outage; ping no outage",
         f"web.redis writes: {WRITES}; 61 acknowledged, no write lost",
         "shop.file writes: no outage; 60 acknowledged, not read at the end",
     ]
@@ -63,12 +63,12 @@ def test_the_performance_under_each_fault_stands_in_the_end():
         },
         "gave": ["web_monitor timed out"],
     }
-    waited = "programs waited 97% for a processor, 0% for memory, 50% for a disk"
+    waited = "programs waited 97% for a CPU, 0% for memory, 50% for a disk"
     assert list(describe(verdict(performance=[under])))[-4:] == [
         "under disk of alpha used up, for 60 s:",
         "    web: reads 13 ms (at most 141), writes none",
         f"    alpha: 320 MiB left, {waited}",
-        "    gave way: web_monitor timed out",
+        "    affected: web_monitor timed out",
     ]
 
 
@@ -77,7 +77,7 @@ def test_several_outages_have_their_number_sum_and_longest_and_a_line_each():
     several = {"connections": {"web": service(one, other)}, "echoes": {"web": service(other)}}
     reads = "2 outages, 24.4 s in all, longest 22.4 s, not over"
     assert reads_line(one, other, **several) == [
-        f"web reads: {reads}; TCP 24.4 s in 2 outages, not over; echo 22.4 s, not over",
+        f"web reads: {reads}; TCP 24.4 s in 2 outages, not over; ping 22.4 s, not over",
         "    2.0 s (± 0.1 s), 3.0 s before the fault",
         "    22.4 s (± 0.1 s), 40.0 s after the fault, not over",
     ]
@@ -101,7 +101,7 @@ def test_an_outage_is_placed_against_the_fault(after_s, when):
 def test_what_was_not_measured_is_not_called_well():
     unmeasured = verdict(connections={}, echoes={}, acknowledged={}, losses={})
     lines = list(describe(unmeasured))
-    assert "shop reads: no outage; TCP not measured; echo not measured" in lines
+    assert "shop reads: no outage; TCP not measured; ping not measured" in lines
     assert lines[-1] == "shop.file writes: no outage; 0 acknowledged, not read at the end"
 
 
@@ -118,7 +118,7 @@ def test_every_judgement_can_be_stored_and_described():
     judgement = Judgement(verdict=Verdict.PASS, reads={"web": Service()})
     assert list(describe(judgement)) == [
         "verdict: pass",
-        "web reads: no outage; TCP not measured; echo not measured",
+        "web reads: no outage; TCP not measured; ping not measured",
     ]
 
 

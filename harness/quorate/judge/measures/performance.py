@@ -8,17 +8,17 @@ from statistics import median
 
 from quorate.judge.measures import outage
 from quorate.judge.measures.write_loss import guest_of
+from quorate.record.effects import effects_of
 from quorate.record.events import (
     ClusterView,
     FaultStep,
     JournalLine,
     NodeLoad,
-    PowerChange,
     Read,
     Write,
 )
 from quorate.record.finding import Finding
-from quorate.record.power import POWER_LOST
+from quorate.record.power import losses_of_power
 from quorate.record.rules import notes
 from quorate.record.timeline import Record
 
@@ -166,6 +166,17 @@ def _reactions(record: Record, begin_s: float, end_s: float) -> Iterator[Finding
     killed = [(line.node, found[1]) for line in lines if (found := KILLED.match(line.text))]
     for node, program in dict.fromkeys(killed):
         yield notes.killed(node, program=program)
-    for change in record.of(PowerChange):
-        if change.change in POWER_LOST and begin_s <= change.at_s <= end_s:
-            yield notes.lost_power(change.node)
+    for node in record.opened.nodes:
+        losses_s = _further_losses_s(record, node)
+        yield from (notes.lost_power(node) for at_s in losses_s if begin_s <= at_s <= end_s)
+
+
+def _further_losses_s(record: Record, node: str) -> set[float]:
+    """Return when a node lost its power, except where that was a fault itself."""
+    losses_s = {loss.from_s for loss in losses_of_power(record, node)}
+    for fault in record.faults:
+        does = effects_of(record, fault)
+        fences = (does.power, does.fencing) == ("kept", "by hand")
+        if node in fault.victims and (fences or does.power in ("cut", "shut down")):
+            losses_s.discard(min((s for s in losses_s if s >= fault.at_s), default=math.inf))
+    return losses_s

@@ -4,11 +4,14 @@
 from quorate.record.finding import Finding
 from quorate.record.rules.rule import doubt, says
 
-PROOFS = {
-    "bites": "it bites",
-    "still bites": "it still bites before it was lifted",
-    "gone": "it is gone",
+STEPS = {
+    "bites": "takes effect",
+    "still bites": "is still in effect at its end",
+    "ended": "has ended by itself",
+    "lifted": "is reverted",
+    "gone": "is gone",
 }
+"""The words for each step of a fault, by its name in a record."""
 
 
 @doubt("lab")
@@ -23,7 +26,7 @@ damaged = doubt("damaged")(lab.write)
 def strangers(f: Finding, *, busiest: str, window_s: float) -> str:
     above = f", above all {busiest}," if busiest else ""
     return (
-        f"other processes{above} took {f.value:.0%} of this machine's processors for "
+        f"other processes{above} took {f.value:.0%} of this machine's CPUs for "
         f"{max(window_s, f.length_s):.0f} s, the limit is {f.limit:.0%}: run nothing else on "
         "this machine"
     )
@@ -31,14 +34,14 @@ def strangers(f: Finding, *, busiest: str, window_s: float) -> str:
 
 @doubt("load.stolen")
 def stolen(f: Finding, *, window_s: float = 0.0) -> str:
-    took = f"took {f.value:.0%} of its processors for {f.length_s:.0f} s"
+    took = f"took {f.value:.0%} of its CPUs for {f.length_s:.0f} s"
     return f"the hypervisor under this machine {took}: run the test again"
 
 
 @doubt("load.stalled")
 def stalled(f: Finding) -> str:
     limit = f"the limit is {f.limit:g} s (half of the token)"
-    return f"{f.subject}'s processor was stalled for {f.value:.1f} s, {limit}"
+    return f"{f.subject}'s CPU was stalled for {f.value:.1f} s, {limit}"
 
 
 @doubt("load.slow")
@@ -54,7 +57,7 @@ no_fault = doubt("fault.none")(says("no fault was injected"))
 
 @doubt("fault.unproved")
 def unproved(f: Finding, *, missing: str) -> str:
-    return f"{f.subject}: it was not proved that {PROOFS[missing]}"
+    return f"{f.subject}: it was not proved that it {STEPS[missing]}"
 
 
 @doubt("fault.late")

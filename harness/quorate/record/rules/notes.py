@@ -20,7 +20,7 @@ constraint = rule("cause.constraint")(says("the constraint {subject} is there"))
 
 @rule("gave.killed")
 def killed(f: Finding, *, program: str) -> str:
-    return f"{f.subject} had no memory left: its kernel ended {program}"
+    return f"{f.subject} had no memory left: the OOM killer killed {program}"
 
 
 @rule("cause.silent")
@@ -32,7 +32,7 @@ def silent(f: Finding, *, console: Sequence[str] = ()) -> str:
 @rule("cause.stood_still")
 def stood_still(f: Finding, *, node: str, ran_s: float, of_s: float, waited_s: float) -> str:
     return (
-        f"{f.subject} did not answer from {f.from_s:.1f} to {f.until_s:.1f} s; its processor on "
+        f"{f.subject} did not answer from {f.from_s:.1f} to {f.until_s:.1f} s; its CPU on "
         f"{node} ran for {ran_s:.1f} of {of_s:.1f} s, waited for {waited_s:.1f} s"
     )
 

@@ -27,11 +27,12 @@ def reads(
     if f.value is None:
         no_store = _service(f) == "writes" and "." not in f.subject
         return f"{subject}: {'no store' if no_store else 'nothing asked'}"
-    text = f"longest {f.value:.1f} s of {f.limit:.4g} s, {further} further of {most_further}"
+    text = f"longest outage {f.value:.1f} s (limit {f.limit:.4g} s)"
+    text += f", other outages {further} (limit {most_further})"
     if further:
-        text += f", {further_s:.1f} s of {most_further_s:.4g} s"
+        text += f", together {further_s:.1f} s (limit {most_further_s:.4g} s)"
         moments = ", ".join(f"{moment:.0f}" for moment in after_s)
-        text += f" (from {moments} s)" if moments else ""
+        text += f", beginning at {moments} s" if moments else ""
     return f"{subject}: {text}"
 
 
@@ -45,18 +46,18 @@ def lost_writes(f: Finding, *, objective: str, stores: dict[str, int] | None = N
     if f.value is None:
         return f"{subject}: nothing written"
     which = ", ".join(f"{store} {number}" for store, number in (stores or {}).items())
-    return f"{subject}: {f.value:.0f} of {f.limit:.0f}" + (f" ({which})" if which else "")
+    return f"{subject}: {f.value:.0f} (limit {f.limit:.0f})" + (f" ({which})" if which else "")
 
 
 @rule("limit.phase", TIMING, period="lasted")
 def in_phase(f: Finding, *, objective: str, phase: str) -> str:
     length = "not seen" if f.value is None else f"{f.value:.1f} s"
-    return f"{objective} {f.subject} {phase}: {length} of {f.limit:.4g} s"
+    return f"{objective} {f.subject} {phase}: {length} (limit {f.limit:.4g} s)"
 
 
 @rule("limit.redundant", TIMING, period="lasted")
 def redundant(f: Finding, *, objective: str) -> str:
-    length = "not seen" if f.value is None else f"{f.value:.1f} s of {f.limit:.4g} s"
+    length = "not seen" if f.value is None else f"{f.value:.1f} s (limit {f.limit:.4g} s)"
     return f"{objective} {f.subject} redundant again: {length}"
 
 
@@ -88,4 +89,4 @@ def gap_closed(f: Finding, *, why: str) -> str:
 
 
 def _service(f: Finding) -> str:
-    return f.rule.partition(".")[2]
+    return f.rule.partition(".")[2].replace("echoes", "pings")

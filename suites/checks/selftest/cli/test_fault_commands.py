@@ -78,7 +78,7 @@ def test_a_fault_stays_in_place_until_it_is_lifted(quorate, lab, plan, tmp_path)
     assert not lab.power.is_running("alpha")
     assert [fault.name for fault in in_place(lab.folder, plan).values()] == ["power cut of alpha"]
     done = quorate("fault", "lift", "--all", "--lab-dir", tmp_path)
-    assert (done.code, done.out) == (0, "lifted: power cut of alpha\n")
+    assert (done.code, done.out) == (0, "reverted: power cut of alpha\n")
     assert lab.power.is_running("alpha")
     assert not in_place(lab.folder, plan)
 
@@ -115,7 +115,7 @@ def test_a_fault_that_does_not_bite_is_an_error_and_stays_in_place(quorate, lab,
     lab.shell.answer("fallocate")
     lab.shell.answer("conv=fsync", code=1)
     done = quorate("fault", "inject", "full-filesystem", "alpha", "/var", "--lab-dir", tmp_path)
-    done.refuses("/var full on alpha bites", Exit.LAB)
+    done.refuses("/var full on alpha takes effect", Exit.LAB)
     assert len(in_place(lab.folder, plan)) == 1
 
 

@@ -96,6 +96,6 @@ def test_the_lift_waits_until_the_node_returns_and_is_tried_again(target, clock)
 @pytest.mark.usefixtures("clock")
 def test_a_node_that_does_not_return_keeps_the_fault(target):
     target.shell.silent.add(HOST.name)
-    limit = f"not in {RETURN / timedelta(seconds=1):.0f} s: /var full on alpha is lifted"
+    limit = f"not in {RETURN / timedelta(seconds=1):.0f} s: /var full on alpha is reverted"
     with pytest.raises(Timeout, match=limit):
         FullFilesystem(HOST, "/var").lift(target)

@@ -55,7 +55,7 @@ def test_an_order_that_cannot_be_read_is_named(target, content):
     folder = target.folder / "expiries"
     folder.mkdir()
     (folder / "1.json").write_text(content)
-    with pytest.raises(LabError, match=r"expiries/1\.json: no fault of this lab; lift it by hand"):
+    with pytest.raises(LabError, match=r"expiries/1\.json: no fault of this lab; undo it by hand"):
         in_place(target.folder, target.plan)
 
 
@@ -74,6 +74,6 @@ def test_the_fault_is_lifted_when_its_time_is_over(target, fault, capsys):
     assert not fault.bites(target)
     assert not order.exists()
     assert capsys.readouterr().out.splitlines() == [
-        "not lifted within 0:30:00: power cut of alpha",
-        "lifted: power cut of alpha",
+        "not reverted within 0:30:00: power cut of alpha",
+        "reverted: power cut of alpha",
     ]

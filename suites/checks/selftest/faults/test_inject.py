@@ -127,7 +127,7 @@ def test_any_other_fault_must_still_bite(inject, fault, timeline, ends, changes)
             timeline.note(PowerChange(node=node, change=change))
 
     timeline.note(PowerChange(node="alpha", change="stopped"))  # before the fault
-    with pytest.raises(Invalid, match="fault still bites"), inject(fault):
+    with pytest.raises(Invalid, match="fault is still in effect"), inject(fault):
         end()
 
 
@@ -150,7 +150,10 @@ def test_the_undo_is_owed_even_if_injecting_breaks(inject, fault):
 @pytest.mark.usefixtures("clock")
 def test_a_fault_that_does_not_bite_makes_no_honest_test(inject, fault, timeline):
     fault.takes_hold = False
-    with pytest.raises(Invalid, match=r"^no honest test: not in 30 s: fault bites"), inject(fault):
+    with (
+        pytest.raises(Invalid, match=r"^no honest test: not in 30 s: fault takes effect"),
+        inject(fault),
+    ):
         pytest.fail("the body must not run")
     assert timeline.knows(FaultInjecting)
     assert steps(timeline) == []
@@ -162,7 +165,7 @@ def test_a_fault_that_ended_by_itself_makes_no_honest_test(inject, fault, timeli
     """Asked once: one that comes and goes did not bite all the time either."""
     begin_s = clock.now_s
     with (
-        pytest.raises(Invalid, match=r"^no honest test: not in 0 s: fault still bites"),
+        pytest.raises(Invalid, match=r"^no honest test: not in 0 s: fault is still in effect"),
         inject(fault),
     ):
         fault.late_answers = [False, True, True]
@@ -175,7 +178,7 @@ def test_a_fault_that_ended_by_itself_makes_no_honest_test(inject, fault, timeli
 @pytest.mark.usefixtures("clock")
 def test_a_fault_that_does_not_go_away_makes_no_honest_test(inject, fault, timeline):
     fault.heals = False
-    with pytest.raises(Invalid, match=r"^no honest test: not in 60 s: fault gone"), inject(fault):
+    with pytest.raises(Invalid, match=r"no honest test: not in 60 s: fault is gone"), inject(fault):
         pass
     assert steps(timeline) == of_fault("bites", "still bites", "lifted")
 

@@ -54,8 +54,8 @@ def kinds(*types):
 
 BITES, STILL, LIFTED, GONE = (step(at_s, e.step) for at_s, e in enumerate(STEPS, start=6))
 CUT = fault(5, "alpha")
-NO_BITE = "fault: it was not proved that it bites"
-NO_LONGER = "fault: it was not proved that it still bites before it was lifted"
+NO_BITE = "fault: it was not proved that it takes effect"
+NO_LONGER = "fault: it was not proved that it is still in effect at its end"
 NOT_GONE = "fault: it was not proved that it is gone"
 
 

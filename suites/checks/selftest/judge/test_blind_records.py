@@ -151,10 +151,10 @@ INVALID: dict[str, tuple[Case, str]] = {
         "the cluster's own view after the fault",
     ),
     "no fault at all": (lambda: dropped(FaultInjecting, FaultStep), "no fault was injected"),
-    "a fault that never bit": (lambda: dropped(FaultStep), "not proved that it bites"),
+    "a fault that never bit": (lambda: dropped(FaultStep), "not proved that it takes effect"),
     "a fault that ended by itself": (
         lambda: without(lambda e: isinstance(e, FaultStep) and e.step == "still bites"),
-        "still bites",
+        "still in effect",
     ),
     "web was never asked": (
         lambda: without(lambda e: isinstance(e, Read) and e.guest == "web"),
@@ -258,7 +258,7 @@ INVALID: dict[str, tuple[Case, str]] = {
     ),
     "a second cut of the same node was not proved": (
         lambda: with_events(honest().faults[0].model_copy(update={"at_s": at(60)})),
-        "power cut of alpha: it was not proved that it bites",
+        "power cut of alpha: it was not proved that it takes effect",
     ),
     "DRBD's events on bravo end at the fault": (
         lambda: cut_off("bravo", 0, ReplicaChange),

@@ -32,7 +32,10 @@ from suites.checks.selftest.sentences import texts
 LEFT = traces(END_S + 2, "bravo", "end", "tc: netem")
 UNSURE: dict[str, tuple[Callable[[], Record], str]] = {
     "body": (lambda: good(failure("web is nowhere", "cluster")), "web is nowhere"),
-    "objective": (lambda: good(allowed(10)), "power_cut.hit web reads: longest 12.1 s of 10 s"),
+    "objective": (
+        lambda: good(allowed(10)),
+        "power_cut.hit web reads: longest outage 12.1 s (limit 10 s)",
+    ),
     "no end": (lambda: without_answers(57), "web reads: an outage of 3.05 s"),
     "unread": (lambda: good(unread(), drop=of_store), UNREAD),
     "no quorum": (lambda: good(quorum(26, "bravo", lost=True)), "I4: web began to run on bravo"),

@@ -228,7 +228,7 @@ FAIL: dict[str, tuple[Case, str]] = {
     ),
     "shop answers no echo": (
         lambda: changed(without_echo("shop", 30, 50)),
-        "power_cut.bystander shop echoes: longest 20",
+        "power_cut.bystander shop pings: longest outage 20",
     ),
     "a link of Corosync is still down": (
         lambda: with_events(

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 from quorate.judge.causes import causes
-from quorate.record.events import ConsoleLine, GuestLoad
+from quorate.record.events import ConsoleLine, GuestLoad, Kept
 from quorate.record.status import Pacemaker
 
 from suites.checks.selftest.client_events import sample
 from suites.checks.selftest.node_events import configuration, fenced, line, power, survey, view
-from suites.checks.selftest.records import NODES, record
+from suites.checks.selftest.records import NODES, fault, record, step
 from suites.checks.selftest.sentences import sentences
 from suites.checks.selftest.views import IN_ORDER, started
 
@@ -50,7 +50,7 @@ OUTAGE = [sample(at_s, good=at_s not in (5, 6)) for at_s in range(3, 9)]
 
 def test_of_a_guest_that_stood_still_it_is_told_what_its_processor_did():
     loads = [load(3, 0.5, 0.1), load(4, 1.0, 0.2), load(8, 1.25, 3.7), load(9, 2.0, 3.7)]
-    vcpu = "its processor on alpha ran for 0.2 of 4.0 s, waited for 3.5 s"
+    vcpu = "its CPU on alpha ran for 0.2 of 4.0 s, waited for 3.5 s"
     assert known(OUTAGE, loads) == [f"web did not answer from 4.0 to 7.0 s; {vcpu}"]
 
 
@@ -79,6 +79,15 @@ def test_a_node_without_power_in_the_end_is_named():
 
 def test_a_node_that_has_power_again_is_not():
     assert known(power(5, "bravo"), power(9, "bravo", "started")) == []
+
+
+def test_a_lost_node_is_no_cause_unless_the_test_waited_for_its_return():
+    cut = fault(4, "bravo"), power(5, "bravo"), step(98, "lifted"), power(98, "bravo", "started")
+    ban = "drbd-fence-by-handler-web-rule-drbd-web-clone"
+    members = {"bravo": replace(IN_ORDER, online=False)}
+    end = view(99, replace(HEALTHY, members=members, bans=(ban,)))
+    assert known(*cut, end, Kept(at_s=99)) == []
+    assert len(known(*cut, end)) == 2
 
 
 def test_a_node_that_never_answers_is_named():

@@ -84,7 +84,7 @@ def test_each_fault_is_proved_by_its_own_steps():
     proved = [step(at_s, e.step, name="other") for at_s, e in enumerate(STEPS, start=6)]
     assert unproved(CUT, other, *proved, recovered(20)) == [NO_BITE]
     assert unproved(CUT, other, BITES, STILL, LIFTED, GONE, recovered(20)) == [
-        "other: it was not proved that it bites"
+        "other: it was not proved that it takes effect"
     ]
 
 

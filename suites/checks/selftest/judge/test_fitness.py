@@ -18,7 +18,7 @@ TOKEN_S = 3.0
 
 
 def taken(*strangers, stolen=(), seconds=1.0):
-    """What others took of this machine's processors, in one stretch after the other."""
+    """What others took of this machine's CPUs, in one stretch after the other."""
     shares = strangers or [0.0] * len(stolen)
     return [
         host_load(at_s, strangers=share).model_copy(
@@ -28,7 +28,7 @@ def taken(*strangers, stolen=(), seconds=1.0):
     ]
 
 
-STRANGERS = "other processes took {0} of this machine's processors for 5 s, the limit is 40%"
+STRANGERS = "other processes took {0} of this machine's CPUs for 5 s, the limit is 40%"
 LEAVE = ": run nothing else on this machine"
 
 
@@ -101,7 +101,7 @@ def test_a_lab_misses_what_a_hypervisor_takes_of_the_time_that_it_needs(
     speed = node_load(1, calculation_ms=calculation_ms)
     _, *rest = record(speed, *taken(stolen=[stolen] * seconds)).events
     found = lab_load(Record([opened().model_copy(update={"calculation_ms": 2.0}), *rest]))
-    taken_too_much = f"the hypervisor under this machine took {stolen:.0%} of its processors"
+    taken_too_much = f"the hypervisor under this machine took {stolen:.0%} of its CPUs"
     assert [text.partition(" for ")[0] for text in sentences(found)] == (
         [] if enough else [taken_too_much]
     )
@@ -136,8 +136,8 @@ def test_each_node_whose_processor_stood_still_is_named_once():
     longer = host_load(4).model_copy(update={"stalled_s": {"alpha": 1.0, "bravo": 2.5}})
     limit = "the limit is 1.5 s (half of the token)"
     assert sentences(too_busy([*stalls(0.1, 2.0, 1.6), longer], TOKEN_S)) == [
-        f"alpha's processor was stalled for 2.0 s, {limit}",
-        f"bravo's processor was stalled for 2.5 s, {limit}",
+        f"alpha's CPU was stalled for 2.0 s, {limit}",
+        f"bravo's CPU was stalled for 2.5 s, {limit}",
     ]
     assert sentences(too_busy([longer], 5.5)) == []
 
@@ -146,7 +146,7 @@ def test_every_reason_is_named():
     loads = [*taken(*[0.5] * 5), *stalls(2.0)]
     assert sentences(too_busy(loads, TOKEN_S)) == [
         STRANGERS.format("50%") + LEAVE,
-        "alpha's processor was stalled for 2.0 s, the limit is 1.5 s (half of the token)",
+        "alpha's CPU was stalled for 2.0 s, the limit is 1.5 s (half of the token)",
     ]
 
 

@@ -1,5 +1,6 @@
 """A known gap does not fail a test; a closed gap does, and so do two copies and lost writes."""
 
+from quorate.former.judge import plain
 from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge
 from quorate.record.events import KnownGap, Recovered
@@ -10,7 +11,7 @@ from suites.checks.selftest.judge.failovers import failure
 from suites.checks.selftest.judge.test_broken_promises import TWICE
 from suites.checks.selftest.sentences import texts
 
-MISSED = "power_cut.hit web reads: longest 12.1 s of 10 s"
+MISSED = "power_cut.hit web reads: longest outage 12.1 s (limit 10 s)"
 CLOSED = "a known gap has closed, remove it from the test: it is slow"
 
 
@@ -28,6 +29,14 @@ def test_a_known_gap_is_named_and_does_not_fail_the_test():
     [line] = (line for line in reasons(found) if line.startswith("known gap: "))
     assert line.startswith(f"known gap: {MISSED}")
     assert line.endswith("(it is slow; buy a faster one)")
+
+
+def test_a_pattern_and_a_plain_verdict_have_the_first_wording():
+    old = "power_cut.hit web reads: longest 12.1 s of 10 s, 0 further of 0"
+    found = judged(allowed(10), gap(f"^{old}$"))
+    assert found.verdict is Verdict.PASS
+    assert plain(found)["limits"] == [f"{old}: missed"]
+    assert plain(found)["gaps"] == [f"{old} (it is slow; buy a faster one)"]
 
 
 def test_only_the_promise_that_it_names_is_excused():

@@ -33,20 +33,37 @@ def assert_judged(record, *expected):
     assert sentences(unmeasured(record)) == [s for s in stated if s.endswith(": not measured")]
 
 
-READS = "power_cut.hit web reads: longest"
+READS = "power_cut.hit web reads: longest outage"
+WRITES = "power_cut.hit {} writes: longest outage {} s (limit 20 s), other outages 0 (limit 1)"
 
 
 @pytest.mark.parametrize(
     ("silent", "text", "met"),
     [
-        ([], "0.0 s of 45 s, 0 further of 1", True),
-        ([(10, 32.3)], "22.4 s of 45 s, 0 further of 1", True),
-        ([(10, 54.9)], "45.0 s of 45 s, 0 further of 1", True),
-        ([(10, 55.0)], "45.1 s of 45 s, 0 further of 1", False),
-        ([(10, 30), (50, 51)], "20.1 s of 45 s, 1 further of 1, 1.1 s of 2 s", True),
-        ([(5, 6), (10, 30)], "20.1 s of 45 s, 1 further of 1, 1.1 s of 2 s", True),
-        ([(10, 30), (50, 52)], "20.1 s of 45 s, 1 further of 1, 2.1 s of 2 s", False),
-        ([(10, 30), (40, 40.2), (50, 50.2)], "20.1 s of 45 s, 2 further of 1, 0.6 s of 2 s", False),
+        ([], "0.0 s (limit 45 s), other outages 0 (limit 1)", True),
+        ([(10, 32.3)], "22.4 s (limit 45 s), other outages 0 (limit 1)", True),
+        ([(10, 54.9)], "45.0 s (limit 45 s), other outages 0 (limit 1)", True),
+        ([(10, 55.0)], "45.1 s (limit 45 s), other outages 0 (limit 1)", False),
+        (
+            [(10, 30), (50, 51)],
+            "20.1 s (limit 45 s), other outages 1 (limit 1), together 1.1 s (limit 2 s)",
+            True,
+        ),
+        (
+            [(5, 6), (10, 30)],
+            "20.1 s (limit 45 s), other outages 1 (limit 1), together 1.1 s (limit 2 s)",
+            True,
+        ),
+        (
+            [(10, 30), (50, 52)],
+            "20.1 s (limit 45 s), other outages 1 (limit 1), together 2.1 s (limit 2 s)",
+            False,
+        ),
+        (
+            [(10, 30), (40, 40.2), (50, 50.2)],
+            "20.1 s (limit 45 s), other outages 2 (limit 1), together 0.6 s (limit 2 s)",
+            False,
+        ),
     ],
     ids=["none", "short", "just", "too long", "further", "before", "further too long", "two"],
 )
@@ -57,7 +74,8 @@ def test_the_longest_outage_and_the_further_ones_are_held_against_their_limits(s
 
 def test_the_moments_of_further_outages_are_named():
     answers = http_samples(60, (10, 30), (40, 40.2), (50, 50.2))
-    text = "20.1 s of 45 s, 2 further of 1, 0.6 s of 2 s (from 30, 40 s)"
+    text = "20.1 s (limit 45 s), other outages 2 (limit 1), together 0.6 s (limit 2 s)"
+    text += ", beginning at 30, 40 s"
     assert_judged(record(cut(9.9, "alpha"), answers, allowed()), (f"{READS} {text}", False))
 
 
@@ -72,21 +90,21 @@ def test_writes_of_each_store_are_held_against_the_limits():
     other = writes(60, (2, 60), store="shop.redis")
     assert_judged(
         record(quick, slow, other, allowed("writes", 20)),
-        ("power_cut.hit web.redis writes: longest 3.0 s of 20 s, 0 further of 1", True),
-        ("power_cut.hit web.file writes: longest 31.0 s of 20 s, 0 further of 1", False),
+        (WRITES.format("web.redis", 3.0), True),
+        (WRITES.format("web.file", 31.0), False),
     )
 
 
 def test_an_outage_that_is_not_over_counts_with_what_is_known_of_it():
     assert_judged(
         record(http_samples(60, (10, 61)), allowed()),
-        (f"{READS} 50.1 s of 45 s, 0 further of 1", False),
+        (f"{READS} 50.1 s (limit 45 s), other outages 0 (limit 1)", False),
     )
 
 
 def test_a_last_question_that_was_not_answered_is_no_further_outage():
     found = record(http_samples(60, (10, 30), (59.5, 61)), allowed(further=0, further_s=0))
-    assert_judged(found, (f"{READS} 20.1 s of 45 s, 0 further of 0", True))
+    assert_judged(found, (f"{READS} 20.1 s (limit 45 s), other outages 0 (limit 0)", True))
 
 
 def test_reads_of_a_guest_that_was_never_asked_are_not_measured():
@@ -97,7 +115,7 @@ def test_reads_of_a_guest_that_was_never_asked_are_not_measured():
 def test_writes_that_were_never_sent_to_a_store_are_not_measured():
     assert_judged(
         record(writes(60), allowed("writes", 20)),
-        ("power_cut.hit web.redis writes: longest 0.0 s of 20 s, 0 further of 1", True),
+        (WRITES.format("web.redis", 0.0), True),
         ("power_cut.hit web.file writes: nothing asked", None),
     )
 
@@ -110,14 +128,14 @@ def losing(most, *, guest="web"):
 def test_lost_writes_of_all_stores_of_a_guest_are_counted(most, met):
     sent = [writes(3), writes(3, store="web.file"), writes(3, store="shop.redis")]
     ends = [holding(1, 3, 4), holding(1, 2, store="web.file"), holding(store="shop.redis")]
-    text = f"power_cut.hit web lost writes: 3 of {most} (web.redis 1, web.file 2)"
+    text = f"power_cut.hit web lost writes: 3 (limit {most}) (web.redis 1, web.file 2)"
     assert_judged(record(*sent, *ends, losing(most)), (text, met))
 
 
 def test_no_lost_write_meets_every_limit():
     sent = [writes(1), writes(1, store="web.file")]
     ends = [holding(1, 2), holding(1, 2, store="web.file")]
-    text = "power_cut.hit web lost writes: 0 of 0"
+    text = "power_cut.hit web lost writes: 0 (limit 0)"
     assert_judged(record(*sent, *ends, losing(0)), (text, True))
 
 
@@ -154,9 +172,9 @@ def test_a_phase_is_held_against_its_limit_by_the_moment_that_ends_it():
     objectives = [phase("membership", 6.5), phase("fenced", 1.4), phase("answer", 30)]
     assert_judged(
         record(FAILOVER, http_samples(60, (10, 32)), objectives),
-        ("power_cut.hit web membership: 6.5 s of 6.5 s", True),
-        ("power_cut.hit web fenced: 1.5 s of 1.4 s", False),
-        ("power_cut.hit web answer: 11.0 s of 30 s", True),
+        ("power_cut.hit web membership: 6.5 s (limit 6.5 s)", True),
+        ("power_cut.hit web fenced: 1.5 s (limit 1.4 s)", False),
+        ("power_cut.hit web answer: 11.0 s (limit 30 s)", True),
     )
 
 
@@ -164,7 +182,7 @@ def test_a_phase_that_was_not_seen_of_a_failover_is_not_measured():
     blind = [event for event in FAILOVER if event != members(16.5, "bravo")]
     assert_judged(
         record(blind, http_samples(60, (10, 32)), phase("membership", 8)),
-        ("power_cut.hit web membership: not seen of 8 s", None),
+        ("power_cut.hit web membership: not seen (limit 8 s)", None),
     )
 
 

@@ -1,5 +1,6 @@
 """Latency, load and reactions while a fault was in place, from made records."""
 
+import pytest
 from quorate.judge.measures.performance import Latency, Load, loads, performance
 from quorate.record.events import NodeLoad
 from quorate.record.status import Pacemaker
@@ -58,7 +59,7 @@ def test_what_gave_way_until_the_next_fault_is_named_once():
     assert texts(under.gave) == (
         "web reads: out for 2.0 s",
         "new",
-        "alpha had no memory left: its kernel ended stress-ng",
+        "alpha had no memory left: the OOM killer killed stress-ng",
         "bravo lost its power",
     )
 
@@ -69,7 +70,17 @@ def test_what_gives_way_during_an_injection_gave_way_to_that_fault():
     kill = line(23.5, "alpha", "kernel", "Out of memory: Killed process 7 (stress-ng) total-vm:9kB")
     first, second = performance(record(IN_PLACE, later, kill))
     assert texts(first.gave) == ()
-    assert texts(second.gave) == ("alpha had no memory left: its kernel ended stress-ng",)
+    assert texts(second.gave) == ("alpha had no memory left: the OOM killer killed stress-ng",)
+
+
+@pytest.mark.parametrize(
+    ("kind", "times"), [("power_off", 1), ("shutdown", 1), ("fencing", 1), ("carrier_loss", 2)]
+)
+def test_the_fault_itself_is_not_listed_as_affected(kind, times):
+    injected = fault(9, "alpha").model_copy(update={"form": {"kind": kind}})
+    twice = [power(9.5, "alpha"), power(12, "alpha", "started"), power(15, "alpha")]
+    [under] = performance(record(injected, step(10, "bites"), twice))
+    assert texts(under.gave) == ("alpha lost its power",) * times
 
 
 def test_the_load_of_a_node_is_that_of_its_last_boot():

@@ -69,7 +69,7 @@ def test_a_power_cut_without_a_report_of_the_guests_replicas_is_not_measured():
 
 
 @pytest.mark.parametrize(
-    ("limit_s", "shown"), [(45, "45.0 s of 45 s"), (44.9, "45.0 s of 44.9 s: missed")]
+    ("limit_s", "shown"), [(45, "45.0 s (limit 45 s)"), (44.9, "45.0 s (limit 44.9 s): missed")]
 )
 def test_the_time_to_redundancy_has_a_limit(limit_s, shown):
     seen = record(*CUT, step(30, "lifted"), objective(limit_s))

@@ -22,7 +22,7 @@ def echoed(until_s, *silent):
     [
         (http_samples(60, (50, 61)), "web reads", "10.10 s (± 0.10 s)"),
         (http_samples(60, (50, 61), guest="shop"), "shop reads", "10.10 s (± 0.10 s)"),
-        (echoed(60, (50, 61)), "web echoes", "10.10 s (± 0.10 s)"),
+        (echoed(60, (50, 61)), "web pings", "10.10 s (± 0.10 s)"),
         (writes(60, (50, 61), store="shop.file"), "shop.file writes", "10.90 s (± 0.90 s)"),
         (writes(60, (58, 61)), "web.redis writes", "2.90 s (± 0.90 s)"),
         (http_samples(60, (58.8, 61)), "web reads", "1.30 s (± 0.10 s)"),

@@ -87,9 +87,9 @@ def test_each_ground_is_named_in_its_order():
     unasked = "the hypervisor was not asked for the power of {0} at both ends of the test"
     assert found == [
         "no space on this machine",
-        "alpha's processor was stalled for 2.0 s, the limit is 1.5 s (half of the token)",
+        "alpha's CPU was stalled for 2.0 s, the limit is 1.5 s (half of the token)",
         "arbiter: Corosync was not scheduled for 4.0 s",
-        "fault: it was not proved that it bites",
+        "fault: it was not proved that it takes effect",
         "http_probe saw nothing of web from 5.0 to 7.0 s, the limit is 1 s",
         "http_probe saw nothing of shop from 5.0 to 7.0 s, the limit is 1 s",
         *(unasked.format(node) for node in NODES),

@@ -28,7 +28,7 @@ def test_a_cluster_that_broke_no_promise_before_honest_observers_passes():
         (),
     )
     assert [limit(one, met=one.met) for one in judgement.limits] == [
-        "power_cut.hit web reads: longest 12.1 s of 15 s, 0 further of 0"
+        "power_cut.hit web reads: longest outage 12.1 s (limit 15 s), other outages 0 (limit 0)"
     ]
 
 

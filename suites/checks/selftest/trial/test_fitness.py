@@ -47,7 +47,7 @@ def test_a_cluster_that_fell_ill_while_its_lab_was_waited_for_is_not_harmed(tria
 def test_a_lab_that_stays_unfit_makes_no_honest_test(trial, stage):
     loads(stage, since_s=1, until_s=200, strangers=0.9)
     stage.clock.jump(20)
-    with pytest.raises(Invalid, match=r"^other processes took 90% of this machine's processors"):
+    with pytest.raises(Invalid, match=r"^other processes took 90% of this machine's CPUs"):
         trial.begin()
     assert stage.clock.now_s == 20 + FITNESS_PATIENCE.total_seconds()
     assert stage.calls("status") == ["cluster"]
@@ -59,7 +59,7 @@ def test_a_processor_that_stood_still_is_a_reason_beside_others(trial, stage):
     for second in range(1, 200):
         stage.timeline.note(host_load(second, stalled_s=2.9))
     stage.clock.jump(20)
-    both = r"^other processes took .*; alpha's processor was stalled for 2\.9 s"
+    both = r"^other processes took .*; alpha's CPU was stalled for 2\.9 s"
     with pytest.raises(Invalid, match=both):
         trial.begin()
 
