@@ -1,4 +1,4 @@
-# With this time-out, a slower fence device never succeeds. To see that, run the gate with
+# With this timeout, a slower fence device never succeeds. To see that, run the gate with
 # suites/fencing -k slow_fence_device
 title: Pacemaker gives up after 20 s if a fence device has not answered
 plan:

@@ -18,7 +18,7 @@ test:
   parallel: 4
   timeout: 175m
   cache:
-    # GitLab stores it anew after each job, and Quorate builds again what no longer fits its hash.
+    # GitLab stores it again after each job, and Quorate builds again what no longer fits its hash.
     key:
       files: [fixtures/lab.yml, harness/quorate/lab/Vagrantfile]
     paths: [.lab/images]

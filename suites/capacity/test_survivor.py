@@ -21,7 +21,7 @@ def require_planned_move(cluster, clients, objectives, survivor):
 @pytest.mark.parametrize("left", [0, 1], ids=["first", "second"])
 def test_one_data_node_carries_all_guests(cluster, clients, inject, objectives, left):
     """Given guests on both data nodes,
-    when a person puts one of the nodes into standby,
+    when the administrator puts one of the nodes into standby,
     then its guests move to the other node in time, which runs all guests undisturbed until the
     monitor of each has run. The report shows how much memory is left there.
     """
@@ -65,7 +65,7 @@ def test_guest_that_does_not_fit_waits_for_its_node(
 @pytest.mark.minutes
 def test_all_guests_compute_on_one_data_node(cluster, clients, inject, objectives):
     """Given one data node that runs all guests,
-    when programs in all of them compute at the same time, so that they ask for more processors than
+    when programs in all of them compute at the same time, so that they ask for more CPUs than
     the node has,
     then each gets its share and keeps serving, nothing moves, and nobody is fenced.
     """

@@ -12,8 +12,8 @@ def test_nothing_moves_when_a_guest_uses_up_its_own_resource(
     cluster, guest, bystander, inject, objectives, resource
 ):
     """Given a guest on each data node,
-    when a program in one guest uses up the memory, the processor or the disk of that guest,
-    then the guest stays on its node, though it may boot anew, nobody is fenced, and the other guest
+    when a program in one guest uses up the memory, the CPU or the disk of that guest,
+    then the guest stays on its node, though it may reboot, nobody is fenced, and the other guest
     is not disturbed. When the program has ended, the guest serves again, and has lost no write.
     """
     host = cluster.host_of(guest)

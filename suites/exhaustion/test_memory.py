@@ -11,8 +11,8 @@ def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
 ):
     """Given a guest on a data node,
     when a program that the OOM killer may not end takes all memory there, and gives it back,
-    then the kernel ends the guest and none of the cluster's daemons, the guest starts again on the
-    same node in time, nobody is fenced, and the other guest is not disturbed.
+    then the OOM killer kills the guest and none of the cluster's daemons, the guest starts again on
+    the same node in time, nobody is fenced, and the other guest is not disturbed.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.guest_crash.hit)

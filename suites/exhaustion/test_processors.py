@@ -17,7 +17,7 @@ def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     cluster, guest, clients, inject, objectives, role
 ):
     """Given a cluster that serves,
-    when a program with 300 processes computes on all processors of a node, on a data node for as
+    when a program with 300 processes computes on all CPUs of a node, on a data node for as
     long as Pacemaker needs to notice that the monitor of a replica hangs,
     then nobody is fenced, no guest moves, and all keep serving.
     """
@@ -38,7 +38,7 @@ def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
-    when a program with the highest real-time priority takes all processors there, so that Corosync
+    when a program with the highest real-time priority takes all CPUs there, so that Corosync
     gets none,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
@@ -57,7 +57,7 @@ def test_nothing_moves_when_a_real_time_program_takes_the_processors_of_the_arbi
     cluster, clients, inject, objectives
 ):
     """Given a guest on each data node,
-    when a program with the highest real-time priority takes all processors of the arbitrator, so
+    when a program with the highest real-time priority takes all CPUs of the arbitrator, so
     that Corosync gets none,
     then the data nodes stay quorate and fence it, and no guest moves or is disturbed.
     """

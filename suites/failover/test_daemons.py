@@ -46,7 +46,7 @@ def test_nothing_moves_when_a_daemon_of_pacemaker_is_killed(
 @pytest.mark.needs("fence device")
 def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, objectives, act):
     """Given a guest on one data node, which also monitors a fence device,
-    when Pacemaker's fencer ends or stands still there,
+    when Pacemaker's fencer crashes or hangs there,
     then it is replaced, no node is fenced, and no guest moves or is disturbed.
     """
     host = cluster.host_of(guest)
@@ -70,7 +70,7 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
 ):
     """Given a guest on one data node,
     when Pacemaker's attribute daemon is killed there,
-    then the guest should stay and not be disturbed (f4). It starts anew: Pacemaker 3.0 forgets the
+    then the guest should stay and not be disturbed. It starts again: Pacemaker 3.0 forgets the
     node's transient attributes, and DRBD's promotion score is one of them.
     """
     host = cluster.host_of(guest)
@@ -117,10 +117,10 @@ def test_guest_recovers_when_a_daemon_stands_still(
     cluster, guest, probe, bystander, inject, objectives, program
 ):
     """Given a guest on one data node,
-    when a daemon of Pacemaker stands still there (SIGSTOP), until pacemakerd replaces it after half
+    when a daemon of Pacemaker hangs there (SIGSTOP), until pacemakerd replaces it after half
     a minute, or it goes on,
     then the guest keeps serving, or its node is fenced and it fails over in time, no write is
-    lost, the other guest is not disturbed, and nothing is left for a person to clean up.
+    lost, the other guest is not disturbed, and nothing is left for the administrator to clean up.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.lost_daemon.hit)
@@ -137,7 +137,7 @@ def test_guest_moves_when_corosync_of_its_node_is_lost(
     cluster, guest, probe, bystander, inject, objectives, act
 ):
     """Given a guest on one data node,
-    when Corosync ends or stands still there,
+    when Corosync crashes or hangs there,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
     """

@@ -1,4 +1,4 @@
-"""libvirt's daemon ends or stands still: the guests keep running (f19)."""
+"""libvirt's daemon ends or stands still: the guests keep running."""
 
 import pytest
 from quorate import (
@@ -37,7 +37,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     """Given a guest on a data node, whose monitor asks libvirt,
     when libvirt's daemon there hangs until the monitor has timed out,
     then the guest should not be disturbed. It is restarted: the monitor waits for libvirt, and
-    Pacemaker takes its time-out for a failure of the guest. Nobody is fenced.
+    Pacemaker takes its timeout for a failure of the guest. Nobody is fenced.
     """
     host = cluster.host_of(guest)
     operations = cluster.plan.operations
@@ -68,7 +68,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
 @pytest.mark.needs("cold move")
 def test_guest_moves_though_libvirt_is_gone(cluster, guest, probe, bystander, inject, objectives):
     """Given a data node on which libvirt's daemon is stopped,
-    when a person moves a guest away from it,
+    when the administrator moves a guest away from it,
     then the agent cannot stop the guest, the node is fenced, and the guest runs on the other data
     node in time, never twice, with no write lost.
     """

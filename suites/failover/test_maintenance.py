@@ -43,7 +43,8 @@ def test_guest_leaves_when_a_person_stops_pacemaker_on_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
-    when a person stops Pacemaker there, the first step of any maintenance, and later starts it,
+    when the administrator stops Pacemaker there, the first step of any maintenance, and later
+    starts it,
     then the guest stops in order and serves on the other data node in the time of a planned move,
     no acknowledged write is lost, the other guest is not disturbed, nobody is fenced, and the node
     joins again.

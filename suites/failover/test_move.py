@@ -14,7 +14,7 @@ pytestmark = [
 @pytest.mark.returns
 def test_guest_is_moved_by_a_person(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest on a data node,
-    when a person moves it to the other data node and then clears the constraint,
+    when the administrator moves it to the other data node and then clears the constraint,
     then it shuts down in order, serves there in time, no acknowledged write is lost, the other
     guest is not disturbed, no node is fenced, and the guest does not fail back.
     """

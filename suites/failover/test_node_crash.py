@@ -46,7 +46,7 @@ def test_guest_moves_when_its_node_freezes_for_longer_than_the_token(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on one data node,
-    when all processors of that node stand still,
+    when all CPUs of that node hang,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
     """
@@ -63,7 +63,7 @@ def test_nothing_moves_when_a_node_freezes_for_three_seconds(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on one data node,
-    when all processors of that node stand still for three seconds, no longer than the token,
+    when all CPUs of that node hang for three seconds, no longer than the token,
     then it stays a member, no node is fenced, no guest moves, and each is out only for as long as
     the freeze.
     """
@@ -84,9 +84,9 @@ def test_nothing_moves_when_a_node_freezes_for_three_seconds(
 def test_power_cut_soon_after_a_freeze_is_noticed_in_time(
     cluster, guest, probe, bystander, inject, objectives
 ):
-    """Given a node whose Corosync stood still for a second, unpunished,
+    """Given a node whose Corosync hung for a second without harm,
     when that node loses power some seconds later,
-    then the membership, the fencing and the failover take no longer than in a plain power cut (f8).
+    then the membership, the fencing and the failover take no longer than in a plain power cut.
     """
     host = cluster.host_of(guest)
     token_s = cluster.plan.corosync.token_ms / 1000

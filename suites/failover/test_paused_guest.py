@@ -12,7 +12,7 @@ MARGIN = timedelta(seconds=10)
 
 def test_paused_guest_is_noticed(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest on a data node,
-    when a person pauses it with libvirt and forgets it,
+    when the administrator pauses it with libvirt and forgets it,
     then its monitor should notice that and start it again, as after a crash. It does not.
     """
     host = cluster.host_of(guest)

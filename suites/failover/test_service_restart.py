@@ -1,4 +1,4 @@
-"""An unattended upgrade restarts the cluster's services under the guests (f20)."""
+"""An unattended upgrade restarts the cluster's services under the guests."""
 
 import pytest
 from quorate import Condition, RestartedService, nobody_fenced_but, stopped_on

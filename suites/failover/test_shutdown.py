@@ -10,7 +10,7 @@ def test_guest_moves_first_when_its_node_is_shut_down(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
-    when a person shuts that node down,
+    when the administrator shuts that node down,
     then the guest stops in order and serves on the other data node in time, no acknowledged write
     is lost, the other guest is not disturbed, and nobody is fenced.
     """
@@ -26,7 +26,7 @@ def test_guest_moves_first_when_its_node_is_shut_down(
 @pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_the_arbitrator_is_shut_down(cluster, clients, inject, objectives):
     """Given an arbitrator that votes and fences,
-    when a person shuts it down,
+    when the administrator shuts it down,
     then no guest moves or is disturbed, and nobody is fenced.
     """
     guests = cluster.guests

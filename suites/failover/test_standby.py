@@ -11,7 +11,7 @@ def test_guest_moves_when_its_node_is_put_into_standby(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
-    when a person puts the node into standby and later takes it out again,
+    when the administrator puts the node into standby and later takes it out again,
     then the guest serves on the other data node in time, no acknowledged write is lost, the other
     guest is not disturbed, no node is fenced, and the guest does not fail back.
     """

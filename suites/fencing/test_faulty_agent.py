@@ -60,7 +60,7 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a fence device that needs 30 s to act,
-    when all processors of the host of a guest stand still, and go on before the node is fenced,
+    when all CPUs of the host of a guest hang, and go on before the node is fenced,
     then the node is fenced all the same, and the guest fails over only then: it never runs twice,
     and no write that the host still acknowledges is lost. The other guest should not be disturbed,
     but in one of two runs it was stopped and started again: when the host goes on, it takes the
@@ -134,7 +134,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
 ):
     """Given a fence device that confirms each request after two thirds of the STONITH timeout,
     when the host of a guest loses power, and has it again before its fencing is confirmed,
-    then it should join when the guest has failed over (f11). Its Pacemaker stays stopped: when the
+    then it should join when the guest has failed over. Its Pacemaker stays stopped: when the
     confirmation comes, the node takes it for a fencing of this boot.
     """
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))

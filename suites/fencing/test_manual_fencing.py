@@ -10,7 +10,7 @@ def test_guest_moves_when_a_person_fences_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a guest on a data node,
-    when a person has Pacemaker fence that node,
+    when the administrator has Pacemaker fence that node,
     then the other data node runs the guest in time, no acknowledged write is lost, and the other
     guest is not disturbed.
     """

@@ -1,4 +1,4 @@
-"""The fence device cannot be reached by some nodes, or by none, when a node must be fenced (f6)."""
+"""The fence device cannot be reached by some nodes, or by none, when a node must be fenced."""
 
 from contextlib import ExitStack
 

@@ -23,7 +23,7 @@ def test_guests_stay_when_a_data_node_loses_its_backplane(
     """Given ring 0 and the replication on the backplane, and ring 1 on another network,
     when a data node loses its carrier there, or packets in one direction or in both,
     then the membership holds on ring 1, nobody is fenced, no guest moves, each primary outdates its
-    peer's replica and goes on, and after the lift both replicas are equal again.
+    peer's replica and goes on, and after the revert both replicas are equal again.
     """
     node = cluster.data_nodes[0]
     for client in clients.values():

@@ -22,8 +22,8 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
     when the data nodes do not hear each other on both, or one does not hear the other, but both
     hear the arbitrator,
     then one of them is fenced and the other one runs all guests, and all nodes are members again
-    when they hear each other (f3: group messages hung for ever). The guests should be out no longer
-    than after an isolation, but the fencing is often minutes late.
+    when they hear each other (from the field: group messages hung for ever). The guests should be
+    out no longer than after an isolation, but the fencing is often minutes late.
 
         host ═╳═ peer
           ╲      ╱

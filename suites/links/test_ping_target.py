@@ -10,7 +10,8 @@ pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("ping 
 def test_guests_stay_when_all_nodes_lose_the_ping_target(cluster, clients, inject, objectives):
     """Given a rule that moves a guest from a node that has lost its ping target,
     when both data nodes lose it, and one notices that a whole monitor interval after the other,
-    then no guest moves or is disturbed (f5: a dampening shorter than the monitor's interval).
+    then no guest moves or is disturbed (from the field: a dampening shorter than the monitor's
+    interval).
     """
     first, second = cluster.data_nodes
     guests = cluster.guests

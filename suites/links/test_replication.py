@@ -23,7 +23,7 @@ def test_primary_goes_on_alone_when_its_replication_is_cut(
     when all packets of its replication are dropped, in both directions or in one, and both Corosync
     rings work,
     then its peer's replica is outdated before the primary acknowledges writes again, nobody is
-    fenced, no guest moves, and after the lift both replicas are equal.
+    fenced, no guest moves, and after the revert both replicas are equal.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.replication_loss.hit)

@@ -12,7 +12,7 @@ pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("third
 def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
     """Given three nodes with a vote each,
     when all lose both rings at once,
-    then no node has quorum: no guest starts, and nobody is fenced. Each guest stands still, because
+    then no node has quorum: no guest starts, and nobody is fenced. Each guest hangs, because
     DRBD holds its writes, and cannot be stopped. When the nodes hear each other, those that
     could not stop a guest are fenced, and all guests run again.
     """

@@ -44,8 +44,9 @@ def test_guests_stay_down_after_a_cold_start_without_a_data_node(cluster, client
     """Given a cluster whose nodes have all lost power,
     when one data node and the arbitrator have power again,
     then they become quorate and fence the other data node, and promote nothing: the replica that is
-    there cannot know whether the other one has newer data (crm-fence-peer.sh answers 5). A person
-    may decide that with `drbdadm primary --force`. When the other node returns, all guests run.
+    there cannot know whether the other one has newer data (crm-fence-peer.sh answers 5). The
+    administrator may decide that with `drbdadm primary --force`. When the other node returns, all
+    guests run.
     """
     guests = cluster.guests
     missing: NodePlan = cluster.data_nodes[number]

@@ -17,7 +17,7 @@ pytestmark = [
 def test_last_node_runs_nothing_without_quorum(cluster, guest, inject):
     """Given a guest on each data node,
     when the arbitrator loses power, and then the host of one guest,
-    then the last node has no quorum: it does not start the guest. Its own guest stands still,
+    then the last node has no quorum: it does not start the guest. Its own guest hangs,
     because DRBD holds its writes. All guests run again when both nodes have power.
     """
     host = cluster.host_of(guest)

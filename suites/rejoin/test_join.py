@@ -1,4 +1,4 @@
-"""The network goes in the second in which a node joins again (f7)."""
+"""The network goes in the second in which a node joins again."""
 
 from datetime import timedelta
 

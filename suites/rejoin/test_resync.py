@@ -40,7 +40,7 @@ def test_guest_stays_down_when_the_source_of_a_resync_is_shut_down(
     cluster, guest, probe, bystander, inject, objectives
 ):
     """Given a replica that is being resynchronised from the host of its guest,
-    when a person reboots the host for an upgrade (f13),
+    when the administrator reboots the host for an upgrade,
     then the inconsistent replica is never promoted and the guest stays down, until the host is
     back: then it serves again without help, and no acknowledged write is lost.
     """

@@ -43,7 +43,7 @@ def test_writes_that_a_disk_has_forgotten_are_found_and_repaired(
     cluster, guest, clients, inject, objectives
 ):
     """Given a secondary whose disk confirms writes and forgets them,
-    when a person lets DRBD verify the replicas, and connects them anew,
+    when the administrator lets DRBD verify the replicas, and connects them again,
     then DRBD finds the blocks that differ and repairs them, and no guest was disturbed.
     """
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))

@@ -14,8 +14,8 @@ pytestmark = [
 def test_split_brain_is_refused(cluster, guest, inject):
     """Given both replicas of a guest, each of which was primary without the other one and written,
     when they connect again,
-    then DRBD detects the split brain and refuses to connect: it discards no data, until a person
-    decides which replica keeps its data. Then both are equal again.
+    then DRBD detects the split brain and refuses to connect: it discards no data, until the
+    administrator decides which replica keeps its data. Then both are equal again.
     """
     host = cluster.host_of(guest)
     peer = cluster.peer_of(host)

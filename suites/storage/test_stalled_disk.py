@@ -1,4 +1,4 @@
-"""The disk under a replica accepts no I/O and reports no error (f1)."""
+"""The disk under a replica accepts no I/O and reports no error."""
 
 from datetime import timedelta
 

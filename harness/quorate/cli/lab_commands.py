@@ -193,7 +193,7 @@ def thaw(moment: FrozenMoment, lab: LabName = "default", lab_dir: LabDir = LAB_D
 
 @app.command(hidden=True)
 def expire(order: Path, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) -> None:
-    """Lift a fault that its test did not lift. A process of the lab runs this command."""
+    """Revert a fault that its test has left. A process of the lab runs this command."""
     from quorate.faults import expiry
     from quorate.lab.lab import Lab
 

@@ -54,7 +54,7 @@ _NODE = typer.Argument(help="A node of the plan.", show_default=False)
 _COMMAND = typer.Argument(help="Command to run on the node. Default: a login shell.")
 _DISCARD = typer.Option(
     "--discard",
-    help="Delete the checkpoints too. The next start measures this machine and builds anew.",
+    help="Delete the checkpoints too. The next start measures this machine and builds again.",
 )
 _MOMENT = typer.Argument(help="RUN/TEST, as printed by the run.", show_default=False)
 _RUN = typer.Argument(help="Folder of a run.", show_default="reports/latest")

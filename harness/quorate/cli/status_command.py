@@ -20,7 +20,7 @@ from quorate.progress import reporter
 
 @app.command()
 def status(lab: LabName = "default", lab_dir: LabDir = LAB_DIR, as_json: Json = False) -> None:
-    """Show the living cluster, and whether it is settled.
+    """Show the running cluster, and whether it is settled.
 
     Shows nodes, guests and their replicas, fencing and failures at one moment. It changes nothing,
     so it may run beside tests. Exits with 3 if the lab is down, with 4 if the cluster is not

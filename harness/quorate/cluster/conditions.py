@@ -56,7 +56,7 @@ def nobody_fenced_but(*nodes: Node) -> Condition:
 
 
 def not_rebooted(before: ClusterStatus) -> Condition:
-    """All nodes answer, and none has booted anew since an earlier snapshot.
+    """All nodes answer, and none has rebooted since an earlier snapshot.
 
     Without quorum no Pacemaker reports a fencing. The boots show it all the same.
 

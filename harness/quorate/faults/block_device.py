@@ -72,10 +72,10 @@ class StalledReplica(ReplicaFault):
 
 @dataclass(frozen=True)
 class FailedReplica(ReplicaFault):
-    """The device under a guest's replica on a node fails all I/O, until the fault is lifted.
+    """The device under a guest's replica on a node fails all I/O, until the fault is reverted.
 
     DRBD detaches from it (`on-io-error detach`, drbd.conf-8.4(5)). Pacemaker then moves the guest
-    away from this node. The lift attaches the device again.
+    away from this node. The revert attaches the device again.
 
     Example:
         with inject(FailedReplica(cluster.host_of(guest), guest)):
@@ -118,7 +118,7 @@ rm {KEPT}"""
 class BadReplica(ReplicaFault):
     """The disk under one replica of a guest is slow, or confirms writes and forgets them.
 
-    After the lift a forgetful disk lacks the writes of the meantime. Only a verification by DRBD
+    After the revert a forgetful disk lacks the writes of the meantime. Only a verification by DRBD
     finds them (drbdadm(8), verify).
 
     Example:

@@ -82,7 +82,7 @@ class KilledGuest(GuestFault):
 
 @dataclass(frozen=True)
 class PausedGuest(GuestFault):
-    """A person pauses a guest with libvirt, behind Pacemaker's back.
+    """The administrator pauses a guest with libvirt, behind Pacemaker's back.
 
     Example:
         with inject(PausedGuest(host, guest)):
@@ -101,10 +101,10 @@ class PausedGuest(GuestFault):
 
 @dataclass(frozen=True)
 class PanickedGuest(GuestFault):
-    """The kernel of a guest panics, because its processor gets an interrupt without a reason.
+    """The kernel of a guest panics, because its CPU gets an interrupt without a reason.
 
     The guest's kernel must have the parameter `unknown_nmi_panic`
-    (Documentation/admin-guide/kernel-parameters.txt in Linux). The guest boots anew by itself.
+    (Documentation/admin-guide/kernel-parameters.txt in Linux). The guest reboots by itself.
 
     Example:
         with inject(PanickedGuest(host, guest)):
@@ -129,7 +129,7 @@ sleep 1; {VIRSH} inject-nmi $domain"""
 
 @dataclass(frozen=True)
 class GuestStress(GuestFault):
-    """A program inside a guest uses up the guest's memory, its processor or its disk.
+    """A program inside a guest uses up the guest's memory, its CPU or its disk.
 
     Example:
         with inject(GuestStress(host, guest, "memory")):

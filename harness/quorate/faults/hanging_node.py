@@ -34,8 +34,8 @@ RUNS = "ps -eo rtprio,comm | grep -q '^ *99 sh$'"
 class HangingNode(NodeFault):
     """What faults have in common that make a node hang.
 
-    `INJECT` creates `BOOT_MARK`, and must return before the node hangs. The fault bites while the
-    node does not answer, and when it has booted anew.
+    `INJECT` creates `BOOT_MARK`, and must return before the node hangs. The fault is in effect
+    while the node does not answer, and when it has rebooted.
     """
 
     BITES = GONE = BOOTED
@@ -97,7 +97,7 @@ nohup sh -c 'sleep 0.5; echo $key > /proc/sysrq-trigger' > /dev/null 2>&1 &
 
 @dataclass(frozen=True)
 class RealTimeLoad(HangingNode):
-    """A program takes all processors of a node with the highest real-time priority.
+    """A program takes all CPUs of a node with the highest real-time priority.
 
     Corosync has the same priority. Linux gives it no time, because such a program never waits for
     its turn (sched(7), SCHED_FIFO). Programs without a real-time priority still run for 50 ms in

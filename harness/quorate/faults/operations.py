@@ -47,7 +47,7 @@ FAILED_FENCING = (
 
 @dataclass(frozen=True)
 class Move(ShellFault):
-    """A person moves a guest to a node. The constraint of the move is cleared at the end.
+    """The administrator moves a guest to a node. The constraint of the move is cleared at the end.
 
     Example:
         with inject(Move(guest, cluster.peer_of(host), source=host)):
@@ -82,7 +82,7 @@ class Move(ShellFault):
 
 @dataclass(frozen=True)
 class Standby(NodeFault):
-    """A person puts a node into standby, so that all its guests move, until the fault is lifted.
+    """The administrator puts a node into standby, so that all its guests move.
 
     Example:
         with inject(Standby(host)):
@@ -111,7 +111,7 @@ class Standby(NodeFault):
 
 @dataclass(frozen=True)
 class Maintenance(ShellFault):
-    """A person puts the cluster into maintenance mode, so that Pacemaker manages nothing.
+    """The administrator puts the cluster into maintenance mode, so that Pacemaker manages nothing.
 
     Example:
         with inject(Maintenance()):
@@ -134,7 +134,7 @@ crm_mon --output-as=xml --include=none,options | grep -q 'maintenance-mode="true
 
 @dataclass(frozen=True)
 class MemoryNeed(ShellFault):
-    """A person tells Pacemaker that a guest needs more memory.
+    """The administrator tells Pacemaker that a guest needs more memory.
 
     Pacemaker starts a guest only on a node that has enough left (`placement-strategy`). It does not
     stop one that runs.
@@ -167,7 +167,7 @@ class MemoryNeed(ShellFault):
 class AlteredFile(NodeFault):
     """A configuration file of one node is altered with a script of sed(1), and applied by a boot.
 
-    The lift restores the file, and applies it with a command.
+    The revert restores the file, and applies it with a command.
 
     Example:
         script = "s/^ *token:.*/token: 500/"

@@ -146,7 +146,7 @@ end"""
 
 @dataclass(frozen=True)
 class FullConnectionTable(NodeFault):
-    """A node has a firewall that tracks connections, and its table has no room for another one.
+    """A node has a firewall that tracks connections, and its table is full.
 
     Existing connections go on, such as those of Corosync and DRBD. One that was idle in the half
     minute before the fault breaks. The management network is not tracked, so the harness and fence

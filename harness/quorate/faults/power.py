@@ -20,7 +20,7 @@ LAST_WORDS = timedelta(seconds=30)
 
 @dataclass(frozen=True)
 class PowerOff(NodeFault):
-    """A node loses power at once, without shutdown or sync, until the fault is lifted.
+    """A node loses power at once, without shutdown or sync, until the fault is reverted.
 
     Example:
         victim = cluster.host_of(guest)
@@ -56,7 +56,7 @@ class PowerOff(NodeFault):
 
 @dataclass(frozen=True)
 class FrozenNode(NodeFault):
-    """All processors of a node stand still, until the fault is lifted or the node is fenced.
+    """All CPUs of a node hang, until the fault is reverted or the node is fenced.
 
     Its memory stays as it is, and its network cards keep their links. So a node that runs again
     goes on where it was, unless it was fenced meanwhile.
@@ -91,10 +91,10 @@ class FrozenNode(NodeFault):
 
 @dataclass(frozen=True)
 class Shutdown(NodeFault):
-    """A person shuts a node down. At the end it is switched on again: together that is a reboot.
+    """The administrator shuts a node down. At the end it is switched on again, as in a reboot.
 
-    systemd stops Pacemaker, which first stops or moves what the node runs. The lift waits until the
-    node is off.
+    systemd stops Pacemaker, which first stops or moves what the node runs. The revert waits until
+    the node is off.
 
     Example:
         with inject(Shutdown(host)):
@@ -139,7 +139,7 @@ class Shutdown(NodeFault):
 
 @dataclass(frozen=True)
 class Fencing(NodeFault):
-    """A person has a node fenced by Pacemaker. The node boots by itself.
+    """The administrator has a node fenced by Pacemaker. The node boots by itself.
 
     Example:
         with inject(Fencing(host)):

@@ -107,7 +107,7 @@ class KilledProcess(ProcessFault):
 
 @dataclass(frozen=True)
 class StoppedProcess(ProcessFault):
-    """A process of a node is stopped (SIGSTOP) until the fault is lifted or the node is fenced.
+    """A process of a node is stopped (SIGSTOP) until the fault is reverted or the node is fenced.
 
     Whoever supervises the process may replace it before.
 
@@ -168,7 +168,7 @@ test -s {RUN} && {{ [ "$({CURRENT})" != "$(cat {RUN})" ] ||
 
 @dataclass(frozen=True)
 class StoppedService(ServiceFault):
-    """A service of a node is stopped, with its sockets, until the fault is lifted.
+    """A service of a node is stopped, with its sockets, until the fault is reverted.
 
     The stop does not wait for its end: Pacemaker first moves what the node runs.
 

@@ -38,10 +38,10 @@ JOINED = "drbdadm cstate $volume | grep -Eq '^(Connected|Sync.*)$'"
 
 @dataclass(frozen=True)
 class SlowResync(NodeFault):
-    """A secondary replica is invalid, and gets all its data anew, at a low rate from some share on.
+    """A secondary replica is invalid, and is resynchronised in full, slowly from some share on.
 
-    After the lift, or a reboot of either node, the rest is copied at the usual rate: when replicas
-    connect, the target takes over the source's rate (drbd_receiver.c, receive_SyncParam).
+    After the revert, or a reboot of either node, the rest is copied at the usual rate: when
+    replicas connect, the target takes over the source's rate (drbd_receiver.c, receive_SyncParam).
 
     Example:
         with inject(SlowResync(peer, guest)), inject(PowerOff(host)):
@@ -83,10 +83,10 @@ drbdadm disk-options --c-plan-ahead=0 --resync-rate=${{rate_kib}}k $volume"""
 
 @dataclass(frozen=True)
 class SplitBrain(NodeFault):
-    """A person makes each replica of a guest primary while they are not connected.
+    """The administrator makes each replica of a guest primary while they are not connected.
 
     Both are written, one after the other, so there is never a second primary. They are connected
-    again, and DRBD detects the split brain. The lift discards the data of the replica on `loser`.
+    again, and DRBD detects the split brain. The revert discards the data of the replica on `loser`.
     The guest is stopped behind Pacemaker's back, so this needs maintenance mode.
 
     Example:

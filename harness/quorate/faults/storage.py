@@ -122,7 +122,7 @@ class FullVolumeGroup(NodeFault):
 class FailedSystemDisk(NodeFault):
     """A disk under a node's operating system fails, and its arrays are degraded.
 
-    The lift puts the disk back. md then copies what was written in the meantime, by its bitmap.
+    The revert puts the disk back. md then copies what was written in the meantime, by its bitmap.
     The plan needs `system_disks: 2`, as in the profile raid1.
 
     Example:

@@ -129,7 +129,7 @@ class Ping(StrictModel):
 
 
 class Systemd(StrictModel):
-    """Weights for a busy processor. See systemd.resource-control(5), CPUWeight=."""
+    """Weights for a busy CPU. See systemd.resource-control(5), CPUWeight=."""
 
     system_slice_cpu_weight: int = Field(ge=1, le=10_000, description="a weight from 1 to 10000")
     """That of a data node's own services. The weight of the guests is 100."""

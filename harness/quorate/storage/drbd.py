@@ -190,8 +190,7 @@ EXPECTED = (
     ),
     Expected(
         r"^kernel: drbd \S+: Error receiving initial packet$",
-        "DRBD 8.4 drops a connection on which a peer that stood still sent nothing, and makes "
-        "another one",
+        "DRBD 8.4 drops a connection on which a peer that hung sent nothing, and makes another one",
         _IN_FAULT,
         beside=r"^kernel: drbd \S+: Handshake successful",
     ),

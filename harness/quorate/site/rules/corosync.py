@@ -85,7 +85,8 @@ def ring_address_missing(site: Site) -> Hits:
 def nodes_share_address(site: Site) -> Hits:
     """Two nodes have one address or one id.
 
-    What is meant for one node reaches the other: a ring, a live migration, a person's login.
+    What is meant for one node reaches the other: a ring, a live migration, an administrator's
+    login.
 
     Give each node its own `nodeid` and `ring0_addr`, and its own line in /etc/hosts.
     """

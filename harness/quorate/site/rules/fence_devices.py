@@ -75,7 +75,7 @@ def fence_device_shares_power(site: Site) -> Hits:
     """A node is fenced only by its own management controller.
 
     When the node loses all power, so does the controller. The fencing fails, and nothing fails over
-    until a person confirms it.
+    until the administrator confirms it.
 
     Add a switched socket or SBD as a later level: `pcs stonith level add 2 NODE DEVICE`, or in
     crmsh `fencing_topology NODE: CONTROLLER DEVICE`.

@@ -181,7 +181,7 @@ def fence_level_broken(site: Site) -> Hits:
 
 @rule("error")
 def fence_agent_for_tests(site: Site) -> Hits:
-    """A node's only fence agent needs the node itself, needs a person, or does nothing.
+    """A node's only fence agent needs the node itself, needs the administrator, or does nothing.
 
     A node that hangs or has lost its network is not switched off.
 

@@ -143,9 +143,9 @@ def lvm_scans_guests(site: Site) -> Hits:
         yield from ((at, "scan_lvs = 1") for at, _ in source.matches(r".*\bscan_lvs\s*=\s*1"))
 
 
-@rule("note", "The kernel ends Corosync first")
+@rule("note", "The OOM killer kills Corosync first")
 def corosync_killable(site: Site) -> Hits:
-    """The kernel may end Corosync when memory runs out.
+    """The OOM killer may kill Corosync when memory runs out.
 
     In the lab it did so first, and the node was fenced with all its guests.
 

@@ -64,7 +64,8 @@ def timeout_short(site: Site) -> Hits:
 def failed_stop_not_fenced(site: Site) -> Hits:
     """A stop that fails does not get the node fenced.
 
-    With `block`, the resource stays down until a person comes. With `ignore`, it may run twice.
+    With `block`, the resource stays down until the administrator comes. With `ignore`, it may run
+    twice.
 
     Write `on-fail=fence` in the stop operation.
     """

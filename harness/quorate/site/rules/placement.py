@@ -88,7 +88,7 @@ def _is_lasting(site: Site, location: Element) -> bool:
 def utilization_ignored(site: Site) -> Hits:
     """Resources state what they need, and Pacemaker ignores it.
 
-    After a failover it starts guests that do not fit, and the kernel may end one of them.
+    After a failover it starts guests that do not fit, and the OOM killer may kill one of them.
 
     Type `crm_attribute --node NODE --utilization -n hv_memory -v MIB` for each node, and then
     `crm_attribute -n placement-strategy -v utilization`.
@@ -102,7 +102,7 @@ def utilization_ignored(site: Site) -> Hits:
 def memory_short(site: Site) -> Hits:
     """Without one node, the others have too little memory for all guests.
 
-    When that node is lost, guests stay down, or the kernel ends some.
+    When that node is lost, guests stay down, or the OOM killer kills some.
 
     Add memory, or let the guests that matter start first: `crm_resource -r ID --meta -p priority -v
     10`.

@@ -112,7 +112,7 @@ def second_primary_refused(site: Site) -> Hits:
 def second_primary_allowed(site: Site) -> Hits:
     """DRBD allows two primaries, and Pacemaker needs one.
 
-    DRBD no longer refuses a second copy of a guest when a fencing or a person errs.
+    DRBD no longer refuses a second copy of a guest when a fencing or the administrator errs.
 
     Remove `allow-two-primaries`.
     """
