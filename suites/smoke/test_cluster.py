@@ -70,9 +70,9 @@ def test_only_root_can_read_the_key_of_corosync(as_installed):
 def test_each_service_answers(as_installed):
     """Each service answers its clients at its address."""
     inventory = getattr(as_installed, "inventory", None)
-    if inventory is None:
-        assert [guest for guest in as_installed.plan.guests.values() if not serves(guest)] == []
-    elif inventory.services:
+    if inventory and inventory.services:
         expect_nothing(probes.silent(inventory.services))
+    elif guests := as_installed.plan.guests.values():
+        assert [guest for guest in guests if not serves(guest)] == []
     else:
         pytest.skip("the inventory names no service")

@@ -53,7 +53,7 @@ def test_service_can_be_moved(fault, cluster, clients, inject, objectives):
 
 @pytest.mark.one_guest
 @pytest.mark.allowed_as("standby")
-def test_services_leave_a_node_in_standby(fault, cluster, clients, inject, objectives):
+def test_services_leave_a_node_in_standby(fault, cluster, clients, inject, objectives, fault_guard):
     """Given services on one node,
     when the administrator puts it into standby,
     then another node serves them within the limit, and no node is fenced.
@@ -62,6 +62,7 @@ def test_services_leave_a_node_in_standby(fault, cluster, clients, inject, objec
 
     with inject(fault):
         wait_until_moved(cluster, hit, fault.node)
+    fault_guard.wait_until_healed()
 
 
 @pytest.mark.one_guest
@@ -83,7 +84,10 @@ def test_services_survive_a_cut_link(fault, cluster, clients, inject, objectives
             cluster.holds(nobody_fenced_but(), throughout=reaction(cluster))
         for client in clients.values():
             client.wait_until_answered()
-    fault_guard.bring_back(fault)
+        if fenced(fault.node).holds(cluster.last_seen):  # its boot ends the cut
+            fault_guard.bring_back(fault.node)
+    fault_guard.bring_back(*fault.parted)
+    fault_guard.wait_until_healed()
 
 
 @pytest.mark.one_guest
@@ -98,7 +102,8 @@ def test_node_without_corosync_is_fenced(fault, cluster, clients, inject, object
     with inject(fault):
         cluster.wait_until(fenced(fault.node))
         wait_until_moved(cluster, hit, fault.node)
-        fault_guard.bring_back(fault)
+        fault_guard.bring_back(fault.node)
+    fault_guard.wait_until_healed()
 
 
 @pytest.mark.one_guest
@@ -113,4 +118,5 @@ def test_services_survive_a_power_cut(fault, cluster, clients, inject, objective
     with inject(fault):
         cluster.wait_until(fenced(fault.node))
         wait_until_moved(cluster, hit, fault.node)
-    fault_guard.bring_back(fault)
+    fault_guard.bring_back(fault.node)
+    fault_guard.wait_until_healed()

@@ -1,4 +1,4 @@
-"""The lab's cluster is installed as its plan says."""
+"""The cluster is installed as its plan says."""
 
 import json
 
@@ -12,7 +12,7 @@ from quorate.plan.features import require_features
 from quorate.plan.plan import Role
 from quorate.record.timeline import Timeline
 
-pytestmark = [pytest.mark.quick, pytest.mark.lab_only, pytest.mark.usefixtures("as_installed")]
+pytestmark = [pytest.mark.quick, pytest.mark.as_planned, pytest.mark.usefixtures("as_installed")]
 
 
 @pytest.fixture

@@ -94,11 +94,13 @@ class SshAgents:
         boot, clock, _ = self._measure(node)
         words = ("nice", "-n-15", "python3", "-ISc", SCRIPT, "", "0", streams_of(topology))
         events_in = partial(events, topology=topology, monotonic=clock.monotonic)
-        self._timeline.note(AgentStarted(node=node.name, boot=boot))
+        started = AgentStarted(node=node.name, boot=boot)
         texts = lines_of(
             self._target.shell, node, shlex.join(words), after_s=after_s, end=self._end
         )
         for line in filter(None, map(parse, texts)):
+            if node.name in self._silent:  # an attempt without a line was no start
+                self._timeline.note(started)
             at_s = min(clock.monotonic(line.epoch_s), lab_time.now_s())
             for event in events_in(line.fact, Life(node.name, boot), at_s):
                 self._timeline.note(event)

@@ -1,12 +1,12 @@
 """What an existing cluster is, from the files of its nodes. Nothing is written."""
 
 import shlex
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from io import BytesIO
 
 from quorate.errors import InputError, LabError
 from quorate.existing.health import Health
-from quorate.plan.elements import Node
+from quorate.plan.elements import Node, Volume
 from quorate.plan.mistakes import first_of
 from quorate.plan.topology import Topology
 from quorate.site import collect
@@ -40,23 +40,38 @@ def read_site(shell: Shell, nodes: Iterable[Node]) -> Site:
     return Site(files)
 
 
-def topology_for(site: Site, inventory: Inventory, nodes: Iterable[Health]) -> Topology:
+def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) -> Topology:
     """Return the topology with the inventory's services. It lists only stores that may be written.
 
     Raises:
-        InputError: the cluster has other nodes, or lacks a service.
+        InputError: the cluster has other nodes, or a service is unknown or a clone.
     """
     if wrong := [*other_nodes(inventory.addresses, site.nodes, "the cluster")]:
         raise InputError(first_of(wrong))
     found = topology_of(site, {name: one.host for name, one in inventory.services.items()})
+    for name in inventory.services if inventory.allow else ():
+        if site.cib.resources[found.guests[key_of(name)].resource].is_clone:
+            raise InputError(f"services.{name}: a clone does not fail over; name its IP address")
     # The observers read /proc/drbd, where DRBD 9 shows no state.
-    is_seen = found.storage == "drbd" and not any(node.has_drbd_9 for node in nodes)
-    guests = {
-        key_of(name): found.guests[key_of(name)].model_copy(
-            update={"services": tuple(dict.fromkeys(one.write))}
-            | ({} if is_seen else {"volume": ""})
-        )
-        for name, one in inventory.services.items()
+    unseen = "DRBD 9" if any(node.has_drbd_9 for node in nodes) else ""
+    volumes = {} if unseen else _volumes_in_use(site, found, nodes)
+    guests = {}
+    for name, service in inventory.services.items():
+        guest, stores = found.guests[key_of(name)], tuple(dict.fromkeys(service.write))
+        volume = guest.volume if guest.volume in volumes else ""
+        guests[guest.name] = guest.model_copy(update={"services": stores, "volume": volume})
+    storage = {
+        "storage": "drbd" if volumes else "none",
+        "unseen_storage": unseen or ("the VMs' storage" if found.by_domain and not volumes else ""),
     }
-    storage = {} if is_seen else {"storage": "none", "volumes": {}}
-    return Topology(**{**dict(found), "guests": guests, **storage})
+    return Topology(**{**dict(found), "guests": guests, "volumes": volumes, **storage})
+
+
+def _volumes_in_use(site: Site, found: Topology, nodes: Iterable[Health]) -> dict[str, Volume]:
+    """Leave out the disabled ones. The kernel knows a minor number, whichever file states it."""
+    minors = {name: minor for node in nodes for name, minor in node.minors.items()}
+    return {
+        name: volume.model_copy(update={"minor": minors.get(name, volume.minor)})
+        for name, volume in found.volumes.items()
+        if not site.cib.resources[volume.resource].is_stopped
+    }

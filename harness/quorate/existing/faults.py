@@ -8,6 +8,7 @@ from typing import Any, Literal, NamedTuple
 from pydantic import IPvAnyAddress
 from pydantic.dataclasses import dataclass
 
+from quorate.errors import LabError
 from quorate.existing.target import ExistingCluster
 from quorate.faults import operations, power, process
 from quorate.faults.fault import BOOT_MARK, BOOTED, NodeFault, ShellFault, succeeds
@@ -53,6 +54,10 @@ class Allowable(ShellFault):
 class Move(Allowable, operations.Move):
     """A service is moved to another node."""
 
+    _: KW_ONLY
+    group: Name | None = None
+    """The group that it is in, which is moved as a whole."""
+
     ALLOWED_AS = "move"
     READY = "! cibadmin --query --scope constraints | grep -Eq 'id=\"cli-(prefer|ban)-'"
     UNREADY = "an earlier move has left a constraint; remove it with `crm_resource --clear`"
@@ -60,6 +65,9 @@ class Move(Allowable, operations.Move):
     def effects(self, plan: Plan) -> Effects:
         """Constraints may take other services of the node with it."""
         return Effects()
+
+    def words(self, plan: Plan) -> dict[str, Any]:
+        return {**super().words(plan), "resource": self.group or self.guest.resource}
 
 
 @dataclass(frozen=True)
@@ -160,7 +168,10 @@ class PowerCut(Allowable, power.PowerOff):
         return succeeds(target, self.node, booted, silent=True)
 
     def gone(self, target: Target) -> bool:
-        return target.power.is_running(self.node.name)
+        try:
+            return target.power.is_running(self.node.name)
+        except LabError:  # Pacemaker's monitor may have the device's only login
+            return False
 
 
 FAULTS = (Move, Standby, KilledCorosync, CutLink, PowerCut)

@@ -7,8 +7,10 @@ loss. The node reads the device's parameters itself, so no password leaves it.
 import re
 import shlex
 from collections.abc import Collection, Mapping
+from contextlib import suppress
 from typing import Literal, NoReturn
 
+from quorate import lab_time
 from quorate.errors import LabError
 from quorate.plan.elements import Node
 from quorate.site import fence_device, fencing, locations
@@ -19,6 +21,7 @@ from quorate.target.target import Shell, Unsupported
 Action = Literal["on", "off", "status"]
 ON, OFF = 0, 2
 """Exit codes of an agent's action `status`."""
+PAUSES_S = (5, 10, 20)
 NO_SWITCH = re.compile(r"sbd|scsi|mpath|watchdog|sanlock|brocade|sanbox|_mds|ifmib|dummy|legacy")
 """Agents that cut a node off or reset it. They cannot switch it on."""
 NOT_PASSED = re.compile(r"pcmk_.*|action|delay|provides|priority|stonith-timeout")
@@ -67,7 +70,12 @@ class FencePower:
         self._switch(name, "off")
 
     def power_on(self, name: str) -> None:
-        """See `Power.power_on`."""
+        """See `Power.power_on`. The device may still be busy with Pacemaker's reboot."""
+        for pause_s in PAUSES_S:
+            with suppress(LabError):
+                self._switch(name, "on")
+                return
+            lab_time.sleep(pause_s)
         self._switch(name, "on")
 
     def pause(self, *_: object, **__: object) -> NoReturn:

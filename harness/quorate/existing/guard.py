@@ -2,16 +2,21 @@
 
 import shlex
 from collections.abc import Iterator
+from functools import partial
 from textwrap import indent
 
+from quorate.cluster.cluster import POLL
 from quorate.errors import ClusterError, LabError, Unsupported
 from quorate.existing import health, probes
 from quorate.existing.faults import FAULTS, START, Allowable, PowerCut
 from quorate.existing.target import ExistingCluster
 from quorate.existing.timer import FOLDER, PREFIX, NodeTimer
 from quorate.faults.fault import Fault, run_when_reachable, succeeds
+from quorate.plan.elements import Node
 from quorate.plan.mistakes import first_of
 from quorate.progress import reporter
+from quorate.target.shell import Unreachable
+from quorate.waiting import wait_for
 
 
 class Refused(ClusterError):
@@ -79,10 +84,10 @@ class Guard:
         while self._timers:
             self._timers.pop().release()
 
-    def bring_back(self, fault: Allowable) -> None:
+    def bring_back(self, *nodes: Node) -> None:
         """Do for a fenced node what the cluster may leave to its administrator."""
         target = self._target
-        for node in fault.may_be_fenced:
+        for node in nodes:
             if self._stays_off and not succeeds(target, node, "true"):
                 try:
                     target.power.power_on(node.name)
@@ -91,6 +96,20 @@ class Guard:
             with reporter.step(f"waiting until {node} is back"):
                 within = target.timings.rejoin_patience
                 run_when_reachable(target, node, START, f"{node} is back", within=within)
+
+    def wait_until_healed(self) -> None:
+        """Wait for what the next fault needs, and no snapshot shows: links, votes, DRBD 9."""
+        shell, nodes = self._target.shell, self._target.topology.nodes.values()
+
+        def missing() -> str:
+            try:
+                return health.unhealed(shell.each(nodes, partial(health.ask, shell)).values())
+            except Unreachable as error:
+                return str(error)
+
+        sentence, within = "votes, links and DRBD are back", self._target.timings.rejoin_patience
+        with reporter.step(f"waiting until {sentence}"):
+            wait_for(sentence, missing, lambda text: not text, within=within, every=2 * POLL)
 
     def describe(self, fault: Allowable) -> Iterator[str]:
         """Yield each command that would change something."""

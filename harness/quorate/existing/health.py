@@ -40,6 +40,12 @@ class Health:
         return self.drbd.startswith("version: 9")
 
     @property
+    def minors(self) -> dict[str, int]:
+        """The minor number of the first volume of each DRBD resource that is up."""
+        found = re.findall(r"exists device name:(\S+) .*?minor:(\d+)", self.drbd)
+        return {name: int(minor) for name, minor in reversed(found)}
+
+    @property
     def addresses(self) -> dict[int, str]:
         """Its address on each link of Corosync."""
         found = re.findall(r"(?:LINK|RING) ID (\d+).*\s+(?:addr|id)\s*= ([\w.:]+)", self.links)
@@ -59,6 +65,11 @@ def degraded(site: Site, nodes: Iterable[Health]) -> list[str]:
         for one in nodes
     )
     return [*dict.fromkeys(line for lines in found for line in lines)]
+
+
+def unhealed(nodes: Iterable[Health]) -> str:
+    """Return the votes, links and replicas that are missing. They return after a fault."""
+    return "; ".join(line for one in nodes for line in (*votes(one), *links(one), *replicas(one)))
 
 
 def members(health: Health) -> Iterator[str]:

@@ -1,9 +1,12 @@
 """The observers of an existing cluster. What only the others would see is not tested."""
 
+import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
+from quorate.cluster.node_state import NodeState
 from quorate.existing.agents import SshAgents
 from quorate.existing.boot_log import BootLog
 from quorate.existing.probes import Probes
@@ -20,6 +23,10 @@ from quorate.target.target import Target
 
 KEEPS_JOURNAL = "journalctl --header | grep -qi '^File path: /var/'"
 """A journal in memory is lost when its node is fenced."""
+SHARED = re.compile(r"/etc/(corosync|drbd).*\.(conf|res)")
+"""Files that must be equal on the nodes. Those of libvirt and LVM may hold a host's own id."""
+OF_OTHERS = re.compile(r"(nft:|tc:|dm|process) (?!.*quorate)")
+"""Firewall rules, queues and mapped devices move with the services, and none is a leftover."""
 
 
 def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Observer]:
@@ -27,9 +34,12 @@ def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Obser
     assert isinstance(target, ExistingCluster)
     guests, timings, inventory = target.topology.guests.values(), target.timings, target.inventory
     probes = partial(Probes, {key_of(name): one for name, one in inventory.services.items()})
-    yield ReadProbe(guests, timeline, patience=timings.patience, reader=probes)
+    reads = ReadProbe(guests, timeline, patience=timings.patience, reader=probes)
+    for client in reads.of.values():
+        client.probed = f"its probe at {client.guest.address}"
+    yield reads
     yield BootLog(target, timeline, after_s=inventory.revert_after_s)
-    yield FinalState(target, timeline)
+    yield FinalState(target, timeline, of_the_cluster)
     if any(guest.services for guest in guests):
         period = timedelta(milliseconds=timings.write_period_ms)
         yield WriteWorkload(guests, timeline, run=run, period=period)
@@ -37,3 +47,10 @@ def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Obser
         yield Journals(target, timeline, run=run)
     if (agents := SshAgents(target, timeline)).can_run():
         yield agents
+
+
+def of_the_cluster(state: NodeState) -> NodeState:
+    """Return a node's state without what is its own affair."""
+    files = {path: digest for path, digest in state.files.items() if SHARED.fullmatch(path)}
+    traces = tuple(trace for trace in state.traces if not OF_OTHERS.match(trace))
+    return replace(state, files=files, traces=traces)

@@ -21,6 +21,7 @@ from quorate.services.service import Readable
 from quorate.target.inventory import Probed
 
 PLAIN = ("http", "https", "tcp", "ping")
+UNTRUSTED = "its certificate is not trusted for that name; give its CA in SSL_CERT_FILE"
 _trusted = cache(ssl.create_default_context)
 """The certificates of this machine."""
 
@@ -43,7 +44,7 @@ class Probes(Readable):
                 problem = await self._ask(guest.name)
         except (httpx.HTTPError, OSError) as error:
             raise_if_ours(error)
-            problem = type(error).__name__
+            problem = UNTRUSTED if "CERTIFICATE_VERIFY" in str(error) else type(error).__name__
         if problem:
             raise RefusedError(problem)
         return ""

@@ -16,7 +16,8 @@ def aimed(name: str, target: ExistingCluster, guest: Guest, link: int = 0) -> fa
     host = cluster.host_of(guest)
     match name:
         case "move":
-            return faults.Move(guest, cluster.peer_of(host), source=host)
+            groups = (one.get("id") for one in target.site.cib.resources[guest.resource].parents)
+            return faults.Move(guest, cluster.peer_of(host), source=host, group=next(groups, None))
         case "standby":
             stated = target.site.cib.nodes[host.name].attributes["standby"].text
             return faults.Standby(host, stated=stated or None)
@@ -35,6 +36,16 @@ def _cut(target: ExistingCluster, host: Node, link: int) -> faults.CutLink:
     links = [target.health[node.name].addresses for node in others]
     if not all(link in of for of in links):
         raise Unsupported(f"not all nodes have an address on link {link}")
+    if _joins_primaries(target, link):
+        why = "its cut can end in a split brain, which no timer reverts; test it in `quorate twin`"
+        raise Unsupported(f"link {link} carries DRBD with two primaries: {why}")
     may_lose = (host, *others) if len(others) == 1 else (host,)
     addresses = tuple(ip_address(of[link]) for of in links)
     return faults.CutLink(host, link, addresses, parted=() if len(links[0]) > 1 else may_lose)
+
+
+def _joins_primaries(target: ExistingCluster, link: int) -> bool:
+    """A link that corosync.conf does not explain may be DRBD's."""
+    topology = target.topology
+    apart = any(ring.network != topology.replication for ring in topology.rings[link : link + 1])
+    return not apart and any(one.meta["promoted-max"].number > 1 for one in target.site.replicas)

@@ -46,6 +46,8 @@ def _unobserved(record: Record) -> Iterator[str]:
         if not record.offers(*one.needs):
             yield f"that {one.sentence} ({one.number})"
     yield from (what for observer, what in SHOWS.items() if not record.offers(observer))
+    if storage := record.topology.unseen_storage:
+        yield f"the roles and states of {storage} during the fault"
     for name, guest in record.topology.guests.items():
         if not _takes_writes(record, name):
             yield f"writes to {name}"
@@ -89,7 +91,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
 def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
     if not offered:
         seen = all(guest.kind == "vm" for guest in record.topology.guests.values())
-        return "does not apply" if seen else "not tested"
+        return "does not apply" if seen and not record.topology.unseen_storage else "not tested"
     stores = {*record.opened.stores}
     unread = number == "I5" and (not stores or stores - {*stores_read(record)})
     if unread or not any(offered) or (number in AFTER_RETURN and not record.of(Recovered)):

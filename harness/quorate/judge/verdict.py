@@ -24,6 +24,7 @@ from quorate.record.events import Failure, StoreRead, StoreUnread, Write
 from quorate.record.events.client import ServiceRemark
 from quorate.record.finding import Doubt, Finding
 from quorate.record.inferred_power import with_power
+from quorate.record.observers import ECHOES
 from quorate.record.rules import disturbed, promises
 from quorate.record.timeline import Damaged, Record, read
 
@@ -44,7 +45,9 @@ def judge(record: Record) -> Judgement:
     if broken and not sure and not reasons:  # a slow machine explains a limit that was just missed
         reasons += too_slow(record, [Finding(rule="test")], least=1.0)
     verdict = _verdict(sure, broken, reasons)
-    guests, stores = record.opened.guests, record.opened.stores
+    stores = record.opened.stores
+    # An inventory has one probe for each service, which may be neither TCP nor ping.
+    guests = record.opened.guests if record.offers(ECHOES.name) else ()
     return Judgement(
         verdict=verdict,
         broken=(*sure, *(finding for finding in broken if finding not in sure)),

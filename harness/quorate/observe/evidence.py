@@ -36,6 +36,8 @@ COMMANDS = {
 DOMAINS = "virsh list --name | xargs -rn1 virsh dumpxml"
 SCHEDULER = "tar -C /var/lib/pacemaker -cz pengine | base64"
 """The inputs of Pacemaker's scheduler. `crm_simulate -S -x FILE` replays one."""
+NEWEST = "cd /var/lib/pacemaker && ls -t pengine/*.bz2 | head -n 50 | tar -czT - | base64"
+"""An existing cluster keeps thousands of them."""
 
 
 class Evidence:
@@ -54,7 +56,8 @@ class Evidence:
             if added := _content(file)[self._lengths[name] :]:
                 self._write(folder / name, added)
         if not self._target.gone:
-            nodes = self._target.topology.machines.values()
+            topology = self._target.topology  # an inventory has no login for a quorum device
+            nodes = (topology.machines if self._sees_host else topology.nodes).values()
             self._target.shell.each(nodes, lambda node: self._ask(node, folder))
 
     def _ask(self, node: Node, folder: Path) -> None:
@@ -62,8 +65,11 @@ class Evidence:
             (folder / f"{node}-is-off").touch()
             return
         try:
-            self._unpack(folder, node, self._target.shell.run(node, SCHEDULER).stdout)
+            inputs = self._target.shell.run(node, SCHEDULER if self._sees_host else NEWEST)
+            self._unpack(folder, node, inputs.stdout)
             for name, command in COMMANDS.items():
+                if command == GUESTS and not self._sees_host:  # libvirt would mark each as tainted
+                    continue
                 answer = self._target.shell.run(node, command)
                 text = answer.stdout + answer.stderr
                 self._write(folder / f"{node}-{name}.txt", text.encode())

@@ -59,7 +59,14 @@ class FinalState:
     name, watching = FINAL_STATE.name, FINAL_STATE.limits
     needs = Needs()
 
-    def __init__(self, target: Target, timeline: Timeline) -> None:
+    def __init__(
+        self,
+        target: Target,
+        timeline: Timeline,
+        relevant: Callable[[NodeState], NodeState] = lambda state: state,
+    ) -> None:
+        """`relevant` returns the part of a node's state that counts."""
+        self._relevant = relevant
         self._target = target
         self._timeline = timeline
         self._beginning: Mapping[str, Answer] = {}
@@ -107,7 +114,7 @@ class FinalState:
             if self._target.is_off(node):
                 raise Unreachable(f"{node}: no power")
             answer = self._target.shell.check(node, query, deadline=DEADLINE)
-            return parse_node_state(node.name, answer)
+            return self._relevant(parse_node_state(node.name, answer))
         except (ShellError, Unreadable) as error:
             return Unknown(first_line(error))
 

@@ -37,6 +37,8 @@ class GuestClient:
 
     def __init__(self, guest: Guest, timeline: Timeline, *, patience: timedelta) -> None:
         self.guest = guest
+        self.probed = "over HTTP"
+        """How it is asked, for messages."""
         self._timeline = timeline
         self._patience = patience
         self._latest: Read | None = None
@@ -84,7 +86,7 @@ class GuestClient:
         """
         begin_s = lab_time.now_s()
         wait_while_observed(
-            f"{self.guest} answers over HTTP",
+            f"{self.guest} answers {self.probed}",
             self._state,
             lambda _: self.was_answered(since_s=begin_s),
             timeline=self._timeline,

@@ -67,6 +67,8 @@ class Topology(StrictModel):
     """Whether guests leave a node that has lost the gateway of `lan`."""
     fencing: Stonith = Stonith()
     storage: StorageKind = "none"
+    unseen_storage: str = ""
+    """The name of a storage that the cluster has, but that no observer can read."""
     volumes: dict[Id, Volume] = Field(default={})
     guests: dict[Annotated[str, Field(pattern=r"^[^.]+$")], Guest] = Field(default={})
     """The workloads. A name has no dot, because `web.file` is a service of `web`."""

@@ -20,6 +20,7 @@ from quorate.judge import limits
 from quorate.observe.observation import Observers
 from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Acceleration, GuestPlan
+from quorate.plan.timers import Timers
 from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import PLAN, plan_of, settings
@@ -165,6 +166,8 @@ def inject(cluster: Cluster, trial: Trial, fault_guard: Guard) -> Iterator[Injec
 def objectives(restored: ExistingCluster, pytestconfig: pytest.Config) -> limits.Objectives:
     """The limits from the cluster's timers, with `--objectives` over them. The run keeps them."""
     file, own = pytestconfig.stash[RUN] / "objectives.yml", settings(pytestconfig).objectives
+    if restored.accel is Acceleration.TCG:  # the derived limits are for hardware
+        return limits.load(restored.accel, own, Timers(restored.plan, restored.timings))
     found = limits_for(restored.site, restored.inventory.restart_s, own)
     YAML(typ="safe", pure=True).dump(found, file)
     return limits.load(restored.accel, file)

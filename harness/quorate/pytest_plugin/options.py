@@ -130,6 +130,7 @@ MARKS = (
     "minutes: takes more than two minutes in emulation; -m 'not minutes' leaves it out",
     "allowed_as(name): injects that fault into an existing cluster, if its inventory allows it",
     "lab_only: is left out with --inventory",
+    "as_planned: is left out for an existing cluster that the plan does not describe",
     "power: a fault of power or of a whole machine",
     "network: a fault of links and packets",
     "storage: a fault of disks, file systems and replicas",

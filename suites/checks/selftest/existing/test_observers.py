@@ -1,5 +1,7 @@
 """The probes of an inventory against servers on loopback, and the observers over SSH."""
 
+import ssl
+import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
@@ -37,6 +39,25 @@ def test_probes_tell_who_answers_and_follow_no_proxy_or_redirect(monkeypatch):
         finally:
             server.shutdown()
     assert [line.split()[0] for line in found] == bad
+
+
+def test_https_needs_a_trusted_certificate(monkeypatch, tmp_path):
+    monkeypatch.setattr(probes, "PATIENCE", 30)
+    monkeypatch.setattr(probes, "_trusted", ssl.create_default_context)
+    make = "openssl req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=localhost"
+    subprocess.run(make.split(), cwd=tmp_path, check=True)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(tmp_path / "cert", tmp_path / "key")
+    with HTTPServer(("127.0.0.1", 0), Status) as server:
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        services = {"web": Probed(probe=f"https://localhost:{server.server_port}/200")}
+        try:
+            assert "SSL_CERT_FILE" in probes.silent(services)[0]
+            monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "cert"))
+            assert probes.silent(services) == []
+        finally:
+            server.shutdown()
 
 
 @pytest.mark.parametrize(

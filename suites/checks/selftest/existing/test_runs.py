@@ -1,12 +1,10 @@
 """Runs of pytest with an inventory."""
 
-from dataclasses import replace
-
 import pytest
 from quorate.errors import Invalid
 from quorate.paths import CHECKOUT
 from quorate.pytest_plugin import existing
-from quorate.target.inventory import FAULTS, load_inventory
+from quorate.target.inventory import FAULTS, Inventory
 
 from suites.checks.selftest.bad_inputs.conftest import OPTIONS
 
@@ -70,12 +68,9 @@ def test_an_invalid_test_ends_the_run_too_and_is_not_repeated(run, monkeypatch):
 
 
 def test_an_inventory_of_0_2_0_keeps_the_plan_and_gets_no_fault(run, nodes, monkeypatch):
-    def former(file):  # with a config, since the nodes are not on port 22
-        return replace(load_inventory(file), is_former=True)
-
-    monkeypatch.setattr(existing, "load_inventory", former)
-    result = run("smoke", "-k", "online or be_moved", services={}, allow=[])
-    result.assert_outcomes(passed=1, skipped=2)
+    monkeypatch.setattr(Inventory, "is_of", lambda *_: True)  # the nodes are not on port 22
+    result = run("smoke", "-k", "online or be_moved or is_settled", services={}, allow=[])
+    result.assert_outcomes(passed=2, skipped=2)
     assert nodes.changes == []
 
 
