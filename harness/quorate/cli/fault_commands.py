@@ -19,6 +19,7 @@ from quorate.lab.state import State
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from quorate.faults.own import OwnFault
     from quorate.lab.lab import Lab
 
 faults = App(
@@ -93,7 +94,7 @@ def lift(
         raise LabError("; ".join(filter(None, failed)))
 
 
-def _lift(target: "Lab", order: "Path", fault: "Fault") -> str | None:
+def _lift(target: "Lab", order: "Path", fault: "Fault | OwnFault") -> str | None:
     """Lift a fault, or return why it is still in place. It must not keep others in place."""
     try:
         fault.lift(target)

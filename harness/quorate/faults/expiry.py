@@ -13,7 +13,8 @@ from pathlib import Path
 
 from quorate.errors import LabError
 from quorate.faults.catalogue import read_fault
-from quorate.faults.fault import EXPIRY, Fault, as_json
+from quorate.faults.fault import EXPIRY, Fault
+from quorate.faults.own import OwnFault, stored_form
 from quorate.plan.plan import Plan
 from quorate.target.target import Target
 
@@ -29,7 +30,7 @@ class Expiry:
         folder.mkdir(exist_ok=True)
         self._order = folder / f"{time.monotonic_ns()}.json"
         part = self._order.with_suffix(".part")
-        part.write_text(json.dumps(as_json(fault)))
+        part.write_text(json.dumps(stored_form(fault)))
         part.replace(self._order)
         command = ("expire", str(self._order))
         self._process = target.run_later(command, after=EXPIRY)
@@ -43,7 +44,7 @@ class Expiry:
         self._order.unlink(missing_ok=True)
 
 
-def in_place(folder: Path, plan: Plan) -> dict[Path, Fault]:
+def in_place(folder: Path, plan: Plan) -> dict[Path, Fault | OwnFault]:
     """Return the faults in place on the target of that folder, oldest first, by their order.
 
     They outlive the process that injected them.
@@ -67,8 +68,10 @@ def expire(order: Path, target: Target) -> None:
     order.unlink()
 
 
-def _read(order: Path, plan: Plan) -> Fault:
+def _read(order: Path, plan: Plan) -> Fault | OwnFault:
     try:
-        return read_fault(json.loads(order.read_text()), plan)
+        form = json.loads(order.read_text())
+        is_own = isinstance(form, dict) and "defined_in" in form
+        return OwnFault(**form) if is_own else read_fault(form, plan)
     except ValueError:
         raise LabError(f"{order}: no fault of this lab; undo it by hand, delete the file") from None

@@ -113,7 +113,7 @@ class Injector:
         aimed_s = self._await(when) if when else 0.0
         begin_s = lab_time.now_s()
         self._timeline.note(_injecting(fault, name, self._target.plan))
-        if hasattr(fault, "expects"):  # a fault written for version 0.1.0 states no lines
+        if hasattr(fault, "expects"):  # optional in a user's fault
             for line in fault.expects(self._target.plan):
                 self._timeline.note(line.model_copy(update={"fault": name}))
         fault.inject(self._target)
@@ -184,7 +184,7 @@ class _Undo:
 
 
 def _effects(fault: Fault, plan: Plan) -> Effects | None:
-    """A fault written for version 0.2.0 or earlier states no effects, or only inherits them."""
+    """A user's fault need not state its effects. `record/effects.py` then assumes the most."""
     stated = getattr(type(fault), "effects", None)
     shipped = type(fault).__module__.startswith("quorate.faults.")
     return fault.effects(plan) if stated and (shipped or stated is not ShellFault.effects) else None

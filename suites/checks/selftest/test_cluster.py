@@ -6,7 +6,7 @@ import pytest
 from quorate.cluster import snapshot
 from quorate.cluster.cluster import Broken, Cluster
 from quorate.cluster.condition import Condition
-from quorate.errors import OldName
+from quorate.errors import LabError, OldName
 from quorate.record.events import (
     EVENT,
     Blind,
@@ -235,3 +235,21 @@ def test_a_held_stop_may_time_out_minutes_after_the_fault_is_lifted(cluster):
     events = cut(5, "alpha"), lifted, line(375, "bravo", "pacemaker-controld", text)
     assert log_lines.found([], *events)
     assert not log_lines.found(stated, *events)
+
+
+def test_a_command_gives_its_output_or_whether_it_succeeds(cluster, shell):
+    shell.answer("^hostname", "alpha")
+    shell.answer("^false", code=1)
+    node = cluster.data_nodes[0]
+    assert cluster.run(node, "hostname") == "alpha"
+    assert [cluster.succeeds(node, one) for one in ("hostname", "false")] == [True, False]
+    with pytest.raises(LabError, match="alpha: `false` ended with 1"):
+        cluster.run(node, "false")
+
+
+def test_either_of_two_conditions_is_broken_only_if_both_are():
+    yes, no = Condition("yes", lambda _: True), Condition("no", lambda _: False)
+    unsure = Condition("unsure", lambda _: False, unknown=lambda _: True)
+    found = [(one.holds(0), one.broken(0)) for one in (yes | no, no | yes, no | unsure, no | no)]
+    assert found == [(True, False), (True, False), (False, False), (False, True)]
+    assert (yes & (no | unsure)).lacking(0) == ["either (no) or (unsure)"]
