@@ -26,6 +26,8 @@ from quorate.services.catalogue import packaged_in
 RECIPES = FIXTURES / "images"
 NEEDED_MIB = 4096
 """Free disk space needed to build both images."""
+WITHOUT_SBD = 'chroot "$1" systemctl disable sbd.service'
+"""Debian enables SBD. It would arm the watchdog at the first boot, before it is configured."""
 
 
 @dataclass(frozen=True)
@@ -71,6 +73,7 @@ def for_nodes(state: State, plan: Plan, *, bare: bool = False) -> Image:
     def build(work: Path) -> None:
         hooks = [debian.download_hook(stack, work / "repository")] if bare else []
         more = mirror if bare else [*mirror, *stack]
+        hooks += [WITHOUT_SBD] if "sbd" in more else []
         rootfs = debian.unpack(plan.release, recipe, work, more=more, hooks=hooks)
         node.assemble(rootfs, work)
         if bare:
