@@ -33,6 +33,7 @@ nav:
       - report.md
       - lab.md
       - plans.md
+      - shared-disk.md
       - services.md
       - changes.md
       - night.md

@@ -70,6 +70,7 @@ from quorate.faults.replication import (
     SlowResync as SlowResync,
     SplitBrain as SplitBrain,
 )
+from quorate.faults.shared_disk import LostSharedDisk as LostSharedDisk
 from quorate.faults.storage import (
     ExhaustedInodes as ExhaustedInodes,
     FailedSystemDisk as FailedSystemDisk,

@@ -42,6 +42,7 @@ def test_guest_moves_when_the_kernel_of_its_node_crashes(
         probe.wait_until_answered()
 
 
+@pytest.mark.needs("outside fencing")  # the freeze stops the watchdog too, see docs/findings.md
 def test_guest_moves_when_its_node_freezes_for_longer_than_the_token(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -21,6 +21,7 @@ class FromNow:
 @pytest.fixture
 def migration(cluster, guest):
     """Runs the steps of docs/migration.md for the guest."""
+    cluster.needs("drbd")
     if not cluster.target.baseline.restores:
         pytest.skip("this test erases a guest's disk, so it needs a lab with a checkpoint")
     migration = Migration(cluster, guest)

@@ -26,7 +26,11 @@ LOSSES: dict[str, Callable[[NodePlan, GuestPlan], Fault]] = {
     "shutdown": lambda node, _: Shutdown(node),
     "failed disk": FailedReplica,
 }
-NEEDS = {"isolation": ["third vote"], "failed disk": ["drbd", "one primary"]}
+NEEDS = {
+    "isolation": ["third vote"],
+    "freeze": ["outside fencing"],
+    "failed disk": ["drbd", "one primary"],
+}
 IN_ORDER = ("shutdown", "failed disk")
 """Losses after which the guest is moved, and nobody is fenced."""
 

@@ -24,8 +24,10 @@ from quorate.record.events import (
     DomainChange,
     Failure,
     FaultInjecting,
+    PowerChange,
     Read,
 )
+from quorate.record.power import WATCHDOG
 from quorate.record.timeline import Timeline
 from quorate.target.shell import DEFAULT_DEADLINE
 from quorate.target.target import Target
@@ -168,6 +170,10 @@ class Cluster(Expectations):
     def boots_of(self, guest: Guest) -> set[str]:
         """Return the boot ids with which the guest has answered in this test."""
         return {one.boot for one in self.timeline.of(Read) if one.guest == guest.name and one.boot}
+
+    def watchdog_fired(self, node: Node) -> bool:
+        """Return whether the hypervisor has seen the node's watchdog fire in this test."""
+        return (node.name, WATCHDOG) in ((e.node, e.change) for e in self.timeline.of(PowerChange))
 
     def peer_of(self, node: Node) -> Node:
         """Return the other data node."""

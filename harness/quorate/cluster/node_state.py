@@ -19,7 +19,7 @@ ask() {
 ask cib cibadmin --query
 files=()
 for file in /etc/corosync/corosync.conf /etc/drbd.conf /etc/drbd.d/* /etc/guests/*.xml \
-    /etc/lvm/lvmlocal.conf /etc/libvirt/*.conf
+    /etc/lvm/lvmlocal.conf /etc/libvirt/*.conf /etc/default/sbd
 do [ -f "$file" ] && files+=("$file"); done
 [ ${#files[@]} = 0 ] || ask files sha256sum "${files[@]}"
 ask nft nft --stateless list ruleset

@@ -14,6 +14,7 @@ from quorate.faults import (
     power,
     process,
     replication,
+    shared_disk,
     storage,
     stress,
 )
@@ -44,6 +45,7 @@ AnyFault = (
     | block_device.FailedReplica
     | block_device.BadReplica
     | storage.FailedSystemDisk
+    | shared_disk.LostSharedDisk
     | replication.SlowResync
     | replication.SplitBrain
     | stress.Stress

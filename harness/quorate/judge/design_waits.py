@@ -28,5 +28,8 @@ def _waits(timers: Timers) -> Iterator[tuple[str, float]]:
         yield f"{fault}.hit.phases.fenced_s", timers.fence_delay_s
         for outage in ("hit.reads", "hit.writes", "bystander.writes"):
             yield f"{fault}.{outage}.longest_s", timers.vote_s + attempts * timers.fence_delay_s
+    without_disk_s = timers.self_reset_s + timers.vote_s + timers.fence_delay_s
+    for access in ("reads", "writes"):
+        yield f"lost_disk.hit.{access}.longest_s", without_disk_s
     for part in ("hit", "bystander"):  # the second loss holds the writes again
         yield f"flapping_node.{part}.writes.further_s", timers.vote_s + timers.fence_delay_s

@@ -28,6 +28,7 @@ def floors(of: Objectives, timers: Timers) -> Iterator[Floor]:
         yield _held(lost.bystander, timers.held_writes_s)
     yield from _down(of.fence_retry.hit, failover_s + timers.slow_fencing_s)
     yield _held(of.fence_retry.bystander, timers.held_writes_s + timers.slow_fencing_s)
+    yield from _down(of.lost_disk.hit, timers.self_reset_s + failover_s)
     yield from _down(of.guest_crash.hit, timers.guest_monitor_s)
     yield from _down(of.lan_loss.hit, timers.lan_loss_s)
     yield _held(of.stalled_disk.hit, timers.stalled_peer_s)

@@ -154,6 +154,7 @@ class Objectives:
     starved_node: FaultObjectives
     lost_daemon: FaultObjectives
     stalled_disk: FaultObjectives
+    lost_disk: FaultObjectives
     live_migration: FaultObjectives
     precopied_migration: FaultObjectives
     stopped_migration: FaultObjectives

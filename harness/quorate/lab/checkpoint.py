@@ -4,7 +4,7 @@ libvirt 9.0 cannot revert to an external snapshot, and its internal snapshots ne
 format. So a checkpoint consists of machines saved while paused, and of their disks, moved aside as
 the bases of overlays. Each restore copies the empty overlays to the disks' own paths, so that a
 machine that fencing starts cold finds them too. The manifest is written last: without it there is
-no checkpoint.
+no checkpoint. A shared disk is saved once, and has a copy in place of an overlay.
 
 A frozen lab is a checkpoint of a failed test. Some machines may be off, and its disks are overlays
 of the disks in the checkpoint from which the test started.
@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.errors import LabError
+from quorate.lab import shared_disk
 from quorate.lab.hypervisor import FORGET, Hypervisor
 from quorate.lab.images.disk import overlay
 from quorate.lab.saved_machine import files_of
@@ -82,10 +83,10 @@ class Checkpoint:
         with reporter.step(step):
             hypervisor.suspend(running)
             hypervisor.save({name: self._memory(name) for name in running})
-            disks = [disk for name in machines for disk in hypervisor.disks(name)]
+            disks = dict.fromkeys(disk for name in machines for disk in hypervisor.disks(name))
             for disk in disks:
                 disk.rename(self._folder / disk.name)
-                overlay(self._overlay(disk.name), self._folder / disk.name)
+                self._make_overlay(disk.name)
         manifest = {
             "digest": digest,
             "identity": uuid.uuid4().hex,
@@ -113,7 +114,7 @@ class Checkpoint:
                 (self._folder / file.name).hardlink_to(file)
         for disk in manifest["disks"]:
             (self._folder / disk).hardlink_to(other._folder / disk)
-            overlay(self._overlay(disk), self._folder / disk)
+            self._make_overlay(disk)
         self._write(json.dumps(manifest, indent=1))
 
     def _write(self, manifest: str) -> None:
@@ -157,14 +158,21 @@ class Checkpoint:
     def _overlay(self, disk: str) -> Path:
         return self._folder / f"{disk}.overlay"
 
+    def _make_overlay(self, disk: str) -> None:
+        if disk != shared_disk.FILE:
+            overlay(self._overlay(disk), self._folder / disk)
+
     def _empty(self, disk: str) -> None:
-        """Make the disk's file an empty overlay of the saved disk.
+        """Make the disk's file an empty overlay of the saved disk, or a copy of a shared one.
 
         Raises:
             LabError: the checkpoint is damaged, or this machine's disk is full.
         """
         target = self._disks / disk
         target.unlink(missing_ok=True)
+        if disk == shared_disk.FILE:
+            shared_disk.copy(self._folder / disk, target, hint=FORGET)
+            return
         try:
             shutil.copyfile(self._overlay(disk), target)
         except OSError as error:

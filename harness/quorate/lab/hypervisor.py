@@ -36,6 +36,7 @@ class Hypervisor:
         run_event_loop()
         self._libvirt = libvirt.open(uri)
         self._booted = booted
+        self._callbacks: dict[int, list[int]] = {}
         self._threads = ThreadPoolExecutor(max_workers=4, thread_name_prefix="libvirt")
 
     def close(self) -> None:
@@ -73,13 +74,16 @@ class Hypervisor:
             raise LabError("the lab has ended") from None
 
     def subscribe(self, notify: Callable[[str, str], None]) -> int:
-        """See `Power.subscribe`. The changes are those of `power_events.CHANGES`."""
-        return subscribe(self._libvirt, notify, self._booted)
+        """See `Power.subscribe`. The changes are those of `power_events.subscribe`."""
+        numbers = subscribe(self._libvirt, notify, self._booted)
+        self._callbacks[numbers[0]] = numbers
+        return numbers[0]
 
     def unsubscribe(self, subscription: int) -> None:
         """End a subscription. Does nothing if the lab has ended."""
         with suppress(libvirt.libvirtError):
-            self._libvirt.domainEventDeregisterAny(subscription)
+            for number in self._callbacks.pop(subscription, ()):
+                self._libvirt.domainEventDeregisterAny(number)
 
     def power_off(self, name: str) -> None:
         """Cut the power without a shutdown. Does nothing if it is off."""

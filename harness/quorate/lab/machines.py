@@ -14,6 +14,7 @@ import psutil
 import vagrant
 
 from quorate.errors import LabError
+from quorate.lab import shared_disk
 from quorate.lab.capsule import Capsule
 from quorate.lab.emulator import EMULATOR
 from quorate.lab.images.disk import overlay
@@ -96,6 +97,8 @@ class Machines:
         lend_plugin(self.state.folder / "vagrant")
         self._seed_media(guest)
         self._seed_second_system_disks(node)
+        if shared_disk.users(self.plan):
+            shared_disk.create(self.state.disks / shared_disk.FILE, self.plan)
         self._write_values(capsule, node, accel)
 
     def up(self) -> None:
@@ -169,6 +172,8 @@ class Machines:
             "cmd_line": {n.name: self._command_line(n, accel) for n in nodes},
             "consoles": {n.name: str(self.state.consoles / f"{n.name}.log") for n in nodes},
             "guest_consoles": {n.name: self._guest_consoles(n) for n in nodes},
+            "shared_disk": shared_disk.FILE,
+            "shared_disk_users": shared_disk.users(self.plan),
             "netmasks": {name: str(self.plan.segment(name).netmask) for name in NETWORKS},
             "macs": {n.name: {k: self.plan.mac(n, k) for k in NETWORKS} for n in nodes},
         }

@@ -14,6 +14,8 @@ from pathlib import Path
 
 import psutil
 
+from quorate.record.power import RESET, WATCHDOG
+
 CHANGES = (
     *("defined", "undefined", "started", "suspended", "resumed", "stopped", "shut down"),
     *("sleeping", "crashed"),
@@ -25,11 +27,11 @@ def subscribe(
     connection: "libvirt.virConnect",
     notify: Callable[[str, str], None],
     booted: Callable[[str], None],
-) -> int:
-    """Call `notify(machine, change)` for each lifecycle event. `change` is one of `CHANGES`.
+) -> list[int]:
+    """Call `notify(machine, change)` with one of `CHANGES`, `RESET` or `WATCHDOG`.
 
     `booted(machine)` is called for each machine that boots. A restored machine does not boot.
-    libvirt allows a connection only one subscription. Returns its number.
+    libvirt allows a connection only one subscription. Returns the numbers of its callbacks.
     """
     boot = libvirt.VIR_DOMAIN_EVENT_STARTED, libvirt.VIR_DOMAIN_EVENT_STARTED_BOOTED
 
@@ -40,8 +42,19 @@ def subscribe(
             booted(domain.name())
         notify(domain.name(), CHANGES[event] if event < len(CHANGES) else str(event))
 
-    kind = libvirt.VIR_DOMAIN_EVENT_ID_LIFECYCLE
-    return int(connection.domainEventRegisterAny(None, kind, changed, None))
+    def reset(_: object, domain: "libvirt.virDomain", *__: object) -> None:
+        notify(domain.name(), RESET)
+        booted(domain.name())
+
+    def fired(_: object, domain: "libvirt.virDomain", *__: object) -> None:
+        notify(domain.name(), WATCHDOG)
+
+    callbacks = {
+        libvirt.VIR_DOMAIN_EVENT_ID_LIFECYCLE: changed,
+        libvirt.VIR_DOMAIN_EVENT_ID_REBOOT: reset,
+        libvirt.VIR_DOMAIN_EVENT_ID_WATCHDOG: fired,
+    }
+    return [connection.domainEventRegisterAny(None, *one, None) for one in callbacks.items()]
 
 
 @cache

@@ -1,11 +1,15 @@
 """The observer of the nodes' power, at the hypervisor: harness, fencing or crash may change it."""
 
+from quorate import lab_time
 from quorate.errors import LabError, first_line
 from quorate.record.events import Blind, PowerChange, PowerState
 from quorate.record.observers import POWER_LOG
-from quorate.record.power import POWER_LOST
+from quorate.record.power import POWER_LOST, RESET, STARTED
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability, Needs, Target
+
+SAME_RESET_S = 2.0
+"""After a reset, the firmware may reset the machine once more."""
 
 
 class PowerLog:
@@ -18,6 +22,7 @@ class PowerLog:
         self._target = target
         self._timeline = timeline
         self._subscription: int | None = None
+        self._reset_s: dict[str, float] = {}
 
     def start(self) -> None:
         """See `Observer.start`. It subscribes before it asks, so that no change is missed."""
@@ -44,9 +49,18 @@ class PowerLog:
                 self._timeline.note(blind)
 
     def _note_change(self, node: str, change: str) -> None:
+        if change == RESET and not self._counts_reset(node):
+            return
         self._timeline.note(PowerChange(node=node, change=change))
+        if change == RESET:
+            self._reset_s[node] = self._timeline.note(PowerChange(node=node, change=STARTED)).at_s
         if change in POWER_LOST:  # a command on the dead connection would wait for 15 s
             self._target.shell.forget(self._target.topology.machines[node])
+
+    def _counts_reset(self, node: str) -> bool:
+        """Without a watchdog, a reset is no fencing: the fence device must still cut the power."""
+        is_new = lab_time.now_s() - self._reset_s.get(node, float("-inf")) > SAME_RESET_S
+        return is_new and self._target.topology.fencing.watchdog_s > 0
 
     def _note_state(self, node: str) -> None:
         try:

@@ -8,6 +8,7 @@ from itertools import combinations
 
 from quorate.plan.names import check_names
 from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, OVERHEAD_MIB, Acceleration, Plan, Role
+from quorate.plan.shared_disk import check_shared_disk
 
 NEEDED_COMPONENTS = ("packages", "network", "membership", "lvm", "drbd", "guests", "resources")
 OPTIONAL_COMPONENTS = ("processor", "memory", "qdevice", "migration")
@@ -31,6 +32,7 @@ def inconsistencies(plan: Plan) -> list[str]:
         _check_migration,
         _check_services,
         _check_stack,
+        check_shared_disk,
         _check_packages,
     )
     return [finding for check in checks for finding in check(plan)]
@@ -210,7 +212,8 @@ def _check_stack(plan: Plan) -> Iterator[str]:
         "a watchdog": plan.fencing.watchdog_s,
     }
     for what in [what for what, stated in wanted.items() if stated][:1]:
-        yield f"stack: no component builds {what}; write one under `components`"
+        shipped = "--profile shared-disk, or " if re.search("shared|watchdog", what) else ""
+        yield f"stack: no component builds {what}; write {shipped}one under `components`"
     if plan.pacemaker.stonith_enabled and not (plan.fencing.devices or plan.fencing.per_node):
         yield "fencing: Pacemaker starts nothing without a device; write `per_node: true`"
 

@@ -19,6 +19,10 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
     "ping rule": ("a ping rule", lambda t: t.ping_rule),
     "fence device": ("a fence device that switches power", lambda t: t.fencing.devices),
     "watchdog": ("a watchdog", lambda t: t.fencing.watchdog_s),
+    "outside fencing": (
+        "fencing that does not rely on a watchdog",
+        lambda t: t.fencing.devices or not t.fencing.watchdog_s,
+    ),
     "drbd": ("DRBD", lambda t: t.storage == "drbd"),
     "shared disk": ("a shared disk", lambda t: t.storage == "shared-disk"),
     "one primary": (

@@ -84,6 +84,11 @@ class FencingPlan(StrictModel):
     watchdog_s: Delay = 0
     """The timeout of SBD's watchdog; 0 without one."""
 
+    @property
+    def msgwait_s(self) -> int:
+        """How long SBD waits before it confirms a fencing, as sbd(8) advises."""
+        return 2 * self.watchdog_s
+
     def devices_for(self, nodes: Sequence[Node]) -> dict[str, FenceDevice]:
         """Return the devices of a cluster with these members."""
         if self.devices or not self.per_node:

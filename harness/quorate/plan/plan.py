@@ -44,7 +44,7 @@ RING_PORTS = (5405, 5406)
 INTERFACES = {network: f"eth{number}" for number, network in enumerate(NETWORKS)}
 DIRECT = 30
 """The prefix length of a cable between two nodes. It has no address left for the hypervisor."""
-Place = Annotated[str, Field(pattern=r"^(before|after|instead of) \w+$")]
+Place = Annotated[str, Field(pattern=r"^(before|after|instead of( \w+ and)?) \w+$")]
 
 
 class Acceleration(StrEnum):
@@ -122,6 +122,8 @@ class Plan(StrictModel):
                 at = self.stack.index(other)
                 both = {"before": [name, other], "after": [other, name]}
                 self.stack[at : at + 1] = both.get(how, [name])
+                if how.endswith(" and") and (also := how.split()[-2]) in self.stack:
+                    self.stack.remove(also)
 
     def _name_nodes(self) -> None:
         for name, node in self.nodes.items():

@@ -1,12 +1,15 @@
 """How long the timers of a plan let a healthy cluster wait, on a machine of any speed."""
 
 from dataclasses import dataclass
+from math import ceil
 
 from quorate.plan.plan import Plan
 from quorate.plan.settings import Timings
 
 CONSENSUS = 1.2
 """Corosync's consensus timeout as a multiple of the token (corosync.conf(5))."""
+SBD_PATIENCE_S = 4
+"""SBD feeds the watchdog for this long after its last good read: its I/O timeout and one loop."""
 HANDLER_POLL_S = 5.6
 """crm-fence-peer.sh reads the CIB again after this time while the lost peer is listed as online:
 it waits 3.6 s for the peer's controller, and sleeps for 2 s."""
@@ -43,9 +46,21 @@ class Timers:
 
     @property
     def fence_delay_s(self) -> int:
-        """The longest delay of a fence device."""
+        """The longest delay of a fence device, or that of SBD with its msgwait."""
+        if "sbd" in self.plan.stack:
+            return self.plan.fencing.delay_s + self.plan.fencing.msgwait_s
         devices = self.plan.topology.fencing.devices.values()
         return max((max(one.delay_s, one.delay_max_s) for one in devices), default=0)
+
+    @property
+    def sbd_start_delay_s(self) -> int:
+        """Until the fencing of a node that has reset itself is confirmed."""
+        return ceil(self.membership_s) + self.fence_delay_s
+
+    @property
+    def self_reset_s(self) -> int:
+        """Until SBD has reset a node that has lost its disk."""
+        return SBD_PATIENCE_S + self.plan.fencing.watchdog_s if self.plan.fencing.watchdog_s else 0
 
     @property
     def disconnect_s(self) -> float:

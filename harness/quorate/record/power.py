@@ -8,8 +8,10 @@ from quorate.record.events import PowerChange, PowerState
 from quorate.record.journal_lines import members_of, memberships
 from quorate.record.timeline import Record, Timeline, once
 
-POWER_LOST = ("stopped", "crashed")
-"""Changes that are a loss of power. A shutdown ends with `stopped` too."""
+RESET, WATCHDOG = "reset", "watchdog fired"
+POWER_LOST = ("stopped", "crashed", RESET)
+"""Changes that are a loss of power. A shutdown ends with `stopped` too. A reset is on record only
+in a cluster that fences with a watchdog, and `started` follows it at once."""
 STARTED, SUSPENDED = "started", "suspended"
 ENDS_SUSPENSION = ("resumed", STARTED, *POWER_LOST)
 """Changes that end a suspension. libvirt also reports `defined` when a link is set up or down."""

@@ -2,12 +2,12 @@
 
 from quorate.plan.elements import StorageKind, Volume
 from quorate.plan.topology import Topology
-from quorate.storage import drbd
+from quorate.storage import drbd, shared_disk
 from quorate.storage.kind import Storage
 
 STORAGES: dict[StorageKind, Storage] = {
     "drbd": drbd.STORAGE,
-    "shared-disk": Storage("shared-disk"),
+    "shared-disk": shared_disk.STORAGE,
     "none": Storage("none"),
 }
 CONSTRAINTS = tuple(prefix for one in STORAGES.values() for prefix in one.constraints)

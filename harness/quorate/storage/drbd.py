@@ -262,6 +262,7 @@ STORAGE = Storage(
     NAME,
     promotes=True,
     replicates=True,
+    device_of=lambda volume: f"/dev/drbd{volume.minor}",
     survey=SURVEY,
     read_survey=read_replicas,
     is_healthy=is_healthy,

@@ -28,6 +28,8 @@ class Storage:
     """Whether a node is promoted before it runs a guest. That brings I2, I10 and a phase."""
     replicates: bool = False
     """Whether each data node has a copy. The copies are compared, and redundancy is measured."""
+    device_of: Callable[[Volume], str] = lambda _: ""
+    """Returns the block device of a volume on a data node."""
     invariants: Sequence[Invariant] = ()
     """Those of its own."""
 

@@ -20,6 +20,7 @@ from quorate import (
     KilledGuest,
     KilledProcess,
     LostPingTarget,
+    LostSharedDisk,
     Maintenance,
     MemoryNeed,
     Move,
@@ -57,6 +58,7 @@ FENCED: dict[str, Fault] = {
     "packets of alpha delayed by 200 ms on lan": SlowTraffic(HOST, ("lan",), delay_ms=200),
     "kill of corosync on alpha": KilledProcess(HOST, "corosync"),
     "stop of corosync on alpha": StoppedProcess(HOST, "corosync"),
+    "loss of the shared disk on alpha": LostSharedDisk(HOST),
     "/var full on alpha": FullFilesystem(HOST, "/var"),
     "no inode left in /var on alpha": ExhaustedInodes(HOST, "/var"),
 }

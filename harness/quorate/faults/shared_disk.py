@@ -1,0 +1,66 @@
+"""Faults of a shared disk."""
+
+from collections.abc import Iterable
+from dataclasses import KW_ONLY
+from typing import Literal
+
+from pydantic.dataclasses import dataclass
+
+from quorate.faults.fault import NodeFault
+from quorate.plan.plan import Plan
+from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
+from quorate.record.expected_lines import Alarm
+from quorate.storage.shared_disk import DISK
+from quorate.target.target import Capability, Needs
+
+DRIVER = "/sys/bus/virtio/drivers/virtio_blk"
+KEPT = "/run/quorate.shared-disk"
+UNREADABLE = (
+    r"^sbd: .*(Short IO|Failed to submit IO|Unable to read header|No longer found a valid header"
+    r"|read failed in servant|Rebooting system)"
+)
+FAILED_IO = r"^libvirt: \S+: io-error|^kernel: .*(I/O error|EXT4-fs error|filesystem read-only)"
+
+
+@dataclass(frozen=True)
+class LostSharedDisk(NodeFault):
+    """A node loses the shared disk, until the fault is reverted or the node boots.
+
+    The kernel removes the device and fails all I/O, as when the last path to a LUN has timed out.
+
+    Example:
+        with inject(LostSharedDisk(victim)):
+            cluster.wait_until(fenced(victim))
+    """
+
+    _: KW_ONLY
+    kind: Literal["lost_shared_disk"] = "lost_shared_disk"
+
+    NAME = "loss of the shared disk on $node"
+    INJECT = f"""
+disk=$(realpath -e {DISK}) && card=$(realpath -e /sys/block/${{disk##*/}}/device) &&
+echo ${{card##*/}} > {KEPT} && echo ${{card##*/}} > {DRIVER}/unbind"""
+    GONE = f"dd if={DISK} of=/dev/null iflag=direct count=1"
+    BITES = f"! {GONE}"
+    LIFT = f"""
+read -r card < {KEPT} || exit 0
+test -e {DRIVER}/$card || echo $card > {DRIVER}/bind || exit
+rm {KEPT}"""
+
+    needs = Needs({Capability.HOST})
+    features = ("shared disk",)
+    fencing_allowed = True
+
+    def effects(self, plan: Plan) -> Effects:
+        resets = plan.topology.fencing.watchdog_s
+        return Effects(leave=(self.node.name,), power="may be cut" if resets else "kept")
+
+    def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        yield self.logs(UNREADABLE, "SBD cannot read its slot, and resets the node", Alarm.CRIT)
+        yield ExpectedError(
+            pattern=FAILED_IO,
+            why="the node and its guests have lost their disk",
+            machines=(self.node.name, *(f"{self.node}-{guest}" for guest in plan.guests)),
+            alarms=(Alarm.IO_ERROR,),
+        )

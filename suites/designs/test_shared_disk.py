@@ -1,0 +1,42 @@
+"""A shared disk with SBD: no device switches power, so a node must reset itself."""
+
+import pytest
+from quorate import KernelCrash, LostSharedDisk, fenced, runs_on
+
+pytestmark = [pytest.mark.one_guest, pytest.mark.needs("shared disk", "watchdog")]
+
+
+@pytest.mark.returns
+def test_guest_moves_when_its_node_loses_the_disk(
+    cluster, guest, probe, bystander, inject, objectives
+):
+    """Given a guest with its volume on the shared disk,
+    when its node loses that disk,
+    then the node resets itself and is fenced, the other data node runs the guest in time, no
+    acknowledged write is lost, the other guest is not disturbed, and the node returns.
+    """
+    victim = cluster.host_of(guest)
+    probe.require(objectives.lost_disk.hit)
+    bystander.require(objectives.unaffected)
+
+    with inject(LostSharedDisk(victim)):
+        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
+        probe.wait_until_answered()
+
+
+@pytest.mark.power
+def test_hung_node_is_reset_by_its_watchdog(cluster, guest, probe, bystander, inject, objectives):
+    """Given a guest on one data node,
+    when the kernel of that node hangs, so that SBD cannot read the request to reset it,
+    then its watchdog resets it before the fencing is confirmed, the other data node runs the guest
+    in time, no write is lost, and the other guest is not disturbed.
+    """
+    victim = cluster.host_of(guest)
+    probe.require(objectives.power_cut.hit)
+    bystander.require(objectives.unaffected)
+
+    with inject(KernelCrash(victim, "panic")):
+        cluster.wait_until(fenced(victim))
+        assert cluster.watchdog_fired(victim), f"{victim} counts as fenced, but no watchdog fired"
+        cluster.wait_until(runs_on(guest, cluster.peer_of(victim)))
+        probe.wait_until_answered()
