@@ -3,10 +3,11 @@
 from pathlib import Path
 from typing import Any
 
+from quorate.judge.design_waits import FENCED
 from quorate.judge.limits import DEFAULT, LONGEST_S, FileLimits
 from quorate.plan.load import merge
 from quorate.plan.strict_yaml import content
-from quorate.site.limits import FENCED, MOVED, limits_of
+from quorate.site.limits import MOVED, limits_of
 from quorate.site.site import Site
 
 SWITCHING_S = 20

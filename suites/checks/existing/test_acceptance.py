@@ -24,7 +24,7 @@ def left_on(cluster):
 
 def passed_run(cluster, accept, tests, count):
     """Run some tests, of which `count` inject a fault. Return the page."""
-    assert accept("--cluster-name", cluster.topology.name, "-k", tests).wait() == 0
+    assert accept("--cluster-name", cluster.topology.name, "-v", "-k", tests).wait() == 0
     run = CHECKOUT / "reports" / LATEST
     assert [one.verdict for one in stored(run).values()] == ["pass"] * count
     for node in cluster.nodes:
@@ -44,8 +44,8 @@ def test_dry_run_changes_nothing(cluster, accept):
 
 
 def test_three_faults_and_a_page(cluster, accept):
-    """A move, a cut link and a power cut pass. The page says what was not tested."""
-    page = passed_run(cluster, accept, "be_moved or link0 or power_cut", 3)
+    """Smoke tests, a move, a cut link and a power cut pass. The page says what was not tested."""
+    page = passed_run(cluster, accept, "test_cluster.py or be_moved or link0 or power_cut", 3)
 
     assert "not tested" in page.lower()
     assert all(node.name in page for node in cluster.nodes)
