@@ -51,7 +51,7 @@ class Change(StrictModel):
     """The invariants that a deliberately broken cluster must violate."""
     shows: str = Field(default="", description="rules of findings, as limit.redundant")
     """What a deliberately broken cluster must also show: a finding of one of these rules, which
-    `harness/quorate/report/sentences.py` lists, separated by spaces."""
+    `harness/quorate/record/rules/` lists, separated by spaces."""
     of: re.Pattern[str] | None = Field(default=None, description="a regular expression")
     """The subject of that finding, as in `Cluster.known_gap`."""
     because: re.Pattern[str] | None = Field(default=None, description="a regular expression")

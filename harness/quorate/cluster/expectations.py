@@ -42,7 +42,7 @@ class Expectations:
 
         `alarms` names the only alarms that may be among them, separated by spaces. `on` names the
         only machines: nodes, or a guest's console as `alpha-web`. With `during_faults`, they are
-        expected only from the first fault until 120 s after the last lift.
+        expected only from the first fault until 120 s after the last revert.
 
         Example:
             cluster.expects("EXT4-fs error", "the test breaks a disk", alarms="io_error", on=[host])
@@ -89,7 +89,7 @@ class Expectations:
         a line there is no gap. `lengthens` names the phase that the cause lengthens: only that time
         is taken off, and all limits stand. docs/verdicts.md explains the phases.
 
-        `why` is the fact of the stack behind it, `remedy` what a person can do about it.
+        `why` is the fact of the stack behind it, `remedy` what the administrator can do.
 
         Deprecated: `pattern`, or a first argument that names no rule, is searched in the sentence
         of each finding.

@@ -30,7 +30,7 @@ OPTIONS: dict[str, dict[str, str]] = {
     "change": {
         "action": "append",
         "metavar": "CHANGE",
-        "help": "change the living cluster first: KEY=VALUE, a file, or a name in "
+        "help": "change the running cluster first: KEY=VALUE, a file, or a name in "
         "fixtures/changes/broken; may be repeated",
     },
     "objectives": {
@@ -136,7 +136,7 @@ MARKS = (
     "storage: a fault of disks, file systems and replicas",
     "process: a fault of a daemon or of a guest",
     "fencing: a fault of fencing",
-    "operations: what a person does to a cluster",
+    "operations: what the administrator does to a cluster",
     "exhaustion: a resource of a node or of a guest is used up",
     "capacity: one data node runs the guests of both",
 )
