@@ -90,7 +90,7 @@ def test_node_ids_are_no_positions():
     "third",
     [
         ("nodes.arbiter=null", "corosync.two_node=true"),
-        ("nodes.arbiter.role=qdevice", "components.own=after lvm"),
+        ("nodes.arbiter.role=qdevice", "components.qdevice=after membership"),
     ],
 )
 def test_two_members_pass(third):
