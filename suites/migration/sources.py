@@ -87,7 +87,9 @@ class PhysicalMachine(Image):
         for node in lab.plan.data_nodes:
             lab.shell.check(node, f"mkdir -p {BOOT}")
             lab.shell.put(node, self._file, etree.tostring(self._new_definition()))
-        with serving(lab, old_machine.images(lab.state, lab.plan)) as url:
+        with lab.capsule.outside():  # their first build downloads packages
+            images = old_machine.images(lab.state, lab.plan)
+        with serving(lab, images) as url:
             self.migration.variables |= {"url": f"{url}{self.image}.img"}
             self.migration.variables |= {"offset": str(self.offset), "options": self._options}
             super().prepare()
