@@ -15,8 +15,9 @@ from quorate.suites.migration import manual
 COPYING = timedelta(minutes=10)
 IMAGES = "/var/lib/libvirt/images"
 MAKE_KEY = """ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519
-printf 'StrictHostKeyChecking accept-new\nLogLevel ERROR\n' > ~/.ssh/config
+printf 'StrictHostKeyChecking accept-new\nLogLevel ERROR\nCiphers aes128-ctr\n' > ~/.ssh/config
 cat ~/.ssh/id_ed25519.pub"""
+"""With the default cipher, an emulated node copies half as fast."""
 WRITTEN = """if [ -b $SOURCE ]
 then awk '{ print $7 }' /sys/class/block/$(basename $(realpath $SOURCE))/stat
 else stat -c '%s %y' $SOURCE; fi"""
