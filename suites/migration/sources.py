@@ -71,7 +71,7 @@ class PhysicalMachine(Image):
     MAKE = "curl -sSf -o $SOURCE $url; sync"
     FILL = f"""mkdir -p /mnt/guest /mnt/machine
         blockdev --flushbufs {REPLICA}
-        mount -o loop,ro,offset={FIRST_EXTENT} {REPLICA} /mnt/guest
+        mount -t ext4 -o loop,ro,offset={FIRST_EXTENT} {REPLICA} /mnt/guest
         mount -o loop,offset=$offset $SOURCE /mnt/machine
         cd /mnt/machine
         cp -a /mnt/guest srv/
