@@ -246,7 +246,7 @@ def read(file: Path) -> Record:
     events = [_event(file, number, line) for number, line in enumerate(lines[:-1], start=1)]
     if lines[-1]:
         raise Damaged(f"{file.name}, line {len(lines)}: cut short")
-    if not isinstance(events[0], Opened):
+    if not _opens(events):
         raise Damaged(f"{file.name}, line 1: not an `opened` event")
     if sum(isinstance(event, Opened) for event in events) > 1:
         raise Damaged(f"{file.name}: two records in one file")
@@ -255,6 +255,14 @@ def read(file: Path) -> Record:
     if not isinstance(events[-1], Closed):
         raise Damaged(f"{file.name}, line {len(events)}: cut short, the record was not closed")
     return Record(events)
+
+
+def _opens(events: Sequence[Event]) -> bool:
+    """Return whether `Opened` comes first, but for what a fixture saw of the cluster earlier."""
+    for number, event in enumerate(events):
+        if isinstance(event, Opened):
+            return all(before.at_s < event.at_s for before in events[:number])
+    return False
 
 
 def _event(file: Path, number: int, line: bytes) -> Event:

@@ -189,3 +189,10 @@ def test_a_line_that_came_twice_is_refused_or_there_twice(number, place):
 @given(st.binary(max_size=300))
 def test_what_is_no_record_is_refused(content):
     assert outcome(content) is None
+
+
+def test_a_fixture_may_look_at_the_cluster_before_the_record_opens(tmp_path):
+    file = tmp_path / "t.jsonl"
+    file.write_bytes(edited(MET, at_s=1.0) + edited(OPENED, at_s=2.0) + edited(CLOSED, at_s=3.0))
+
+    assert [event.kind for event in read(file).events] == ["condition_met", "opened", "closed"]
