@@ -1,9 +1,11 @@
 """The faults of an existing cluster, the mildest first. Each needs `allow` and `--cluster-name`."""
 
 from datetime import timedelta
+from functools import reduce
+from operator import or_
 
 import pytest
-from quorate import Condition, fenced, nobody_fenced_but, runs_on
+from quorate import fenced, nobody_fenced_but, runs_on
 
 
 def require(cluster, clients, limits, victim):
@@ -14,23 +16,17 @@ def require(cluster, clients, limits, victim):
     return hit
 
 
-def any_of(conditions):
-    """Return the condition that one of several holds."""
-    sentence = " or ".join(one.sentence for one in conditions)
-    return Condition(sentence, lambda status: any(one.holds(status) for one in conditions))
-
-
 def wait_until_moved(cluster, clients, victim):
     """Wait until these services run on another node, and answer."""
     others = [node for node in cluster.nodes if node != victim]
     for client in clients:
-        cluster.wait_until(any_of([runs_on(client.guest, node) for node in others]))
+        cluster.wait_until(reduce(or_, [runs_on(client.guest, node) for node in others]))
         client.wait_until_answered()
 
 
 def reaction(cluster):
     """Return the time in which DRBD and Corosync have acted on a lost link."""
-    return timedelta(seconds=30, milliseconds=3 * cluster.target.topology.token_ms)
+    return timedelta(seconds=30, milliseconds=3 * cluster.topology.token_ms)
 
 
 @pytest.fixture
@@ -79,7 +75,7 @@ def test_services_survive_a_cut_link(fault, cluster, clients, inject, objectives
 
     with inject(fault):
         if fault.parted:
-            cluster.wait_until(any_of([fenced(node) for node in fault.parted]))
+            cluster.wait_until(reduce(or_, [fenced(node) for node in fault.parted]))
         else:
             cluster.holds(nobody_fenced_but(), throughout=reaction(cluster))
         for client in clients.values():

@@ -3,33 +3,23 @@
 import json
 
 import pytest
-from quorate.cluster.cluster import Cluster
-from quorate.cluster.conditions import settled
-from quorate.fixtures.stack.guests import FOLDER
-from quorate.fixtures.stack.lvm import VOLUME_GROUP
-from quorate.fixtures.stack.packages import unmet
-from quorate.plan.features import require_features
-from quorate.plan.plan import Role
-from quorate.record.timeline import Timeline
+from quorate import settled
 
 pytestmark = [pytest.mark.quick, pytest.mark.as_planned, pytest.mark.usefixtures("as_installed")]
 
+FOLDER = "/etc/guests"
+VOLUME_GROUP = "vg_guests"
+
 
 @pytest.fixture
-def topology(living_cluster):
+def topology(as_installed):
     """What the cluster is."""
-    return living_cluster.topology
+    return as_installed.topology
 
 
-@pytest.fixture
-def observed(living_cluster):
-    """The living cluster, for observation only."""
-    return Cluster(living_cluster, Timeline())
-
-
-def test_packages_have_the_wanted_versions(living_cluster, node):
+def test_packages_have_the_wanted_versions(as_installed, node):
     """Every package of a node's role is installed in the version that the plan requires."""
-    assert unmet(living_cluster, node) == []
+    assert as_installed.lacking_packages(node) == []
 
 
 def test_addresses_are_on_their_networks(node_host, node):
@@ -79,82 +69,82 @@ def test_quorum_needs_the_planned_votes(node_host, topology):
     assert f"Quorum:           {1 if topology.quorum.two_node else votes // 2 + 1}" in output
 
 
-def test_each_fence_device_runs_on_another_node(observed, topology):
+def test_each_fence_device_runs_on_another_node(as_installed, topology):
     """Each planned fence device runs, and not on the only node that it fences."""
-    require_features(topology, ["fence device", "templates"])
-    running = {one.name: one.nodes for one in observed.status().view.resources}
+    as_installed.needs("fence device", "templates")
+    running = {one.name: one.nodes for one in as_installed.status().view.resources}
     for name, device in topology.fencing.devices.items():
         assert running[name]
         assert running[name] != device.targets
 
 
-def test_nodes_offer_real_kvm(living_cluster):
+def test_nodes_offer_real_kvm(as_installed):
     """kvm_amd or kvm_intel is loaded on both data nodes, and /dev/kvm exists."""
-    for node in living_cluster.plan.data_nodes:
-        modules = living_cluster.shell.check(node, "lsmod; ls /dev/kvm")
+    for node in as_installed.data_nodes:
+        modules = as_installed.run(node, "lsmod; ls /dev/kvm")
         assert "kvm_amd" in modules or "kvm_intel" in modules
 
 
-def test_guest_runs_under_kvm_on_its_preferred_node(observed, guest):
+def test_guest_runs_under_kvm_on_its_preferred_node(as_installed, guest):
     """The guest runs on its preferred node, in a domain of type kvm."""
-    node = observed.host_of(guest)
+    node = as_installed.host_of(guest)
     assert node.name == (guest.prefers or node.name)
-    xml = observed.target.shell.check(node, f"virsh -c qemu:///system dumpxml {guest.domain}")
+    xml = as_installed.run(node, f"virsh -c qemu:///system dumpxml {guest.domain}")
     assert "<domain type='kvm'" in xml
 
 
-def test_guest_has_its_own_volume_and_replica(living_cluster, guest):
+def test_guest_has_its_own_volume_and_replica(as_installed, guest):
     """Each guest has its own logical volume on each data node."""
-    require_features(living_cluster.topology, ["drbd", "own volume"])
-    for node in living_cluster.plan.data_nodes:
+    as_installed.needs("drbd", "own volume")
+    for node in as_installed.data_nodes:
         query = f"lvs --reportformat json {VOLUME_GROUP}/{guest.volume}"
-        output = living_cluster.shell.check(node, query)
+        output = as_installed.run(node, query)
         (volume,) = json.loads(output)["report"][0]["lv"]
         assert volume["lv_name"] == guest.volume
 
 
-def test_no_volume_group_of_a_guest_is_visible(living_cluster):
+def test_no_volume_group_of_a_guest_is_visible(as_installed):
     """A data node sees its own volume group only: LVM would else take a guest's disk from DRBD."""
-    require_features(living_cluster.topology, ["drbd"])
-    for node in living_cluster.plan.data_nodes:
-        groups = living_cluster.shell.check(node, "vgs --noheadings --options vg_name")
+    as_installed.needs("drbd")
+    for node in as_installed.data_nodes:
+        groups = as_installed.run(node, "vgs --noheadings --options vg_name")
         assert groups.split() == [VOLUME_GROUP]
 
 
-def test_a_guest_is_defined_alike_on_both_nodes(living_cluster, guest):
+def test_a_guest_is_defined_alike_on_both_nodes(as_installed, guest):
     """Both data nodes have the same definition of a guest, so that each can start it."""
-    require_features(living_cluster.topology, ["templates"])
+    as_installed.needs("templates")
     command = f"sha256sum {FOLDER}/{guest}.xml"
-    digests = {living_cluster.shell.check(node, command) for node in living_cluster.plan.data_nodes}
+    digests = {as_installed.run(node, command) for node in as_installed.data_nodes}
     assert len(digests) == 1
 
 
-def test_arbitrator_holds_no_replica_and_no_guest(living_cluster):
+def test_arbitrator_holds_no_replica_and_no_guest(as_installed):
     """The arbitrator has no DRBD resource and no QEMU process: it only votes and fences."""
-    arbitrator = living_cluster.plan.arbitrator
-    assert arbitrator.role is Role.ARBITRATOR
-    output = living_cluster.shell.check(arbitrator, "drbdsetup events2 --now; pgrep -c qemu; true")
+    arbitrator = as_installed.plan.arbitrator
+    assert arbitrator.role == "arbitrator"
+    output = as_installed.run(arbitrator, "drbdsetup events2 --now; pgrep -c qemu; true")
     assert "exists resource" not in output
     assert output.strip().endswith("0")
 
 
-def test_arbitrator_runs_no_libvirt(living_cluster):
+def test_arbitrator_runs_no_libvirt(as_installed):
     """The arbitrator boots the data nodes' image, but runs none of libvirt's daemons."""
-    arbitrator, daemons = living_cluster.plan.arbitrator, "libvirtd|virtlogd|virtlockd"
-    assert living_cluster.shell.check(arbitrator, f"pgrep -lx '{daemons}'; true") == ""
+    arbitrator, daemons = as_installed.plan.arbitrator, "libvirtd|virtlogd|virtlockd"
+    assert as_installed.run(arbitrator, f"pgrep -lx '{daemons}'; true") == ""
 
 
-def test_quorum_device_runs_only_qnetd(observed):
+def test_quorum_device_runs_only_qnetd(as_installed):
     """A quorum device runs corosync-qnetd, and no daemon of Corosync, Pacemaker or libvirt."""
-    observed.needs("qdevice")
-    [device] = observed.topology.qdevices.values()
-    running = observed.target.shell.check(device, "pgrep -l 'corosync|pacemaker|libvirt'")
+    as_installed.needs("qdevice")
+    [device] = as_installed.topology.qdevices.values()
+    running = as_installed.run(device, "pgrep -l 'corosync|pacemaker|libvirt'")
     assert running.split()[1::2] == ["corosync-qnetd"]
 
 
-def test_cluster_is_settled(observed):
+def test_cluster_is_settled(as_installed):
     """The cluster is settled, with no failure and no fencing in its history."""
-    status = observed.status()
-    assert settled(observed.target.plan).holds(status), str(status)
+    status = as_installed.status()
+    assert settled(as_installed.plan).holds(status), str(status)
     assert not status.view.failures
     assert not status.view.fencings

@@ -3,6 +3,7 @@
 import pytest
 
 from quorate.pytest_plugin.settings import plan_of, settings
+from quorate.target.inventory import load_inventory
 
 
 def parametrize(test: pytest.Metafunc, ours: set[str]) -> None:
@@ -20,3 +21,13 @@ def parametrize(test: pytest.Metafunc, ours: set[str]) -> None:
     if repeats > 1 and "inject" in test.fixturenames:
         test.fixturenames.append("repetition")
         test.parametrize("repetition", range(1, repeats + 1), ids="repeat{}".format)
+
+
+def for_other_clusters(config: pytest.Config, items: set[pytest.Item]) -> set[pytest.Item]:
+    """Return the tests that cannot run on this run's cluster."""
+    options = settings(config)
+    if not options.inventory:
+        return {item for item in items if "allowed_fault" in getattr(item, "fixturenames", ())}
+    planned = load_inventory(options.inventory).is_of(options.read_plan())
+    marks = ["lab_only"] if planned else ["lab_only", "as_planned"]
+    return {item for item in items if any(map(item.get_closest_marker, marks))}

@@ -27,6 +27,8 @@ pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
 REST = ("run", "outcome", "reruns", "last_test", "confirm", "exit_status")
 """The modules that are loaded later."""
+PLACES = ("allowed_as", "lab_only", "as_planned")
+"""The marks of tests that are not for each cluster."""
 LISTS = ("collectonly", "setupplan")
 """Options with which pytest collects tests and runs none."""
 LEFT_OUT = pytest.StashKey[list[pytest.Item]]()
@@ -72,6 +74,16 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         from quorate.pytest_plugin.parameters import parametrize
 
         parametrize(metafunc, ours)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Keep the tests for a lab, or those for an existing cluster."""
+    if ours := {item for item in items if any(map(item.get_closest_marker, PLACES))}:
+        from quorate.pytest_plugin.parameters import for_other_clusters
+
+        others = for_other_clusters(config, ours)
+        items[:] = [item for item in items if item not in others]
 
 
 def pytest_deselected(items: Sequence[pytest.Item]) -> None:

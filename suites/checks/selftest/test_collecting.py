@@ -19,4 +19,6 @@ def test_all_suites_can_be_listed_without_libvirt():
     listing = subprocess.run(command, check=False, cwd=CHECKOUT, capture_output=True)
     assert listing.returncode == 0, listing.stdout
     assert b"test_guest_moves_when_its_node_loses_power[web]" in listing.stdout
-    assert b"test_both_rings_are_connected[alpha]" in listing.stdout, "`host` is testinfra's own"
+    assert b"test_a_node_has_the_planned_rings[alpha]" in listing.stdout, (
+        "`host` is testinfra's own"
+    )
