@@ -49,6 +49,12 @@ service auth {
     mode = 0600
   }
 }
+service anvil {
+  unix_listener anvil {
+    group = vmail
+    mode = 0660
+  }
+}
 service lmtp {
   user = vmail
   process_min_avail = 1
