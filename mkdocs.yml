@@ -33,6 +33,7 @@ nav:
       - report.md
       - lab.md
       - plans.md
+      - designs.md
       - shared-disk.md
       - services.md
       - changes.md
