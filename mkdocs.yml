@@ -13,6 +13,8 @@ validation: {omitted_files: warn, absolute_links: warn, unrecognized_links: warn
 theme:
   name: readthedocs
   highlightjs: false  # it would load a script from another host
+plugins:
+  - search: {min_search_length: 2}  # VM, DC, I5
 markdown_extensions:
   - toc: {permalink: true}
 
