@@ -19,8 +19,6 @@ from rich.markup import escape
 from rich.table import Table
 
 from quorate.paths import CHECKOUT
-from quorate.record.events import Recovered
-from quorate.record.timeline import Record
 from quorate.runs.junit import durations
 
 LAB = "bench"
@@ -107,19 +105,6 @@ def _power_cuts() -> dict[str, float]:
         "checkpoint, to the first test's body, median of 3 [s]": median(bodies),
         "harness's own time in a power-cut test, median of 3 [s]": median(own_times),
     }
-
-
-def recovery_s(record: Record) -> float:
-    """Return the seconds from the first fault until the cluster was settled again.
-
-    Scripts for 0.1.0 may call it. Only a test that waits for the return records a recovery.
-
-    Raises:
-        LookupError: the record has no fault, or no recovery.
-    """
-    if not record.faults or not (recovered := record.of(Recovered)):
-        raise LookupError("no fault, or no recovery from it")
-    return recovered[-1].at_s - record.faults[0].at_s
 
 
 def _bare() -> float:

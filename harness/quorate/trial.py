@@ -13,8 +13,8 @@ from quorate.cluster.conditions import no_guest_stops, nothing_failed, settled
 from quorate.cluster.scheduler import schedule
 from quorate.errors import ClusterError, Invalid, LabError, first_line
 from quorate.judge.doubts.load import busy_now
-from quorate.judge.doubts.slowness import slowness
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.measures.slowness import slowness
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation, Observers, all_observers

@@ -1,10 +1,8 @@
 """What a test tells the judge to expect: log lines, known gaps, fencing."""
 
 import re
-import warnings
 from collections.abc import Iterable
 
-from quorate.errors import OldName
 from quorate.plan.elements import Node
 from quorate.record.events import (
     ExpectedError,
@@ -19,6 +17,11 @@ from quorate.record.timeline import Timeline
 GROUPS = {name.partition(".")[0] for name, rule in RULES.items() if rule.explained_by}
 RULE = re.compile(rf"(I\d+|{'|'.join(GROUPS)})(\.\w+)*")
 """The name of a rule for a broken promise."""
+
+
+def names_rules(text: str) -> bool:
+    """Return whether a text has one rule or more, and nothing else."""
+    return bool(text) and all(map(RULE.fullmatch, text.split()))
 
 
 class Expectations:
@@ -74,7 +77,6 @@ class Expectations:
         strict: bool = True,
         evidence: str = "",
         lengthens: Lengthened | None = None,
-        pattern: str = "",
     ) -> None:
         """State a promise that the stack under test cannot keep in this test.
 
@@ -91,9 +93,6 @@ class Expectations:
 
         `why` is the fact of the stack behind it, `remedy` what the administrator can do.
 
-        Deprecated: `pattern`, or a first argument that names no rule, is searched in the sentence
-        of each finding.
-
         Example:
             cluster.known_gap(
                 "I4.stayed",
@@ -102,16 +101,12 @@ class Expectations:
             )
 
         Raises:
-            ValueError: there is neither a rule nor a pattern, so every finding would belong to it.
+            ValueError: there is no rule, so every finding would belong to it.
             re.error: an expression is not valid.
         """
-        if not (rule or pattern):
+        if not names_rules(rule):
             raise ValueError("known_gap: name a rule, as I8.failure")
-        if not rule or not all(RULE.fullmatch(word) for word in rule.split()):
-            rule, pattern = "", pattern or rule
-            message = f"known_gap({pattern!r}): name a rule, as I8.failure, instead of a pattern"
-            warnings.warn(message, OldName, stacklevel=2)
-        re.compile(pattern or subject)
+        re.compile(subject)
         re.compile(evidence)
         gap = KnownGap(
             rule=rule,
@@ -120,7 +115,6 @@ class Expectations:
             strict=strict,
             evidence=evidence,
             lengthens=lengthens,
-            pattern=pattern,
             why=why,
             remedy=remedy,
         )

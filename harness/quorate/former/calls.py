@@ -15,7 +15,8 @@ from quorate.host.checks import Requirement, Verdict
 from quorate.judge.judgement import Judgement
 from quorate.lab.suspension import check_kvm
 from quorate.progress import Reporter
-from quorate.record.events import Event
+from quorate.record.events import Event, Recovered
+from quorate.record.timeline import Record
 from quorate.report.allure import complete
 from quorate.report.page import write_report
 from quorate.runs.results import by_name
@@ -85,3 +86,10 @@ def until_broken(config: pytest.Config) -> list[str]:
     """Return the invariants whose first violation ends a test."""
     given: str = config.getoption("--quorate-until-broken") or ""
     return given.replace(",", " ").split()
+
+
+def recovery_s(record: Record) -> float:
+    """Return the seconds from the first fault until the cluster was settled again."""
+    if not record.faults or not (recovered := record.of(Recovered)):
+        raise LookupError("no fault, or no recovery from it")
+    return recovered[-1].at_s - record.faults[0].at_s

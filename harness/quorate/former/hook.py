@@ -6,15 +6,15 @@ Each import of `quorate` loads this, so it imports little.
 import sys
 import warnings
 from collections.abc import Callable, Sequence
-from functools import partial
+from functools import partial, wraps
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from operator import attrgetter
 from types import ModuleType
 
 from quorate.errors import OldName
-from quorate.former.names import ATTRIBUTES, METHODS, MOVED, RENAMED
+from quorate.former.names import ATTRIBUTES, METHODS, MOVED, RENAMED, WRAPPED
 
-MODULES = {f"quorate.{module}" for module in MOVED | RENAMED | ATTRIBUTES | METHODS}
+MODULES = {f"quorate.{module}" for module in MOVED | RENAMED | ATTRIBUTES | METHODS | WRAPPED}
 
 
 def install() -> None:
@@ -44,6 +44,9 @@ class _Loader(SourceFileLoader):
             for old, new in table.get(name, {}).items():
                 owner, member = old.split(".")
                 setattr(getattr(module, owner), member, make(member, new))
+        for old, new in WRAPPED.get(name, {}).items():
+            owner, member = old.split(".")
+            setattr(getattr(module, owner), member, _wrapped(attrgetter(old)(module), new))
 
 
 def moved_name(module: str, old: str, stacklevel: int = 2) -> object:
@@ -74,6 +77,10 @@ def _method(old: str, new: str) -> Callable[..., object]:
         return _resolve(new)(*arguments)
 
     return call
+
+
+def _wrapped(real: Callable[..., object], new: str) -> Callable[..., object]:
+    return wraps(real)(lambda *given, **named: _resolve(new)(real, *given, **named))
 
 
 def _resolve(name: str) -> Callable[..., object]:

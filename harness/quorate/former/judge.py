@@ -12,11 +12,11 @@ from quorate.former.sentences import worded
 from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import writes_at_stake
 from quorate.judge.doubts.load import lab_load, too_busy
-from quorate.judge.doubts.slowness import slowness
 from quorate.judge.explanation import explained as _explained
-from quorate.judge.judgement import Judgement, Outage, Part, Phase, Verdict
+from quorate.judge.judgement import Judgement, Outage, Phase, Stored, Verdict
 from quorate.judge.measures import outage, phases
 from quorate.judge.measures.performance import Performance
+from quorate.judge.measures.slowness import slowness
 from quorate.judge.objectives import measured, missed
 from quorate.record.events import HostLoad
 from quorate.record.finding import Finding
@@ -58,7 +58,7 @@ def is_sure(finding: Finding) -> bool:
     return By.LAB not in explained_by(finding)
 
 
-def plain(part: Part | Performance | outage.Outage | phases.Phase) -> dict[str, Any]:
+def plain(part: Stored | Performance | outage.Outage | phases.Phase) -> dict[str, Any]:
     """Return a judgement or one of its parts as a run with records of format 3 stored it."""
     match part:
         case outage.Outage():

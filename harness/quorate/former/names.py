@@ -4,14 +4,28 @@ All names of modules are below `quorate`. To rename something that was released,
 """
 
 MOVED = {
+    "bench": {"recovery_s": "former.calls.recovery_s"},
     "host.checks": {"Finding": "host.checks.Requirement"},
     "host.doctor": {
         "Finding": "host.checks.Requirement",
         "busy_processors": "former.machine.busy_processors",
         "step_ns": "former.machine.step_ns",
     },
+    "judge.doubts.slowness": {
+        "allowance": "judge.measures.slowness.allowance",
+        "needed": "judge.measures.slowness.needed",
+    },
+    "judge.judgement": {"Part": "judge.judgement.Stored"},
+    "judge.measures.spans": {"Process": "judge.measures.spans.GuestProcess"},
     "lab.accel": {"boot_time_s": "former.machine.boot_time_s"},
+    "observe.journal_entries": {"Entry": "observe.journal_entries.JournalEntry"},
+    "runs.former": {"read_judgement": "runs.old_verdicts.read_judgement"},
     "storage": {"storage": "storage.drbd"},
+    "suites.former": {
+        "expect_killed_load": "former.suites.expect_killed_load",
+        "expect_refused_promotion": "former.suites.expect_refused_promotion",
+    },
+    "target.target": {"Process": "target.target.Job"},
 }
 """Names that a module had, and their new places. The module itself may be gone."""
 
@@ -42,7 +56,7 @@ ATTRIBUTES = {
 METHODS = {
     "judge.judgement": {
         "Judgement.of": "judge.judgement.Judgement.model_copy",
-        "Part.plain": "former.judge.plain",
+        "Stored.plain": "former.judge.plain",
     },
     "judge.measures.outage": {"Outage.plain": "former.judge.plain"},
     "judge.measures.performance": {"Performance.plain": "former.judge.plain"},
@@ -51,3 +65,6 @@ METHODS = {
     "record.finding": {"Finding.__str__": "record.rules.first_wording.first_wording"},
 }
 """Methods that are now functions of the object."""
+
+WRAPPED = {"cluster.expectations": {"Expectations.known_gap": "former.suites.known_gap"}}
+"""Methods that took other arguments. The function gets the method and the arguments."""

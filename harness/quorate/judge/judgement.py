@@ -22,13 +22,13 @@ class Verdict(StrEnum):
     """The lab could not run an honest test, so the result says nothing about the cluster."""
 
 
-class Part(BaseModel):
+class Stored(BaseModel):
     """A frozen part of a judgement. It accepts no unknown key."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, allow_inf_nan=False)
 
 
-class Outage(Part):
+class Outage(Stored):
     """A period in which a client had no service."""
 
     after_s: float | None
@@ -48,7 +48,7 @@ class Outage(Part):
         )
 
 
-class Phase(Part):
+class Phase(Stored):
     """The time from one moment of a failover to the next."""
 
     phase: str
@@ -68,7 +68,7 @@ class Phase(Part):
         )
 
 
-class Service(Part):
+class Service(Stored):
     """A guest's service, as its clients experienced it."""
 
     outages: tuple[Outage, ...] = ()
@@ -77,7 +77,7 @@ class Service(Part):
     """The phases of the outage that the fault caused, if any."""
 
 
-class Gap(Part):
+class Gap(Stored):
     """A known gap of the stack, and the broken promise that belongs to it."""
 
     finding: Finding
@@ -85,7 +85,7 @@ class Gap(Part):
     remedy: str
 
 
-class Judgement(Part):
+class Judgement(Stored):
     """The verdict of a test with its reasons and measures."""
 
     format: int = 4

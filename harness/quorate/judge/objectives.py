@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from quorate.judge.doubts.slowness import AROUND_S, MOST, slowness
 from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
+from quorate.judge.measures.slowness import AROUND_S, MOST, slowness
 from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.results import Excused, Measured, Timed, counted, result_of_losses, results_of
 from quorate.judge.untested import is_measurable

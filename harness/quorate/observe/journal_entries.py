@@ -15,7 +15,7 @@ NUMBER = re.compile(r"\[\d+\]$")
 """A process id at the end of a program's name."""
 
 
-class Entry(NamedTuple):
+class JournalEntry(NamedTuple):
     """One entry. Its message may have any number of lines."""
 
     boot: str
@@ -28,7 +28,7 @@ class Entry(NamedTuple):
     """Only of a line of the kernel: from its time by the kernel's clock until it was received."""
 
 
-def parse(line: str, clean: Callable[[bytes], bytes]) -> Entry:
+def parse(line: str, clean: Callable[[bytes], bytes]) -> JournalEntry:
     """Parse a line. `clean` removes secrets from a message that journalctl prints as bytes.
 
     Raises:
@@ -38,7 +38,7 @@ def parse(line: str, clean: Callable[[bytes], bytes]) -> Entry:
         fields = {name: _text(value, clean) for name, value in json.loads(line).items()}
         stamp = fields.get("_SOURCE_REALTIME_TIMESTAMP") or fields["__REALTIME_TIMESTAMP"]
         who = fields.get("SYSLOG_IDENTIFIER") or fields.get("_COMM") or "unknown"
-        return Entry(
+        return JournalEntry(
             boot=str(UUID(fields["_BOOT_ID"])),
             epoch_s=int(stamp) / 1e6,
             who=NUMBER.sub("", who),
@@ -50,7 +50,7 @@ def parse(line: str, clean: Callable[[bytes], bytes]) -> Entry:
         raise ValueError(f"{type(error).__name__}: {error}") from None
 
 
-def when_sent(boot: Sequence[Entry]) -> list[Entry]:
+def when_sent(boot: Sequence[JournalEntry]) -> list[JournalEntry]:
     """Return the entries of a boot, those of the kernel at the time when it wrote them.
 
     Until journald runs, the kernel keeps its lines. Its clock is never corrected, so after days it

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from quorate import lab_time
 from quorate.errors import LabError
 from quorate.observe.clock import Clock, Measured, clock_of, halts_of, measure
-from quorate.observe.journal_entries import FIELDS, Entry, parse, when_sent
+from quorate.observe.journal_entries import FIELDS, JournalEntry, parse, when_sent
 from quorate.plan.elements import Node
 from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, FirstBoot, JournalLine, JournalRead
@@ -137,7 +137,9 @@ class Journals:
         answer = self._target.shell.check(node, command, deadline=DEADLINE)
         boot, *lines = self._clean(answer.encode()).decode(errors="replace").strip().split("\n")
         present = self._note_clock(node, measure(self._target.shell, node))
-        lives: dict[str, list[Entry]] = {one: [] for one in (begun.boot if begun else boot, boot)}
+        lives: dict[str, list[JournalEntry]] = {
+            one: [] for one in (begun.boot if begun else boot, boot)
+        }
         entries, complete = self._entries(node, lines)
         for entry in entries:
             lives.setdefault(entry.boot, []).append(entry)
@@ -149,7 +151,7 @@ class Journals:
                 read = JournalRead(**life._asdict(), since_s=since_s, until_s=until_s)
                 self._timeline.note(read)
 
-    def _entries(self, node: Node, lines: Iterable[str]) -> tuple[list[Entry], bool]:
+    def _entries(self, node: Node, lines: Iterable[str]) -> tuple[list[JournalEntry], bool]:
         """Return all entries, and whether every line could be parsed."""
         entries, bad = [], []
         for line in lines:
@@ -162,7 +164,7 @@ class Journals:
         return entries, not bad
 
     def _note_lines(
-        self, life: Life, entries: Iterable[Entry], clock: Clock
+        self, life: Life, entries: Iterable[JournalEntry], clock: Clock
     ) -> Sequence[JournalLine]:
         halts = halts_of(self._timeline, life.node)
         return [

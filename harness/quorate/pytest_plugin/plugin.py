@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from _pytest.fixtures import SubRequest
 
-pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
+pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster", "quorate.former.fixtures"]
 
 REST = ("run", "outcome", "reruns", "last_test", "confirm", "exit_status")
 """The modules that are loaded later."""

@@ -100,7 +100,7 @@ class Entry:
         """Each objective, with its words."""
         return [(one, row(one)) for one in self.judged.limits]
 
-    def told(self, finding: Finding) -> str:
+    def sentence_of(self, finding: Finding) -> str:
         """Return the sentence of one of its findings."""
         return told(self.judged, finding)
 

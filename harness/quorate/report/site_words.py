@@ -13,6 +13,10 @@ from quorate.site.transition import Action
 from quorate.site.unchecked import named
 
 
+class Aside(str):
+    """A line that a comparison of two forecasts leaves out."""
+
+
 class Alarm(str):
     """A line that means an outage. A page marks it."""
 
@@ -34,7 +38,6 @@ FENCING = {
     "maintenance": Alarm("Nobody fences it: the cluster is in maintenance mode"),
     "unknown": "The files do not show its fencing; the rest supposes that it succeeds",
 }
-NOTHING_RUNS = "Nothing runs, before or after"
 ACTIONS = {
     "stops": "Stops on {left}",
     "demoted": "Demoted on {left}",
@@ -176,13 +179,13 @@ def outcome(forecast: Forecast) -> Iterator[str]:
         line = f"{FATES[what]} {where}: {named(names, MOST)}"
         yield Alarm(line) if what in OUTAGES else line
     if not groups:
-        yield NOTHING_RUNS
+        yield Aside("Nothing runs, before or after")
     for node, (needed, room) in forecast.memory_mib.items():
         need = f"Guests on {node} need {needed} MiB"
         if not room:
             yield f"{need}; its memory is not known"
         elif needed <= room:
-            yield f"{need} of {room} MiB: enough"
+            yield Aside(f"{need} of {room} MiB: enough")
         else:
             yield Alarm(f"{need} of {room} MiB: too little")
 
@@ -233,7 +236,7 @@ def worsening(worse: Worse) -> Iterator[str]:
 
 def _telling(forecast: Forecast | None) -> list[str]:
     lines = outcome(forecast) if forecast else ()
-    return [line for line in lines if line != NOTHING_RUNS and not line.endswith(": enough")]
+    return [line for line in lines if not isinstance(line, Aside)]
 
 
 def old_findings(difference: Difference) -> Iterator[str]:

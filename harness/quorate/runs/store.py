@@ -17,8 +17,8 @@ from quorate.judge.verdict import judge_file, unjudged
 from quorate.record.events import FORMATS
 from quorate.record.rules.first_wording import first_wording
 from quorate.runs import test_file
-from quorate.runs.former import read_judgement
 from quorate.runs.junit import durations
+from quorate.runs.old_verdicts import read_judgement
 
 VERDICT = "verdict.json"
 WHOLE = "judgement.json"

@@ -12,7 +12,7 @@ from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
 from quorate.record.status import Fencing
 from quorate.target.inventory import Inventory
-from quorate.target.target import Baseline, Capability, Needs, Power, Process, Unsupported
+from quorate.target.target import Baseline, Capability, Job, Needs, Power, Unsupported
 from quorate.target.user_ssh import UserSsh
 
 SECRET = re.compile(
@@ -80,7 +80,7 @@ class OwnCluster:
         """See `Target.redact`. It removes what looks like a secret in the CIB."""
         return SECRET.sub(rb"\1[secret]", text)
 
-    def run_later(self, command: Sequence[str], *, after: timedelta) -> Process:
+    def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
         """See `Target.run_later`."""
         del after
         raise Unsupported(f"`quorate {command[0]}` cannot run later for a cluster of your own")

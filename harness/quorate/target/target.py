@@ -173,7 +173,7 @@ class Host(Protocol):
         """
 
 
-class Process(Protocol):
+class Job(Protocol):
     """A process of the target, the leader of its process group."""
 
     @property
@@ -247,7 +247,7 @@ class Target(Protocol):
     def redact(self, text: bytes) -> bytes:
         """Return the text without the target's secrets."""
 
-    def run_later(self, command: Sequence[str], *, after: timedelta) -> Process:
+    def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
         """Run a command of `quorate` on this target after that time.
 
         The process outlives the harness and ends with the target.

@@ -13,7 +13,7 @@ from quorate.judge.measures.outage import reads
 from quorate.judge.measures.phases import phases
 from quorate.judge.verdict import judge
 from quorate.record.events import KnownGap, PowerChange, Write
-from quorate.runs.former import read_judgement
+from quorate.runs.old_verdicts import read_judgement
 
 from suites.checks.selftest.doctored import at, changed, honest, unanswered, with_events, without
 from suites.checks.selftest.node_events import configuration, line, power

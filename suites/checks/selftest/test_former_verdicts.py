@@ -7,7 +7,7 @@ import pytest
 from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge
 from quorate.report.verdicts import describe
-from quorate.runs.former import read_judgement
+from quorate.runs.old_verdicts import read_judgement
 from quorate.runs.store import differences, judged_anew, other_version
 
 from suites.checks.selftest.doctored import honest

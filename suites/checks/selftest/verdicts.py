@@ -7,7 +7,7 @@ from typing import Any
 from quorate.judge.verdict import judge_file
 from quorate.record.events import Event
 from quorate.record.timeline import Timeline
-from quorate.runs.former import read_judgement
+from quorate.runs.old_verdicts import read_judgement
 from quorate.runs.store import write_verdict
 
 from suites.checks.selftest.client_events import sample, write

@@ -9,7 +9,7 @@ time that the cluster's time-outs rely on.
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from quorate.judge.doubts.slowness import needed
+from quorate.judge.measures.slowness import needed
 from quorate.record.events import HostLoad, JournalLine
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import corosync_starts, memberships, not_scheduled

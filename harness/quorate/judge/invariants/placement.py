@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from quorate.judge.measures.migration import old_host
-from quorate.judge.measures.spans import Process, awake, processes
+from quorate.judge.measures.spans import GuestProcess, awake, processes
 from quorate.record.boots import (
     AGENT,
     Life,
@@ -117,7 +117,9 @@ def _quorum(record: Record, life: Life) -> list[tuple[float, bool]]:
     return sorted(own)
 
 
-def _breach(record: Record, guest: str, process: Process, without: Stretch) -> Iterator[Finding]:
+def _breach(
+    record: Record, guest: str, process: GuestProcess, without: Stretch
+) -> Iterator[Finding]:
     """Yield what a process did without quorum, unless the clocks leave a doubt.
 
     The process is known by the agent's reading of the node's clock, quorum by the journal's.
@@ -135,7 +137,7 @@ def _breach(record: Record, guest: str, process: Process, without: Stretch) -> I
         yield safety.stayed(guest, period, length_s, limit_s, node=process.node).seen_by(witness)
 
 
-def _awake_s(record: Record, process: Process, without: Stretch) -> float:
+def _awake_s(record: Record, process: GuestProcess, without: Stretch) -> float:
     """Return for how long the process ran in that period. A suspended node runs nothing."""
     pieces = [piece for span in process.spans for piece in awake(record, span)]
     return sum(

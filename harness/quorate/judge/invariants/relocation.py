@@ -7,7 +7,7 @@ from functools import partial
 from quorate.judge.measures.effects import active, can_disturb, can_stop, fenced_instead
 from quorate.judge.measures.migration import old_host
 from quorate.judge.measures.outage import read_subjects, reads, reboots, writes
-from quorate.judge.measures.spans import Process, processes
+from quorate.judge.measures.spans import GuestProcess, processes
 from quorate.judge.measures.write_loss import stores_of
 from quorate.record.events import DomainChange, FaultInjecting, OutageObjective, Read
 from quorate.record.finding import Finding
@@ -61,7 +61,7 @@ def no_failback(record: Record) -> Iterator[Finding]:
 
 
 def _reported(
-    record: Record, guest: str, process: Process, can: Callable[[FaultInjecting], bool]
+    record: Record, guest: str, process: GuestProcess, can: Callable[[FaultInjecting], bool]
 ) -> Iterator[Finding]:
     """Yield what libvirt reports of a process that runs on: a pause, a crash, a reset."""
     for change in record.of(DomainChange):
@@ -97,14 +97,14 @@ def _unserved(record: Record, guest: str) -> Iterator[Finding]:
                 break
 
 
-def _gentle(record: Record, process: Process) -> str | None:
+def _gentle(record: Record, process: GuestProcess) -> str | None:
     """Return a fault of the process's node under which its guests must keep running."""
     gentle = (f.fault for f in record.faults if process.node in f.victims and not f.disturbs_guests)
     return next(gentle, None)
 
 
 def _disturbances(
-    record: Record, guest: str, process: Process, boots: Sequence[tuple[float, str]]
+    record: Record, guest: str, process: GuestProcess, boots: Sequence[tuple[float, str]]
 ) -> Iterator[tuple[float, Rule[Finding, ...]]]:
     """Yield when a process rebooted in place or stopped, as far as that is known, and which.
 
@@ -121,7 +121,7 @@ def _disturbances(
 
 
 def _excused(
-    record: Record, process: Process, moment_s: float, can: Callable[[FaultInjecting], bool]
+    record: Record, process: GuestProcess, moment_s: float, can: Callable[[FaultInjecting], bool]
 ) -> bool:
     """Return whether a fault that `can` do this hit the process's node, or that lost quorum."""
     hit = any(
@@ -149,7 +149,7 @@ def _lifted_by(record: Record, fault: FaultInjecting, moment_s: float) -> bool:
 
 
 def _failback(
-    record: Record, guest: str, origin: Process, later: Sequence[Process]
+    record: Record, guest: str, origin: GuestProcess, later: Sequence[GuestProcess]
 ) -> Finding | None:
     """Return a finding if a process started on `origin` after the guest had moved away."""
     moved = next((process for process in later if process.node != origin.node), None)

@@ -8,7 +8,7 @@ from itertools import pairwise
 from statistics import median_low
 from typing import NamedTuple
 
-from quorate.judge.doubts.slowness import allowance
+from quorate.judge.measures.slowness import allowance
 from quorate.record.events import IcmpSample, Read, Write
 from quorate.record.events.client import ServiceRead
 from quorate.record.observers import terms_of

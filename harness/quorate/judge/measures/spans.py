@@ -47,7 +47,7 @@ class Span:
 
 
 @dataclass(frozen=True)
-class Process:
+class GuestProcess:
     """One QEMU process of a guest."""
 
     life: Life
@@ -114,13 +114,13 @@ def _existing(record: Record, guest: str) -> list[list[Span]]:
 
 
 @once
-def processes(record: Record, guest: str) -> list[Process]:
+def processes(record: Record, guest: str) -> list[GuestProcess]:
     """Return all processes of a guest, in the order of their starts."""
     spans: dict[tuple[Life, str], list[Span]] = {}
     for span in running(record, guest):
         spans.setdefault((span.life, span.what), []).append(span)
     found = [
-        Process(life, pid, own[0].first_s, own, _ended_s(record, guest, own[-1]))
+        GuestProcess(life, pid, own[0].first_s, own, _ended_s(record, guest, own[-1]))
         for (life, pid), own in spans.items()
     ]
     found.sort(key=lambda process: process.started_s)
@@ -225,7 +225,9 @@ def _ended_s(record: Record, guest: str, last: Span) -> float | None:
     return None
 
 
-def _ended_unseen(record: Record, process: Process, others: Sequence[Process]) -> Process:
+def _ended_unseen(
+    record: Record, process: GuestProcess, others: Sequence[GuestProcess]
+) -> GuestProcess:
     """End a process whose end nobody saw: its guest started elsewhere, or its node was off."""
     if process.ended_s is not None:
         return process

@@ -1,9 +1,9 @@
 """Slowness of the machine makes a missed limit invalid. It never makes a test pass."""
 
 import pytest
-from quorate.judge.doubts.slowness import allowance, slowness
 from quorate.judge.judgement import Verdict
 from quorate.judge.measures.outage import writes
+from quorate.judge.measures.slowness import allowance, slowness
 from quorate.judge.verdict import judge
 from quorate.record.events import HostLoad, NodeLoad, PhaseObjective
 from quorate.record.timeline import Record

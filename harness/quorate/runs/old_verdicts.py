@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from pydantic import Field
 
-from quorate.judge.judgement import Gap, Judgement, Outage, Part, Phase, Service, Verdict
+from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Stored, Verdict
 from quorate.judge.measures.performance import Latency, Load, Performance
 from quorate.judge.results import Measured
 from quorate.record.finding import Doubt, Finding
@@ -21,7 +21,7 @@ s, 0 further of 1`."""
 SERVICES = ("reads", "echoes", "writes")
 
 
-class _Performance(Part):
+class _Performance(Stored):
     fault: str
     length_s: float
     reads: dict[str, Latency]
@@ -30,7 +30,7 @@ class _Performance(Part):
     gave: tuple[str, ...]
 
 
-class _Third(Part):
+class _Third(Stored):
     """The verdict of a run with records of format 3."""
 
     verdict: Verdict
@@ -49,20 +49,20 @@ class _Third(Part):
     performance: tuple[_Performance, ...] = ()
 
 
-class _Length(Part):
+class _Length(Stored):
     length_s: float
     resolution_s: float
     over: bool
 
 
-class _Phase(Part):
+class _Phase(Stored):
     phase: str
     length_s: float
     uncertainty_s: float
     told_apart: bool
 
 
-class _First(Part):
+class _First(Stored):
     """The verdict of a run with records of format 1. Of each client it has the longest outage."""
 
     verdict: Verdict
