@@ -18,20 +18,8 @@ from quorate.judge.measures.slowness import slowness
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation, Observers, all_observers
-from quorate.plan.elements import Role
-from quorate.plan.topology import Topology
 from quorate.progress import log, reporter
-from quorate.record.events import (
-    Blame,
-    Failure,
-    Kept,
-    ObservationEnds,
-    Opened,
-    Recovered,
-    Settled,
-    Write,
-)
-from quorate.record.observers import WRITES
+from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Recovered, Settled
 from quorate.report.drawing import draw_levels
 from quorate.report.failure import state
 from quorate.report.sentences import sentence
@@ -39,7 +27,6 @@ from quorate.report.story import story
 from quorate.report.verdicts import describe, why
 from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
-from quorate.services.catalogue import stores_of
 from quorate.target.target import Capability
 from quorate.violation_watch import ViolationWatch
 from quorate.waiting import Timeout, wait_until
@@ -79,16 +66,9 @@ class Trial:
         self._watch = ViolationWatch(cluster.timeline, until_broken) if until_broken else None
         self._timeline = cluster.timeline
         self._judgement: Judgement | None = None
-        self._run = uuid.uuid4().hex[:8]
-        target = cluster.target
+        target, run = cluster.target, uuid.uuid4().hex[:8]
         self._baseline = target.baseline if Capability.BASELINE in target.capabilities else None
-        self._observation = Observation(
-            target, cluster.timeline, run=self._run, observers=observers
-        )
-        guests = (
-            () if WRITES.name in self._observation.unoffered else target.topology.guests.values()
-        )
-        self._stores = tuple(store.name for guest in guests for store in stores_of(guest))
+        self._observation = Observation(target, cluster.timeline, run=run, observers=observers)
 
     @property
     def clients(self) -> dict[str, GuestClient]:
@@ -112,7 +92,8 @@ class Trial:
             ClusterError: the cluster acknowledges no writes, or does not answer.
             Invalid: the lab stays unfit for `FITNESS_PATIENCE`.
         """
-        self._timeline.note(self._opened())
+        test, strict = self.folder.name, self._fail_on_new_lines
+        self._timeline.note(self._observation.opened(test, fail_on_new_lines=strict))
         self._observation.begin(self._verify)
         if self._unfit():
             self._wait_until_fit()
@@ -157,7 +138,7 @@ class Trial:
         Raises:
             Timeout: the message names what is missing.
         """
-        target, timings = self._cluster.target, self._cluster.target.timings
+        target, timings = self._cluster.target, self._cluster.timings
         self._cluster.wait_until(settled(target.topology), within=timings.rejoin_patience)
         self._cluster.wait_for_pacemaker(within=timings.patience)
         self._cluster.wait_until(settled(target.topology), within=timings.patience)
@@ -238,51 +219,17 @@ class Trial:
         self.close()
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def _opened(self) -> Opened:
-        target = self._cluster.target
-        return Opened(
-            test=self.folder.name,
-            run=self._run,
-            acceleration=target.accel,
-            nodes={
-                n.name: "data" if n.role is Role.DATA else "arbitrator"
-                for n in target.topology.nodes.values()
-            },
-            guests=tuple(target.topology.guests),
-            stores=self._stores,
-            observers=self._observation.watching,
-            token_s=target.topology.token_ms / 1000,
-            quorum_stop_s=target.timings.quorum_stop_s,
-            calculation_ms=target.timings.calculation_ms,
-            restored=bool(self._baseline and self._baseline.restores),
-            clock_rate=target.plan.clock_rate,
-            fail_on_new_lines=self._fail_on_new_lines,
-            services=self._observation.services,
-            topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab
-            unoffered=self._observation.unoffered,
-        )
-
     def _unfit(self) -> list[str]:
         return [*map(sentence, busy_now(self._timeline.record(), lab_time.now_s()))]
 
     def _verify(self) -> None:
-        healthy = settled(self._cluster.target.topology) & nothing_failed()
-        within = self._cluster.target.timings.restored_patience
+        healthy = settled(self._cluster.topology) & nothing_failed()
+        within = self._cluster.timings.restored_patience
         self._cluster.wait_until(healthy, within=within, every=CHECK_PERIOD)
 
     def wait_until_served(self) -> None:
         """Wait until each guest answers, and each store acknowledges a write from now on."""
-        since_s, within = lab_time.now_s(), self._cluster.target.timings.patience
-        for client in self.clients.values():
-            client.wait_until_answered()
-        served = "each store acknowledges a write"
-        wait_until(served, lambda: self._written_since(since_s), within=within)
-
-    def _written_since(self, moment_s: float) -> bool:
-        if gone := self._cluster.target.gone:
-            raise Invalid(gone)
-        writes = [w for w in self._timeline.of(Write) if w.at_s >= moment_s and w.acknowledged_s]
-        return {write.store for write in writes} == set(self._stores)
+        self._observation.wait_until_served()
 
     def _wait_until_fit(self) -> None:
         unfit: list[str] = []

@@ -29,7 +29,7 @@ from quorate.record.events import (
 )
 from quorate.record.power import WATCHDOG
 from quorate.record.timeline import Timeline
-from quorate.target.shell import DEFAULT_DEADLINE
+from quorate.target.shell import DEFAULT_DEADLINE, Unreachable
 from quorate.target.target import Target
 from quorate.waiting import Timeout, missing, observations, wait_for
 
@@ -129,9 +129,14 @@ class Cluster(Expectations):
         """Run a shell command as root, and return its output. If it fails, the test is invalid."""
         return self.target.shell.check(node, command, deadline=deadline)
 
-    def succeeds(self, node: Node, command: str) -> bool:
-        """Return whether a shell command ends with status 0. The node must answer."""
-        return self.target.shell.run(node, command).ok
+    def succeeds(self, node: Node, command: str, *, may_be_down: bool = False) -> bool:
+        """Return whether a command ends with 0. Unless `may_be_down`, the node must answer."""
+        try:
+            return self.target.shell.run(node, command).ok
+        except Unreachable:
+            if may_be_down:
+                return False
+            raise
 
     def status(self) -> ClusterStatus:
         """Ask all nodes that have power, in parallel. A node that does not answer is None.

@@ -14,14 +14,13 @@ from quorate.faults.fault import succeeds
 from quorate.observe.agent_control import SCRIPT, streams_of
 from quorate.observe.agent_lines import events, parse
 from quorate.observe.clock import Measured, measure
-from quorate.observe.observer import observer_thread
+from quorate.observe.observer import Observer, observer_thread
 from quorate.plan.elements import Node
 from quorate.record.boots import Life
 from quorate.record.events import AgentStarted, Blind
 from quorate.record.observers import AGENTS
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
-from quorate.target.target import Needs
 from quorate.target.user_ssh import UserSsh
 from quorate.waiting import Timeout, wait_until
 
@@ -35,11 +34,10 @@ CAN_RUN = "python3 -ISc 'import os; os.pidfd_open(os.getpid())'"
 """The agent needs Python 3.9 and Linux 5.3."""
 
 
-class SshAgents:
+class SshAgents(Observer):
     """Notes what `NodeAgents` does. No node has to reach this machine."""
 
     name, watching = AGENTS.name, AGENTS.limits
-    needs = Needs()
 
     def __init__(self, target: ExistingCluster, timeline: Timeline) -> None:
         self._target, self._timeline = target, timeline
@@ -63,9 +61,6 @@ class SshAgents:
             wait_until("each data node's agent has sent a sample", lambda: not self._silent)
         except Timeout as error:
             raise LabError(str(error)) from None
-
-    def before_fault(self) -> None:
-        """Nothing to do: the agents sample all the time."""
 
     def stop(self) -> None:
         """See `Observer.stop`. The agents end with their sessions."""

@@ -10,14 +10,14 @@ from functools import partial
 
 from quorate import lab_time
 from quorate.errors import LabError, Unsupported
-from quorate.observe.observer import observer_thread
+from quorate.observe.observer import Observer, observer_thread
 from quorate.plan.elements import Node
 from quorate.record.events import Blind, FaultInjecting, PowerChange, PowerState
 from quorate.record.observers import POWER_LOG
 from quorate.record.power import STARTED
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
-from quorate.target.target import Needs, Target
+from quorate.target.target import Target
 
 QUERY = (
     "read -r boot < /proc/sys/kernel/random/boot_id; read -r up _ < /proc/uptime; echo $boot $up"
@@ -27,11 +27,10 @@ PERIOD_S = 0.25
 PATIENCE = timedelta(seconds=5)
 
 
-class BootLog:
+class BootLog(Observer):
     """Notes what `PowerLog` does. A node counts as off from its last answer to its next boot."""
 
     name, watching = POWER_LOG.name, POWER_LOG.limits
-    needs = Needs()
 
     def __init__(self, target: Target, timeline: Timeline, *, after_s: int) -> None:
         """Its shell on a node ends after `after_s` without a question."""
@@ -51,9 +50,6 @@ class BootLog:
         self._target.shell.each(self._nodes, self._note_state)
         for thread in self._threads:
             thread.start()
-
-    def before_fault(self) -> None:
-        """Nothing to do: it asks all the time."""
 
     def stop(self) -> None:
         """See `Observer.stop`."""

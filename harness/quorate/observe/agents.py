@@ -15,7 +15,7 @@ from quorate.errors import LabError
 from quorate.observe.agent_control import PORT, STARTED, AgentControl
 from quorate.observe.agent_lines import events, parse
 from quorate.observe.clock import Clock, Measured, halts_of
-from quorate.observe.observer import observer_thread
+from quorate.observe.observer import Observer, observer_thread
 from quorate.plan.elements import Node
 from quorate.record.boots import AGENT, Life
 from quorate.record.events import AgentStarted, Blind, NodeSample
@@ -32,7 +32,7 @@ SILENCE = timedelta(seconds=5)
 """Time without a line after which an agent is started again. It sends a line each second."""
 
 
-class NodeAgents:
+class NodeAgents(Observer):
     """Listens to the agent of each data node, and starts one where none runs."""
 
     name, watching = AGENTS.name, AGENTS.limits
@@ -81,9 +81,6 @@ class NodeAgents:
             wait_until(arrived, lambda: len(self._sampled) == len(self._nodes), every=SOON)
         except Timeout as error:
             raise LabError(str(error)) from None
-
-    def before_fault(self) -> None:
-        """Nothing to do: the agents sample all the time."""
 
     def stop(self) -> None:
         """Stop listening. May be called again."""

@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+from quorate.observe.observer import Observer
 from quorate.record.events import Blind, ConsoleLine
 from quorate.record.observers import CONSOLES
 from quorate.record.timeline import Timeline
@@ -15,7 +16,7 @@ ESCAPE = re.compile(
 """Escape sequences of ECMA-48 (colours, cursor, window title), and control characters."""
 
 
-class Consoles:
+class Consoles(Observer):
     """Notes the size of each console's file in `start`, and reads what was added in `collect`.
 
     A file is named after its machine: `alpha.log`, and `alpha-web.log` for guest web on alpha.
@@ -33,12 +34,6 @@ class Consoles:
         """Note the sizes of the files."""
         consoles = self._target.host.consoles()
         self._sizes = {machine: file.stat().st_size for machine, file in consoles.items()}
-
-    def before_fault(self) -> None:
-        """Nothing to do: the hypervisor writes the files."""
-
-    def stop(self) -> None:
-        """Nothing to do: the files are read by `collect`."""
 
     def collect(self) -> None:
         """Note each complete line since `start`. A node without a console is a gap."""

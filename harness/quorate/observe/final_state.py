@@ -18,6 +18,7 @@ from quorate.cluster.node_state import (
 )
 from quorate.errors import LabError, first_line
 from quorate.observe import beginning
+from quorate.observe.observer import Observer
 from quorate.plan.elements import Node
 from quorate.record.events import (
     Blind,
@@ -33,7 +34,7 @@ from quorate.record.observers import FINAL_STATE
 from quorate.record.timeline import Timeline
 from quorate.storage.catalogue import replicated
 from quorate.target.shell import ShellError, Unreachable
-from quorate.target.target import Capability, Needs, Target
+from quorate.target.target import Capability, Target
 from quorate.waiting import Timeout, wait_for
 
 T = TypeVar("T")
@@ -53,11 +54,10 @@ class Unknown:
 Answer = NodeState | Unknown
 
 
-class FinalState:
+class FinalState(Observer):
     """Notes each node's state at the beginning and the end, and compares the copies of disks."""
 
     name, watching = FINAL_STATE.name, FINAL_STATE.limits
-    needs = Needs()
 
     def __init__(
         self,
@@ -84,12 +84,6 @@ class FinalState:
         self._note("beginning", self._beginning)
         for node, state in _states(self._beginning).items():
             self._timeline.note(Versions(node=node, found=state.versions))
-
-    def before_fault(self) -> None:
-        """Nothing to prepare."""
-
-    def stop(self) -> None:
-        """Nothing runs between the beginning and the end."""
 
     def collect(self) -> None:
         """Note the final state if the cluster recovered. Never raises: gaps are put on record."""

@@ -17,7 +17,7 @@ import psutil
 
 from quorate import lab_time
 from quorate.errors import LabError
-from quorate.observe.observer import observer_thread, wait_while_observed
+from quorate.observe.observer import Observer, observer_thread, wait_while_observed
 from quorate.observe.processor_time import Neighbours, QemuTime, Strangers, qemus_below
 from quorate.record import events
 from quorate.record.observers import HOST_LOAD
@@ -52,7 +52,7 @@ class Reading:
     """Processor time of other labs."""
 
 
-class HostLoad:
+class HostLoad(Observer):
     """Samples the scheduler's counters five times a second, and notes a summary each second."""
 
     name, watching = HOST_LOAD.name, HOST_LOAD.limits
@@ -88,9 +88,6 @@ class HostLoad:
         except Timeout as error:  # the cluster has no part in it
             raise LabError(str(error)) from None
 
-    def before_fault(self) -> None:
-        """See `Observer.before_fault`. Nothing to do: the rate is constant."""
-
     def stop(self) -> None:
         """See `Observer.stop`."""
         self._end.set()
@@ -98,9 +95,6 @@ class HostLoad:
             self._thread.join()
         while self._qemus:
             self._qemus.pop().close()
-
-    def collect(self) -> None:
-        """See `Observer.collect`. Nothing to do: everything is noted at once."""
 
     def _run(self) -> None:
         last = self._reading()

@@ -10,14 +10,13 @@ from datetime import timedelta
 
 from quorate import lab_time
 from quorate.errors import LabError
-from quorate.observe.observer import observer_thread, wait_while_observed
+from quorate.observe.observer import Observer, observer_thread, wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD, next_due_s
 from quorate.plan.elements import Guest
 from quorate.record.events import FaultInjecting, IcmpSample
 from quorate.record.observers import ECHOES
 from quorate.record.timeline import Timeline
 from quorate.services.connection import raise_if_ours
-from quorate.target.target import Needs
 
 PERIOD = PROBE_PERIOD / 5
 """From the moment in which a fault is prepared until it is injected. Otherwise the plan's period
@@ -30,11 +29,10 @@ HEADER = struct.Struct("!BBHHH")
 """RFC 792: type, code, checksum, identifier, sequence number."""
 
 
-class IcmpProbe:
+class IcmpProbe(Observer):
     """Sends echo requests to all guests, in one thread, from `start` until `stop`."""
 
     name, watching = ECHOES.name, ECHOES.limits
-    needs = Needs()
 
     def __init__(self, guests: Iterable[Guest], timeline: Timeline, *, usual: timedelta) -> None:
         """`usual` is the period except around the first fault."""
@@ -74,9 +72,6 @@ class IcmpProbe:
         self._end.set()
         if self._thread.is_alive():
             self._thread.join()
-
-    def collect(self) -> None:
-        """See `Observer.collect`. Nothing to do: each answer is noted at once."""
 
     def _run(self) -> None:
         with self._socket:

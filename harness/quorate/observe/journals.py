@@ -11,6 +11,7 @@ from quorate import lab_time
 from quorate.errors import LabError
 from quorate.observe.clock import Clock, Measured, clock_of, halts_of, measure
 from quorate.observe.journal_entries import FIELDS, JournalEntry, parse, when_sent
+from quorate.observe.observer import Observer
 from quorate.plan.elements import Node
 from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, FirstBoot, JournalLine, JournalRead
@@ -18,7 +19,7 @@ from quorate.record.observers import JOURNALS
 from quorate.record.power import SILENT_S, away, losses_of_power
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
-from quorate.target.target import Needs, Target
+from quorate.target.target import Target
 from quorate.waiting import Timeout, wait_until
 
 BOOT = "read -r boot < /proc/sys/kernel/random/boot_id; echo $boot"
@@ -58,11 +59,10 @@ class Begin(NamedTuple):
     """Time of the node's clock."""
 
 
-class Journals:
+class Journals(Observer):
     """Marks each node's journal in `start`, and reads what was added in `collect`."""
 
     name, watching = JOURNALS.name, JOURNALS.limits
-    needs = Needs()
 
     def __init__(self, target: Target, timeline: Timeline, *, run: str) -> None:
         self._target = target
@@ -73,12 +73,6 @@ class Journals:
     def start(self) -> None:
         """Mark the beginning. A node that cannot be reached is a gap."""
         self._each(self._begin)
-
-    def before_fault(self) -> None:
-        """Nothing to do: the nodes write their journals themselves."""
-
-    def stop(self) -> None:
-        """Nothing to do: the journals are read by `collect`."""
 
     def collect(self) -> None:
         """Note every line since the beginning, of every boot of each node.

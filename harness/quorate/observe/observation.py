@@ -5,7 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from typing import cast
 
-from quorate.errors import first_line
+from quorate import lab_time
+from quorate.errors import Invalid, first_line
 from quorate.observe.agents import NodeAgents
 from quorate.observe.consoles import Consoles
 from quorate.observe.final_state import FinalState
@@ -17,11 +18,15 @@ from quorate.observe.observer import Observer
 from quorate.observe.power_log import PowerLog
 from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
-from quorate.record.events import Failure, ObservationEnds, Watching
+from quorate.plan.elements import Role
+from quorate.plan.topology import Topology
+from quorate.record.events import Failure, ObservationEnds, Opened, Watching, Write
 from quorate.record.events.client import Terms
-from quorate.record.observers import COPIES, FINAL_STATE, OBSERVERS, POWER_LOG, READS
+from quorate.record.observers import COPIES, FINAL_STATE, OBSERVERS, POWER_LOG, READS, WRITES
 from quorate.record.timeline import Timeline
+from quorate.services.catalogue import stores_of
 from quorate.target.target import Capability, Target
+from quorate.waiting import wait_until
 
 Observers = Callable[[Target, Timeline, str], Iterable[Observer]]
 """Makes the observers for the trial of that name. A `ReadProbe` must be among them."""
@@ -52,7 +57,7 @@ class Observation:
         self, target: Target, timeline: Timeline, *, run: str, observers: Observers = all_observers
     ) -> None:
         """`run` names the trial."""
-        self._timeline = timeline
+        self._target, self._timeline, self._run = target, timeline, run
         self._stopped = False
         offered = {
             o.name: o for o in observers(target, timeline, run) if o.needs <= target.capabilities
@@ -67,6 +72,8 @@ class Observation:
         clients = {scope.name for scope in OBSERVERS if scope.access}
         self._of_guests = [one for one in self._observers if one.name in clients]
         self._of_nodes = [one for one in self._observers if one.name not in clients]
+        guests = () if WRITES.name in self.unoffered else target.topology.guests.values()
+        self._stores = tuple(store.name for guest in guests for store in stores_of(guest))
 
     @property
     def clients(self) -> dict[str, GuestClient]:
@@ -82,6 +89,31 @@ class Observation:
     def watching(self) -> dict[str, Watching]:
         """The limits of each observer."""
         return {one.name: one.watching for one in (*self._observers, *self._power)}
+
+    def opened(self, test: str, *, fail_on_new_lines: bool) -> Opened:
+        """Return the first event of a record: what is observed, and how."""
+        target = self._target
+        return Opened(
+            test=test,
+            run=self._run,
+            acceleration=target.accel,
+            nodes={
+                n.name: "data" if n.role is Role.DATA else "arbitrator"
+                for n in target.topology.nodes.values()
+            },
+            guests=tuple(target.topology.guests),
+            stores=self._stores,
+            observers=self.watching,
+            token_s=target.topology.token_ms / 1000,
+            quorum_stop_s=target.timings.quorum_stop_s,
+            calculation_ms=target.timings.calculation_ms,
+            restored=Capability.BASELINE in target.capabilities and target.baseline.restores,
+            clock_rate=target.plan.clock_rate,
+            fail_on_new_lines=fail_on_new_lines,
+            services=self.services,
+            topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab
+            unoffered=self.unoffered,
+        )
 
     def begin(self, verify: Callable[[], None]) -> None:
         """Start all observers. `verify` the cluster while the observers of the nodes start.
@@ -110,6 +142,20 @@ class Observation:
         """
         for observer in self._observers:
             observer.before_fault()
+
+    def wait_until_served(self) -> None:
+        """Wait until each guest answers, and each store acknowledges a write from now on."""
+        since_s, within = lab_time.now_s(), self._target.timings.patience
+        for client in self.clients.values():
+            client.wait_until_answered()
+        served = "each store acknowledges a write"
+        wait_until(served, lambda: self._written_since(since_s), within=within)
+
+    def _written_since(self, moment_s: float) -> bool:
+        if gone := self._target.gone:
+            raise Invalid(gone)
+        writes = [w for w in self._timeline.of(Write) if w.at_s >= moment_s and w.acknowledged_s]
+        return {write.store for write in writes} == set(self._stores)
 
     def stop(self) -> None:
         """Stop all observers except the power log. May be called again."""

@@ -3,7 +3,7 @@
 import threading
 from collections.abc import Callable
 from datetime import timedelta
-from typing import Protocol, TypeVar
+from typing import TypeVar
 
 from quorate.errors import Invalid, first_line
 from quorate.record.events import Failure, Watching
@@ -14,13 +14,16 @@ from quorate.waiting import wait_for
 T = TypeVar("T")
 
 
-class Observer(Protocol):
-    """One way to observe a cluster under test. CONTRIBUTING.md says how to add one."""
+class Observer:
+    """One way to observe a cluster under test. CONTRIBUTING.md says how to add one.
+
+    Each method does nothing by default.
+    """
 
     name: str
     watching: Watching
     """Its limits. A longer gap, or a lower rate, makes the test invalid."""
-    needs: Needs
+    needs = Needs()
 
     def start(self) -> None:
         """Begin to observe. Returns when every part was observed once.

@@ -2,6 +2,7 @@
 
 from quorate import lab_time
 from quorate.errors import LabError, first_line
+from quorate.observe.observer import Observer
 from quorate.record.events import Blind, PowerChange, PowerState
 from quorate.record.observers import POWER_LOG
 from quorate.record.power import POWER_LOST, RESET, STARTED
@@ -12,7 +13,7 @@ SAME_RESET_S = 2.0
 """After a reset, the firmware may reset the machine once more."""
 
 
-class PowerLog:
+class PowerLog(Observer):
     """Notes each node's power at the start and the end, and every change in between."""
 
     name, watching = POWER_LOG.name, POWER_LOG.limits
@@ -29,9 +30,6 @@ class PowerLog:
         self._subscription = self._target.power.subscribe(self._note_change)
         for node in self._target.topology.machines:
             self._note_state(node)
-
-    def before_fault(self) -> None:
-        """See `Observer.before_fault`. Nothing to do: every change is reported."""
 
     def stop(self) -> None:
         """See `Observer.stop`."""

@@ -9,7 +9,7 @@ from functools import partial
 
 from quorate import lab_time
 from quorate.observe.guest_client import GuestClient
-from quorate.observe.observer import observer_thread
+from quorate.observe.observer import Observer, observer_thread
 from quorate.observe.pace import PROBE_PERIOD, Backoff, next_due_s
 from quorate.observe.service_reader import ServiceReader
 from quorate.plan.elements import Guest
@@ -19,16 +19,14 @@ from quorate.record.timeline import Timeline
 from quorate.services.catalogue import READ, packaged_of
 from quorate.services.connection import RefusedError
 from quorate.services.service import Readable
-from quorate.target.target import Needs
 
 FIRST_ANSWER = timedelta(seconds=60)
 
 
-class ReadProbe:
+class ReadProbe(Observer):
     """Reads from all guests, in its own threads. `of` has each guest's client by name."""
 
     name, watching = READS.name, READS.limits
-    needs = Needs()
 
     def __init__(
         self,
@@ -60,9 +58,6 @@ class ReadProbe:
             client.wait_until_answered(within=FIRST_ANSWER)
         for reader in self.readers:
             reader.keep_open()
-
-    def before_fault(self) -> None:
-        """See `Observer.before_fault`. Nothing to do: it sends all the time."""
 
     def stop(self) -> None:
         """See `Observer.stop`."""

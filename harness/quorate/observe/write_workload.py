@@ -13,7 +13,7 @@ from datetime import timedelta
 from quorate import lab_time
 from quorate.errors import LabError, first_line
 from quorate.observe.burst import Burst
-from quorate.observe.observer import observer_thread, wait_while_observed
+from quorate.observe.observer import Observer, observer_thread, wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD, REST, next_due_s
 from quorate.plan.elements import Guest
 from quorate.record.events import Blind, FaultInjecting, StoreRead, StoreUnread, Write
@@ -23,7 +23,6 @@ from quorate.record.timeline import Timeline
 from quorate.services.catalogue import Writer, stores_of
 from quorate.services.client import ServiceClient
 from quorate.services.connection import RefusedError
-from quorate.target.target import Needs
 
 PERIOD_BEFORE_FAULT = 4 * PROBE_PERIOD
 """Longest period while the first fault is prepared, so that some writes are in flight then."""
@@ -42,11 +41,10 @@ ATTEMPTS = 5
 """Attempts to read a store at the end. On a busy machine an answer may exceed its time-out."""
 
 
-class WriteWorkload:
+class WriteWorkload(Observer):
     """Runs one writer for each store, in its own thread, from `start` until `stop`."""
 
     name, watching = WRITES.name, WRITES.limits
-    needs = Needs()
 
     def __init__(
         self, guests: Iterable[Guest], timeline: Timeline, *, run: str, period: timedelta

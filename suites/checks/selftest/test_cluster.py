@@ -253,3 +253,10 @@ def test_either_of_two_conditions_is_broken_only_if_both_are():
     found = [(one.holds(0), one.broken(0)) for one in (yes | no, no | yes, no | unsure, no | no)]
     assert found == [(True, False), (True, False), (False, False), (False, True)]
     assert (yes & (no | unsure)).lacking(0) == ["either (no) or (unsure)"]
+
+
+def test_a_silent_node_is_an_error_unless_it_may_be_down(cluster, shell):
+    shell.silent.add("alpha")
+    assert not cluster.succeeds(cluster.data_nodes[0], "true", may_be_down=True)
+    with pytest.raises(LabError, match="does not answer"):
+        cluster.succeeds(cluster.data_nodes[0], "true")

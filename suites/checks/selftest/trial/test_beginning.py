@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from quorate.cluster.cluster import Cluster
+from quorate.observe.observation import Observation
 from quorate.record.events import Opened, Settled
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability
@@ -59,7 +59,8 @@ def test_what_a_trial_writes_names_that_trial_alone(trial, stage, folder):
 
 def test_the_record_names_what_a_target_cannot_offer(target, folder):
     target.capabilities = frozenset({Capability.LINKS})
-    opened = Trial(Cluster(target, Timeline()), folder)._opened()
+    observation = Observation(target, Timeline(), run="3f2a")
+    opened = observation.opened(folder.name, fail_on_new_lines=False)
     assert {"consoles", "power_log"} <= {*opened.unoffered} - {*opened.observers}
     assert not opened.restored
 
