@@ -9,7 +9,7 @@ from quorate.judge.design_waits import FENCED
 from quorate.judge.least_limits import floors
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration, Plan
-from quorate.plan.timers import CONSENSUS, Timers
+from quorate.plan.timers import CONSENSUS, SBD_PATIENCE_S, Timers
 from quorate.site import fence_device, fencing, layers, sbd
 from quorate.site.settings import nested, timed_like
 from quorate.site.site import Site
@@ -54,8 +54,10 @@ def _waits(site: Site, for_drbd_s: float) -> dict[str, float]:
             waits[f"{fault}.hit.phases.{phase}_s"] += seconds
     for part in ("hit.reads", "hit.writes", "bystander.writes"):  # the second attempt
         waits[f"fence_retry.{part}.longest_s"] += delay_s
-    for fault in MOVED:
-        for access in ("reads", "writes"):
+    reset_s = SBD_PATIENCE_S + sbd.watchdog_s(site)
+    for access in ("reads", "writes"):
+        waits[f"lost_disk.hit.{access}.longest_s"] += reset_s + forming_s + delay_s + starts_s
+        for fault in MOVED:
             waits[f"{fault}.hit.{access}.longest_s"] += starts_s
     for part in ("hit", "bystander"):  # the second loss holds the writes again
         waits[f"flapping_node.{part}.writes.further_s"] += forming_s + delay_s + for_drbd_s
@@ -73,7 +75,10 @@ def _forming_s(site: Site) -> float:
 def _fence_delay_s(site: Site) -> float:
     """Return the longest wait before a node is fenced, if each level is tried."""
     delays = [
-        sum(fence_device.longest_delay_s(device, node) for device in how.devices)
+        sum(
+            fence_device.longest_delay_s(one, node) + sbd.msgwait_s(site, one)
+            for one in how.devices
+        )
         for node, how in fencing.of_each(site).items()
     ]
     by_priority_s = site.options["priority-fencing-delay"].seconds()

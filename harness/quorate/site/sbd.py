@@ -1,7 +1,9 @@
 """SBD: fencing by a watchdog, with or without a shared disk. See sbd(8)."""
 
+from math import ceil
+
 from quorate.site.once import once
-from quorate.site.read.cib import Value, Values
+from quorate.site.read.cib import Resource, Value, Values
 from quorate.site.read.source import Place
 from quorate.site.site import Site
 
@@ -21,6 +23,16 @@ def watchdog_timeouts(site: Site) -> list[tuple[Place, float]]:
     """Return the watchdog's timeout in each copy, in seconds."""
     values = (one["SBD_WATCHDOG_TIMEOUT"] for one in settings(site))
     return [(value.place, value.seconds(5)) for value in values]
+
+
+def watchdog_s(site: Site) -> int:
+    """Return the longest timeout of a watchdog, or SBD's default."""
+    return ceil(max((seconds for _, seconds in watchdog_timeouts(site)), default=5))
+
+
+def msgwait_s(site: Site, device: Resource) -> int:
+    """Return how long a device waits for SBD. Only the disk knows, so it is as sbd(8) advises."""
+    return 2 * watchdog_s(site) if "sbd" in device.type else 0
 
 
 def waited_s(site: Site) -> float:

@@ -132,12 +132,11 @@ def _fencing(site: Site) -> Raw:
             "delay_s": ceil(max((fence_device.delay_s(one, node) for node in targets), default=0)),
             "delay_max_s": ceil(one.params["pcmk_delay_max"].seconds()),
         }
-    watchdog_s = max((seconds for _, seconds in sbd.watchdog_timeouts(site)), default=5)
     has_sbd = sbd.is_trusted(site) or any("sbd" in one.type for one in fencing.devices(site))
     return {
         "enabled": fencing.is_on(site),
         "devices": devices,
-        "watchdog_s": ceil(watchdog_s) if has_sbd else 0,
+        "watchdog_s": sbd.watchdog_s(site) if has_sbd else 0,
     }
 
 

@@ -19,7 +19,7 @@ from quorate.site.twin.vms import Vm
 
 def cib_of(site: Site, vms: Sequence[Vm], plan: Plan, notes: Notes) -> str:
     """Return the CIB for the machines of a plan, in which these VMs are real."""
-    root, address = uniform(site), str(plan.gateway("mgmt"))
+    root = uniform(site)
     configuration = child(root, "configuration")
     arbitrators = [node.name for node in plan.members if node not in plan.data_nodes]
     notes.own.add("Pacemaker's options, ids, constraints, operations, timeouts and fencing levels")
@@ -35,12 +35,12 @@ def cib_of(site: Site, vms: Sequence[Vm], plan: Plan, notes: Notes) -> str:
             set_agent(primitive, *real[name])
             _keep_off(configuration, primitive, arbitrators, notes)
         elif one.is_fence_device:
-            devices.replace(site, one, primitive, address, notes)
+            devices.replace(site, one, primitive, plan, notes)
         else:
             set_agent(primitive, *agents.of_other(one, plan, notes))
         if one and one.type == "VirtualDomain":
             _set_memory(site, one, primitive)
-    devices.add_missing(site, root, address, notes)
+    devices.add_missing(site, root, plan, notes)
     for rule in configuration.findall("constraints/rsc_location/rule"):
         if unknown := sorted(reported.read_by(rule) & reported.unknown(site)):
             notes.left_out.add("Rules on attributes that nothing sets in the lab", *unknown)

@@ -5,6 +5,7 @@ from math import ceil
 
 from lxml import etree
 
+from quorate.plan.plan import Plan
 from quorate.site import fence_device, fencing, locations, sbd
 from quorate.site.names import node_named
 from quorate.site.read.cib import Resource
@@ -12,21 +13,31 @@ from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.syntax import set_agent
+from quorate.storage.shared_disk import SBD_DEVICE
 
-AGENT = "stonith:fence_virt"
 KEY = "/etc/cluster/fence_xvm.key"
 KEPT = re.compile(
     r"pcmk_(delay_(base|max)|action_limit|[a-z]+_(timeout|retries))=[\w.:; -]+"
     r"|pcmk_(reboot|off)_action=(off|reboot|monitor|metadata|status)"
 )
+LONGEST_MSGWAIT_S = 120
 NO_PLUG = "no-such-plug"
 ADDED, ADDED_DELAY_S = "lab-fence", 5
 
 
-def replace(site: Site, device: Resource, primitive: Element, address: str, notes: Notes) -> None:
-    """Make a primitive the lab's fence device, which listens at an address."""
+def has_only_sbd(site: Site) -> bool:
+    """Return whether SBD on a disk is all its fencing, with timers that the lab's SBD takes."""
+    waits_s = [sbd.msgwait_s(site, one) for one in fencing.devices(site)]
+    most_s = min(LONGEST_MSGWAIT_S, site.options["stonith-timeout"].seconds(60) - 1)
+    return bool(waits_s) and all(4 <= s <= most_s for s in waits_s) and not sbd.is_trusted(site)
+
+
+def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes: Notes) -> None:
+    """Make a primitive the lab's fence device."""
     params = {n: v.text for n, v in device.params.items() if KEPT.fullmatch(f"{n}={v.text}")}
-    if delay_s := device.params["delay"].seconds():
+    if msgwait_s := sbd.msgwait_s(site, device):
+        notes.replaced.add(f"A msgwait of {msgwait_s} s is assumed", device.id)
+    if delay_s := device.params["delay"].seconds() + (0 if "sbd" in plan.stack else msgwait_s):
         params["delay"] = str(ceil(delay_s))
     hosts = _hosts(site, device, notes)
     plugs = {node: _switched(site, device, node) for node in hosts if node in site.nodes}
@@ -35,9 +46,9 @@ def replace(site: Site, device: Resource, primitive: Element, address: str, note
         notes.replaced.add("Fence devices that fail or hit another node, as yours do", device.id)
     if device.type in (*fence_device.PRETEND, "fence_heuristics_ping"):
         params |= {"pcmk_reboot_action": "monitor", "pcmk_off_action": "monitor"}
-    set_agent(primitive, AGENT, _common(address, hosts) | params)
+    _set(primitive, plan, hosts, params)
     notes.replaced.add(
-        "fence_virt, with the same targets and delays", f"{device.id} ({device.type})"
+        f"{primitive.get('type')}, with the same targets and delays", f"{device.id} ({device.type})"
     )
     if fence_device.is_on_board(device):
         notes.left_out.add(
@@ -45,7 +56,7 @@ def replace(site: Site, device: Resource, primitive: Element, address: str, note
         )
 
 
-def add_missing(site: Site, root: Element, address: str, notes: Notes) -> None:
+def add_missing(site: Site, root: Element, plan: Plan, notes: Notes) -> None:
     """Add a device for a watchdog, or if the files do not show how nodes are fenced."""
     if fencing.by_watchdog(site):
         notes.replaced.add("fence_virt after stonith-watchdog-timeout, for the watchdog", ADDED)
@@ -56,15 +67,19 @@ def add_missing(site: Site, root: Element, address: str, notes: Notes) -> None:
     else:
         return
     primitive = etree.SubElement(root.findall("configuration/resources")[0], "primitive", id=ADDED)
-    set_agent(primitive, AGENT, _common(address, site.nodes) | {"pcmk_delay_base": delay})
+    _set(primitive, plan, site.nodes, {"pcmk_delay_base": delay})
     for level in root.iter("fencing-level"):
         names = level.get("devices", "").split(",")
         level.set("devices", ",".join(ADDED if one == "watchdog" else one for one in names))
 
 
-def _common(address: str, hosts: list[str]) -> dict[str, str]:
+def _set(primitive: Element, plan: Plan, hosts: list[str], params: dict[str, str]) -> None:
     listed = {"pcmk_host_check": "static-list", "pcmk_host_list": " ".join(hosts) or NO_PLUG}
-    return {"ipaddr": address, "key_file": KEY} | listed
+    if "sbd" in plan.stack:
+        set_agent(primitive, "stonith:fence_sbd", {"devices": SBD_DEVICE} | listed | params)
+    else:
+        where = {"ipaddr": str(plan.gateway("mgmt")), "key_file": KEY}
+        set_agent(primitive, "stonith:fence_virt", where | listed | params)
 
 
 def _hosts(site: Site, device: Resource, notes: Notes) -> list[str]:

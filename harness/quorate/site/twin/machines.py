@@ -2,19 +2,23 @@
 
 import re
 from collections.abc import Sequence
+from functools import reduce
 from itertools import count
 from typing import Any
 
 import psutil
 
 from quorate.plan.elements import Role
-from quorate.plan.load import MOST_MEMORY, load
+from quorate.plan.load import MOST_MEMORY, load, merge, profile_file
 from quorate.plan.plan import OVERHEAD_MIB, Plan
+from quorate.plan.strict_yaml import content
 from quorate.plan.topology import Topology
-from quorate.site import replication, versions
+from quorate.site import replication, sbd, versions
+from quorate.site.settings import timed_like
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
 from quorate.site.twin.corosync import assumes_two_node
+from quorate.site.twin.devices import has_only_sbd
 from quorate.site.twin.drbd import has_stock_handler
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.vms import Vm
@@ -25,7 +29,8 @@ GUEST_MIB, QEMU_MIB, CACHE_MIB, THIRD_MIB = 128, 64, 256, 512
 LAYER_MIB = 64
 """Disk space beside each guest's disk, for a file system and LVM."""
 MOST_VMS = 16
-QDEVICE = {"data": {"corosync-qdevice": "3.0.*"}, "qdevice": {"corosync-qnetd": "3.0.*"}}
+PROFILES = {"qdevice": "qdevice", "sbd": "shared-disk"}
+"""By component: the profile that names its packages."""
 
 
 def most_vms(site: Site) -> int:
@@ -42,7 +47,8 @@ def machines_of(site: Site, vms: Sequence[Vm], notes: Notes) -> Raw:
     release = _release(site, notes)
     guests = {vm.name: _guest(site, vm, lab, n, notes) for n, vm in enumerate(vms, start=21)}
     volumes = _volumes(own, vms, lab) if vms[0].storage else {}
-    stack = ["packages", "network", "processor", "twin_membership"]
+    has_sbd = not volumes and has_only_sbd(site)
+    stack = ["packages", "network", "processor", *(["sbd"] if has_sbd else []), "twin_membership"]
     stack += ["qdevice"] if own.qdevices else []
     stack += ["lvm", "twin_drbd"] if volumes else ["shared_disk"]
     stack += ["migration"] if any(guest["live"] for guest in guests.values()) else []
@@ -51,7 +57,8 @@ def machines_of(site: Site, vms: Sequence[Vm], notes: Notes) -> Raw:
         "release": release,
         "hardware_timers": True,
         "stack": [*stack, "twin_guests", "twin_resources"],
-        **({"packages": QDEVICE} if own.qdevices else {}),
+        **_packages(stack),
+        **(_sbd(site, notes) if has_sbd else {}),
         "nodes": _nodes(own, len(vms), lab),
         "guests": guests,
         "storage": "drbd" if volumes else "shared-disk",
@@ -64,6 +71,20 @@ def machines_of(site: Site, vms: Sequence[Vm], notes: Notes) -> Raw:
             "two_node": own.quorum.two_node or assumes_two_node(site),
             "wait_for_all": own.quorum.wait_for_all or assumes_two_node(site),
         },
+    }
+
+
+def _packages(stack: Sequence[str]) -> Raw:
+    files = [profile_file(PROFILES[name]) for name in stack if name in PROFILES]
+    return reduce(merge, ({"packages": content(one, Plan)["packages"]} for one in files), Raw())
+
+
+def _sbd(site: Site, notes: Notes) -> Raw:
+    notes.replaced.add("SBD has the lab's disk and settings, with SBD_PACEMAKER=no")
+    timeout_s = timed_like(site).at("timings.kvm.stonith_timeout_s")
+    return {
+        "fencing": {"per_node": False, "watchdog_s": sbd.watchdog_s(site)},
+        "timings": {"kvm": {"stonith_timeout_s": timeout_s}},
     }
 
 

@@ -27,7 +27,7 @@ from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons
 from quorate.site.twin.vms import Vm, candidates
 from quorate.site.unchecked import named
 
-KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd"}
+KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd", "sbd": "sbd"}
 ON_PAGE = 12
 """Names for each sentence in the plan, and so on the first screen of a report."""
 WHY = "`quorate check` says why"
@@ -106,10 +106,11 @@ def _made(site: Site, vms: Sequence[Vm], others: Mapping[str, str]) -> Made:
     for error in check_site(site, forecast=False).of("error"):
         notes.left_out.add("A test may not show these errors of `quorate check`", error.rule.name)
     _verify(files, plan)
-    twin = read_back(files)
+    sbd = {"sbd": f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}"} if "sbd" in plan.stack else {}
+    twin = read_back(files | sbd)
     if not all(vm.id in present(twin).running for vm in vms):
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
-        twin = read_back(files)
+        twin = read_back(files | sbd)
     objectives = limits_of(twin)
     raw["twin"] |= {
         "replaced": notes.replaced.lines(hide, ON_PAGE),
@@ -151,7 +152,9 @@ def _placement(twin: Site, vms: Sequence[Vm]) -> dict[str, Any]:
 def _facts(twin: Site) -> dict[str, Any]:
     topology = topology_of(twin, {})
     devices = {name: one.model_dump(mode="json") for name, one in topology.fencing.devices.items()}
-    fencing = {"fencing.devices": devices, "fencing.per_node": False}
+    fencing: dict[str, object] = {"fencing.devices": devices, "fencing.per_node": False}
+    if topology.fencing.watchdog_s:  # a plan lists only the devices that switch power
+        fencing = {"fencing.delay_s": max(one["delay_s"] for one in devices.values())}
     return nested({**settings_of(twin), **fencing, "ping.enabled": topology.ping_rule})
 
 

@@ -47,7 +47,18 @@ SECRETS = (
     "drbd.res | .sh root | .sh PRIVATEd",
     "corosync.conf | token: 3000 | token: 3000\\nkey: PRIVATEe",
 )
+SBD = (
+    "crm.txt | stonith:fence_apc | stonith:fence_sbd",
+    "sbd | | SBD_DEVICE=/dev/sdx\\nSBD_WATCHDOG_TIMEOUT=8",
+)
+LIVE = "crm.txt | utilization hv_memory=4096 | meta allow-migrate=true"
+SAN = """node 1: east
+node 2: west
+primitive poison stonith:external/sbd sbd_device=/dev/sdx pcmk_delay_base=3
+primitive mail VirtualDomain config=/vms/mail.xml meta allow-migrate=true
+"""
 KEPT = {
+    "SBD beside DRBD": (SBD, 'name="delay" value="16"'),
     "wrong host list": (["crm.txt | list=west | list=wset"], 'pcmk_host_list" value="wset"'),
     "wrong plug": (["crm.txt | 202 plug=2 | 201 plug=1"], 'value="west:east"'),
     "kdump": (["crm.txt | west stonith:fence_apc | west stonith:fence_kdump"], "west:no-such-plug"),
@@ -82,7 +93,7 @@ REFUSED = {
     "needs a host name": ["crm.txt | 1: east | 1: 192.0.2.11"],
 }
 STATEMENTS = crm_statements(
-    [IMAGES, LVM, SECRETS, *REFUSED.values(), *(edits for edits, _ in KEPT.values())]
+    [IMAGES, LVM, SECRETS, [LIVE], *REFUSED.values(), *(edits for edits, _ in KEPT.values())]
 )
 
 
@@ -150,6 +161,30 @@ def test_vms_share_a_volume(twin, lab, edits, source, cache, made_once):
     assert (disk.find("source").attrib, disk.find("driver").get("cache")) == (source, cache)
     script = "\n".join(twin_drbd.layers(plan, plan.volumes["mail"]))
     assert [script.count(word) for word in (made_once, *source.values(), "qemu-img")] == [1, 1, 2]
+
+
+def test_quorum_device_and_live_migration_have_their_components(twin):
+    plan = load(twin("QDEVICE", LIVE))
+
+    assert {"qdevice", "migration"} <= {one.name for one in load_stack(plan.stack)}
+    assert {"corosync-qdevice", "pacemaker"} <= {*plan.packages["data"]}
+
+
+def test_shared_disk_keeps_its_sbd(tmp_path, lab):
+    (tmp_path / "crm.txt").write_text(SAN)
+    (tmp_path / "sbd").write_text("SBD_WATCHDOG_TIMEOUT=8")
+    folder.write(made := make.make(*clusters([tmp_path])), tmp_path / "twin")
+    lab.plan = plan = load(tmp_path / "twin")
+    lab.shell.answer("", "")
+
+    twin_guests.install(lab)
+
+    assert {"sbd", "shared_disk"} <= {one.name for one in load_stack(plan.stack)}
+    assert b"drbd" not in lab.shell.files["west", "/etc/guests/mail.xml.new"]
+    assert 'id="poison" class="stonith" type="fence_sbd"' in made.files["cib.xml"]
+    assert made.objectives["kvm"]["power_cut"]["hit"]["phases"]["fenced_s"] == 5 + 3 + 16
+    derived = limits.load("kvm", tmp_path / "twin" / "objectives.yml")
+    assert not too_low(derived, Timers(plan, plan.timings["kvm"]))
 
 
 def test_guest_of_the_reference_plan_is_not_added(twin):
