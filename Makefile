@@ -36,6 +36,7 @@ lint: ready-dev ## style, types and the direction of imports
 	$(BIN)/ruff format --check
 	$(BIN)/mypy
 	$(BIN)/lint-imports
+	$(BIN)/python -m suites.checks.public_names
 
 prove: ready ## test the verdicts: break clusters and observers on the real lab
 	$(BIN)/pytest suites/checks/prove $(ARGS)

@@ -1,22 +1,22 @@
 """A node that has booted, and does not hear its peer."""
 
 from collections.abc import Iterable
+from datetime import timedelta
 
-from quorate import Cluster, Condition, Guest, Node, every, stopped_on
-from quorate.cluster.cluster import POLL
-from quorate.faults.fault import succeeds
-from quorate.waiting import wait_for
+from quorate import Cluster, Condition, Guest, Node, every, stopped_on, wait_until
 
 
 def wait_until_own_dc(cluster: Cluster, node: Node) -> None:
     """Wait until the node has elected itself. Before that it would start and fence nothing."""
     is_dc = f"crm_mon -1 --include=none,dc | grep -qF 'DC: {node} '"
-    wait_for(
+    wait_until(
         f"{node} has booted, and is its own DC",
-        cluster.status,
-        lambda status: node.name in status.reachable and succeeds(cluster.target, node, is_dc),
-        within=cluster.target.timings.rejoin_patience,
-        every=POLL,
+        lambda: (
+            node.name in cluster.status().reachable
+            and cluster.succeeds(node, is_dc, may_be_down=True)
+        ),
+        within=cluster.timings.rejoin_patience,
+        every=timedelta(seconds=5),
     )
 
 

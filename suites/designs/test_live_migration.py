@@ -1,10 +1,17 @@
 """Pacemaker moves a running guest by live migration."""
 
 import pytest
-from quorate import Move, PowerOff, Standby, fenced, nobody_fenced_but, runs_on, stopped_on
-from quorate.errors import Invalid
-from quorate.record.events import DomainChange, Read
-from quorate.waiting import wait_until
+from quorate import (
+    Invalid,
+    Move,
+    PowerOff,
+    Standby,
+    fenced,
+    nobody_fenced_but,
+    runs_on,
+    stopped_on,
+    wait_until,
+)
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.needs("live migration")]
 
@@ -51,7 +58,7 @@ def test_standby_moves_the_guest_without_a_reboot(
 
     with inject(Standby(host)):
         cluster.wait_until(runs_on(guest, peer) & stopped_on(guest, host) & nobody_fenced_but())
-        cluster.wait_for_pacemaker(within=cluster.target.timings.patience)
+        cluster.wait_for_pacemaker(within=cluster.timings.patience)
         probe.wait_until_answered()
     assert_migrated_once(cluster, guest)
 
@@ -75,29 +82,23 @@ def test_guest_restarts_when_the_source_loses_power(
         alarms="active_twice",
         during_faults=True,
     )
-    cluster.target.shell.check(source, SLOWLY.format(guest=guest))
+    cluster.run(source, SLOWLY.format(guest=guest))
 
     with inject(Move(guest, destination, source=source)):
         wait_until(
             f"the memory of {guest} is being copied",
-            lambda: any(one.event == "migration-iteration" for one in changes(cluster, guest)),
-            within=cluster.target.timings.patience,
+            lambda: any(one.event == "migration-iteration" for one in cluster.events_of(guest)),
+            within=cluster.timings.patience,
         )
         with inject(PowerOff(source)):
-            if any(one.detail == "Suspended Migrated" for one in changes(cluster, guest)):
+            if any(one.detail == "Suspended Migrated" for one in cluster.events_of(guest)):
                 raise Invalid("the copy was complete before the power cut; lower migration_speed")
             cluster.wait_until(fenced(source) & runs_on(guest, destination))
             probe.wait_until_answered()
-    assert not any(one.detail == "Resumed Migrated" for one in changes(cluster, guest))
-
-
-def changes(cluster, guest):
-    """Return what libvirt has reported about the guest."""
-    return [one for one in cluster.timeline.of(DomainChange) if one.guest == guest.name]
+    assert not any(one.detail == "Resumed Migrated" for one in cluster.events_of(guest))
 
 
 def assert_migrated_once(cluster, guest):
     """libvirt must have seen a migration, and the clients one boot id."""
     assert cluster.ends_of(guest) == ["Stopped Migrated"], f"{guest} was not migrated live"
-    boots = {one.boot for one in cluster.timeline.of(Read) if one.guest == guest.name and one.boot}
-    assert len(boots) == 1, f"{guest} has rebooted"
+    assert len(cluster.boots_of(guest)) == 1, f"{guest} has rebooted"

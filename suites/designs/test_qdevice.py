@@ -2,7 +2,6 @@
 
 import pytest
 from quorate import PowerOff, nobody_fenced_but, online
-from quorate.cluster.votes import wait_for_votes
 
 pytestmark = [pytest.mark.power, pytest.mark.needs("qdevice")]
 
@@ -16,9 +15,9 @@ def test_nothing_moves_when_the_quorum_device_loses_power(cluster, clients, inje
     [device] = cluster.topology.qdevices.values()
     for client in clients.values():
         client.require(objectives.unaffected)
-    wait_for_votes(cluster.target, [*cluster.nodes, device])
+    cluster.wait_for_votes([*cluster.nodes, device])
 
     with inject(PowerOff(device)):
-        wait_for_votes(cluster.target, cluster.nodes)
+        cluster.wait_for_votes(cluster.nodes)
         cluster.holds(online(cluster.nodes) & nobody_fenced_but())
-    wait_for_votes(cluster.target, [*cluster.nodes, device])
+    cluster.wait_for_votes([*cluster.nodes, device])

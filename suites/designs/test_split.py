@@ -54,4 +54,4 @@ def delay_s(cluster, node):
 
 def starts_at_boot(cluster, node):
     """Return whether Pacemaker is enabled. Many clusters of two nodes start it by hand."""
-    return cluster.target.shell.run(node, "systemctl is-enabled pacemaker").ok
+    return cluster.succeeds(node, "systemctl is-enabled pacemaker")

@@ -23,6 +23,6 @@ def test_node_that_starts_alone_runs_nothing(cluster, clients, inject):
             pass
         wait_until_own_dc(cluster, alone)
         cluster.holds(NO_QUORUM & nobody_fenced_but() & runs_nothing(alone, guests))
-    cluster.wait_until(settled(cluster.topology), within=cluster.target.timings.rejoin_patience)
+    cluster.wait_until(settled(cluster.topology), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()

@@ -4,15 +4,9 @@ import subprocess
 import sys
 
 import pytest
-from quorate.lab.images.guest import FIRST_EXTENT
-from quorate.waiting import wait_until
+from quorate import wait_until
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
-
-BREAK_ROOT = f"""virsh suspend $VM
-dd if=/dev/zero of=$TARGET bs=4096 seek={FIRST_EXTENT // 4096} count=1 oflag=direct
-virsh reset $VM; virsh resume $VM"""
-"""Erases the superblock of the root file system, and boots the guest."""
 
 
 def test_console_shows_a_guest_that_cannot_mount_its_root(migration, cluster, guest, tmp_path):
@@ -20,12 +14,11 @@ def test_console_shows_a_guest_that_cannot_mount_its_root(migration, cluster, gu
     when the guest boots with a damaged root file system,
     then the console names the node, shows why the boot fails, and gives a shell in the initramfs.
     """
-    lab, screen = cluster.target, tmp_path / "screen"
-    options = f"--lab={lab.state.name}", f"--lab-dir={lab.state.root}"
+    screen, options = tmp_path / "screen", migration.lab_options
     command = [sys.executable, "-m", "quorate.cli", "console", *options, guest.name]
 
     def shows(text):
-        promise, within = f"the console shows {text!r}", lab.timings.patience
+        promise, within = f"the console shows {text!r}", cluster.timings.patience
         wait_until(promise, lambda: text.encode() in screen.read_bytes(), within=within)
 
     with (
@@ -33,7 +26,7 @@ def test_console_shows_a_guest_that_cannot_mount_its_root(migration, cluster, gu
         subprocess.Popen(command, bufsize=0, stdin=subprocess.PIPE, stdout=out, stderr=out) as user,
     ):
         shows(f"{guest} runs on {migration.node}")
-        migration.run(migration.node, BREAK_ROOT)
+        migration.break_root()
         shows("cannot mount the root file system")
         user.stdin.write(b"\necho volumes: /dev/mapper/guest*\n")
         shows("volumes: /dev/mapper/guest-root")

@@ -2,11 +2,10 @@
 
 import pytest
 from quorate import nothing_failed, runs_on
-from quorate.fixtures.stack.lvm import VOLUME_GROUP
-from quorate.suites.migration import manual
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
 
+VOLUME_GROUP = "vg_guests"
 VOLUMES = f"/dev/{VOLUME_GROUP}"
 MAKE = f"""lvcreate -q -y -L 4M -n too_small {VOLUME_GROUP}
 for name in is_mounted has_data; do
@@ -22,8 +21,8 @@ def test_target_that_is_too_small_or_in_use_is_refused(migration, cluster, guest
     DRBD or belongs to a running guest, or copies the disk of a running guest,
     then one line says why not, and neither the target nor the source is written to.
     """
-    node, shell = migration.node, cluster.target.shell
-    other = next(g for g in cluster.target.plan.guests.values() if g.prefers != node.name)
+    node = migration.node
+    other = next(g for g in cluster.guests if g.prefers != node.name)
     migration.run(node, MAKE)
     migration.run(migration.old_host, f"echo {MARK} > $SOURCE; truncate -s 8M $SOURCE")
     reasons = {
@@ -38,7 +37,7 @@ def test_target_that_is_too_small_or_in_use_is_refused(migration, cluster, guest
 
     with migration.source_unchanged():
         for mistake, reason in reasons.items():
-            done = shell.run(node, migration.command(f"{mistake}\n{manual.steps()['Copy a disk']}"))
+            done = migration.attempt("Copy a disk", after=mistake)
             assert (done.code, done.stderr.count("\n")) == (2, 1), done.stderr
             assert reason in done.stderr
 

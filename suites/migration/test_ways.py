@@ -1,7 +1,6 @@
 """A guest comes into the cluster by the commands of docs/migration.md, and then fails over."""
 
 import pytest
-from quorate.suites.migration.sources import Image, PhysicalMachine, Volume, XenGuest
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.minutes]
 
@@ -25,14 +24,14 @@ def test_guest_leaves_and_arrives_live(migration, stage, fail_over, cluster, gue
     fail_over(objectives.power_cut)
 
 
-@pytest.mark.parametrize("source", [Volume], ids=["volume"], indirect=True)
-def test_guest_is_copied_ahead(migration, source, stage, fail_over, objectives):
+@pytest.mark.parametrize("old_machine", ["volume"], indirect=True)
+def test_guest_is_copied_ahead(migration, old_machine, stage, fail_over, objectives):
     """Given a guest on another KVM host,
     when its disk is copied while it serves, and only the last difference after its shutdown,
     then its outage is about that of a planned move, its old disk is unchanged, it survives a power
     cut of its new node, and no acknowledged write is lost.
     """
-    source.start()
+    old_machine.start()
 
     stage(objectives.precopied_migration)
     migration.follow("Copy ahead")
@@ -44,18 +43,18 @@ def test_guest_is_copied_ahead(migration, source, stage, fail_over, objectives):
 
 
 @pytest.mark.parametrize(
-    ("source", "copy"),
-    [(Image, "Copy an image"), (Volume, "Copy a disk")],
+    ("old_machine", "copy"),
+    [("image", "Copy an image"), ("volume", "Copy a disk")],
     ids=["image", "volume"],
-    indirect=["source"],
+    indirect=["old_machine"],
 )
-def test_stopped_guest_is_copied(migration, source, copy, stage, fail_over, objectives):
+def test_stopped_guest_is_copied(migration, old_machine, copy, stage, fail_over, objectives):
     """Given a guest on another KVM host, in a qcow2 image or on a logical volume,
     when it is shut down and copied onto an empty DRBD device,
     then it serves in the cluster in time, its old disk is unchanged, it survives a power cut of its
     new node, and no acknowledged write is lost.
     """
-    source.start()
+    old_machine.start()
 
     stage(objectives.stopped_migration)
     migration.follow("Shut down")
@@ -67,20 +66,20 @@ def test_stopped_guest_is_copied(migration, source, copy, stage, fail_over, obje
 
 
 @pytest.mark.parametrize(
-    ("source", "adapt"),
-    [(PhysicalMachine, "Adapt a physical machine"), (XenGuest, "Adapt a Xen guest")],
+    ("old_machine", "adapt"),
+    [("physical", "Adapt a physical machine"), ("xen", "Adapt a Xen guest")],
     ids=["physical", "xen"],
-    indirect=["source"],
+    indirect=["old_machine"],
 )
 def test_machine_without_virtio_is_converted(
-    migration, source, adapt, stage, fail_over, objectives
+    migration, old_machine, adapt, stage, fail_over, objectives
 ):
     """Given a physical machine or a Xen guest, which cannot boot from a virtio disk,
     when it is shut down and copied, and the copy is adapted,
     then it serves in the cluster in time, its old disk is unchanged, it survives a power cut of its
     new node, and no acknowledged write is lost.
     """
-    source.start()
+    old_machine.start()
 
     stage(objectives.converted_migration)
     migration.follow("Shut down")

@@ -5,12 +5,11 @@ Each service is read and written all the time. The limits of its guest hold for 
 
 import pytest
 from quorate import CarrierLoss, Move, PowerOff, fenced, nobody_fenced_but, runs_on
-from quorate.services.catalogue import packaged_in
 
 
 @pytest.fixture(autouse=True, scope="session")
 def _needs_services(plan):
-    if not packaged_in(plan):
+    if all({*guest.services} <= {"http", "redis", "file"} for guest in plan.guests.values()):
         pytest.skip("no guest has such a service; add --profile services")
 
 

@@ -9,7 +9,7 @@ from quorate.errors import Invalid
 from quorate.observe.observer import wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD
 from quorate.plan.elements import Guest
-from quorate.record.events import Event, Read
+from quorate.record.events import Event, OutageObjective, Read
 from quorate.record.events.client import ServiceRead
 from quorate.record.timeline import Timeline
 from quorate.services.catalogue import clients_of
@@ -61,15 +61,20 @@ class GuestClient:
         """Return whether the guest answered a request that was sent at that moment or later."""
         return self._answered is not None and self._answered.at_s >= since_s
 
-    def require(self, *objectives: Objective) -> None:
+    def require(self, *objectives: Objective, from_now: bool = False) -> None:
         """Require that the guest meets objectives. The judge checks them over the whole test.
+
+        With `from_now`, the limits for outages hold from now until the next such call.
 
         Example:
             probe.require(objectives.power_cut.hit)
         """
         for objective in objectives:
             for event in objective.events_for(self.guest.name):
-                self._timeline.note(event)
+                staged = from_now and isinstance(event, OutageObjective)
+                self._timeline.note(
+                    event.model_copy(update={"from_now": True}) if staged else event
+                )
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
         """Wait until each service of the guest answers a request that is sent from now on.
@@ -148,7 +153,7 @@ class GuestClient:
 class NoClient:
     """Stands for the client of a bystander where the other data node runs no guest."""
 
-    def require(self, *objectives: Objective) -> None:
+    def require(self, *objectives: Objective, from_now: bool = False) -> None:
         """There is no guest that must meet them."""
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:

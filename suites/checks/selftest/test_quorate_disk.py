@@ -5,7 +5,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from quorate.suites.migration import manual
+from quorate.fixtures.migration import manual
+from quorate.paths import CHECKOUT
 
 MIB = 2**20
 DATA = b"a" * MIB + bytes(MIB) + b"c" * MIB
@@ -100,6 +101,7 @@ def test_adapt_refuses_a_folder_that_is_no_debian():
 
 
 def test_the_suite_runs_each_step_of_the_manual():
-    suite = "".join(file.read_text("utf-8") for file in manual.SCRIPT.parent.glob("*.py"))
+    files = CHECKOUT.glob("*/migration/*.py")
+    suite = "".join(file.read_text("utf-8") for file in files)
     assert manual.steps()
     assert [heading for heading in manual.steps() if f'"{heading}"' not in suite] == []
