@@ -32,7 +32,8 @@ def install(folder: Path, way: str = "sdist") -> Path:
     copy_checkout(SOURCES, source)
     _run(sys.executable, "-m", "venv", "--without-pip", folder / "venv")
     (packages(python) / "libraries.pth").write_text(sysconfig.get_path("purelib") + "\n")
-    pip(python, "--no-deps", "--no-build-isolation", "--ignore-installed", WAYS[way](source))
+    options = ("--no-deps", "--no-build-isolation", "--ignore-installed", "--no-compile")
+    pip(python, *options, WAYS[way](source))
     return python
 
 

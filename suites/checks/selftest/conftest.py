@@ -2,8 +2,11 @@
 
 import gc
 import io
+from functools import partial
+from importlib import metadata
 
 import pytest
+from jinja2 import Environment, FileSystemBytecodeCache
 from quorate.build import living
 from quorate.cli import lab_commands, status_command
 from quorate.faults import inject
@@ -26,6 +29,34 @@ import them again, without what a test has replaced in them."""
 # Records have thousands of live events. With Python's default thresholds the garbage collector
 # traversed them so often that the self-tests took 40 s of processor time instead of 35 s.
 gc.set_threshold(100_000, 50, 100)
+
+UNUSED = ("anyio", "hypothesispytest", "platformdirs", "pytest_cov")
+"""Plugins that no inner run of pytest needs. They take a sixth of the time of its start."""
+PLUGINS = [
+    one
+    for one in metadata.distributions()
+    if one.entry_points.select(group="pytest11").names - {*UNUSED}
+]
+
+
+@pytest.fixture(autouse=True)
+def _few_plugins(request, monkeypatch):
+    """Spare an inner run of pytest the search through all installed packages."""
+    if "pytester" in request.fixturenames:
+        request.getfixturevalue("pytester")  # it clears the variable
+        monkeypatch.setattr(metadata, "distributions", lambda **_: PLUGINS)
+    monkeypatch.setenv("PYTEST_ADDOPTS", " ".join(f"-p no:{name}" for name in UNUSED))
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _compiled_templates(tmp_path_factory):
+    """Compile each template of a page once. That is most of the time that a small page takes."""
+    cache = FileSystemBytecodeCache(tmp_path_factory.mktemp("templates"))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(
+            "quorate.report.rendering.Environment", partial(Environment, bytecode_cache=cache)
+        )
+        yield
 
 
 @pytest.fixture(scope="session")

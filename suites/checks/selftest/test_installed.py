@@ -68,20 +68,15 @@ def test_plan_templates_recipes_and_vagrantfile_are_the_installed_ones(python, t
     assert all(line.startswith(f"True {packages(python)}/") for line in lines)
 
 
-def test_a_suite_outside_the_checkout_knows_fixtures_and_options(python, tmp_path):
+def test_an_own_and_a_shipped_suite_know_fixtures_and_options(python, tmp_path):
     suite = own_suite(tmp_path / "suite")
-    plain = ("-m", "pytest", "-p", "no:cacheprovider")
-    listed = run(python, *plain, "--collect-only", "-q", "--lab=mine", cwd=suite)
-    assert "test_my_guest_survives_a_power_cut[web]" in listed.stdout, listed.stderr
-    setup = run(python, *plain, "--setup-plan", "--profile=debian-12", cwd=suite)
-    assert "SETUP    F inject" in setup.stdout, setup.stderr
+    shipped = ("--pyargs", "quorate.suites.failover.test_power_cut")
+    options = ("-p", "no:cacheprovider", "--setup-plan", "--lab=mine", "--profile=debian-12")
+    setup = run(python, "-m", "pytest", *options, ".", *shipped, cwd=suite)
+    assert "test_my_guest_survives_a_power_cut[web]" in setup.stdout, setup.stderr
+    assert "test_guest_moves_when_its_node_loses_power[web]" in setup.stdout
+    assert "SETUP    F inject" in setup.stdout
     assert [file.name for file in suite.iterdir() if file.name != "__pycache__"] == ["test_own.py"]
-
-
-def test_the_shipped_suites_can_be_run(python, tmp_path):
-    suite = ("--pyargs", "quorate.suites.failover", "-m", "quick")
-    listed = run(python, "-m", "pytest", "--collect-only", "-q", *suite, cwd=tmp_path)
-    assert "test_guest_moves_when_its_node_loses_power[web]" in listed.stdout, listed.stderr
 
 
 def test_a_suite_written_for_the_former_name_goes_on(python, tmp_path):

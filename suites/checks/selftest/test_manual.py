@@ -51,13 +51,20 @@ def test_quorate_knows_the_command_and_its_options(call):
     command.make_context(name, words)
 
 
-@pytest.mark.parametrize(
-    "call",
+COLLECT = """
+import shlex, sys, pytest
+
+for call in sys.argv[1:]:
+    if pytest.main(["--collect-only", "-qq", "--ignore=suites/checks", *shlex.split(call)]):
+        sys.exit(f"refused: pytest {call}")
+"""
+
+
+def test_pytest_accepts_the_options_and_finds_tests():
+    """One process for all calls: its imports take longer than a call."""
     # These name a file or a run that the reader has made.
-    [call for call in calls_of("pytest") if not re.search("site-inventory|/RUN", call)],
-)
-def test_pytest_accepts_the_options_and_finds_tests(call):
-    collect = [sys.executable, "-m", "pytest", "--collect-only", "-q", "--ignore=suites/checks"]
-    command = [*collect, *shlex.split(call)]
+    calls = [call for call in calls_of("pytest") if not re.search("site-inventory|/RUN", call)]
+    assert calls
+    command = [sys.executable, "-c", COLLECT, *calls]
     done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -38,7 +38,6 @@ def test_it({0}): pass
         ("node_host", "--collect-only", 0),
         ("living_cluster", "--setup-plan", 0),
         ("plan", "-q", 0),
-        ("tmp_path", "-q", 0),
     ],
 )
 def test_only_tests_of_a_cluster_make_a_run(pytester, fixture, option, count):

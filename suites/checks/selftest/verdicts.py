@@ -1,7 +1,6 @@
 """Stored verdicts, made by hand."""
 
 import json
-from collections.abc import Mapping
 from typing import Any
 
 from quorate.judge.verdict import judge_file
@@ -13,8 +12,6 @@ from quorate.runs.store import write_verdict
 from suites.checks.selftest.client_events import sample, write
 from suites.checks.selftest.records import cut, opened
 
-Plain = Mapping[str, Any]
-"""A part of a verdict in its JSON form."""
 TEST = "test_cut[web]"
 PHASE = {"phase": "fault → membership", "length_s": 6.5, "uncertainty_s": 0.08, "distinct": True}
 

@@ -2,15 +2,11 @@
 
 import errno
 import os
-from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 from quorate.paths import CHECKOUT
 
 pytest_plugins = ["pytester"]
-
-Spoil = Callable[[Path], object]
 
 
 @pytest.mark.parametrize(

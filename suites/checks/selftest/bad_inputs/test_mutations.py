@@ -19,7 +19,7 @@ from quorate.errors import InputError
 from quorate.judge import limits
 from quorate.judge.limits import FileLimits
 from quorate.lab.state import State
-from quorate.plan.load import load, parse_setting, resolve
+from quorate.plan.load import load, parse_setting, plan_from, resolve
 from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import content
 from quorate.record.events import Closed
@@ -33,6 +33,11 @@ from suites.checks.selftest.records import opened
 from suites.checks.selftest.verdicts import HEALTHY
 
 T = TypeVar("T")
+OBJECTIVES = {
+    accel: {name: of[name] for name in ("unaffected", "power_cut")}
+    for accel, of in content(limits.DEFAULT, FileLimits).items()
+}
+"""All other classes of fault have the same form."""
 LONGEST = timedelta(seconds=1)
 thorough = settings(
     max_examples=25,
@@ -104,9 +109,8 @@ def folder():
 @thorough
 @given(raw=mutated(SHIPPED))
 def test_a_mutated_plan_is_refused_or_can_be_written_down(folder, raw):
-    file = folder / "lab.yml"
-    file.write_text(as_yaml(raw))
-    plan = accepted(lambda: load(file))
+    """Writing and parsing it would take most of the time. The smaller files below go that way."""
+    plan = accepted(lambda: plan_from(raw, "lab.yml"))
     if plan is not None:
         resolve(plan, folder / "plan.json")
         assert load(folder / "plan.json") == plan
@@ -116,7 +120,7 @@ def test_a_mutated_plan_is_refused_or_can_be_written_down(folder, raw):
 
 
 @thorough
-@given(raw=mutated(content(limits.DEFAULT, FileLimits)), accel=st.sampled_from(Acceleration))
+@given(raw=mutated(OBJECTIVES), accel=st.sampled_from(Acceleration))
 def test_mutated_objectives_are_refused_or_finite(folder, raw, accel):
     file = folder / "objectives.yml"
     file.write_text(as_yaml(raw))

@@ -30,7 +30,7 @@ def test_it(timeline, name, pytestconfig):
         raise KeyboardInterrupt
     assert name != "a"
 """
-OWN = ("night", "--tests", "test_own.py", "-m", "", "-p", "no:hypothesispytest")
+OWN = ("night", "--tests", "test_own.py", "-m", "")
 
 
 def day(number):

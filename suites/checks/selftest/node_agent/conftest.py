@@ -31,10 +31,11 @@ def agent(hypervisor):
     """
     started: list[subprocess.Popen[str]] = []
 
-    def start(tools=Path("/nowhere"), *, alive="0.1"):
+    def start(tools=Path("/nowhere"), *, alive="0.1", reopen="5.0"):
         host, port = hypervisor.getsockname()
         assert SHIPPED in SCRIPT
         script = SCRIPT.replace(SHIPPED, f"ALIVE_S = {alive}\n")
+        script = script.replace("REOPEN_S = 5.0", f"REOPEN_S = {reopen}")
         command = [sys.executable, "-ISc", script, host, str(port)]
         path = os.environ | {"PATH": f"{tools}"}
         # In its own session, so that its children can be killed with it.

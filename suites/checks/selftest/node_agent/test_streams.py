@@ -20,7 +20,7 @@ def test_what_drbd_and_libvirt_report_is_passed_on_line_by_line(agent, tmp_path)
 
 def test_the_end_of_a_stream_is_reported_and_it_is_opened_again(agent, tmp_path):
     tool(tmp_path, "drbdsetup", "exists -", then="exit 1")
-    lines = agent(tmp_path)
+    lines = agent(tmp_path, reopen="2.0")
     assert others(lines, 3) == ["drbd=exists -", "ended=domain", "ended=drbd"]
     assert others(lines, 5) == [
         *("drbd=exists -", "ended=domain", "ended=drbd"),

@@ -1,6 +1,5 @@
 """A lab that only records its calls."""
 
-from collections.abc import Callable
 from functools import partial
 
 from quorate.build.baseline import LabBaseline
@@ -9,8 +8,6 @@ from quorate.lab.capsule import Capsule
 from quorate.lab.checkpoint import Checkpoint
 
 from suites.checks.selftest.fake_lab import FakeLab
-
-Verified = Callable[[Exception | None], None]
 
 
 class FakeCapsule(Capsule):
