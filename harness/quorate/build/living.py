@@ -34,8 +34,8 @@ from quorate.waiting import wait_for
 
 EQUAL = timedelta(seconds=30)
 """A write may be in flight to one copy while both are read."""
-OTHER_STEPS = 4
-"""Steps of a build beside its components: boot, verify, settle, compare."""
+OTHER_STEPS = 3
+"""Steps of a build beside its components: boot, verify, settle."""
 ReadPlan = Callable[[Mapping[str, Overlay]], Plan]
 """Reads the plan with the overlays of changes, by their names."""
 
@@ -59,7 +59,7 @@ def living_cluster(
         if baseline.restores:
             _restore_or_build(lab, keep=keep)
         else:
-            with reporter.counting(len(lab.plan.stack) + OTHER_STEPS):
+            with reporter.counting(_steps(lab)):
                 _build(lab, keep=keep)
         if changes:
             _change(lab, changes, changed, saves=baseline.restores)
@@ -104,7 +104,7 @@ def _restore_or_build(lab: Lab, *, keep: bool) -> None:
     if not _resumed(lab, keep=keep):
         with lab.state.building():
             if not _taken_over(lab, keep=keep):
-                with reporter.counting(len(lab.plan.stack) + OTHER_STEPS + 1):
+                with reporter.counting(_steps(lab) + 1):
                     _build(lab, keep=keep)
                     _save(lab)
 
@@ -139,6 +139,11 @@ def _taken_over(lab: Lab, *, keep: bool) -> bool:
         return False
     lab.down()  # its fence device has a key of its own
     return _resumed(lab, keep=keep)
+
+
+def _steps(lab: Lab) -> int:
+    """Return the number of steps of a build. The comparison of replicas is one more."""
+    return len(lab.plan.stack) + OTHER_STEPS + (1 if replicated(lab.topology) else 0)
 
 
 def _build(lab: Lab, *, keep: bool) -> None:

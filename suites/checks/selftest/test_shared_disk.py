@@ -6,6 +6,7 @@ import subprocess
 import pytest
 from lxml import etree
 from quorate.build.component import load_stack
+from quorate.cluster.snapshot import parse_survey
 from quorate.errors import InputError, LabError
 from quorate.fixtures.stack import resources
 from quorate.judge import limits
@@ -19,6 +20,9 @@ from quorate.plan.plan import Acceleration
 from quorate.plan.timers import Timers
 from quorate.record.events import PowerChange
 from quorate.record.timeline import Timeline
+
+from suites.checks.selftest.doctored import CAPTURED
+from suites.checks.selftest.site.example import checked
 
 
 def shared(*profiles):
@@ -66,6 +70,17 @@ def test_of_two_nodes_the_first_is_fenced_later_and_its_start_waits_for_that(lab
 def test_what_makes_no_cluster_is_refused(setting, words):
     with pytest.raises(InputError, match=words):
         load(profiles=["shared-disk"], settings=[setting])
+
+
+def test_check_finds_nothing_in_its_collected_files():
+    result = checked(CAPTURED.with_name("collected-shared-disk.tar.xz"), forecast=False)
+    assert result.findings == []
+    assert result.site.files.of("sbd")
+
+
+def test_a_survey_shows_the_volumes_that_a_node_has():
+    seen = parse_survey("shared-disk EFI\nshared-disk shop\nboot 1\n", shared().topology)
+    assert [*seen.replicas] == ["shop"]
 
 
 def test_the_disk_has_a_partition_for_sbd_and_one_for_each_volume(tmp_path):
