@@ -88,7 +88,7 @@ def test_nodes_offer_real_kvm(as_installed):
 def test_guest_runs_under_kvm_on_its_preferred_node(as_installed, guest):
     """The guest runs on its preferred node, in a domain of type kvm."""
     node = as_installed.host_of(guest)
-    if not as_installed.target.plan.twin:  # its constraints may leave the node to chance
+    if not as_installed.plan.twin:  # its constraints may leave the node to chance
         assert node.name == (guest.prefers or node.name)
     xml = as_installed.run(node, f"virsh -c qemu:///system dumpxml {guest.domain}")
     assert "<domain type='kvm'" in xml
@@ -107,7 +107,7 @@ def test_guest_has_its_own_volume_and_replica(as_installed, guest):
 def test_no_volume_group_of_a_guest_is_visible(as_installed):
     """A data node sees its own volume group only: LVM would else take a guest's disk from DRBD."""
     as_installed.needs("drbd")
-    on_drbd = {disk.group for disk in as_installed.target.plan.twin.disks.values()}
+    on_drbd = {disk.group for disk in as_installed.plan.twin.disks.values()}
     for node in as_installed.data_nodes:
         groups = as_installed.run(node, "vgs --noheadings --options vg_name")
         assert {*groups.split()} - on_drbd == {VOLUME_GROUP}
