@@ -165,7 +165,7 @@ class Objectives:
 
 
 CLASSES = [field.name for field in fields(Objectives) if field.type is FaultObjectives]
-COMPLETE = {"unaffected", *CLASSES[: CLASSES.index("live_migration")]}
+COMPLETE = {"unaffected", *CLASSES[: CLASSES.index("stalled_disk") + 1]}
 """What a complete file has for both accelerations. Later classes are optional: add them last."""
 _KEYS: dict[str, Any] = {
     "unaffected": (BystanderLimits, ...),

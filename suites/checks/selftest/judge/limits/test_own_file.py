@@ -30,6 +30,7 @@ def test_a_new_limit_for_a_bystander_lies_over_those_of_an_unaffected_guest(file
 
 
 def test_a_complete_file_of_an_earlier_release_gets_only_the_new_classes(file):
+    assert len(COMPLETE) == 16  # as in 0.1.0 and 0.2.0
     raw = {accel: {key: deepcopy(of[key]) for key in COMPLETE} for accel, of in SHIPPED.items()}
     del raw["kvm"]["power_cut"]["hit"]["phases"], raw["kvm"]["power_cut"]["bystander"]
     file.write_text(as_yaml(raw))

@@ -29,7 +29,7 @@ def test_each_shipped_limit_is_above_its_timers(plan, accel):
 
 @both
 def test_a_test_waits_for_longer_than_its_limit(plan, accel):
-    for name in limits.COMPLETE - {"unaffected"}:
+    for name in {*limits.COMPLETE, "lost_disk"} - {"unaffected"}:
         hit = getattr(shipped(accel), name).hit.limits
         assert hit.writes.longest_s < plan.timings[accel].patience_s
         assert (hit.redundant_again_s or 0) < plan.timings[accel].rejoin_patience_s
