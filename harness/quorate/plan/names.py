@@ -36,6 +36,8 @@ RESERVED_SUFFIXES = (
     "-utilization",
 )
 """Suffixes that form ids in Pacemaker's configuration from a guest's or a node's name."""
+HIGHEST_NODE_ID = 2**16 - 1
+"""With knet, Corosync does not start with a higher one."""
 
 
 def check_names(plan: Plan) -> Iterator[str]:

@@ -3,10 +3,13 @@
 import re
 from collections.abc import Iterable, Iterator
 
+from quorate.plan.names import HIGHEST_NODE_ID
 from quorate.plan.plan import Plan
+from quorate.plan.topology import Topology
 from quorate.site import versions
 from quorate.site.read.sections import Directive
 from quorate.site.site import Site
+from quorate.site.topology import topology_of
 from quorate.site.twin.notes import Notes
 
 KEPT = {
@@ -37,7 +40,7 @@ def corosync_of(site: Site, plan: Plan, notes: Notes) -> str:
     lines = [
         *section("totem", _totem(site, plan, notes)),
         *section("nodelist", nodes),
-        *section("quorum", _quorum(site, plan, notes)),
+        *section("quorum", _renumbered(site, _quorum(site, plan, notes), notes)),
         *section("logging", ["to_syslog: yes", "to_stderr: no"]),
     ]
     return "\n".join(lines) + "\n"
@@ -54,6 +57,21 @@ def assumes_two_node(site: Site) -> bool:
     Also if Pacemaker ignores the quorum: the lab's fence-peer script waits for it.
     """
     return len(site.nodes) == 2 and not site.corosync.quorum
+
+
+def node_ids(own: Topology) -> dict[int, int]:
+    """Return each member's id in the lab. Corosync 2 made ids from addresses, too high for knet."""
+    ids = sorted(node.id for node in own.nodes.values())
+    return {one: rank if ids[-1] > HIGHEST_NODE_ID else one for rank, one in enumerate(ids, 1)}
+
+
+def _renumbered(site: Site, lines: Iterable[str], notes: Notes) -> Iterator[str]:
+    ids = {str(old): str(new) for old, new in node_ids(topology_of(site, {})).items() if old != new}
+    if ids:
+        notes.replaced.add("Node ids from 1 in the same order, since yours are too high for knet")
+    for line in lines:
+        names_ids = line.strip().startswith(("tie_breaker:", "auto_tie_breaker_node:"))
+        yield " ".join(ids.get(word, word) for word in line.split(" ")) if names_ids else line
 
 
 def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:

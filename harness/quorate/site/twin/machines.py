@@ -17,7 +17,7 @@ from quorate.site import replication, sbd, versions
 from quorate.site.settings import timed_like
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
-from quorate.site.twin.corosync import assumes_two_node
+from quorate.site.twin.corosync import assumes_two_node, node_ids
 from quorate.site.twin.devices import has_only_sbd
 from quorate.site.twin.drbd import has_stock_handler
 from quorate.site.twin.notes import Notes
@@ -93,10 +93,11 @@ def _node_mib(vms: int) -> int:
 
 
 def _nodes(own: Topology, vms: int, lab: Plan) -> Raw:
+    ids = node_ids(own)
     return {
         name: {
             "role": node.role.value,
-            **({"id": node.id} if node.id else {}),
+            **({"id": ids[node.id]} if node.id else {}),
             "votes": node.votes,
             "cpus": 1,
             "memory_mib": _node_mib(vms) if node.role is Role.DATA else THIRD_MIB,

@@ -245,3 +245,14 @@ def test_edits_are_kept_and_give_a_new_checkpoint(twin, tmp_path):
     (path / folder.WRITTEN).unlink()
     with pytest.raises(InputError, match="is not empty"):
         twin()
+
+
+def test_node_ids_that_knet_refuses_keep_their_order(twin):
+    made = twin(
+        "corosync.conf | nodeid: 1 | nodeid: 3221225995",
+        "corosync.conf | two_node: 1 | auto_tie_breaker: 1\\nauto_tie_breaker_node: 3221225995",
+    )
+
+    assert load(made).node_id == {"east": 2, "west": 1}
+    assert "auto_tie_breaker_node: 2\n" in (made / "corosync.conf").read_text()
+    assert "too high for knet" in (made / "README").read_text()
