@@ -38,6 +38,8 @@ RESERVED_SUFFIXES = (
 """Suffixes that form ids in Pacemaker's configuration from a guest's or a node's name."""
 HIGHEST_NODE_ID = 2**16 - 1
 """With knet, Corosync does not start with a higher one."""
+LVM_WORDS = re.compile(r"_([ct](data|meta)|w?corig|vorigin|[mr]image|mlog|pmspare|rmeta|vdata)")
+"""No logical volume may have one in its name (lvm(8))."""
 
 
 def check_names(plan: Plan) -> Iterator[str]:
@@ -46,7 +48,31 @@ def check_names(plan: Plan) -> Iterator[str]:
     kinds = {"nodes": [*plan.nodes], "guests": [*plan.guests], "volumes": volumes}
     problems = ((kind, name, _problem(plan, kind, name)) for kind in kinds for name in kinds[kind])
     wrong = [f"{kind}.{cut(name)}: {problem}" for kind, name, problem in problems if problem]
-    yield from wrong or [*_ambiguous(plan), *_used_twice(plan)]
+    yield from wrong or [*_ambiguous(plan), *_used_twice(plan)] or _refused_by_stack(plan)
+
+
+def _refused_by_stack(plan: Plan) -> Iterator[str]:
+    for node in plan.members if "membership" in plan.stack else ():
+        if node.id > HIGHEST_NODE_ID:
+            yield f"nodes.{node}.id: too high for knet; write {HIGHEST_NODE_ID} or less"
+    for name in plan.volumes if "lvm" in plan.stack else ():
+        if word := LVM_WORDS.search(name):
+            yield f"volumes.{name}: LVM refuses a name with {word[0]}; write another one"
+    if "resources" in plan.stack:
+        yield from _refused_ids(plan)
+
+
+def _refused_ids(plan: Plan) -> Iterator[str]:
+    """The template of the CIB has ids of its own, and derives more from each resource's."""
+    stated = _resource_ids(plan)
+    taken = {"ping", *plan.nodes, *(["fence-sbd"] if plan.fencing.watchdog_s else [])}
+    taken |= {f"fence-{node}" for node in plan.nodes if not plan.fencing.devices}
+    taken |= {one + suffix for one in (*taken, *stated.values()) for suffix in RESERVED_SUFFIXES}
+    for key, name in stated.items():
+        if name[:1].isdigit():
+            yield f"{key}: Pacemaker refuses an id that begins with a digit; write another one"
+        elif name in taken:
+            yield f"{key}: the CIB has the id {name} already; write another one"
 
 
 def _used_twice(plan: Plan) -> Iterator[str]:
@@ -67,7 +93,12 @@ def _identifiers(plan: Plan) -> Iterator[Mapping[str, object]]:
     yield {f"guests.{guest}.domain": guest.domain for guest in guests}
     yield {f"volumes.{volume}.minor": str(volume.minor) for volume in volumes}
     yield {f"volumes.{volume}.port": volume.port for volume in volumes}
-    yield {
+    yield _resource_ids(plan)
+
+
+def _resource_ids(plan: Plan) -> dict[str, str]:
+    guests, volumes = plan.guests.values(), plan.volumes.values() if plan.storage == "drbd" else ()
+    return {
         **{f"fencing.devices.{name}": name for name in plan.fencing.devices},
         **{f"volumes.{volume}.resource": volume.resource for volume in volumes},
         **{f"guests.{guest}.resource": guest.resource for guest in guests},
