@@ -23,6 +23,8 @@ from quorate.pytest_plugin.stash import (
     is_invalid,
 )
 from quorate.pytest_plugin.use import RECORDED
+from quorate.record.events import FaultInjecting
+from quorate.record.timeline import Timeline
 from quorate.report import allure as export
 from quorate.runs import test_file
 from quorate.runs.junit import CLUSTER_S, INVALID, PREFIX
@@ -66,12 +68,12 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
         yield
         if trial:
             trial.passed()
-    except Unsupported as error:
-        if trial:
-            trial.discard()
-            trial = None
-        pytest.skip(str(error))
     except FAILURES as error:
+        if isinstance(error, Unsupported) and not _has_injected(item):
+            if trial:
+                trial.discard()
+                trial = None
+            pytest.skip(str(error))
         _collect_evidence(item)
         cause = _unfit_lab(item) or error
         if not trial or _failed(item, trial, cause):
@@ -92,6 +94,12 @@ def pytest_runtest_teardown(item: pytest.Item) -> Generator[None, None, None]:
         if trial := item.stash.get(TRIAL, None):
             trial.amend(_translate(error))
         raise
+
+
+def _has_injected(item: pytest.Item) -> bool:
+    """A skip after a fault would delete the record of what the fault did."""
+    timeline = getattr(item, "funcargs", {}).get("timeline")
+    return isinstance(timeline, Timeline) and timeline.knows(FaultInjecting)
 
 
 def _failed(item: pytest.Item, trial: Observed, error: BaseException) -> bool:

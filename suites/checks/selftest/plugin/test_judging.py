@@ -19,6 +19,23 @@ def test_what_the_target_cannot_bear_leaves_no_record(suite):
     result.stdout.no_fnmatch_line("*judged*")
 
 
+ASKS_TOO_LATE = """
+from quorate.plan.load import load
+from quorate.record.events import FaultInjecting
+
+def test_it(timeline):
+    timeline.note(FaultInjecting(fault="a split", victims=(), may_be_fenced=()))
+    load(profiles=["two-nodes"]).arbitrator
+"""
+
+
+def test_a_test_is_judged_and_not_skipped_once_it_has_injected_a_fault(suite):
+    result = run(suite, STASH + ASKS_TOO_LATE, "-s")
+    assert result.ret == Exit.INVALID
+    result.stdout.fnmatch_lines(["*failed: Unsupported: the test needs an arbitrator*"])
+    result.stdout.no_fnmatch_line("*discarded")
+
+
 def test_the_report_is_told_the_verdict_and_the_story(suite, tmp_path):
     for body in ("pass", "assert False"):
         results = tmp_path / body.replace(" ", "")
