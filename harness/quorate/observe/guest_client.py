@@ -2,10 +2,10 @@
 
 from collections.abc import Iterable
 from datetime import timedelta
-from typing import NoReturn, Protocol
+from typing import Protocol
 
 from quorate import lab_time
-from quorate.errors import Invalid
+from quorate.errors import Invalid, Unsupported
 from quorate.observe.observer import wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD
 from quorate.plan.elements import Guest
@@ -153,13 +153,19 @@ class GuestClient:
 class NoClient:
     """Stands for the client of a bystander where the other data node runs no guest."""
 
+    def __init__(self, neighbour: GuestClient | None = None) -> None:
+        """`neighbour` is that of a guest on the same node. No limit of a bystander holds for it."""
+        self._neighbour = neighbour
+
     def require(self, *objectives: Objective, from_now: bool = False) -> None:
         """There is no guest that must meet them."""
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
         """There is no guest to wait for."""
 
-    def __getattr__(self, name: str) -> NoReturn:
+    def __getattr__(self, name: str) -> object:
         if name.startswith("_"):
             raise AttributeError(name)
-        raise Invalid(f"bystander.{name} needs a guest on the other data node; add one to the plan")
+        if self._neighbour is None:
+            raise Unsupported(f"bystander.{name} needs a second guest; add one to the plan")
+        return getattr(self._neighbour, name)

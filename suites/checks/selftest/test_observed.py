@@ -135,13 +135,16 @@ def test_a_test_has_the_guest_under_test_and_a_bystander(plan):
     assert value(module.clients, trial) == trial.clients
     assert value(module.probe, trial, web) == "web's client"
     others = value(module.bystanders, trial, SimpleNamespace(last_seen=healthy(plan)), web)
-    assert value(module.bystander, others) == "shop's client"
+    assert value(module.bystander, trial, web, others) == "shop's client"
 
 
 def test_a_guest_on_the_same_node_is_no_bystander(plan):
     together = SimpleNamespace(last_seen=SimpleNamespace(running=lambda _: ("alpha",)))
     others = value(module.bystanders, FakeTrial(), together, plan.guests["web"])
-    assert isinstance(value(module.bystander, others), NoClient)
+    trial = SimpleNamespace(clients={name: SimpleNamespace(guest=name) for name in plan.guests})
+    bystander = value(module.bystander, trial, plan.guests["web"], others)
+    assert isinstance(bystander, NoClient)
+    assert bystander.guest == "shop"  # as in 0.2.0
 
 
 @pytest.mark.parametrize(("asked_for", "verified"), [(["trial"], 0), ([], 1)])
