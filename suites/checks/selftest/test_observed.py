@@ -24,7 +24,9 @@ class FakeTrial:
     trouble: Exception | None = None
     verdict: Exception | None = None
 
-    def __init__(self, *_, freeze=False, returns=False, until_broken=(), fail_on_new_lines=False):
+    def __init__(
+        self, *_, freeze=False, returns=False, until_broken=(), fail_on_new_lines=False, **__
+    ):
         self.freeze = freeze
         self.returns = returns
         self.until_broken = until_broken
@@ -81,7 +83,7 @@ def value(fixture, *given):
 
 
 def test_a_test_is_observed_until_it_is_torn_down(observed, cluster, lab):
-    fixture = generator(module.trial, cluster, lab, observed)
+    fixture = generator(module.trial, cluster, lab, None, observed)
     trial = next(fixture)
     assert isinstance(trial, FakeTrial)
     assert (trial.freeze, trial.done) == (True, ["begin"])
@@ -102,7 +104,7 @@ def test_what_cannot_be_observed_is_judged_by_whose_failure_it_is(
 ):
     monkeypatch.setattr(FakeTrial, "trouble", trouble)
     with pytest.raises(type(trouble), match=str(trouble)):
-        next(generator(module.trial, cluster, lab, observed))
+        next(generator(module.trial, cluster, lab, None, observed))
     trial = observed.node.stash[TRIAL]
     assert trial.done == ["begin", f"failed: {trouble}"]
     assert lab.baseline._distrusted == (broken or "")
@@ -114,7 +116,7 @@ def test_what_cannot_be_observed_is_invalid_when_the_judge_finds_it_so(
     monkeypatch.setattr(FakeTrial, "trouble", ClusterError("no write is taken"))
     monkeypatch.setattr(FakeTrial, "verdict", Invalid("the lab starved"))
     with pytest.raises(Invalid, match="the lab starved"):
-        next(generator(module.trial, cluster, lab, observed))
+        next(generator(module.trial, cluster, lab, None, observed))
 
 
 @pytest.mark.parametrize(("gone", "lifted"), [(None, 1), ("the lab was ended", 0)])
