@@ -12,6 +12,9 @@ from quorate.plan.shared_disk import check_shared_disk
 
 NEEDED_COMPONENTS = ("packages", "network", "membership", "lvm", "drbd", "guests", "resources")
 OPTIONAL_COMPONENTS = ("processor", "memory", "qdevice", "migration")
+SHARED_DISK = {"shared_disk": ("lvm", "drbd"), "sbd": ()}
+"""Its components, with those that each stands for."""
+SSH_PORT = 22
 PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 VERSION = re.compile(r"[0-9A-Za-z.+:~*?-]+")
 PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")))
@@ -164,6 +167,8 @@ def _check_guests(plan: Plan) -> Iterator[str]:
 def _check_volumes(plan: Plan) -> Iterator[str]:
     for name, volume in plan.volumes.items():
         guests = [guest for guest in plan.guests.values() if guest.volume == name]
+        if volume.port == SSH_PORT:
+            yield f"volumes.{name}.port: sshd listens there; write another one, as 7789"
         if guests[1:] and not (volume.mount or plan.twin):
             yield f"volumes.{name}: several guests need a file system; write `mount: <path>`"
         elif volume.size_mib < (least := len(guests) * plan.guest_disk_mib):
@@ -201,10 +206,13 @@ def _check_stack(plan: Plan) -> Iterator[str]:
     """Check that a cluster comes of it. An unknown component may stand for any other."""
     for name in (name for name in plan.components if name not in plan.stack):
         yield f"components.{name}: no such place; write one of {', '.join(plan.stack)}"
-    if not {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS}:
+    if not {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS, *SHARED_DISK}:
         return
-    if lacking := [name for name in NEEDED_COMPONENTS if name not in plan.stack]:
+    built = {*plan.stack, *(part for name in plan.stack for part in SHARED_DISK.get(name, ()))}
+    if lacking := [name for name in NEEDED_COMPONENTS if name not in built]:
         yield f"stack: builds no cluster; write also {', '.join(lacking)}"
+    if built & {*SHARED_DISK}:  # `check_shared_disk` has the rest
+        return
     wanted = {
         f"`storage: {plan.storage}`": plan.storage != "drbd",
         "a guest without a volume": not all(guest.volume for guest in plan.guests.values()),

@@ -111,6 +111,8 @@ def test_a_setting_removes_a_guest():
         ("guests: {shpo: null}", "guests.shpo: nothing to remove; .* one of web, shop"),
         ("nodes: {bravo: null}", "two nodes with `role: data`"),
         ("stack: [packages]", "stack: builds no cluster; write also network, .*, resources"),
+        ("storage: shared-disk\nstack: [packages, shared_disk]", "stack: builds no cluster"),
+        ("volumes: {web: {port: 22}}", "volumes.web.port: sshd listens there"),
         ("nodes: {alpha: {id: 65536}}", "nodes.alpha.id: .*write 65535 or less"),
         ("guests: {web: {volume: web_cdata}}", "LVM refuses a name with _cdata"),
         ("guests: {web: {resource: 1web}}", "web.resource: .*begins with a digit"),
