@@ -158,10 +158,16 @@ class NoClient:
         self._neighbour = neighbour
 
     def require(self, *objectives: Objective, from_now: bool = False) -> None:
-        """There is no guest that must meet them."""
+        """Pass on to the neighbour all but the limits for a guest that no fault hits."""
+        for one in objectives:
+            spared = getattr(one, "name", "").endswith((".bystander", "unaffected"))
+            if self._neighbour and not spared:
+                self._neighbour.require(one, from_now=from_now)
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
-        """There is no guest to wait for."""
+        """Wait for the neighbour, if there is one."""
+        if self._neighbour:
+            self._neighbour.wait_until_answered(within=within)
 
     def __getattr__(self, name: str) -> object:
         if name.startswith("_"):
