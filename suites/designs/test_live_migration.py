@@ -77,9 +77,10 @@ def test_guest_restarts_when_the_source_loses_power(
     probe.require(objectives.power_cut.hit)
     bystander.require(objectives.power_cut.bystander)
     cluster.expects(
-        rf"^pacemaker-schedulerd: .* {guest.resource} .*active on 2 nodes",
-        "Pacemaker cannot know how far the migration came, so it stops the guest on both nodes",
-        alarms="active_twice",
+        r"^libvirtd: End of file while reading data",
+        "libvirt logs this when its connection from the source ends",
+        alarms="",
+        on=[destination],
         during_faults=True,
     )
     cluster.run(source, SLOWLY.format(guest=guest))
