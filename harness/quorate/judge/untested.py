@@ -22,6 +22,8 @@ from quorate.storage.catalogue import exclusive, replicated
 
 AFTER_RETURN = ("I7", "I8", "I12")
 """Invariants that only show when the cluster is as before the fault."""
+OF_STORAGE = ("I2", "I3", "I7", "I10")
+"""Invariants with a part about the roles or states of the storage."""
 SHOWS = {
     ECHOES.name: "outages of ping",
     HOST_LOAD.name: "whether the nodes got enough CPU time",
@@ -82,6 +84,8 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     offered: dict[str, list[bool]] = {one.number: [] for one in CATALOGUE}
     for one in invariants_of(record):
         offered.setdefault(one.number, []).append(record.offers(*one.needs))
+    for number in OF_STORAGE if record.topology.unseen_storage else ():
+        offered[number].append(False)
     return {
         number: "broken" if any(f.is_of(number) for f in found) else _state(record, number, parts)
         for number, parts in offered.items()
@@ -91,7 +95,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
 def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
     if not offered:
         seen = all(guest.kind == "vm" for guest in record.topology.guests.values())
-        return "does not apply" if seen and not record.topology.unseen_storage else "not tested"
+        return "does not apply" if seen else "not tested"
     stores = {*record.opened.stores}
     unread = number == "I5" and (not stores or stores - {*stores_read(record)})
     if unread or not any(offered) or (number in AFTER_RETURN and not record.of(Recovered)):

@@ -36,6 +36,7 @@ def test_drbd_9_is_awaited_after_a_fault_and_its_roles_are_not_tested(connect, n
     storage = {key: getattr(target.topology, key) for key in ("storage", "unseen_storage")}
     judged = judge(of_plan(topology=whole.model_copy(update=storage), unoffered=("icmp_probe",)))
     assert judged.invariants["I2"] == "not tested"
+    assert {judged.invariants[one] for one in ("I3", "I7", "I10")} == {"held in part"}
     assert "DRBD 9" in str([*map(sentence, judged.untested)])
     assert judged.echoes == judged.connections == {}
 
