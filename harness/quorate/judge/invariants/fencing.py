@@ -16,7 +16,14 @@ from quorate.record.boots import (
     samples_by_boot,
 )
 from quorate.record.effects import effects_of
-from quorate.record.events import ClusterView, JournalLine, JournalRead, NodeSample, ReplicaChange
+from quorate.record.events import (
+    ClusterView,
+    JournalLine,
+    JournalRead,
+    NodeSample,
+    PowerState,
+    ReplicaChange,
+)
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations, requester, requests
 from quorate.record.observers import POWER_LOG
@@ -72,7 +79,8 @@ def fencing_is_true(record: Record) -> Iterator[Finding]:
         since_s = before_s.get((line.node, target), float("-inf"))
         before_s[line.node, target] = line.at_s + off_s
         if not _was_off(record, target, since_s, line.at_s + off_s):
-            untrue = safety.untrue(target, line.at_s, journal=line.node)
+            kept = _kept_power(record, target, line.at_s)
+            untrue = safety.untrue(target, kept, kept.length_s, LATE_S, journal=line.node)
             witness = f"power_log {target}", f"clock {line.node}"
             unfounded.setdefault(target, untrue.seen_by(witness))
     yield from unfounded.values()
@@ -98,6 +106,13 @@ def _was_off(record: Record, node: str, since_s: float, until_s: float) -> bool:
         loss.from_s <= until_s and (loss.from_s > since_s or loss.until_s >= until_s)
         for loss in losses_of_power(record, node)
     )
+
+
+def _kept_power(record: Record, node: str, since_s: float) -> Stretch:
+    """Return until when the node was seen to keep its power. Load can only delay its loss."""
+    ends_s = [loss.from_s for loss in losses_of_power(record, node)]
+    ends_s += [state.at_s for state in record.of(PowerState) if state.node == node]
+    return Stretch(since_s, min((end_s for end_s in ends_s if end_s >= since_s), default=since_s))
 
 
 def fencings(record: Record) -> Iterator[tuple[JournalLine, str, float]]:

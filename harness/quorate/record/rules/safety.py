@@ -56,7 +56,7 @@ def early(f: Finding, *, how: str, node: str, lost: str, confirmed_s: float | No
 unconfirmed = rule("I3.unconfirmed", DELIBERATE)(early.write)
 
 
-@rule("I3.untrue", TIMING)
+@rule("I3.untrue", TIMING, period="lasted")
 def untrue(f: Finding, *, journal: str) -> str:
     confirmed = f"was confirmed at {f.from_s:.1f} s in the journal of {journal}"
     return f"the fencing of {f.subject} {confirmed}, it had power"

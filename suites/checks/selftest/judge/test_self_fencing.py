@@ -45,6 +45,19 @@ def test_a_watchdog_that_fires_without_a_reset_fences_nothing(real):
     assert ("I3.untrue", "alpha") in found(real, without=reset)
 
 
+@pytest.mark.parametrize(("reset_after_s", "verdict"), [(None, "fail"), (2, "invalid")])
+def test_load_explains_a_late_reset_but_not_a_missing_one(reset_after_s, verdict):
+    """The broken cluster sbd-without-watchdog, on a busy machine."""
+    record = captured(CAPTURED.with_name("sbd-without-watchdog.jsonl.xz"))
+    if reset_after_s:
+        at_s = next(confirmations(record))[0].at_s + reset_after_s
+        reset = [e.PowerChange(at_s=at_s, node="alpha", change=one) for one in ("reset", "started")]
+        record = Record([*record.events, *reset])
+    judged = judge(record)
+    assert judged.verdict == verdict
+    assert "I3.untrue" in [one.rule for one in judged.broken]
+
+
 def test_a_reset_does_not_excuse_a_takeover_without_fencing(real):
     lines = [line for line, _ in confirmations(real)]
     assert ("I3.unconfirmed", "web") in found(real, without=lines)
