@@ -18,7 +18,7 @@ DRIVER = "/sys/bus/virtio/drivers/virtio_blk"
 KEPT = "/run/quorate.shared-disk"
 UNREADABLE = (
     r"^sbd: .*(Short IO|Failed to submit IO|Unable to read header|No longer found a valid header"
-    r"|read failed in servant|Rebooting system)"
+    r"|read failed in servant)"
 )
 FAILED_IO = r"^libvirt: \S+: io-error|^kernel: .*(I/O error|EXT4-fs error|filesystem read-only)"
 
@@ -57,7 +57,7 @@ rm {KEPT}"""
         return Effects(leave=(self.node.name,), power="may be cut" if resets else "kept")
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        yield self.logs(UNREADABLE, "SBD cannot read its slot, and resets the node", Alarm.CRIT)
+        yield self.logs(UNREADABLE, "SBD cannot read its slot")
         yield ExpectedError(
             pattern=FAILED_IO,
             why="the node and its guests have lost their disk",

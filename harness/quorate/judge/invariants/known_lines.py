@@ -83,6 +83,11 @@ EXPECTED = (
         beside=r"^kernel: INFO: task .* blocked for more than",
     ),
     Expected(
+        r"^sbd: .*\bRebooting system: (reboot|off)$",
+        "SBD logs this as an emergency when it fences its node; I6 judges the reset itself",
+        (Period.IN_FAULT,),
+    ),
+    Expected(
         r"^sshd(-session)?: (error: kex_exchange_identification|fatal: Timeout before auth)",
         "sshd logs this when the harness gave up a connection to a node that did not answer",
     ),

@@ -58,6 +58,14 @@ def test_load_explains_a_late_reset_but_not_a_missing_one(reset_after_s, verdict
     assert "I3.untrue" in [one.rule for one in judged.broken]
 
 
+@pytest.mark.parametrize(("how", "fails"), [("reboot", False), ("unknown", True)])
+def test_the_last_line_of_sbd_is_no_alarm_if_it_reaches_the_journal(real, how, fails):
+    line = next(line for line in real.of(e.JournalLine) if "Short IO" in line.text)
+    last = later([line], 5, priority=0, text=f"   emerg: do_exit: Rebooting system: {how}")
+    notes = real.of(e.ExpectedError)
+    assert bool(found(real, without=[n for n in notes if "sbd" in n.pattern], more=last)) is fails
+
+
 def test_a_reset_does_not_excuse_a_takeover_without_fencing(real):
     lines = [line for line, _ in confirmations(real)]
     assert ("I3.unconfirmed", "web") in found(real, without=lines)
