@@ -56,7 +56,7 @@ def test_each_file_of_the_product_is_installed(python):
 
 def test_one_package_is_installed(python):
     names = {path.name for path in packages(python).iterdir()}
-    ours = {"quorate", "quorate.pth", "quorate_ha-0.2.0.dist-info"}
+    ours = {"quorate", "quorate.pth", "quorate_ha-0.3.0.dist-info"}
     assert names - {"libraries.pth", "__pycache__"} == ours
 
 
@@ -123,7 +123,7 @@ def test_modules_that_were_merged_keep_their_names(python, tmp_path, checkout):
 
 def test_a_command_keeps_its_former_name(python, tmp_path):
     done = run(python, "-m", "harness.cli", "--version", cwd=tmp_path)
-    assert "0.2.0" in done.stdout, done.stderr
+    assert "0.3.0" in done.stdout, done.stderr
 
 
 def test_a_folder_of_another_project_may_be_called_harness(python, tmp_path):
