@@ -50,6 +50,8 @@ class Twin(StrictModel):
     disks: dict[str, Disk] = Field(default={}, description="disks by guest")
     as_read: dict[str, bool | int | str] = Field(default={}, description="values by key")
     """The settings of the plan that came from the files. One that differs overrides them."""
+    sbd_pacemaker: bool = Field(default=False, description="true or false")
+    """SBD_PACEMAKER: whether a node with quorum outlives the loss of SBD's disk."""
     folder: str = ""
     digest: str = ""
     """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""

@@ -80,9 +80,12 @@ def _packages(stack: Sequence[str]) -> Raw:
 
 
 def _sbd(site: Site, notes: Notes) -> Raw:
-    notes.replaced.add("SBD has the lab's disk and settings, with SBD_PACEMAKER=no")
+    stays = not any(one["SBD_PACEMAKER"].off for one in sbd.settings(site))
+    word = "yes" if stays else "no"
+    notes.replaced.add(f"The lab's SBD on the disk of the VMs, with SBD_PACEMAKER={word}")
     timeout_s = timed_like(site).at("timings.kvm.stonith_timeout_s")
     return {
+        "twin": {"sbd_pacemaker": stays},
         "fencing": {"per_node": False, "watchdog_s": sbd.watchdog_s(site)},
         "timings": {"kvm": {"stonith_timeout_s": timeout_s}},
     }

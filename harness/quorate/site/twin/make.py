@@ -94,7 +94,7 @@ def _chosen(site: Site, vms: list[Vm], others: dict[str, str], wanted: Sequence[
 def _made(site: Site, vms: Sequence[Vm], others: Mapping[str, str]) -> Made:
     notes, hide = Notes(), secrets_of(site).hide
     raw = machines_of(site, vms, notes)
-    raw["twin"] = {"of": hide(topology_of(site, {}).name or named(site.nodes))}
+    raw = merge(raw, {"twin": {"of": hide(topology_of(site, {}).name or named(site.nodes))}})
     plan = plan_from(raw, "its plan")
     files = {
         CIB: cib_of(site, vms, plan, notes),

@@ -4,7 +4,7 @@ import pytest
 from lxml import etree
 from quorate.build.component import load_stack
 from quorate.errors import InputError
-from quorate.fixtures.stack import twin_drbd, twin_guests
+from quorate.fixtures.stack import sbd, twin_drbd, twin_guests
 from quorate.judge import limits
 from quorate.judge.least_limits import too_low
 from quorate.plan.load import load, resolve
@@ -178,7 +178,9 @@ def test_shared_disk_keeps_its_sbd(tmp_path, lab):
     lab.shell.answer("", "")
 
     twin_guests.install(lab)
+    sbd.install(lab)
 
+    assert b"\nSBD_PACEMAKER=yes\n" in lab.shell.files["west", "/etc/default/sbd"]
     assert {"sbd", "shared_disk"} <= {one.name for one in load_stack(plan.stack)}
     assert b"drbd" not in lab.shell.files["west", "/etc/guests/mail.xml.new"]
     assert 'id="poison" class="stonith" type="fence_sbd"' in made.files["cib.xml"]
