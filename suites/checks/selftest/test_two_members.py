@@ -1,12 +1,20 @@
 """The profiles two-nodes and qdevice: their plans, their limits, and what real labs left."""
 
 import pytest
+from quorate.changes.change import load_change
+from quorate.cluster.votes import total_votes
 from quorate.errors import InputError
 from quorate.judge import limits
 from quorate.judge.least_limits import too_low
+from quorate.judge.verdict import judge
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
 from quorate.plan.timers import Timers
+from quorate.record.journal_lines import confirmations
+from quorate.record.timeline import Record
+
+from suites.checks.selftest.doctored import CAPTURED, captured
+from suites.checks.selftest.site.example import checked
 
 KVM = Acceleration.KVM
 each_profile = pytest.mark.parametrize("profile", ["two-nodes", "qdevice"])
@@ -62,3 +70,40 @@ def test_a_limit_of_your_own_stands_as_it_is_written(tmp_path):
     file = tmp_path / "own.yml"
     file.write_text("kvm: {power_cut: {hit: {reads: {longest_s: 30}}}}")
     assert limits.load(KVM, file, timers("two-nodes")).power_cut.hit.limits.reads.longest_s == 30
+
+
+@each_profile
+def test_check_finds_nothing_in_its_collected_files(profile):
+    result = checked(CAPTURED.with_name(f"collected-{profile}.tar.xz"), forecast=False)
+    assert result.findings == []
+    assert result.site.votes == len(load(profiles=[profile]).nodes)
+
+
+def split(cluster):
+    return captured(CAPTURED.with_name(f"split-{cluster}.jsonl.xz"))
+
+
+@each_profile
+def test_a_real_split_passes_with_the_failover_of_the_loser(profile):
+    judged = judge(split(profile))
+    assert judged.verdict == "pass"
+    assert not judged.reads["web"].outages
+    assert "fenced → promoted" in [one.phase for one in judged.reads["shop"].phases]
+
+
+@each_profile
+def test_quorum_does_not_excuse_a_takeover_without_fencing(profile):
+    confirmed = {id(line) for line, _ in confirmations(split(profile))}
+    record = Record(event for event in split(profile).events if id(event) not in confirmed)
+    assert judge(record).invariants["I3"] == "broken"
+
+
+def test_the_broken_cluster_fails_for_its_reason():
+    judged = judge(split("two-nodes-unfenced"))
+    [invariant] = load_change("two-nodes-unfenced").breaks
+    assert (judged.verdict, judged.invariants[invariant]) == ("fail", "broken")
+
+
+def test_the_vote_of_the_device_is_counted():
+    assert total_votes(CAPTURED.with_name("quorumtool-qdevice.txt").read_text()) == 3
+    assert total_votes("") == 0
