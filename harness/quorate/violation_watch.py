@@ -10,6 +10,7 @@ from quorate.judge.invariants.catalogue import violations
 from quorate.record.finding import Finding
 from quorate.record.timeline import Timeline
 from quorate.report.sentences import sentence
+from quorate.runs.moments import counted_from
 
 PERIOD = timedelta(seconds=3)
 
@@ -53,8 +54,10 @@ class ViolationWatch:
                 return
 
     def _violation(self) -> Finding | None:
-        found = violations(self._timeline.record())
-        return next((one for one in found if one.is_of(*self._numbers)), None)
+        record = self._timeline.record()
+        found = (one for one in violations(record) if one.is_of(*self._numbers))
+        fault_s = record.faults[0].at_s if record.faults else record.settled_s
+        return next((counted_from(fault_s, one) for one in found), None)
 
     def _end_test(self) -> None:
         if self._found and not self._ended.is_set():

@@ -11,10 +11,15 @@ MOMENTS = ("from_s", "until_s", "at_s", "confirmed_s")
 
 def from_fault(judged: Judgement, finding: Finding) -> Finding:
     """Return a finding of a test with its times counted from the first fault."""
+    return counted_from(judged.fault_s or 0, finding)
+
+
+def counted_from(zero_s: float, finding: Finding) -> Finding:
+    """Return a finding with its times counted from a moment of its record."""
 
     def shifted(values: Mapping[str, object]) -> dict[str, float]:
         moments = ((name, values.get(name)) for name in MOMENTS)
-        return {name: s - (judged.fault_s or 0) for name, s in moments if isinstance(s, float)}
+        return {name: s - zero_s for name, s in moments if isinstance(s, float)}
 
     facts = {**finding.facts, **shifted(finding.facts)}
     return finding.model_copy(

@@ -5,6 +5,7 @@ from datetime import timedelta
 
 import pytest
 from quorate.errors import ClusterError
+from quorate.judge.invariants.catalogue import violations
 from quorate.record.timeline import Timeline
 from quorate.violation_watch import ViolationWatch
 
@@ -27,8 +28,11 @@ def timeline():
 
 def test_a_violation_ends_what_the_main_thread_does(timeline):
     watch = ViolationWatch(timeline, ["I1"], period=SOON)
+    record = timeline.record()
+    after_s = next(f.from_s for f in violations(record) if f.is_of("I1")) - record.faults[0].at_s
+    ended = f"ended early: I1: web ran on alpha and bravo at {after_s:.1f} s"
     watch.start()
-    with pytest.raises(ClusterError, match="ended early: I1: web ran on alpha and bravo"):
+    with pytest.raises(ClusterError, match=ended):
         time.sleep(LONG_S)
     watch.stop()
 
