@@ -17,7 +17,7 @@ from quorate.observe.clock import Measured, measure
 from quorate.observe.observer import Observer, observer_thread
 from quorate.plan.elements import Node
 from quorate.record.boots import Life
-from quorate.record.events import AgentStarted, Blind
+from quorate.record.events import AgentStarted, Blind, ExpectedError
 from quorate.record.observers import AGENTS
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
@@ -30,6 +30,7 @@ trap 'kill -- -$!' EXIT
 while read -r -t {after_s} _ && kill -0 $!; do :; done"""
 """Ends the command and its children when the input ends, or has been silent for too long."""
 HEARTBEAT = timedelta(seconds=1)
+CLIENT_ENDED = r"^(libvirtd|virtqemud): .*End of file while reading data"
 CAN_RUN = "python3 -ISc 'import os; os.pidfd_open(os.getpid())'"
 """The agent needs Python 3.9 and Linux 5.3."""
 
@@ -64,6 +65,8 @@ class SshAgents(Observer):
 
     def stop(self) -> None:
         """See `Observer.stop`. The agents end with their sessions."""
+        why = "the observer's virsh ends with the test"
+        self._timeline.note(ExpectedError(pattern=CLIENT_ENDED, why=why))
         self._end.set()
         for thread in filter(threading.Thread.is_alive, self._threads):
             thread.join()

@@ -73,6 +73,7 @@ def test_cluster_recovers_when_quorate_is_killed(cluster, accept):
     cluster.wait_until(settled(cluster.topology) & nobody_fenced_but())
 
 
-def test_the_other_two_faults(cluster, accept):
+@pytest.mark.parametrize("test", ["standby", "without_corosync"])
+def test_the_other_two_faults(cluster, accept, test):
     """Standby and a killed Corosync pass too."""
-    passed_run(cluster, accept, "standby or without_corosync", 2)
+    passed_run(cluster, accept, test, 1)
