@@ -84,6 +84,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     offered: dict[str, list[bool]] = {one.number: [] for one in CATALOGUE}
     for one in invariants_of(record):
         offered.setdefault(one.number, []).append(record.offers(*one.needs))
+    offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
     for number in OF_STORAGE if record.topology.unseen_storage else ():
         offered[number].append(False)
     return {

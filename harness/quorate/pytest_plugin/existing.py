@@ -101,7 +101,9 @@ def own_cluster(pytestconfig: pytest.Config) -> OwnCluster:
     if wrong := [*probes.mistakes(cluster.inventory.services)]:
         pytest.exit(f"{settings(pytestconfig).inventory}: {first_of(wrong)}", Exit.USAGE)
     milestones.facts |= {"profile": cluster.accel, "clock_rate": f"{lab_time.lab_s(1):g}"}
-    milestones.facts["existing"] = ", ".join(cluster.inventory.addresses)
+    milestones.facts["existing"] = (
+        cluster.topology.name if isinstance(cluster, ExistingCluster) else ""
+    )
     return cluster
 
 

@@ -34,9 +34,11 @@ def test_drbd_9_is_awaited_after_a_fault_and_its_roles_are_not_tested(connect, n
 
     whole = of_plan().topology
     storage = {key: getattr(target.topology, key) for key in ("storage", "unseen_storage")}
-    judged = judge(of_plan(topology=whole.model_copy(update=storage), unoffered=("icmp_probe",)))
+    judged = judge(
+        of_plan(topology=whole.model_copy(update=storage), unoffered=("icmp_probe", "consoles"))
+    )
     assert judged.invariants["I2"] == "not tested"
-    assert {judged.invariants[one] for one in ("I3", "I7", "I10")} == {"held in part"}
+    assert {judged.invariants[one] for one in ("I3", "I7", "I9", "I10")} == {"held in part"}
     assert "DRBD 9" in str([*map(sentence, judged.untested)])
     assert judged.echoes == judged.connections == {}
 

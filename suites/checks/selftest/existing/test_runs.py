@@ -32,7 +32,7 @@ def test_a_dry_run_passes_the_smoke_tests_and_prints_each_command(run, nodes, py
     for text in (*commands, *(f"{name}: " for name in FAULTS), "If alpha stays off", "systemd-run"):
         assert text in result.stdout.str()
     page = (pytester.path / "reports/latest/report.html").read_text()
-    assert "an existing cluster" in page
+    assert "an existing cluster named quorate" in page
     assert "reference plan" not in page
     assert nodes.changes == []
 
