@@ -60,11 +60,14 @@ for call in sys.argv[1:]:
 """
 
 
-def test_pytest_accepts_the_options_and_finds_tests():
+def test_pytest_accepts_the_options_and_finds_tests(tmp_path):
     """One process for all calls: its imports take longer than a call."""
     # These name a file or a run that the reader has made.
     calls = [call for call in calls_of("pytest") if not re.search("site-inventory|/RUN", call)]
     assert calls
+    twin = [sys.executable, "-m", "quorate.cli", "twin", "examples/cluster", f"--into={tmp_path}"]
+    subprocess.run(twin, cwd=CHECKOUT, capture_output=True, check=True)
+    calls = [call.replace("--plan twin", f"--plan={tmp_path}") for call in calls]
     command = [sys.executable, "-c", COLLECT, *calls]
     done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

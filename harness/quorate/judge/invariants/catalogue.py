@@ -73,7 +73,7 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
 
 CATALOGUE: tuple[Invariant, ...] = (
     Invariant("I1", "no guest runs twice", guest_never_twice, INSIDE, _has_vms),
-    Invariant("I2", "no DRBD resource has two primaries", never_two_primaries, INSIDE, exclusive),
+    Invariant("I2", "no volume has two primaries", never_two_primaries, INSIDE, exclusive),
     Invariant(
         "I2",
         "two intended primaries never both accept writes while disconnected",

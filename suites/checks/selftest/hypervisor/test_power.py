@@ -57,9 +57,10 @@ def test_a_change_that_a_newer_libvirt_reports_is_told_by_its_number(hypervisor,
 
     alpha = SimpleNamespace(name=lambda: "alpha")
 
-    def register(*given):
-        for event in (8, 9):
-            given[2](None, alpha, event, 0, None)
+    def register(_domain, kind, callback, _opaque):
+        if kind == libvirt.VIR_DOMAIN_EVENT_ID_LIFECYCLE:
+            for event in (8, 9):
+                callback(None, alpha, event, 0, None)
         return 1
 
     newer = SimpleNamespace(domainEventRegisterAny=register)
@@ -75,9 +76,10 @@ def test_a_boot_is_reported_and_a_restore_is_not(hypervisor, monkeypatch):
     booted = libvirt.VIR_DOMAIN_EVENT_STARTED, libvirt.VIR_DOMAIN_EVENT_STARTED_BOOTED
     restored = libvirt.VIR_DOMAIN_EVENT_STARTED, libvirt.VIR_DOMAIN_EVENT_STARTED_RESTORED
 
-    def register(*given):
-        given[2](None, alpha, *booted, None)
-        given[2](None, bravo, *restored, None)
+    def register(_domain, kind, callback, _opaque):
+        if kind == libvirt.VIR_DOMAIN_EVENT_ID_LIFECYCLE:
+            callback(None, alpha, *booted, None)
+            callback(None, bravo, *restored, None)
         return 1
 
     driver = SimpleNamespace(domainEventRegisterAny=register)
