@@ -69,6 +69,8 @@ def state(
         at, said = None, chain()
         what = [_broken(judged, lead), *_suffered(judged, lead)]
     topic = at.step if at else re.sub(r"^(I\d+)\..*", r"\1", lead.rule)
+    if topic == "fencing" and lead.is_of("limit"):  # it succeeded, so nothing prevents it
+        topic = "late fencing"
     causes = [*islice(said, 1)]
     if not any(one.fix for one in causes):
         causes += islice(mistakes(test, topic), 1)

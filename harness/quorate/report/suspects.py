@@ -23,6 +23,7 @@ RINGS = "token-short consensus-short one-ring rings-on-one-network"
 EXPLAIN = {
     "detection": "monitor-missing role-not-monitored not-managed",
     "fencing": FENCING,
+    "late fencing": "fence-delay-too-long fence-level-broken",
     "stop": "failed-stop-not-fenced timeout-short not-managed",
     "promotion": "replica-not-promotable fence-handler-missing handler-outlasts-promotion "
     "lost-peer-noticed-late colocation-missing service-runs-nowhere",

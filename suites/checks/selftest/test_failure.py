@@ -7,7 +7,7 @@ from lxml import html
 from quorate.judge.judgement import Verdict
 from quorate.judge.recovery import is_dead_end, recovery
 from quorate.judge.verdict import judge
-from quorate.record.events import ClusterView, JournalLine, StoreRead
+from quorate.record.events import ClusterView, JournalLine, PhaseObjective, StoreRead
 from quorate.record.timeline import Record, read
 from quorate.report.failure import state
 from quorate.report.page import write_report
@@ -17,7 +17,7 @@ from quorate.runs.store import write_verdict
 from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.broken_runs import unpacked
-from suites.checks.selftest.doctored import changed, unanswered
+from suites.checks.selftest.doctored import at, changed, unanswered, with_events
 
 WORDS = {
     "fencing": ("alpha was detected, but it was not fenced", "No fence device", "device-missing"),
@@ -102,6 +102,14 @@ def test_a_guest_that_answers_late_or_never(tmp_path, until_s, words):
     found = state(judge(record), record, tmp_path)
     assert found.step == "answer"
     assert words in found.what
+
+
+def test_a_late_fencing_is_not_blamed_on_what_would_prevent_it(broken):
+    limit = PhaseObjective(at_s=at(-1), name="own", guest="web", ends_with="fenced", longest_s=0.01)
+    record = with_events(limit)
+    found = state(judge(record), record, broken["fencing"][2])
+    assert found.step == "fencing"
+    assert "device-missing" not in found.fix
 
 
 def test_lost_writes_come_first_and_get_the_rule_that_explains_them(tmp_path):
