@@ -187,7 +187,7 @@ def _check_migration(plan: Plan) -> Iterator[str]:
     elif plan.storage == "drbd" and any(g.volume and g.disk.primaries == 1 for g in live):
         yield "drbd.primaries: a live migration opens the disk on both nodes; write 2"
     if live and plan.guest_disk.cache not in ("none", "directsync"):
-        yield "guest_disk.cache: libvirt refuses a live migration with this cache; write none"
+        yield "guest_disk.cache: the node's page cache can be stale after a migration; write none"
     dual = plan.storage == "drbd" and any(one.primaries == 2 for one in plan.volumes.values())
     if dual and plan.drbd.protocol != "C":
         yield "drbd.protocol: DRBD allows two primaries only with protocol C; write C"
