@@ -39,7 +39,7 @@ def twin(
         raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
     made = make.make(files, [name for names in guest or () for name in names.split(",")])
     kept = folder.write(made, into)
-    write(folder.told(made))
+    write(folder.summary(made))
     for name in kept:
         write(f"Your {into / name} is kept. The derived limits are in {name}.new.")
     write(f"Now type: quorate test failover -m quick --plan {shlex.quote(str(into))}")

@@ -92,7 +92,7 @@ class FormerName(Loader):
         if not _needs_stand_in(name):
             module = sys.modules[name] = import_module(_new(name))
         if name in moved():
-            vars(module)["__getattr__"] = partial(_look_up, name)
+            vars(module)["__getattr__"] = partial(_moved_attribute, name)
         if needs_view(name):
             sys.modules[name] = View(former, module)
         if "." not in name:
@@ -106,7 +106,7 @@ class FormerName(Loader):
         return compile(program, name, "exec")
 
 
-def _look_up(module: str, name: str) -> object:
+def _moved_attribute(module: str, name: str) -> object:
     new = RENAMED.get(name, name)
     for home in () if name in ("__file__", "__path__") else moved()[module]:
         if new in (names := vars(import_module(home))):

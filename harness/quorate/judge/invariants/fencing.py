@@ -79,8 +79,8 @@ def fencing_is_true(record: Record) -> Iterator[Finding]:
         since_s = before_s.get((line.node, target), float("-inf"))
         before_s[line.node, target] = line.at_s + off_s
         if not _was_off(record, target, since_s, line.at_s + off_s):
-            kept = _kept_power(record, target, line.at_s)
-            untrue = safety.untrue(target, kept, kept.length_s, LATE_S, journal=line.node)
+            on = _powered_on(record, target, line.at_s)
+            untrue = safety.untrue(target, on, on.length_s, LATE_S, journal=line.node)
             witness = f"power_log {target}", f"clock {line.node}"
             unfounded.setdefault(target, untrue.seen_by(witness))
     yield from unfounded.values()
@@ -108,7 +108,7 @@ def _was_off(record: Record, node: str, since_s: float, until_s: float) -> bool:
     )
 
 
-def _kept_power(record: Record, node: str, since_s: float) -> Stretch:
+def _powered_on(record: Record, node: str, since_s: float) -> Stretch:
     """Return until when the node was seen to keep its power. Load can only delay its loss."""
     ends_s = [loss.from_s for loss in losses_of_power(record, node)]
     ends_s += [state.at_s for state in record.of(PowerState) if state.node == node]

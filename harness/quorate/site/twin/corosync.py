@@ -86,27 +86,29 @@ def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
         notes.replaced.add("Corosync's transport is knet")
     yield from ("version: 2", f"cluster_name: {plan.corosync.cluster_name}")
     yield f"transport: {transport}"
-    yield from _kept(totem, notes)
+    yield from _copied_options(totem, notes)
     for one in totem.all("interface"):
         number = (one["linknumber"] or one["ringnumber"]).number(0)
-        if (lines := [*_kept(one, notes)]) and number < rings:
+        if (lines := [*_copied_options(one, notes)]) and number < rings:
             yield from section("interface", [f"linknumber: {number}", *lines])
 
 
 def _quorum(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
     yield "provider: corosync_votequorum"
-    yield from _kept(site.corosync.quorum, notes)
+    yield from _copied_options(site.corosync.quorum, notes)
     if assumes_two_node(site):
         notes.replaced.add("The files show no quorum settings, so two_node is assumed")
         yield "two_node: 1"
     for server in plan.topology.qdevices.values():
         device = site.corosync.device
         notes.replaced.add("A quorum device on the clients' network", server.name)
-        net = [f"host: {server.addresses['lan']}", *_kept(device["net"], notes)]
-        yield from section("device", ["model: net", *_kept(device, notes), *section("net", net)])
+        net = [f"host: {server.addresses['lan']}", *_copied_options(device["net"], notes)]
+        yield from section(
+            "device", ["model: net", *_copied_options(device, notes), *section("net", net)]
+        )
 
 
-def _kept(own: Directive, notes: Notes) -> Iterator[str]:
+def _copied_options(own: Directive, notes: Notes) -> Iterator[str]:
     names = KEPT.get(own.name.rstrip(":"), "").split()
     for one in own.entries:
         if one.name in names and re.fullmatch(r"\w+( \d+)*", one.value, re.ASCII):

@@ -28,7 +28,7 @@ ABOUT_LIMITS = """\
 """
 
 
-def told(made: Made) -> str:
+def summary(made: Made) -> str:
     """Return what is the user's own, what is replaced and what is left out."""
     lines = [one_line(f"The twin of {made.plan['twin']['of']}")]
     wrapper = textwrap.TextWrapper(100, "  ", "    ", break_on_hyphens=False)
@@ -45,7 +45,7 @@ def write(made: Made, folder: Path) -> list[str]:
     """
     files = made.files | {
         OBJECTIVES: ABOUT_LIMITS + _yaml(made.objectives),
-        "README": told(made),
+        "README": summary(made),
         PLAN: ABOUT_PLAN + _yaml(made.plan),
     }
     known = _known(folder)
