@@ -30,6 +30,7 @@ from quorate.record.rules.first_wording import first_wording
 from quorate.report.comparison import WIDTH
 from quorate.report.sentences import sentence
 from quorate.runs.gate import PYTEST, run_pytest
+from quorate.runs.moments import from_fault
 from quorate.runs.night import is_of_this_week
 from quorate.runs.store import stored
 from rich.console import Console
@@ -115,7 +116,8 @@ def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proo
     """Run pytest, and return what its verdicts say about the cluster."""
     begin_s = time.monotonic()
     status = run_pytest(arguments, cwd=HOME)
-    found = tuple(finding for verdict in stored(LATEST).values() for finding in verdict.broken)
+    verdicts = stored(LATEST).values()
+    found = tuple(from_fault(one, finding) for one in verdicts for finding in one.broken)
     proof = Proof(name, tuple(wanted), found, status, time.monotonic() - begin_s)
     print(f"prove: {name}: {proof.result} in {proof.seconds:.0f} s: {proof.shown}", flush=True)
     return proof
