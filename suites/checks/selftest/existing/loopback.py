@@ -5,8 +5,10 @@ import os
 import socket
 import subprocess
 import tarfile
-import time
+from datetime import timedelta
 from pathlib import Path
+
+from quorate.waiting import wait_until
 
 CAPTURED = Path(__file__).parent.parent / "captured"
 NODES = ("alpha", "bravo", "arbiter")
@@ -38,10 +40,7 @@ ForceCommand cd {top}/state && echo Welcome && eval "$SSH_ORIGINAL_COMMAND"
 
 
 def eventually(fact):
-    end_s = time.monotonic() + 30
-    while not fact():
-        assert time.monotonic() < end_s
-        time.sleep(0.02)
+    wait_until("the nodes have reacted", lambda: bool(fact()), within=timedelta(seconds=30))
 
 
 def free_port():

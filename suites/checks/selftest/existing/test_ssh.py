@@ -130,7 +130,7 @@ def test_the_node_reverts_a_fault_after_kill_9(nodes):
 def test_a_timer_runs_out_only_when_it_is_no_longer_reset(ssh, alpha, nodes):
     timer = NodeTimer(ssh, alpha, "touch reverted", after_s=6)
     timer.arm()
-    time.sleep(7)
+    time.sleep(7)  # longer than the timer, so only its resets keep it from running out
     timer.release()
     assert not (nodes.state / "reverted").exists()
     eventually((nodes.state / "reverted").exists)
