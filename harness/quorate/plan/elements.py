@@ -20,6 +20,10 @@ Host = Annotated[
     Field(union_mode="left_to_right"),
 ]
 """An address or a host name."""
+SIGN = r"^(address [0-9a-fA-F:.]+|(mount|pidfile) /.+|unit [\w@:.\\-]+)$"
+Sign = Annotated[str, Field(pattern=SIGN)]
+"""What shows on a node that a service runs there: `address 192.0.2.7`, `mount /srv/www`, or its
+process, as `pidfile /run/nginx.pid` or `unit nginx.service`."""
 
 
 class Role(StrEnum):
@@ -90,7 +94,11 @@ class Guest(Named):
     address: Host
     services: Annotated[tuple[str, ...], LAX] = ()
     kind: Literal["vm", "resource"] = "vm"
-    """A node sees a VM as a QEMU process. Where another resource runs, only Pacemaker tells."""
+    """A node sees a VM as a QEMU process, and another resource by its `signs`."""
+    signs: Annotated[tuple[Sign, ...], LAX] = Field(
+        default=(), description="signs on a node, as [address 192.0.2.7, mount /srv/www]"
+    )
+    """It runs on each node that has one of them. Without any, only Pacemaker tells where."""
     resource: Id = ""
     """The id of its primitive in Pacemaker; of a group, that of the last member."""
     domain: Id = ""
@@ -100,6 +108,11 @@ class Guest(Named):
     live: Switch = False
     """Whether Pacemaker moves it by live migration."""
     _disk: Volume | None = PrivateAttr(None)
+
+    @property
+    def is_visible(self) -> bool:
+        """Whether a node can see that it runs there, without asking Pacemaker."""
+        return self.kind == "vm" or bool(self.signs)
 
     @property
     def disk(self) -> Volume:
