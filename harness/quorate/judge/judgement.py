@@ -89,7 +89,7 @@ class Judgement(Stored):
     """The verdict of a test with its reasons and measures."""
 
     format: int = 4
-    """That of the records. Before 4, verdicts have sentences instead of findings."""
+    """That of the record, from 4 on. Before 4, verdicts have sentences instead of findings."""
     verdict: Verdict
     broken: tuple[Finding, ...] = ()
     """Promises that the cluster broke; first those that no doubt explains."""

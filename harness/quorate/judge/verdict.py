@@ -49,6 +49,7 @@ def judge(record: Record) -> Judgement:
     # An inventory has one probe for each service, which may be neither TCP nor ping.
     guests = record.opened.guests if record.offers(ECHOES.name) else ()
     return Judgement(
+        format=max(record.opened.format, 4),
         verdict=verdict,
         broken=(*sure, *(finding for finding in broken if finding not in sure)),
         doubts=tuple(reasons),

@@ -269,9 +269,10 @@ def _event(file: Path, number: int, line: bytes) -> Event:
     try:
         event = EVENT.validate_json(line)
     except ValidationError as error:
-        first = error.errors(include_url=False, include_context=False)[0]
+        errors = error.errors(include_url=False, include_context=False)
+        first = min(errors, key=lambda found: "format" not in found["loc"])
         if "format" in first["loc"]:
-            known = " and ".join(map(str, FORMATS))
+            known = f"{FORMATS[0]} to {FORMATS[-1]}"
             why = f"of format {first['input']!r}, this reader knows {known}"
         else:
             key = ".".join(map(str, first["loc"][1:]))

@@ -1,11 +1,13 @@
 """Runs that earlier releases stored open whole, and are judged again."""
 
 import json
+import lzma
 from pathlib import Path
 
 import pytest
 from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge
+from quorate.record.timeline import Damaged, read
 from quorate.report.verdicts import describe
 from quorate.runs.old_verdicts import read_judgement
 from quorate.runs.store import differences, judged_anew, other_version
@@ -71,3 +73,17 @@ def test_the_reasons_of_an_earlier_release_keep_their_words_and_get_their_rules(
         *("limit.reads", "web"),
         *(90.0, 80.0, False),
     )
+
+
+def test_a_record_of_format_4_opens_whole_and_passes(tmp_path):
+    stored = lzma.decompress((CAPTURED / "split-qdevice.jsonl.xz").read_bytes())
+    (tmp_path / "timeline.jsonl").write_bytes(stored)
+    record = read(tmp_path / "timeline.jsonl")
+    assert (record.opened.format, len(record.events)) == (4, stored.count(b"\n"))
+    assert judged_anew(tmp_path).verdict is Verdict.PASS
+
+
+def test_a_newer_record_with_new_keys_is_not_called_damaged(tmp_path):
+    (tmp_path / "timeline.jsonl").write_text('{"kind":"opened","colour":"red","format":9}\n')
+    with pytest.raises(Damaged, match="line 1: of format 9"):
+        read(tmp_path / "timeline.jsonl")
