@@ -25,6 +25,7 @@ def handler(lab, tmp_path, request):
     states.write_text(f" 1: {LOST.format('Primary')}\n11: {LOST.format('Secondary')}\n")
     program(inner, f'#!/bin/sh\necho "$*" >> {tmp_path}/asked; exit $(cat {tmp_path}/told)\n')
     program(tmp_path / "sleep", "#!/bin/sh\n")
+    program(tmp_path / "cibadmin", "#!/bin/sh\nexit 105\n")
     # One answer for each question, the last one for ever: a line of `quorate` each.
     program(
         tmp_path / "corosync-quorumtool",
@@ -131,7 +132,7 @@ def test_of_two_primaries_that_with_the_guest_goes_on(
         "crm_resource": 'echo "resource drbd-web is running on: $(uname -n) Promoted"; cat peer',
         "cibadmin": "test -e ban",
         "sleep": f"[ $1 = 1 ] || exit; echo waits >> steps; {then}",
-        "crm-fence-peer.sh": f"echo bans >> steps; exit {told}",
+        "crm-fence-peer.sh": f"echo bans >> steps; touch ban; exit {told}",
     }.items():
         program(folder / name, f"#!/bin/sh\ncd {folder}\n{script}\n")
     assert run(handler).returncode == status
