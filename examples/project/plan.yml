@@ -1,5 +1,5 @@
 # The cluster that the tests of this folder run on. State only what differs from Quorate's reference
-# plan; these values are its own. For the lab by hand, type: quorate up --plan plan.yml
+# plan; these values are its own.
 version: 1
 corosync:
   token_ms: 3000

@@ -13,15 +13,29 @@ SUITES = PACKAGE / "suites"
 """The tests of a cluster. In a checkout, it is a link to `suites/`."""
 CHECKOUT = SOURCE.parent
 """The checkout, if the package is imported from one."""
-HOME = CHECKOUT if (CHECKOUT / "pytest.ini").is_file() else Path.cwd()
-"""The folder of `.lab` and `reports`: the checkout, or the working folder if Quorate is installed.
-"""
+INI = "pytest.ini"
+
+
+def project_at(folder: Path) -> Path | None:
+    """Return the project that a folder is in, or None. The checkout is one, too.
+
+    That is the nearest folder with a pytest.ini, if the file names Quorate or has a plan beside it.
+    """
+    for above in (folder, *folder.parents):
+        if os.access(above / INI, os.R_OK) and (above / INI).is_file():
+            is_ours = b"quorate" in (above / INI).read_bytes() or (above / "plan.yml").exists()
+            return above if is_ours else None
+    return None
+
+
+IN_CHECKOUT = (CHECKOUT / INI).is_file()
+HOME = CHECKOUT if IN_CHECKOUT else project_at(Path.cwd()) or Path.cwd()
+"""The folder of `.lab`: the checkout, or else the project, or else the working folder."""
 
 
 def reports_of(folder: Path) -> Path:
-    """Return the folder of the runs that begin in a folder: that of the checkout, or its own."""
-    in_checkout = folder.is_relative_to(CHECKOUT) and (CHECKOUT / "pytest.ini").exists()
-    return (CHECKOUT if in_checkout else folder) / "reports"
+    """Return the folder of the runs that begin in a folder: that of its project, or its own."""
+    return (project_at(folder) or folder) / "reports"
 
 
 def given_path(text: str | Path) -> Path:

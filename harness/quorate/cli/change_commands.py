@@ -6,8 +6,8 @@ from pathlib import Path
 import typer
 
 from quorate.changes.change import load_change
+from quorate.cli.launch import launch
 from quorate.cli.options import (
-    LATEST,
     After,
     Before,
     ChangeName,
@@ -23,7 +23,7 @@ from quorate.files import write_text
 from quorate.report import comparison as page_of
 from quorate.runs.comparison import Comparison, compare
 from quorate.runs.gate import Ended, run_in_turn
-from quorate.runs.run_folder import advice, check_run
+from quorate.runs.run_folder import LATEST, advice, check_run
 
 FILE = "comparison"
 
@@ -50,15 +50,18 @@ def compare_runs(before: Before, after: After, page: Page = None, as_json: Json 
     _exit(found)
 
 
-@app.command(no_args_is_help=True)
-def gate(change: ChangeName, selection: Selection, repeat: Rounds = 3) -> None:
+@app.command(no_args_is_help=True, context_settings={"ignore_unknown_options": True})
+def gate(change: ChangeName, selection: Selection = None, repeat: Rounds = 3) -> None:
     """Run tests on the cluster as it is and with a change, in turn, and compare.
 
     The lab stays up until `quorate down`. Exits as `compare`.
     """
     load_change(change)
+    start = launch(selection or [])
     try:
-        pairs = list(run_in_turn(change, selection, rounds=repeat, latest=LATEST))
+        pairs = [
+            *run_in_turn(change, start.arguments, rounds=repeat, latest=start.reports / LATEST)
+        ]
     except Ended as ended:
         raise typer.Exit(ended.status) from None
     found = compare(pairs)

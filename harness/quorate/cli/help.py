@@ -8,11 +8,12 @@ import typer
 from typer.core import TyperCommand, TyperGroup
 
 Function = TypeVar("Function", bound=Callable[..., Any])
+BY_HAND = "Use the lab by hand"
 GROUPS = {
     "Check your own cluster (no lab, no root)": ("check", "collect", "rules", "fence-peer"),
     "Run tests in the lab": ("doctor", "init", "twin", "test", "gate", "night"),
     "Read the results": ("list", "report", "compare", "judge", "accept"),
-    "Use the lab by hand": ("up", "status", "ssh", "console", "fault", "thaw", "down"),
+    BY_HAND: ("up", "status", "ssh", "console", "fault", "thaw", "down"),
 }
 EXAMPLES = (
     "check cluster/ --page check.html",

@@ -5,17 +5,20 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import datetime, timedelta
+from itertools import pairwise
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
+from quorate.cli.launch import Launch, launch
 from quorate.cli.options import Runs, app
 from quorate.cli.output import write
 from quorate.errors import Exit, InputError, LabError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
-from quorate.paths import CHECKOUT, SUITES, reports_of
+from quorate.paths import CHECKOUT, project_at
+from quorate.project import has_option, options_of
 from quorate.report.history import summary, write_history
 from quorate.report.page import write_report
 from quorate.runs import night as nights
@@ -39,7 +42,9 @@ PROBLEMS: dict[int, str] = {
     Exit.LAB: "the lab failed",
     Exit.OUT_OF_TIME: "the time was over",
 }
-_TESTS = typer.Option(metavar="PATH", show_default="all suites", help="Tests; may be repeated.")
+_TESTS = typer.Option(
+    metavar="TESTS", show_default="the project's, and all suites", help="Tests; may be repeated."
+)
 _UNTIL = typer.Option(formats=["%H:%M"], metavar="HH:MM", help="End by this time of day.")
 _KEEP = typer.Option(min=1, metavar="NIGHTS", help="Remove older nightly runs, unless accepted.")
 _PROVE = typer.Option(help="Once a week, test the broken clusters too. Needs a checkout.")
@@ -53,22 +58,22 @@ def night(
     keep: Annotated[int, _KEEP] = 30,
     prove: Annotated[bool, _PROVE] = False,
 ) -> None:
-    """Run all suites with --return, and show what is new since the accepted run.
+    """Run your tests and all suites with --return, and show what is new since the accepted run.
 
     A failed test runs twice more (--confirm 2). Other options are passed to pytest. The same
     command continues after an interrupt. It writes night.txt, night.html and history.html in
     reports/, and exits as pytest does.
     """
-    reports = reports_of(Path.cwd())
+    start = launch([*(tests or ()), *context.args])
+    reports = start.reports
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     if prove and reports != CHECKOUT / "reports":
         raise InputError("--prove: works only in a checkout of Quorate; leave it out")
-    chosen = tests or [str(SUITES.resolve()), f"--ignore={SUITES.resolve() / 'checks'}"]
     with _alone(reports):
-        tonight = nights.begin(reports, [*chosen, *context.args])
+        tonight = nights.begin(reports, start.arguments)
         for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
             (reports / name).unlink(missing_ok=True)
-        statuses = dict(_test(tonight.arguments, end_s))
+        statuses = dict(_test(start, end_s))
         if prove and {*statuses.values()} <= {*ORDINARY}:
             statuses["prove"] = _prove(reports, tonight, context.args, end_s)
         nights.remove_old(reports, keep)
@@ -110,12 +115,15 @@ def _alone(reports: Path) -> Iterator[None]:
         yield
 
 
-def _test(arguments: Sequence[str], end_s: float | None) -> Iterator[tuple[str, int]]:
+def _test(start: Launch, end_s: float | None) -> Iterator[tuple[str, int]]:
     """Run the tests, and then those that need a lab of their own. Yield how each part ended."""
-    parts = {"suites": "not slow", "slow tests": "slow"}
-    has_marks = any(word.startswith("-m") for word in arguments)
-    for part, marks in [*parts.items()][: 1 if has_marks else None]:
-        words = ["--return", CONFIRM, "--import-mode=importlib", "-m", marks, *arguments]
+    options = options_of(project_at(start.home))
+    narrows = has_option(options, "-m") and ("-m", "not slow") not in pairwise(options)
+    parts = {"suites": ["-m", "not slow"], "slow tests": ["-m", "slow"]}
+    if narrows or has_option(start.arguments, "-m"):
+        parts = {"suites": []}
+    for part, marks in parts.items():
+        words = ["--return", CONFIRM, *marks, *start.arguments]
         if end_s:
             left_s = end_s - time.time()
             words.append(f"--session-timeout={max(left_s - LAST_TEST_S, left_s / 2):.0f}")

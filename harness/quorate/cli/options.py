@@ -1,17 +1,19 @@
 """Options and arguments of the commands."""
 
+import os
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
 
 import typer
 
-from quorate.cli.help import App, Group
+from quorate.cli.help import BY_HAND, GROUPS, App, Group
+from quorate.cli.launch import lab_defaults
 from quorate.errors import Exit, InputError
-from quorate.paths import HOME, given_path
+from quorate.paths import HOME, given_path, reports_of
 
 LAB_DIR = HOME / ".lab"
-REPORTS = Path("reports")
+REPORTS = Path(os.path.relpath(reports_of(Path.cwd())))
 LATEST = REPORTS / "latest"
 LITERAL = {"allow_interspersed_args": False}
 """Settings of a command that treats everything after its first argument as arguments, also words
@@ -44,7 +46,7 @@ _PLAN = typer.Option(
     envvar="QUORATE_PLAN",
     parser=given_path,
     metavar="FILE",
-    show_default="fixtures/lab.yml",
+    show_default="that of the project, or the reference plan",
     help="Plan of the lab.",
 )
 _PROFILE = typer.Option(metavar="NAME", help="Overlay the plan with a profile: a name, or a file.")
@@ -65,7 +67,7 @@ _PAGE = typer.Option(
 _BEFORE = typer.Argument(help="Folder of a run before the change.", show_default=False)
 _AFTER = typer.Argument(help="Folder of a run after it.", show_default=False)
 _CHANGE = typer.Argument(help="KEY=VALUE of the plan, or a file.", show_default=False)
-_SELECTION = typer.Argument(help="Arguments of pytest, after --.", show_default=False)
+_SELECTION = typer.Argument(help="Tests and options, as for `test`.", show_default=False)
 _ROUNDS = typer.Option("--repeat", min=1, max=99, help="Number of runs on each side.")
 _JSON = typer.Option("--json", help="Print JSON, for scripts.")
 _VERSION = typer.Option("--version", help="Print the version and exit.")
@@ -85,7 +87,7 @@ Page = Annotated[Path | None, _PAGE]
 Before = Annotated[Path, _BEFORE]
 After = Annotated[Path, _AFTER]
 ChangeName = Annotated[str, _CHANGE]
-Selection = Annotated[list[str], _SELECTION]
+Selection = Annotated[list[str] | None, _SELECTION]
 Rounds = Annotated[int, _ROUNDS]
 Json = Annotated[bool, _JSON]
 Version = Annotated[bool, _VERSION]
@@ -113,3 +115,7 @@ def quorate(context: typer.Context, version: Version = False) -> None:
     if context.invoked_subcommand is None:
         typer.echo(context.get_help(), err=True)
         raise typer.Exit(Exit.USAGE)
+    if context.invoked_subcommand in (*GROUPS[BY_HAND], "doctor", "list"):
+        defaults = lab_defaults()
+        of_fault = dict.fromkeys(("inject", "lift"), defaults)
+        context.default_map = {context.invoked_subcommand: defaults | of_fault}

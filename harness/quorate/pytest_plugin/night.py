@@ -4,8 +4,8 @@ from collections.abc import Generator
 
 import pytest
 
-from quorate.paths import reports_of
 from quorate.pytest_plugin.stash import RUN
+from quorate.pytest_plugin.use import home
 from quorate.runs.history import last_judged
 from quorate.runs.night import night_of
 
@@ -19,7 +19,7 @@ def pytest_collection_modifyitems(
     A night that continues leaves out those that it has judged. It does so after a shard was cut.
     """
     yield
-    reports = reports_of(config.invocation_params.dir)
+    reports = home(config) / "reports"
     if (night := night_of(reports)) and not night.proves:
         last = {test: began.timestamp() for test, began in last_judged(reports).items()}
         left = (item for item in items if last.get(item.nodeid) != night.began.timestamp())

@@ -10,12 +10,20 @@ from pathlib import Path
 
 import pytest
 
-from quorate.errors import Exit
+from quorate.errors import Exit, OldName
 from quorate.former import hook as old_names
-from quorate.paths import CHECKOUT
+from quorate.paths import CHECKOUT, project_at
+from quorate.project import anchored, shipped_name
 from quorate.pytest_plugin.options import MARKS, add_options, any_given
 from quorate.pytest_plugin.short_names import add_short_names, fill_short_names
-from quorate.pytest_plugin.use import RECORDED, STARTS_LAB, has_asked, our_fixtures, refuse_lab
+from quorate.pytest_plugin.use import (
+    RECORDED,
+    STARTS_LAB,
+    USED,
+    has_asked,
+    our_fixtures,
+    refuse_lab,
+)
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -33,8 +41,6 @@ LISTS = ("collectonly", "setupplan")
 """Options with which pytest collects tests and runs none."""
 LEFT_OUT = pytest.StashKey[list[pytest.Item]]()
 """The tests that an option left out, as `-m quick`."""
-USED = pytest.StashKey[bool]()
-"""Set when this run is one of Quorate's."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -45,11 +51,27 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_load_initial_conftests(
-    parser: pytest.Parser, args: list[str]
+    early_config: pytest.Config, parser: pytest.Parser, args: list[str]
 ) -> Generator[None, None, None]:
-    """Add the short names that are free when all other plugins have added theirs."""
+    """Add the short names that are free when all other plugins have added theirs.
+
+    Files in a project's `addopts` are relative to the project, wherever pytest starts.
+    """
+    ini, options = early_config.inipath, early_config.getini("addopts")
+    is_elsewhere = ini and ini.parent != early_config.invocation_params.dir
+    if ini and is_elsewhere and project_at(ini.parent) and args[: len(options)] == options:
+        args[: len(options)] = anchored(options, ini.parent)
+    _allow_old_names(early_config)
     yield
     add_short_names(parser, args)
+
+
+def _allow_old_names(config: pytest.Config) -> None:
+    """Keep an old name a warning under `filterwarnings = error`, unless a filter names it."""
+    filters, given = config.getini("filterwarnings"), config.known_args_namespace.pythonwarnings
+    lines = [*filters, *(given or ())]
+    if any(line.startswith("error") for line in lines) and "OldName" not in "".join(lines):
+        (given or filters).append("default::quorate.errors.OldName")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -66,6 +88,37 @@ def pytest_configure(config: pytest.Config) -> None:
 
         config.stash[USED] = True
         check(config)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection(session: pytest.Session) -> None:
+    """Find a shipped test by the name that it had in an earlier release."""
+    config = session.config
+    for place, test in enumerate(config.args):
+        file = config.invocation_params.dir / test.partition("::")[0]
+        if "::" in test and (test.startswith("quorate.suites.") or shipped_name(file)):
+            from quorate.former.tests import current_id
+
+            if (renamed := current_id(test)) != test:
+                config.args[place] = renamed
+                config.issue_config_time_warning(OldName(f"{test} is now {renamed}"), stacklevel=2)
+
+
+def pytest_pycollect_makemodule(
+    module_path: Path, parent: pytest.Collector
+) -> pytest.Module | None:
+    """Give a shipped test the same id wherever Quorate is installed."""
+    name = shipped_name(module_path)
+    return pytest.Module.from_parent(parent, path=module_path, nodeid=name) if name else None
+
+
+def pytest_report_header(config: pytest.Config) -> list[str]:
+    """Name the user's files, and each input that has no effect."""
+    if USED not in config.stash:
+        return []
+    from quorate.pytest_plugin.inputs import describe_inputs
+
+    return [*describe_inputs(config)]
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

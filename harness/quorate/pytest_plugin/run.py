@@ -19,11 +19,11 @@ from rich.console import Console
 from quorate.errors import InputError, LabError
 from quorate.former.judge import make_plain
 from quorate.judge.judgement import Judgement
-from quorate.paths import reports_of
 from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about
+from quorate.pytest_plugin.use import home
 from quorate.report.allure import complete
 from quorate.report.ending import brief, leading, new_lines
 from quorate.report.page import write_report
@@ -60,7 +60,7 @@ def open_run(
     """
     if RUN in config.stash:
         return
-    run = config.stash[RUN] = _folder(reports_of(config.invocation_params.dir), shared)
+    run = config.stash[RUN] = _folder(home(config) / "reports", shared)
     if not config.option.allure_report_dir:
         config.option.allure_report_dir = str(run / "allure")
         allure_plugin.pytest_configure(config)

@@ -14,13 +14,14 @@ from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.judge.limits import check as check_objectives
 from quorate.lab.state import State
-from quorate.paths import given_path
+from quorate.paths import IN_CHECKOUT, given_path
 from quorate.plan.load import Overlay, load
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import content
 from quorate.plan.twin import OBJECTIVES, plan_file
 from quorate.pytest_plugin.options import ACCELERATIONS, DEFAULTS, VARIABLES, destination
 from quorate.pytest_plugin.shards import Shard
+from quorate.pytest_plugin.use import home
 from quorate.pytest_plugin.workers import lab_of
 from quorate.target.inventory import load_inventory
 
@@ -99,12 +100,13 @@ def settings(config: pytest.Config) -> Settings:
     if is_set("freeze-on-failure") and is_set("no-checkpoint"):
         raise InputError("--freeze-on-failure saves a checkpoint: leave out --no-checkpoint")
     plan = plan_file(path("plan"))
+    lab_dir = path("lab-dir") if IN_CHECKOUT or _given(config, "lab-dir") else home(config) / ".lab"
     return Settings(
         plan_file=plan,
         profiles=listed("profile"),
         overrides=listed("set"),
         changes=listed("change"),
-        state=State(path("lab-dir"), lab_of(config, value("lab"))),
+        state=State(lab_dir, lab_of(config, value("lab"))),
         labs=getattr(config, "workerinput", {}).get("workercount", 1),
         accel=_acceleration(value("accel")),
         keep_lab=is_set("keep-lab"),

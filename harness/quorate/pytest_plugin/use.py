@@ -8,6 +8,7 @@ import pytest
 from _pytest.fixtures import SubRequest
 
 from quorate.paths import SUITES
+from quorate.project import home_of
 
 PLUGIN = ".pytest_plugin.plugin"
 STARTS_LAB = {"lab", "living_cluster"}
@@ -15,6 +16,13 @@ UNMISTAKABLE = {"living_cluster", "lab_cluster", "own_cluster", "node_host", "by
 """Fixtures with names that no other project is likely to use."""
 RECORDED = {"living_cluster", "timeline"}
 """Fixtures of a test that leaves something in the folder of its run."""
+USED = pytest.StashKey[bool]()
+"""Set when this run is one of Quorate's."""
+
+
+def home(config: pytest.Config) -> Path:
+    """Return the project of this run, or else the folder in which it began."""
+    return home_of(config.invocation_params.dir, config.rootpath)
 
 
 def our_fixtures(item: pytest.Item) -> set[str]:
@@ -30,7 +38,7 @@ def has_asked(session: pytest.Session) -> bool:
     if any(PLUGIN in name for name in config.option.plugins):
         return True
     named = {name for item in session.items for name in _named(item)}
-    if len(named) > 1 or named & UNMISTAKABLE or (config.invocation_params.dir / ".lab").is_dir():
+    if len(named) > 1 or named & UNMISTAKABLE or (home(config) / ".lab").is_dir():
         return True
     plugins = (name for name, _ in config.pluginmanager.list_name_plugin())
     conftests = {Path(name) for name in plugins if name.endswith("conftest.py")}

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.paths import reports_of
+from quorate.pytest_plugin.use import home
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ class Controller:
 
     def __init__(self, config: pytest.Config, begin: Callable[[pytest.Config, Path], None]) -> None:
         self._begin = begin
-        self._folder = _new_folder(reports_of(config.invocation_params.dir))
+        self._folder = _new_folder(home(config) / "reports")
         self._status = 0
 
     @pytest.hookimpl(optionalhook=True)

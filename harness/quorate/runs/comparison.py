@@ -20,6 +20,7 @@ from quorate.runs.moments import from_fault
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name, valid
 from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.store import stored
+from quorate.runs.test_file import by_current_ids
 from quorate.runs.warnings import new_warnings
 
 FIGURE = re.compile(r"\b\d[\d.]*")
@@ -101,6 +102,7 @@ def compare(pairs: Sequence[Pair]) -> Comparison:
             why = "only one has the profile hardware-timers; run both with it, or without it"
             raise InputError(f"{one} and {other}: {why}")
     sides = [(verdicts(before), verdicts(after)) for before, after in pairs]
+    sides = [(by_current_ids(before, after), after) for before, after in sides]
     names = {plain_name(test): REPEAT.sub("", test) for side in chain(*sides) for test in side}
     old = _by_test(before for before, _ in sides)
     new = _by_test(after for _, after in sides)

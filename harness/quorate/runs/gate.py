@@ -53,7 +53,7 @@ def run_in_turn(
 def _round(change: str, selection: Sequence[str], order: Sequence[bool], latest: Path) -> Pair:
     runs = {}
     for changed in order:
-        options = ("--change", change) if changed else ()
+        options = (f"--change={change}",) if changed else ()
         runs[changed] = _run([*selection, *options, "--keep-lab"], latest)
     return runs[False], runs[True]
 

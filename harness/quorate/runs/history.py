@@ -13,7 +13,7 @@ from quorate.runs.night import accepted, nights
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name
 from quorate.runs.results import WORST
 from quorate.runs.run_folder import has_hardware_timers
-from quorate.runs.test_file import folder_name, read_selection
+from quorate.runs.test_file import by_current_ids, folder_name, read_selection
 
 SLOWER, SLOWER_S = 1.5, 5.0
 """An outage is newly slow if it is so many times as long, and longer by so many seconds. Two power
@@ -51,14 +51,18 @@ class History:
         self.began = last
         self.runs = found.setdefault(last, [])
         self.accepted = accepted(reports)
-        self.nights = {began: points(runs) for began, runs in found.items()}
-        *earlier, self.last = self.nights.values()
+        self.last = points(self.runs)
+        earlier = {began: self._points(runs) for began, runs in found.items() if began != last}
+        self.nights = earlier | {last: self.last}
         self._before: dict[str, Point] = {}
         timers = any(map(has_hardware_timers, self.runs))
-        for results in (*earlier, *(points([run]) for run in self.accepted)):
+        for results in (*earlier.values(), *(self._points([run]) for run in self.accepted)):
             runs = {point.run for point in results.values()}
             alike = {run for run in runs if has_hardware_timers(run) == timers}
             self._before |= {folder_name(t): one for t, one in results.items() if one.run in alike}
+
+    def _points(self, runs: Iterable[Path]) -> dict[str, Point]:
+        return by_current_ids(points(runs), self.last)
 
     def before(self, test: str) -> Point | None:
         """Return the test's result that was accepted last, or else that of its night before."""
@@ -93,7 +97,8 @@ class History:
     @cached_property
     def new_lines(self) -> dict[str, str]:
         """Each error that all repeats of an accepted test logged, and no accepted run; its test."""
-        old = [pair for run in self.accepted for pair in verdicts(run).items()]
+        runs = (by_current_ids(verdicts(run), self.last) for run in self.accepted)
+        old = [pair for run in runs for pair in run.items()]
         tests = {plain_name(test) for test, one in old if one.verdict is not Verdict.INVALID}
         repeats: dict[str, list[Judgement]] = {}
         for test, judged in (pair for run in self.runs for pair in verdicts(run).items()):

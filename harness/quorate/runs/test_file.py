@@ -4,7 +4,10 @@ Each test's folder has a file `test.json`. The file `selection.json` of a run li
 were to run, and those that were left out.
 """
 
+import re
+from collections.abc import Collection, Mapping
 from pathlib import Path
+from typing import TypeVar
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
@@ -12,6 +15,7 @@ from quorate.files import write_text
 
 FILE = "test.json"
 SELECTION = "selection.json"
+Value = TypeVar("Value")
 
 
 class About(BaseModel):
@@ -80,3 +84,20 @@ def read_selection(run: Path) -> Selection | None:
         return Selection.model_validate_json((run / SELECTION).read_bytes())
     except (OSError, ValidationError):
         return None
+
+
+def by_current_ids(results: Mapping[str, Value], current: Collection[str]) -> dict[str, Value]:
+    """Return the results of an earlier run under the ids that their tests have in a later one.
+
+    Outside a checkout, 0.3.0 named a shipped test by its installed path, or by the end of it.
+    """
+    shorter = {
+        test[cut.end() :]: test
+        for test in current
+        if test.startswith("suites/") and test not in results
+        for cut in re.finditer(r"/|(?=::)", test.partition("[")[0])
+    }
+    return {
+        test if test in current else shorter.get(test.split("quorate/suites/")[-1], test): result
+        for test, result in results.items()
+    }

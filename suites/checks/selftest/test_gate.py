@@ -26,7 +26,7 @@ def test_both_sides_run_in_turn_on_one_lab(monkeypatch, tmp_path):
     monkeypatch.setattr(gate, "run_pytest", run_pytest)
     pairs = gate.run_in_turn("token", ["suites"], rounds=2, latest=tmp_path / "latest")
     assert [(before.name, after.name) for before, after in pairs] == [("2", "1"), ("3", "4")]
-    unchanged, changed = ("suites", "--keep-lab"), ("suites", "--change", "token", "--keep-lab")
+    unchanged, changed = ("suites", "--keep-lab"), ("suites", "--change=token", "--keep-lab")
     assert done == [changed, unchanged, unchanged, changed]
 
 

@@ -1,38 +1,134 @@
-"""`quorate init` and `quorate test`, outside the checkout."""
+"""`test`, `gate` and `night` find project, plan and suites alike, outside the checkout."""
 
-import subprocess
+import os
 import sys
+from pathlib import Path
 
 import pytest
-from quorate.cli.project_commands import pytest_arguments
+from quorate.cli import night_commands
+from quorate.cli.launch import lab_defaults, launch
 from quorate.errors import Exit
+from quorate.paths import CHECKOUT
+from quorate.runs import gate
+from quorate.runs.test_file import by_current_ids
+
+pytest_plugins = ["pytester"]
+OWN = "test_my_cluster.py::test_my_guest_survives_a_power_cut[web]"
+CUT = "suites/failover/test_power_cut.py::test_guest_moves_when_its_node_loses_power[web]"
 
 
-@pytest.fixture(autouse=True)
-def _elsewhere(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
+@pytest.fixture
+def project(pytester, quorate, monkeypatch):
+    assert quorate("init", "my cluster").code == Exit.OK
+    monkeypatch.chdir("my cluster")
+    with Path("plan.yml").open("a") as plan:
+        plan.write("guests: {shop: null}\n")
+    Path("storage").mkdir()
+    return pytester.path / "my cluster"
 
 
-def test_a_new_project_collects_its_own_test_and_a_shipped_suite(tmp_path, quorate):
-    assert quorate("init", "my-cluster").code == Exit.OK
-    command = [sys.executable, "-m", "quorate.cli", "test", ".", "failover", "--collect-only", "-q"]
-    listed = subprocess.check_output(command, cwd="my-cluster", text=True)
-    assert "test_my_guest_survives_a_power_cut[web]" in listed
-    assert "test_guest_moves_when_its_node_loses_power[web]" in listed
-    assert (tmp_path / "my-cluster/examples/cluster/crm.txt").is_file()
+@pytest.fixture
+def collected(pytester, quorate, monkeypatch):
+    """Runs a command until pytest has collected. Returns the ids, and the command."""
+    ids = []
+
+    def collect(arguments):
+        run = pytester.inline_run(*arguments, "--collect-only", "--assert=plain")
+        calls = run.getcalls("pytest_collection_finish")
+        ids[:] = [item.nodeid for call in calls for item in call.session.items]
+        sys.exit(run.ret)
+
+    monkeypatch.setattr(os, "execv", lambda _, words: collect(words[3:]))
+    for module in (gate, night_commands):
+        monkeypatch.setattr(module, "run_module", lambda _, words, **__: collect(words))
+    return lambda *words: (ids, quorate(*words))
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "test -m quick failover",
+        "gate corosync.token_ms=1000 -- suites/failover",
+        "gate corosync.token_ms=1000 -- -m quick",
+        "night --tests failover",
+        f"night {CUT}",
+    ],
+)
+@pytest.mark.usefixtures("project")
+def test_each_command_finds_a_suite_and_takes_the_projects_plan(collected, words):
+    ids, _ = collected(*words.split())
+    assert CUT in ids
+    assert not [test for test in ids if "shop" in test or test == OWN]
+
+
+def test_a_nightly_run_below_the_project_has_its_tests_and_all_suites(project, collected):
+    os.chdir("storage")
+    ids, _ = collected("night")
+    assert {OWN, CUT} < {*ids}
+    assert not [test for test in ids if "[shop]" in test or "checks/" in test]
+    assert (project / "reports").is_dir()
+
+
+@pytest.mark.parametrize(("folder", "words"), [("storage", []), ("..", ["my cluster"])])
+def test_the_project_is_found_from_another_folder(project, collected, folder, words):
+    os.chdir(folder)
+    assert collected("test", *words)[0] == [OWN]
+    assert launch(words).reports == project / "reports"
+
+
+def test_a_file_outside_the_project_does_not_hide_its_plan(project, collected):
+    (project.parent / "profile.yml").write_text("corosync: {token_ms: 4000}")
+    ids, done = collected("test", "storage", "--profile", "../profile.yml")
+    assert "plan: plan.yml" in done.out
+    assert ids[0].startswith("suites/storage/")
+
+
+@pytest.mark.usefixtures("project")
+def test_what_has_no_effect_is_named(collected, monkeypatch):
+    Path("objectives.yml").touch()
+    monkeypatch.setenv("QUORATE_PLAN", "other.yml")
+    ids, done = collected("test", "-k", "power")
+    assert ids == [OWN]
+    for words in ("no effect: objectives.yml", "no effect: QUORATE_PLAN", "of Quorate's tests"):
+        assert words in done.out
+
+
+def test_the_lab_by_hand_has_the_projects_plan(project, quorate):
+    os.chdir("storage")
+    assert lab_defaults() == {"plan": str(project / "plan.yml")}
+    (project / "plan.yml").write_text("version: 1\ncolour: red")
+    quorate("doctor").refuses("colour")
+
+
+def test_the_checkout_collects_no_self_test_unless_it_is_named(collected):
+    os.chdir(CHECKOUT)
+    ids, _ = collected("test")
+    assert CUT in ids
+    assert not [test for test in ids if "checks/" in test]
+
+
+@pytest.mark.usefixtures("project")
+def test_a_renamed_test_runs_by_its_old_id(collected):
+    file = "suites/smoke/test_installation.py"
+    ids, done = collected("test", "-Werror", f"{file}::test_both_rings_are_connected[alpha]")
+    assert ids == [f"{file}::test_a_node_has_the_planned_rings[alpha]"]
+    assert "OldName" in done.out
+
+
+@pytest.mark.parametrize("old", [f"../lib/quorate/{CUT}", CUT.split("/")[-1], CUT[CUT.find(":") :]])
+def test_an_accepted_run_with_installed_names_still_matches(old):
+    assert by_current_ids({old: 1, OWN: 2}, [CUT]) == {CUT: 1, OWN: 2}
+    assert by_current_ids({old: 1}, [CUT, old]) == {old: 1}
 
 
 def test_no_file_is_overwritten(tmp_path, quorate):
     (tmp_path / "plan.yml").write_text("mine")
-    quorate("init").refuses("plan.yml: is there already")
+    quorate("init", tmp_path).refuses("plan.yml: is there already")
     assert [file.read_text() for file in tmp_path.iterdir()] == ["mine"]
 
 
-def test_only_the_words_before_the_options_are_suites():
-    words = pytest_arguments(["suites/failover/test_power_cut.py::test_a", "-m", "storage"])
-    assert words[-3:] == ["quorate.suites.failover.test_power_cut::test_a", "-m", "storage"]
-
-
 @pytest.mark.parametrize("words", [[], ["failovr"]])
-def test_without_a_test_the_suites_are_named(quorate, words):
-    quorate("test", *words).refuses("failover, fencing")
+def test_without_a_test_the_suites_are_named(collected, words):
+    _, done = collected("test", *words)
+    assert (done.code, done.err.count("\n")) == (Exit.USAGE, 1)
+    assert "failover, fencing" in done.err

@@ -1,0 +1,58 @@
+"""How `test`, `gate` and `night` start pytest, and what other commands take from the project."""
+
+import os
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.paths import INI, project_at
+from quorate.project import home_of, option_name, options_of, shipped_name, with_joined_values
+
+PLUGINS = ("-p", "quorate.pytest_plugin.plugin", "-p", "quorate.pytest_plugin.named_tests")
+"""With the first one named, each test may start the lab."""
+NO_TEST_FOLLOWS = ("-k", "-m", "--junitxml", "--junit-xml", "--ignore", "--deselect", "--alluredir")
+
+
+class Launch(NamedTuple):
+    """A start of pytest."""
+
+    arguments: list[str]
+    home: Path
+    """The project, or else the working folder."""
+
+    @property
+    def reports(self) -> Path:
+        """The folder of its runs."""
+        return self.home / "reports"
+
+
+def launch(words: Sequence[str]) -> Launch:
+    """Return how to start pytest with the user's tests and options."""
+    words = [*with_joined_values(words)]
+    named = [*_paths(words)] or [Path.cwd()]
+    home = home_of(Path.cwd(), Path(os.path.commonpath(named)))
+    in_project = project_at(home) and all(path.is_relative_to(home) for path in named)
+    ini = [f"--config-file={home / INI}"] if in_project else []
+    return Launch([*PLUGINS, *ini, *words], home)
+
+
+def _paths(words: Sequence[str]) -> Iterator[Path]:
+    """Yield the files and folders of the user's tests."""
+    for before, word in pairwise(["", *words]):
+        path = Path(os.path.normpath(Path.cwd() / word.partition("::")[0]))
+        if before not in NO_TEST_FOLLOWS and os.path.lexists(path) and not shipped_name(path):
+            yield path
+
+
+def lab_defaults() -> dict[str, object]:
+    """Return the project's lab and plan, by the parameters of `quorate up` and its neighbours."""
+    values: dict[str, list[str]] = {}
+    for word in options_of(project_at(Path.cwd())):
+        values.setdefault(option_name(word), []).append(word.partition("=")[2])
+    single = {"plan": "plan", "lab": "lab", "lab-dir": "lab_dir"}
+    repeated = {"profile": "profile", "set": "setting"}
+    return {
+        **{single[name]: values[name][-1] for name in single.keys() & values},
+        **{repeated[name]: values[name] for name in repeated.keys() & values},
+    }

@@ -1,0 +1,94 @@
+"""Which tests `quorate test`, `gate` and `night` mean. They load this plugin.
+
+Only pytest knows which words are tests: `storage` is a suite, and after `-m` a mark.
+"""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from quorate.paths import CHECKOUT, SUITES
+from quorate.project import has_option, shipped_name, shipped_suites
+from quorate.pytest_plugin.use import USED
+
+ALL = "suites"
+NIGHT = "quorate.pytest_plugin.night"
+OWN_FIRST = pytest.StashKey[bool]()
+"""Set if `-m` or `-k` chooses among Quorate's tests only where none of the project's fits."""
+NOTE = pytest.StashKey[str]()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Put the shipped suites in the place of their names."""
+    config = session.config
+    config.stash[USED] = True
+    if config.option.pyargs:
+        return
+    is_named = config.args_source is pytest.Config.ArgsSource.ARGS
+    tests = config.args if is_named else _unnamed(config)
+    config.args = [place for test in tests for place in _places(config, test)]
+    if any(place.startswith("quorate.suites") for place in config.args):
+        config.option.pyargs = True
+        if not config.option.markexpr and not has_option(config.invocation_params.args, "-m"):
+            config.option.markexpr = "not slow"
+
+
+def _unnamed(config: pytest.Config) -> list[str]:
+    """Return the tests of a command that names none."""
+    is_night = config.pluginmanager.has_plugin(NIGHT)
+    here, root = config.invocation_params.dir, config.rootpath
+    has_tests = any(any(here.glob(files)) for files in ("test*.py", "*_test.py", "test*/**/*.py"))
+    if config.inipath and here != root and (is_night or not has_tests):
+        found = (path for pattern in config.getini("testpaths") for path in root.glob(pattern))
+        tests = [*map(str, sorted(found) or [root])]
+    else:
+        tests = config.args if config.inipath or has_tests else []
+    if root == CHECKOUT:
+        return tests
+    if is_night or has_option(config.invocation_params.args, "-m", "-k"):
+        config.stash[OWN_FIRST] = not is_night
+        return [*tests, str(SUITES)]
+    if not tests:
+        suites = ", ".join(shipped_suites())
+        raise pytest.UsageError(f"no test here; type `quorate init`, or name one of {suites}")
+    return tests
+
+
+def _places(config: pytest.Config, test: str) -> Iterator[str]:
+    """Yield what pytest must collect for a file, a folder, a suite, or a test in one of them."""
+    name, colons, function = test.partition("::")
+    path, suites = config.invocation_params.dir / name, shipped_suites()
+    in_checkout = config.rootpath == CHECKOUT
+    if _is_users(path, name) and (in_checkout or not shipped_name(path)):
+        yield f"{path}{colons}{function}"
+        return
+    parts = Path(shipped_name(path) or name).parts
+    parts = parts[1:] if parts[:1] == (ALL,) else parts
+    if parts and not (parts[0] in suites and os.path.lexists(SUITES.joinpath(*parts))):
+        raise pytest.UsageError(f"{name}: not found; name a file, or one of {', '.join(suites)}")
+    for below in [Path(*parts)] if parts else map(Path, suites):
+        module = ".".join(("quorate.suites", *below.with_suffix("").parts))
+        yield f"{CHECKOUT / ALL / below if in_checkout else module}{colons}{function}"
+
+
+def _is_users(path: Path, name: str) -> bool:
+    """Return whether a name means this path. A folder `storage` without tests hides no suite."""
+    return any(path.rglob("*.py")) if name in shipped_suites() else os.path.lexists(path)
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Keep to the project's tests, if `-m` or `-k` has left any."""
+    shipped = [item for item in items if shipped_name(item.path)]
+    if config.stash.get(OWN_FIRST, False) and 0 < len(shipped) < len(items):
+        items[:] = [item for item in items if not shipped_name(item.path)]
+        config.hook.pytest_deselected(items=shipped)
+        config.stash[NOTE] = f"left out: {len(shipped)} of Quorate's tests; name `. {ALL}` for both"
+
+
+def pytest_report_collectionfinish(config: pytest.Config) -> list[str]:
+    """Say which tests fit, and were left out."""
+    return [config.stash[NOTE]] if NOTE in config.stash else []
