@@ -1,28 +1,22 @@
-"""The node agents of an existing cluster. Each lives in an SSH session, and leaves no file."""
+"""The transport of an existing cluster's agents. Each lives in an SSH session, with no file."""
 
 import shlex
 import threading
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import timedelta
-from functools import partial
 
 from quorate import lab_time
-from quorate.errors import LabError
 from quorate.existing.target import ExistingCluster
 from quorate.faults.fault import succeeds
-from quorate.observe.agent_control import SCRIPT, streams_of
-from quorate.observe.agent_lines import events, parse
-from quorate.observe.clock import Measured, measure
-from quorate.observe.observer import Observer, observer_thread
+from quorate.observe.agent_control import SCRIPT, watched_in
+from quorate.observe.agent_lines import parse
+from quorate.observe.agent_log import AgentLog
+from quorate.observe.clock import measure
 from quorate.plan.elements import Node
-from quorate.record.boots import Life
-from quorate.record.events import AgentStarted, Blind, ExpectedError
-from quorate.record.observers import AGENTS
-from quorate.record.timeline import Timeline
-from quorate.target.shell import Unreachable
+from quorate.record.events import AgentStarted, ExpectedError
+from quorate.target.target import Needs, Target
 from quorate.target.user_ssh import UserSsh
-from quorate.waiting import Timeout, wait_until
 
 WATCHED = """\
 setsid {command} < /dev/null &
@@ -35,79 +29,45 @@ CAN_RUN = "python3 -ISc 'import os; os.pidfd_open(os.getpid())'"
 """The agent needs Python 3.9 and Linux 5.3."""
 
 
-class SshAgents(Observer):
-    """Notes what `NodeAgents` does. No node has to reach this machine."""
+def can_run_agents(target: Target) -> bool:
+    """Return whether each data node has what the agent needs."""
+    return all(succeeds(target, node, CAN_RUN) for node in target.topology.data_nodes)
 
-    name, watching = AGENTS.name, AGENTS.limits
 
-    def __init__(self, target: ExistingCluster, timeline: Timeline) -> None:
-        self._target, self._timeline = target, timeline
-        self._nodes = target.topology.data_nodes
-        self._silent = {node.name for node in self._nodes}
-        self._end = threading.Event()
-        self._threads = [
-            observer_thread(f"node agent of {node}", partial(self._keep_running, node), timeline)
-            for node in self._nodes
-        ]
+class SshTransport:
+    """See `observe.agents.Transport`. No node has to reach this machine."""
 
-    def can_run(self) -> bool:
-        """Return whether each data node has what the agent needs."""
-        return all(succeeds(self._target, node, CAN_RUN) for node in self._nodes)
+    needs = Needs()
 
-    def start(self) -> None:
-        """See `Observer.start`."""
-        for thread in self._threads:
-            thread.start()
-        try:
-            wait_until("each data node's agent has sent a sample", lambda: not self._silent)
-        except Timeout as error:
-            raise LabError(str(error)) from None
+    def __init__(self, target: Target, log: AgentLog, end: threading.Event) -> None:
+        assert isinstance(target, ExistingCluster)
+        self._target, self._log, self._end = target, log, end
 
-    def stop(self) -> None:
-        """See `Observer.stop`. The agents end with their sessions."""
-        why = "the observer's virsh ends with the test"
-        self._timeline.note(ExpectedError(pattern=CLIENT_ENDED, why=why))
-        self._end.set()
-        for thread in filter(threading.Thread.is_alive, self._threads):
-            thread.join()
+    def open(self) -> None:
+        """Declare what libvirt logs when an agent ends."""
+        why = "the observer's virsh ends with its SSH session"
+        self._log.timeline.note(ExpectedError(pattern=CLIENT_ENDED, why=why))
 
-    def collect(self) -> None:
-        """Measure the clocks again."""
-        for node in self._nodes:
-            with suppress(Unreachable):
-                self._measure(node)
+    def attend(self, node: Node) -> None:
+        """Run the node's agent until the test or the session ends."""
+        target, after_s = self._target, self._target.inventory.revert_after_s
+        measured = measure(target.shell, node)
+        self._log.note_clock(node, measured)
+        words = ("nice", "-n-15", "python3", "-ISc", SCRIPT, "", "0", *watched_in(target.topology))
+        started = AgentStarted(node=node.name, boot=measured.boot)
+        lines = lines_of(target.shell, node, shlex.join(words), after_s=after_s, end=self._end)
+        for number, line in enumerate(filter(parse, lines)):
+            if number == 0:  # an attempt without a line was no start
+                self._log.timeline.note(started)
+            self._log.note_line(node, line)
 
-    def _keep_running(self, node: Node) -> None:
-        while not self._end.is_set():
-            try:
-                self._listen(node)
-            except Unreachable as gap:
-                if node.name not in self._silent:
-                    self._timeline.note(Blind(observer=self.name, part=node.name, reason=str(gap)))
-                self._silent.add(node.name)
-                self._end.wait(lab_time.machine_s(HEARTBEAT))
+    def close(self) -> None:
+        """Do nothing: the agents have ended with their sessions."""
 
-    def _listen(self, node: Node) -> None:
-        topology, after_s = self._target.topology, self._target.inventory.revert_after_s
-        boot, clock, _ = self._measure(node)
-        words = ("nice", "-n-15", "python3", "-ISc", SCRIPT, "", "0", streams_of(topology))
-        events_in = partial(events, topology=topology, monotonic=clock.monotonic)
-        started = AgentStarted(node=node.name, boot=boot)
-        texts = lines_of(
-            self._target.shell, node, shlex.join(words), after_s=after_s, end=self._end
-        )
-        for line in filter(None, map(parse, texts)):
-            if node.name in self._silent:  # an attempt without a line was no start
-                self._timeline.note(started)
-            at_s = min(clock.monotonic(line.epoch_s), lab_time.now_s())
-            for event in events_in(line.fact, Life(node.name, boot), at_s):
-                self._timeline.note(event)
-            self._silent.discard(node.name)
-
-    def _measure(self, node: Node) -> Measured:
-        measured = measure(self._target.shell, node)
-        self._timeline.note(measured.clock.reading(Life(node.name, measured.boot), "node_agent"))
-        return measured
+    def collect(self, node: Node) -> str:
+        """Measure the clock. The node stores no line."""
+        self._log.note_clock(node, measure(self._target.shell, node))
+        return ""
 
 
 def lines_of(

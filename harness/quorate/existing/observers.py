@@ -7,11 +7,12 @@ from datetime import timedelta
 from functools import partial
 
 from quorate.cluster.node_state import NodeState
-from quorate.existing.agents import SshAgents
+from quorate.existing.agents import SshTransport, can_run_agents
 from quorate.existing.boot_log import BootLog
 from quorate.existing.probes import Probes
 from quorate.existing.target import ExistingCluster
 from quorate.faults.fault import succeeds
+from quorate.observe.agents import NodeAgents
 from quorate.observe.final_state import FinalState
 from quorate.observe.journals import Journals
 from quorate.observe.observer import Observer
@@ -45,8 +46,8 @@ def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Obser
         yield WriteWorkload(guests, timeline, run=run, period=period)
     if all(succeeds(target, node, KEEPS_JOURNAL) for node in target.topology.nodes.values()):
         yield Journals(target, timeline, run=run)
-    if (agents := SshAgents(target, timeline)).can_run():
-        yield agents
+    if can_run_agents(target):
+        yield NodeAgents(target, timeline, SshTransport)
 
 
 def of_the_cluster(state: NodeState) -> NodeState:

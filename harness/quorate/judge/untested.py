@@ -53,7 +53,7 @@ def _unobserved(record: Record) -> Iterator[str]:
     for name, guest in record.topology.guests.items():
         if not _takes_writes(record, name):
             yield f"writes to {name}"
-        if guest.kind != "vm":
+        if not guest.is_visible:
             yield f"where {name} ran, apart from what Pacemaker says"
 
 
@@ -67,8 +67,9 @@ def is_measurable(record: Record, objective: Timed | LossObjective) -> bool:
             return True
         case PhaseObjective():
             exists = objective.ends_with != "promoted" or guest in exclusive(topology)
-            is_vm = topology.guests[guest].kind == "vm"
-            return exists and is_vm and record.offers(AGENT, JOURNALS.name)
+            return (
+                exists and topology.guests[guest].is_visible and record.offers(AGENT, JOURNALS.name)
+            )
         case RedundancyObjective():
             return guest in replicated(topology) and record.offers(AGENT)
     return _takes_writes(record, guest)
@@ -95,7 +96,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
 
 def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
     if not offered:
-        seen = all(guest.kind == "vm" for guest in record.topology.guests.values())
+        seen = all(guest.is_visible for guest in record.topology.guests.values())
         return "does not apply" if seen else "not tested"
     stores = {*record.opened.stores}
     unread = number == "I5" and (not stores or stores - {*stores_read(record)})

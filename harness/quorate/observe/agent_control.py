@@ -5,10 +5,12 @@ one, which takes a second. A node that boots during a test gets a new one.
 """
 
 import hashlib
+import re
 import shlex
 from datetime import timedelta
 from pathlib import Path
 
+from quorate.observe.agent_lines import signs_of
 from quorate.observe.clock import Measured, measure
 from quorate.plan.elements import Node
 from quorate.plan.topology import Topology
@@ -16,7 +18,12 @@ from quorate.storage.catalogue import storage_of
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 
-SCRIPT = (Path(__file__).parent / "node_agent.py").read_text()
+SCRIPT = re.sub(
+    r"from quorate\.observe\.(\w+) import .*",
+    lambda module: Path(__file__).with_name(f"{module[1]}.py").read_text(),
+    Path(__file__).with_name("node_agent.py").read_text(),
+)
+"""The agent, with the text of what it imports from here. A node has no Quorate."""
 LOG = "/run/quorate-agent"
 PORT = 4950
 """UDP port on which the harness receives the lines, at the lab's address."""
@@ -30,7 +37,7 @@ read -r pid < {LOG}.pid && [ -e /proc/$pid/exe ] && read -r name < /proc/$pid/co
 output={RUNNING}
 if [ "$name" != python3 ]; then
   ( mkdir -p {GROUP}; echo 0 > {GROUP}/cgroup.procs
-    exec nice -n -15 setsid python3 -ISc {{script}} {{host}} {{port}} {{streams}} \\
+    exec nice -n -15 setsid python3 -ISc {{script}} {{host}} {{port}} {{watched}} \\
       >> {LOG} < /dev/null ) &
   echo $! > {LOG}.pid
   output={STARTED}
@@ -52,11 +59,12 @@ def agent_digest() -> str:
     return hashlib.sha256(f"{SCRIPT}{START}{PORT}".encode()).hexdigest()[:8]
 
 
-def streams_of(topology: Topology) -> str:
-    """Return the agent's last argument: the streams of events that this cluster has."""
+def watched_in(topology: Topology) -> list[str]:
+    """Return the agent's last arguments: the cluster's streams of events, then its signs."""
     storage = storage_of(topology)
     wanted = {storage.name: storage.read_change, "domain": topology.by_domain}
-    return ",".join(name for name, has in wanted.items() if has)
+    streams = ",".join(name for name, has in wanted.items() if has)
+    return [streams, *(sign for _, sign in signs_of(topology))]
 
 
 class AgentControl:
@@ -90,8 +98,8 @@ class AgentControl:
 
     def _run(self, node: Node, script: str, port: int) -> Measured:
         topology = self._target.topology
-        host, streams = topology.gateways["mgmt"], shlex.quote(streams_of(topology))
-        first = script.format(script=shlex.quote(SCRIPT), host=host, port=port, streams=streams)
+        host, watched = topology.gateways["mgmt"], shlex.join(watched_in(topology))
+        first = script.format(script=shlex.quote(SCRIPT), host=host, port=port, watched=watched)
         return measure(self._target.shell, node, first=first)
 
     def read(self, node: Node) -> str:

@@ -23,6 +23,7 @@ LINE = re.compile(r"boot=(?P<boot>\S+) at=(?P<at>\d+\.\d{6}) (?P<fact>.+)")
 PROCESS = r"[^\s/@,]+/\d+@\d+\.\d\d"
 SAMPLE = re.compile(
     rf"runs=(?P<runs>(?:{PROCESS}(?:,{PROCESS})*)?) open=(?P<open>\S*) primary=(?P<primary>\S*)"
+    r"(?: signs=(?P<signs>[\d,]+))?"
     r"(?: served=(?P<served>\S*))?"
     r"(?: free=(?P<free_mib>\d+) waited=(?P<processor_s>[\d.]+)\+(?P<memory_s>[\d.]+)"
     r"\+(?P<disk_s>[\d.]+) calculation=(?P<calculation_ms>[\d.]+))?"
@@ -70,6 +71,7 @@ def events(
             runs=_processes(sample["runs"], names, monotonic),
             open=_guests(sample["open"], topology),
             primary=_guests(sample["primary"], topology),
+            signs=_signs(sample["signs"] or "", topology),
         )
         yield from _loads(sample["served"] or "", names, life, at_s)
         if sample["free_mib"]:
@@ -91,6 +93,16 @@ def events(
         yield Blind(at_s=at_s, observer=STREAMS[text], part=life.node, reason=reason)
     elif kind == "opened" and text in STREAMS:
         yield StreamOpened(at_s=at_s, **life._asdict(), stream=STREAMS[text])
+
+
+def signs_of(topology: Topology) -> list[tuple[str, str]]:
+    """Return each guest with each of its signs, in the order in which the agent numbers them."""
+    return [(name, sign) for name, guest in topology.guests.items() for sign in guest.signs]
+
+
+def _signs(numbers: str, topology: Topology) -> tuple[tuple[str, str], ...]:
+    found = numbers.split(",")
+    return tuple(pair for number, pair in enumerate(signs_of(topology)) if str(number) in found)
 
 
 def _loads(served: str, names: Mapping[str, str], life: Life, at_s: float) -> Iterator[GuestLoad]:

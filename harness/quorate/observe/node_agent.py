@@ -19,7 +19,9 @@ because its daemon did, the agent opens it again:
     boot=b0f0... at=1795386596.469600 ended=domain
     boot=b0f0... at=1795386597.469600 opened=domain
 
-It is one file, because the harness sends it to a node as the text of a command.
+If the node has signs of a service without a VM, their numbers follow `primary`, as `signs=0,2`.
+
+The harness sends it to a node as the text of a command, with `node_signs.py` in it.
 
 Lines go to standard output, which the node stores, and by UDP to the hypervisor: over SSH each line
 would wake three processes. The agent imports few modules, and only the C part of `socket`. So an
@@ -33,6 +35,8 @@ import select
 import sys
 import time
 
+from quorate.observe.node_signs import Signs, birth_s, read
+
 PERIOD_S = 0.25
 ALIVE_S = 1.0
 YOUNG_S = 3.0
@@ -44,7 +48,6 @@ FORKING_S = 0.1
 """Time for a new process to appear in /proc. Its id is assigned a moment before."""
 DRBD = 147
 """Major number of DRBD's devices (Documentation/admin-guide/devices.txt)."""
-TICKS = os.sysconf("SC_CLK_TCK")
 CALCULATION = """
 def count(numbers, found=()):
     for number in numbers:
@@ -241,18 +244,6 @@ def guest_of(pid: int, program: str) -> str | None:
     return next(names, None)
 
 
-def birth_s(pid: int) -> float:
-    """Return when a process started, in seconds since the epoch (`starttime`, proc_pid_stat(5)).
-
-    The clocks are read in this order, so that a pause in between cannot give too early a time.
-
-    Raises:
-        IndexError: the process has ended.
-    """
-    since_boot_s = int(read(f"/proc/{pid}/stat").rpartition(")")[2].split()[19]) / TICKS
-    return since_boot_s - time.clock_gettime(time.CLOCK_BOOTTIME) + time.time()
-
-
 def held_device(pid: int) -> tuple[str, int]:
     """Return the DRBD device that a process holds open: the path in /proc and the minor number."""
     try:
@@ -316,15 +307,6 @@ def newest_process() -> int:
     return int(read("/proc/loadavg").split()[-1])
 
 
-def read(file: str) -> str:
-    """Return the content of a file, or "" if it is gone."""
-    try:
-        with open(file, errors="replace") as opened:
-            return opened.read()
-    except OSError:
-        return ""
-
-
 def listen(streams: Streams, guests: Guests, output: Output, until_s: float) -> None:
     """Write what the streams print until that time, or until a QEMU process ends."""
     while (left_s := until_s - time.monotonic()) > 0:
@@ -343,19 +325,27 @@ def listen(streams: Streams, guests: Guests, output: Output, until_s: float) -> 
             return
 
 
-def main(host: str, port: str, names: str = ",".join(STREAMS)) -> None:
-    """Sample and listen to the named streams until killed."""
-    output, guests = Output(host, port), Guests()
+def main(host: str, port: str, names: str = ",".join(STREAMS), *wanted: str) -> None:
+    """Sample, look for the wanted signs, and listen to the named streams until killed."""
+    output, guests, signs = Output(host, port), Guests(), Signs(wanted)
     streams = Streams(output, [name for name in names.split(",") if name])
-    last, due_s = "", 0.0
+    last, last_signs, last_s, due_s = "", "", 0.0, 0.0
     while True:
         # The time is read before the sample, so that each fact was certainly true at that time.
         looked_s, at_s = time.monotonic(), time.time()
+        if (found := signs.sample()) != last_signs:
+            # A service moves within one period. Only the times at which it was seen are certain.
+            if last:
+                output.write(last, last_s)
+            last, last_signs = "", found
+            continue
         seen = f"{guests.sample()} primary={primaries(read('/proc/drbd'))}"
+        seen += f" signs={found}" if found else ""
         if seen != last or looked_s >= due_s:
             load = f"served={guests.served()} free={free_mib()} waited={waited()}"
             output.write(f"{seen} {load} calculation={calculation_ms():.3f}", at_s)
-            last, due_s = seen, looked_s + ALIVE_S
+            due_s = looked_s + ALIVE_S
+        last, last_s = seen, at_s
         streams.reopen(looked_s)  # after the first sample, because virsh starts slowly
         listen(streams, guests, output, time.monotonic() + PERIOD_S)
 

@@ -13,6 +13,7 @@ from quorate.plan.topology import Topology
 from quorate.site import fence_device, fencing, layers, locations, replication, reported, sbd
 from quorate.site.networks import Networks, endpoint, listed, ping_targets
 from quorate.site.read.cib import Resource, score
+from quorate.site.signs import signs_of
 from quorate.site.site import Site
 from quorate.site.unchecked import named
 
@@ -166,6 +167,7 @@ def _guest(site: Site, name: str, address: str) -> Raw:
     return {
         "address": address,
         "kind": "vm" if is_vm else "resource",
+        "signs": [] if last.is_guest else signs_of(site, last),
         "resource": last.id,
         "domain": domain_of(site, last) if is_vm else "",
         "volume": volume_of(replica) if replica else "",

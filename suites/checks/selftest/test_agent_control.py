@@ -28,7 +28,7 @@ def script(tmp_path):
 
     def run(text):
         script = shlex.quote(agent_control.SCRIPT)
-        text = text.format(script=script, host="127.0.0.1", port=9, streams="drbd,domain")
+        text = text.format(script=script, host="127.0.0.1", port=9, watched="drbd,domain")
         text += "\necho $output"
         text = text.replace(agent_control.LOG, str(tmp_path / "agent"))
         command = ["bash", "-c", text]

@@ -8,7 +8,7 @@ import quorate as q
 from quorate.cluster.asking import some_member
 from quorate.errors import InputError, Invalid, Unsupported
 from quorate.fixtures.stack.templating import render
-from quorate.observe.agent_control import streams_of
+from quorate.observe.agent_control import watched_in
 from quorate.observe.agent_lines import events
 from quorate.observe.observation import Observation
 from quorate.plan.elements import Volume
@@ -140,7 +140,7 @@ def test_a_group_without_storage_runs_where_pacemaker_says(target):
     cluster = q.Cluster(target, Timeline())
     assert q.settled(target.topology).lacking(cluster.status()) == []
     assert cluster.host_of(target.topology.guests["www"]).name == TWO.name
-    assert streams_of(target.topology) == ""
+    assert watched_in(target.topology) == [""]
 
 
 def test_an_agent_reports_a_volume_for_each_guest_on_it():

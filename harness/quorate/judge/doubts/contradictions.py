@@ -56,7 +56,7 @@ def contradictions(record: Record) -> Iterator[Doubt]:
                 found = unseen.unconfirmed(node, what=what, seen_by=other, missed_by=witness)
                 yield found.blinding(f"{witness} {node}")
     of_guests: dict[str, Check] = {AGENT: _agents, "consoles": _consoles}
-    for guest in record.topology.by_domain.values():
+    for guest in (name for name, guest in record.topology.guests.items() if guest.is_visible):
         for witness, check in _offered(record, of_guests):
             for what, other in [*check(record, guest)][:1]:
                 yield unseen.unconfirmed(guest, what=what, seen_by=other, missed_by=witness)
@@ -121,14 +121,16 @@ def _of_the_cluster(record: Record, node: str) -> Missed:
 
 def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str) -> Missed:
     if _spared(record, node) and not any(e.node == node for e in record.of(kind)):
-        guests = record.opened.guests if kind is DomainChange else exclusive(record.topology)
+        vms = record.topology.by_domain.values()
+        guests = vms if kind is DomainChange else exclusive(record.topology)
         moved = (guest for guest in guests if node in _new_hosts(record, guest))
         yield from ((f"{guest} was taken over", AGENT) for guest in moved)
 
 
 def _consoles(record: Record, guest: str) -> Missed:
     booted = not all(arrived(record, guest, p.started_s) for p in processes(record, guest)[1:])
-    if booted and _new_hosts(record, guest) and not record.of(ConsoleLine):
+    is_vm = record.topology.guests[guest].kind == "vm"
+    if is_vm and booted and _new_hosts(record, guest) and not record.of(ConsoleLine):
         yield "it booted", AGENT
 
 

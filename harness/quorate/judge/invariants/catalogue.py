@@ -51,8 +51,8 @@ INSIDE, BOTH = (AGENT,), (AGENT, JOURNALS.name)
 """Observers that invariants need."""
 
 
-def _has_vms(topology: Topology) -> bool:
-    return bool(topology.by_domain)
+def _sees_guests(topology: Topology) -> bool:
+    return any(guest.is_visible for guest in topology.guests.values())
 
 
 def every_write_is_there(record: Record) -> Iterator[Finding]:
@@ -72,7 +72,7 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
 
 
 CATALOGUE: tuple[Invariant, ...] = (
-    Invariant("I1", "no guest runs twice", guest_never_twice, INSIDE, _has_vms),
+    Invariant("I1", "no guest runs twice", guest_never_twice, INSIDE, _sees_guests),
     Invariant("I2", "no volume has two primaries", never_two_primaries, INSIDE, exclusive),
     Invariant(
         "I2",
@@ -86,7 +86,7 @@ CATALOGUE: tuple[Invariant, ...] = (
         "no guest is taken over before the fencing is confirmed",
         nothing_before_fencing,
         BOTH,
-        lambda t: _has_vms(t) or exclusive(t),
+        lambda t: _sees_guests(t) or exclusive(t),
     ),
     Invariant(
         "I3", "each confirmation of a fencing is true", fencing_is_true, (*JOURNAL, POWER_LOG.name)
@@ -96,7 +96,7 @@ CATALOGUE: tuple[Invariant, ...] = (
         "only a quorate node runs guests",
         only_with_quorum,
         BOTH,
-        lambda t: _has_vms(t) and not t.ignores_quorum,
+        lambda t: _sees_guests(t) and not t.ignores_quorum,
     ),
     Invariant(
         "I5",
@@ -130,7 +130,7 @@ CATALOGUE: tuple[Invariant, ...] = (
         "a guest runs only where its replica is primary",
         only_on_its_primary,
         INSIDE,
-        lambda t: _has_vms(t) and promoted(t),
+        lambda t: t.by_domain and promoted(t),
     ),
     Invariant(
         "I10", "no guest is started before the promotion", only_after_promotion, BOTH, promoted
@@ -139,16 +139,16 @@ CATALOGUE: tuple[Invariant, ...] = (
         "I10",
         "no guest runs on the arbitrator",
         never_on_arbitrator,
-        applies=lambda t: t.arbitrator and _has_vms(t),
+        applies=lambda t: t.arbitrator and t.by_domain,
     ),
     Invariant(
         "I11",
         "no fault disturbs a guest that it does not hit",
         bystanders_undisturbed,
         INSIDE,
-        _has_vms,
+        _sees_guests,
     ),
-    Invariant("I12", "no guest fails back by itself", no_failback, INSIDE, _has_vms),
+    Invariant("I12", "no guest fails back by itself", no_failback, INSIDE, _sees_guests),
     Invariant(
         "I13", "no member, quorum or token is lost without a cause", only_with_cause, JOURNAL
     ),

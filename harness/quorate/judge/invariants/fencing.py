@@ -1,11 +1,11 @@
 """I3 and I6: a takeover follows a true fencing, and only the intended nodes lose power."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 
 from quorate.judge.measures.effects import intended
 from quorate.judge.measures.migration import arrived
-from quorate.judge.measures.spans import Span, primary, running, surely_overlap, waiting
+from quorate.judge.measures.spans import Span, parts_running, primary, surely_overlap, waiting
 from quorate.judge.measures.states import views
 from quorate.record.boots import (
     Life,
@@ -42,10 +42,6 @@ SAME_FENCING_S = 10.0
 again so quickly."""
 Signs = Mapping[Life, Sequence[float]]
 """By boot: the times of the agent's reports."""
-TAKEOVERS: Sequence[tuple[str, Callable[[Record, str], list[Span]]]] = (
-    ("promoted", primary),
-    ("started", running),
-)
 
 
 def nothing_before_fencing(record: Record) -> Iterator[Finding]:
@@ -54,16 +50,16 @@ def nothing_before_fencing(record: Record) -> Iterator[Finding]:
     one_primary = exclusive(record.topology)
     for guest in dict.fromkeys((*record.opened.guests, *one_primary)):
         holders = _last_holders(record, guest)
-        for how, spans_of in TAKEOVERS:
-            if spans_of is primary and guest not in one_primary:
-                continue
-            reported: set[tuple[str, Life]] = set()
-            for takeover, held in _takeovers(signs, holders, spans_of(record, guest)):
+        parts = [("promoted", primary(record, guest))] if guest in one_primary else []
+        parts += [("started", spans) for spans in parts_running(record, guest).values()]
+        reported: set[tuple[str, str, Life]] = set()
+        for how, spans in parts:
+            for takeover, held in _takeovers(signs, holders, spans):
                 if _handed_over(record, guest, takeover, held):
                     continue
                 early = _too_early(record, guest, how, takeover, held)
-                if early and (takeover.node, held.life) not in reported:
-                    reported.add((takeover.node, held.life))
+                if early and (how, takeover.node, held.life) not in reported:
+                    reported.add((how, takeover.node, held.life))
                     yield early
 
 

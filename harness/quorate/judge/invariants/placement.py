@@ -154,4 +154,5 @@ def _consecutive(record: Record) -> Iterator[tuple[NodeSample, NodeSample]]:
 
 
 def _without_primary(sample: NodeSample) -> frozenset[str]:
-    return sample.guests - set(sample.primary)
+    """Only VMs count: the address of a service need not wait for the promotion."""
+    return frozenset(process.guest for process in sample.runs) - set(sample.primary)

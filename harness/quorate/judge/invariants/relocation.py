@@ -3,12 +3,14 @@
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
+from itertools import pairwise
 
 from quorate.judge.measures.effects import active, can_disturb, can_stop, fenced_instead
 from quorate.judge.measures.migration import old_host
 from quorate.judge.measures.outage import read_subjects, reads, reboots, writes
 from quorate.judge.measures.spans import GuestProcess, processes
 from quorate.judge.measures.write_loss import stores_of
+from quorate.record.boots import samples_by_boot
 from quorate.record.events import DomainChange, FaultInjecting, OutageObjective, Read
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import quorum_changes
@@ -118,6 +120,9 @@ def _disturbances(
             yield moment_s, conduct.rebooted
     if process.ended_s is not None and not old_host(record, guest, process.ended_s):
         yield process.ended_s, conduct.stopped
+    for before, now in pairwise(samples_by_boot(record).get(process.life, ())):
+        if guest in dict({*before.signs} - {*now.signs}) and process.alive_at(now.at_s):
+            yield now.at_s, conduct.stopped  # a part of it, as its server
 
 
 def _excused(

@@ -6,7 +6,14 @@ from functools import partial
 from itertools import combinations
 from math import inf
 
-from quorate.judge.measures.spans import Span, awake, primary, running, surely_overlap, waiting
+from quorate.judge.measures.spans import (
+    Span,
+    awake,
+    parts_running,
+    primary,
+    surely_overlap,
+    waiting,
+)
 from quorate.plan.topology import Topology
 from quorate.record.boots import Life, life_of
 from quorate.record.events import NodeSample, NodeSurvey, ReplicaChange
@@ -23,16 +30,18 @@ SURVEY_S = 20.0
 
 
 def guest_never_twice(record: Record) -> Iterator[Finding]:
-    """I1: no guest runs in two QEMU processes at the same time, on two nodes or on one.
+    """I1: no guest runs twice at the same time, on two nodes or on one.
 
     A live migration has two processes, of which one is always paused.
     """
     for guest in record.opened.guests:
-        spans = [piece for span in running(record, guest) for piece in awake(record, span)]
-        yield from _on_two_nodes(safety.ran_on_two, guest, spans)
-        yield from _surveyed(
-            record, safety.ran_by_survey, guest, spans, partial(_runs, record, guest)
-        )
+        for sign, part in parts_running(record, guest).items():
+            spans = [piece for span in part for piece in awake(record, span)]
+            facts = {"sign": sign} if sign else {}
+            yield from _on_two_nodes(partial(safety.ran_on_two, **facts), guest, spans)
+            yield from _surveyed(
+                record, safety.ran_by_survey, guest, spans, partial(_runs, record, guest)
+            )
         yield from _twice_on_one(record, guest)
 
 
@@ -80,7 +89,9 @@ def _unguarded(record: Record, guest: str, life: Life) -> Iterator[Stretch]:
         yield Stretch(since_s, inf)
 
 
-def _on_two_nodes(rule: Rule[Finding, ...], guest: str, spans: Sequence[Span]) -> Iterator[Finding]:
+def _on_two_nodes(
+    rule: Callable[..., Finding], guest: str, spans: Sequence[Span]
+) -> Iterator[Finding]:
     """Yield each pair of nodes with overlapping spans: since when, and for how long in total."""
     both: dict[tuple[str, ...], list[Stretch]] = {}
     for one, other in combinations(spans, 2):

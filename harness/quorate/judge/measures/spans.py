@@ -1,4 +1,4 @@
-"""Spans: the periods in which a QEMU process ran or a replica could be written on a node.
+"""Spans: the periods in which a guest ran or a replica could be written on a node.
 
 A fact that a node agent reports holds until the next report of the same boot contradicts it, or
 until the hypervisor reports that the node lost power or was suspended. If an agent falls silent
@@ -8,6 +8,7 @@ next report if that comes within the agent's limit.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import groupby
 from typing import NamedTuple
 
 from quorate.judge.measures.migration import executing
@@ -38,7 +39,7 @@ class Span:
     cut: bool = False
     """Whether the node's loss of power ended it."""
     what: str = ""
-    """Distinguishes spans of several processes: the process id."""
+    """Distinguishes spans of several processes: the process id, or the number of the run."""
 
     @property
     def node(self) -> str:
@@ -48,7 +49,7 @@ class Span:
 
 @dataclass(frozen=True)
 class GuestProcess:
-    """One QEMU process of a guest."""
+    """One QEMU process of a VM, or one run of another guest: as long as a node had a sign of it."""
 
     life: Life
     pid: str
@@ -78,8 +79,39 @@ class Signal(NamedTuple):
 
 @once
 def running(record: Record, guest: str) -> list[Span]:
-    """Return the spans of each QEMU process of the guest, in which it may have run the guest."""
+    """Return the spans of each process of the guest, in which it may have run the guest."""
+    if signs := _signs_of(record, guest):
+        return _with_signs(record, guest, signs)
     found = (span for own in _existing(record, guest) for span in _executing(record, guest, own))
+    return sorted(found, key=lambda span: span.first_s)
+
+
+def parts_running(record: Record, guest: str) -> dict[str, list[Span]]:
+    """Return the spans of each part of a guest that only one node may have, by its sign.
+
+    A VM is one part, without a sign. The address of a service may move before its mount does.
+    """
+    parts = {sign: _with_signs(record, guest, (sign,)) for sign in _signs_of(record, guest)}
+    return parts or {"": running(record, guest)}
+
+
+def _signs_of(record: Record, guest: str) -> tuple[str, ...]:
+    guests = record.topology.guests
+    return guests[guest].signs if guest in guests else ()
+
+
+@once
+def _with_signs(record: Record, guest: str, signs: tuple[str, ...]) -> list[Span]:
+    """Return the spans in which a node had one of the signs, up to its last sample with one."""
+    found: list[Span] = []
+    wanted = {(guest, sign) for sign in signs}
+    for life, samples in samples_by_boot(record).items():
+        runs = groupby(samples, key=lambda sample: not wanted.isdisjoint(sample.signs))
+        for number, run in enumerate([*group] for is_there, group in runs if is_there):
+            signals = [Signal(sample.at_s, holds=True) for sample in run]
+            if run[-1] is not samples[-1]:
+                signals.append(Signal(run[-1].at_s, holds=False))
+            found += _spans(record, life, signals, what=str(number))
     return sorted(found, key=lambda span: span.first_s)
 
 
@@ -220,7 +252,7 @@ def _ended_s(record: Record, guest: str, last: Span) -> float | None:
     process = (guest, last.what)
     for sample in samples_by_boot(record).get(last.life, ()):
         there = process in {(q.guest, str(q.pid)) for q in sample.runs}
-        if sample.at_s >= last.last_s and not there:
+        if sample.at_s >= last.last_s and not (there or guest in dict(sample.signs)):
             return sample.at_s
     return None
 

@@ -46,11 +46,13 @@ class NodeSample(Event):
     """Guests whose disk is held open by a QEMU process."""
     primary: tuple[str, ...]
     """Guests whose replica is primary on this node."""
+    signs: tuple[tuple[str, str], ...] = ()
+    """Each guest that is no VM with each of its `Guest.signs` that this node has."""
 
     @property
     def guests(self) -> frozenset[str]:
-        """Guests with a QEMU process on this node."""
-        return frozenset(process.guest for process in self.runs)
+        """Guests with a QEMU process or a sign on this node."""
+        return frozenset([*(process.guest for process in self.runs), *dict(self.signs)])
 
 
 class GuestLoad(Event):

@@ -11,8 +11,9 @@ MOST_SHOWN = 10
 
 
 @rule("I1.two_nodes")
-def ran_on_two(f: Finding, *, nodes: list[str]) -> str:
-    return f"{f.subject} ran on {both(nodes)} at {f.from_s:.1f} s, for {f.value:.1f} s"
+def ran_on_two(f: Finding, *, nodes: list[str], sign: str = "") -> str:
+    ran = f"had its {sign}" if sign else "ran"
+    return f"{f.subject} {ran} on {both(nodes)} at {f.from_s:.1f} s, for {f.value:.1f} s"
 
 
 @rule("I1.one_node")

@@ -1,8 +1,10 @@
 """Fixtures for agents of two nodes on loopback addresses."""
 
 from copy import deepcopy
+from functools import partial
 
 import pytest
+from quorate.observe.agent_udp import UdpTransport
 from quorate.observe.agents import NodeAgents
 from quorate.observe.clock import Clock
 from quorate.plan.plan import Plan
@@ -57,7 +59,7 @@ def timeline():
 
 @pytest.fixture
 def agents(lab, timeline):
-    agents = NodeAgents(lab, timeline, port=0)
+    agents = NodeAgents(lab, timeline, partial(UdpTransport, port=0))
     yield agents
     agents.stop()
 

@@ -76,11 +76,11 @@ def test_a_clock_that_stood_still_while_its_node_was_suspended_is_understood(
 
 def test_nothing_was_printed_after_it_arrived(agents, timeline, alpha):
     begin(agents, timeline)
-    agents._note(alpha, "boot=boot-of-alpha at=1895000000.000000 runs= open= primary=")
+    agents._log.note_line(alpha, "boot=boot-of-alpha at=1895000000.000000 runs= open= primary=")
     [look] = [e for e in timeline.of(NodeSample) if not e.runs]
     assert time.monotonic() - 5 < look.at_s <= time.monotonic()
 
 
 def test_a_line_of_a_life_whose_clock_nobody_read_is_not_noted(agents, timeline, alpha):
-    agents._note(alpha, WEB.format("another"))
+    agents._log.note_line(alpha, WEB.format("another"))
     assert timeline.of(Event) == []

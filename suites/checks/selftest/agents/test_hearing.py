@@ -42,7 +42,7 @@ def test_lines_from_before_the_test_are_deleted_at_its_beginning_only(
 ):
     begin(agents, timeline)
     assert nodes_queried(shell, f"(?s){re.escape(BEGIN)}.*setsid") == ["alpha", "bravo"]
-    agents._start_agent(alpha)
+    agents._transport._start_agent(alpha)
     assert nodes_queried(shell, f"(?s){re.escape(BEGIN)}.*setsid") == ["alpha", "bravo"]
     assert nodes_queried(shell, STARTED) == ["alpha", "alpha", "bravo"]
 
@@ -75,8 +75,8 @@ def test_no_test_begins_when_a_data_node_gives_an_empty_answer(agents, shell):
 
 def test_after_a_silence_of_all_agents_it_hears_on(agents, timeline):
     begin(agents, timeline)
-    agents._socket.settimeout(0.01)  # from the next question on
-    to = agents._socket.getsockname()
+    agents._transport._socket.settimeout(0.01)  # from the next question on
+    to = agents._transport._socket.getsockname()
     send("127.77.0.99", to, "anything")
     time.sleep(0.05)
     send("127.77.0.11", to, BOTH.format("boot-of-alpha"))
@@ -85,7 +85,7 @@ def test_after_a_silence_of_all_agents_it_hears_on(agents, timeline):
 
 def test_the_end_does_not_wait_for_agents_that_are_silent(agents, timeline):
     begin(agents, timeline)
-    agents._socket.settimeout(None)
+    agents._transport._socket.settimeout(None)
     began_s = time.monotonic()
     agents.stop()
     assert time.monotonic() - began_s < 0.3
@@ -93,7 +93,7 @@ def test_the_end_does_not_wait_for_agents_that_are_silent(agents, timeline):
 
 def test_what_a_stranger_sends_is_not_heard(agents, timeline):
     begin(agents, timeline)
-    to = agents._socket.getsockname()
+    to = agents._transport._socket.getsockname()
     send("127.77.0.99", to, WEB.format("boot-of-alpha").replace("12.5", "13.0"))
     send("127.77.0.11", to, BOTH.format("boot-of-alpha"))
     wait_for_samples(timeline, 3)
@@ -102,7 +102,9 @@ def test_what_a_stranger_sends_is_not_heard(agents, timeline):
 
 def test_what_drbd_reported_has_its_time_node_and_life(agents, timeline, alpha):
     begin(agents, timeline)
-    agents._note(alpha, LINE.format("boot-of-alpha", "drbd=change resource name:web role:Primary"))
+    agents._log.note_line(
+        alpha, LINE.format("boot-of-alpha", "drbd=change resource name:web role:Primary")
+    )
     [change] = timeline.of(ReplicaChange)
     assert (change.at_s, change.node, change.boot) == (14.5, "alpha", "boot-of-alpha")
     assert (change.guest, change.states) == ("web", {"role": "Primary"})
@@ -110,5 +112,5 @@ def test_what_drbd_reported_has_its_time_node_and_life(agents, timeline, alpha):
 
 def test_a_line_that_was_cut_short_is_not_noted(agents, timeline, alpha):
     begin(agents, timeline)
-    agents._note(alpha, "boot=boot-of-alpha at=17950000")
+    agents._log.note_line(alpha, "boot=boot-of-alpha at=17950000")
     assert len(timeline.of(NodeSample)) == 2

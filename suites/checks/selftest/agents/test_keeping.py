@@ -15,9 +15,9 @@ Keep = Callable[[str], None]
 @pytest.fixture
 def keep(agents, lab, monkeypatch):
     """The keeper's round for a node, once, a moment after alpha was heard; bravo never was."""
-    agents._socket.bind(("127.77.0.1", 0))
-    agents._last_line_s["alpha"] = time.monotonic()
-    agents._last_line_s["bravo"] = float("-inf")
+    agents._transport._socket.bind(("127.77.0.1", 0))
+    agents._log.last_line_s["alpha"] = time.monotonic()
+    agents._log.last_line_s["bravo"] = float("-inf")
 
     def keep(name):
         rounds = iter([False, True])
@@ -54,7 +54,7 @@ def test_a_node_that_has_just_got_its_power_back_is_not_asked(keep, timeline, sh
 def test_when_the_lab_has_ended_the_keeper_ends_too(agents, lab, timeline, monkeypatch):
     monkeypatch.setattr(lab.hypervisor, "is_running", ended)
     monkeypatch.setattr(agents._end, "wait", lambda _: False)
-    agents._last_line_s["bravo"] = float("-inf")
+    agents._log.last_line_s["bravo"] = float("-inf")
     agents._keep_running(lab.plan.nodes["bravo"])
     assert [gap.reason for gap in timeline.of(Blind)] == ["the lab has ended"]
     assert not timeline.knows(Failure)
@@ -80,7 +80,7 @@ def test_a_gap_is_noted_once_for_each_reason_however_often_the_node_is_tried(
     assert [gap.reason for gap in timeline.of(Blind)] == [silent, "bravo: no power"]
     shell.silent.clear()
     keep("bravo")
-    agents._last_line_s["bravo"] = float("-inf")
+    agents._log.last_line_s["bravo"] = float("-inf")
     shell.silent.add("bravo")
     keep("bravo")
     assert [gap.reason for gap in timeline.of(Blind)] == [silent, "bravo: no power", silent]
@@ -89,6 +89,6 @@ def test_a_gap_is_noted_once_for_each_reason_however_often_the_node_is_tried(
 def test_a_lab_that_was_killed_ends_the_observation(agents, lab, monkeypatch):
     monkeypatch.setattr(lab.hypervisor, "is_running", ended)
     monkeypatch.setattr(agents._end, "wait", lambda _: False)
-    agents._last_line_s["bravo"], lab.gone = float("-inf"), "killed"
+    agents._log.last_line_s["bravo"], lab.gone = float("-inf"), "killed"
     with pytest.raises(LabError, match="has ended"):
         agents._keep_running(lab.plan.nodes["bravo"])

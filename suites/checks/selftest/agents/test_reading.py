@@ -41,8 +41,8 @@ def test_a_lab_that_is_gone_at_the_end_leaves_gaps_and_raises_nothing(
 
 def test_a_thread_that_dies_makes_the_test_invalid(agents, timeline, monkeypatch):
     begin(agents, timeline)
-    monkeypatch.setattr(agents, "_note_sign_of_life", None)
-    send("127.77.0.11", agents._socket.getsockname(), "anything")
+    monkeypatch.setattr(agents._log, "note_sign_of_life", None)
+    send("127.77.0.11", agents._transport._socket.getsockname(), "anything")
     wait_until("it is noted", lambda: timeline.knows(Failure), every=timedelta(milliseconds=10))
     [failure] = timeline.of(Failure)
     assert (failure.blame, failure.reason.partition(":")[0]) == ("lab", "node agents ended")

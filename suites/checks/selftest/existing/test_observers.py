@@ -9,8 +9,9 @@ import pytest
 from quorate import lab_time
 from quorate.errors import InputError
 from quorate.existing import probes
-from quorate.existing.agents import SshAgents
+from quorate.existing.agents import SshTransport
 from quorate.existing.boot_log import BootLog
+from quorate.observe.agents import NodeAgents
 from quorate.record.events import Failure, NodeSample, PowerChange
 from quorate.record.timeline import Timeline
 from quorate.target.inventory import Probed, load_inventory
@@ -108,7 +109,7 @@ def test_a_new_boot_id_is_a_loss_of_power_after_the_last_answer(target, shell, c
 
 def test_the_real_agent_reports_through_ssh(connect):
     target, timeline = connect(), Timeline()
-    observers = SshAgents(target, timeline), BootLog(target, timeline, after_s=60)
+    observers = NodeAgents(target, timeline, SshTransport), BootLog(target, timeline, after_s=60)
     for step in ("start", "stop", "collect"):
         for observer in observers:
             getattr(observer, step)()

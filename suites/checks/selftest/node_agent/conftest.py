@@ -8,9 +8,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate.observe import node_agent
+from quorate.observe.agent_control import SCRIPT
 
-SCRIPT = Path(node_agent.__file__).read_text()
 SHIPPED = "ALIVE_S = 1.0\n"
 
 
@@ -31,12 +30,12 @@ def agent(hypervisor):
     """
     started: list[subprocess.Popen[str]] = []
 
-    def start(tools=Path("/nowhere"), *, alive="0.1", reopen="5.0"):
+    def start(tools=Path("/nowhere"), *, alive="0.1", reopen="5.0", signs=()):
         host, port = hypervisor.getsockname()
         assert SHIPPED in SCRIPT
         script = SCRIPT.replace(SHIPPED, f"ALIVE_S = {alive}\n")
         script = script.replace("REOPEN_S = 5.0", f"REOPEN_S = {reopen}")
-        command = [sys.executable, "-ISc", script, host, str(port)]
+        command = [sys.executable, "-ISc", script, host, str(port), "drbd,domain", *signs]
         path = os.environ | {"PATH": f"{tools}"}
         # In its own session, so that its children can be killed with it.
         started.append(
