@@ -14,9 +14,10 @@ from quorate.judge.results import Measured
 from quorate.record.events import Versions
 from quorate.record.finding import Finding
 from quorate.record.timeline import Damaged, read
+from quorate.report.bars import Lanes
 from quorate.report.consoles import last_console_lines
 from quorate.report.failure import statement_of
-from quorate.report.lanes import Lanes, lanes
+from quorate.report.lanes import lanes
 from quorate.report.limits import Row, row
 from quorate.report.manual import Section, about_test
 from quorate.report.sentences import losses

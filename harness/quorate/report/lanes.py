@@ -1,9 +1,6 @@
 """The timeline of a test as lanes on one clock: faults, nodes, guests and their clients."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
-from itertools import count
-from typing import NamedTuple
 
 from quorate.judge.measures.outage import Outage, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
@@ -12,42 +9,9 @@ from quorate.judge.measures.write_loss import stores_of
 from quorate.record.journal_lines import members_of, memberships, quorum_changes
 from quorate.record.power import off, suspended
 from quorate.record.timeline import Record
+from quorate.report.bars import Bar, Lanes
 from quorate.report.limits import STEPS, WHAT
 from quorate.storage.catalogue import promoted
-
-MOST_TICKS = 5
-"""As many fit on a phone."""
-
-
-class Bar(NamedTuple):
-    """A period in a lane."""
-
-    from_s: float
-    until_s: float
-    text: str
-    kind: str
-    """Its class in the style sheet."""
-
-
-@dataclass(frozen=True)
-class Lanes:
-    """What happened in a test, in seconds since its first fault."""
-
-    from_s: float
-    until_s: float
-    bars: dict[str, list[Bar]]
-    """By the name of the lane."""
-
-    def percent(self, at_s: float) -> float:
-        """Return the place of a moment in the drawing."""
-        return round(100 * (at_s - self.from_s) / (self.until_s - self.from_s), 2)
-
-    @property
-    def ticks_s(self) -> range:
-        """Round moments for the axis."""
-        steps = (digit * 10**power for power in count() for digit in (1, 2, 5))
-        step = next(one for one in steps if one * MOST_TICKS >= self.until_s - self.from_s)
-        return range(0, int(self.until_s) + 1, step)
 
 
 def lanes(record: Record) -> Lanes | None:

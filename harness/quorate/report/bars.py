@@ -1,0 +1,39 @@
+"""What the timeline of a page draws: bars in lanes, on one clock."""
+
+from dataclasses import dataclass
+from itertools import count
+from typing import NamedTuple
+
+MOST_TICKS = 5
+"""As many fit on a phone."""
+
+
+class Bar(NamedTuple):
+    """A period in a lane."""
+
+    from_s: float
+    until_s: float
+    text: str
+    kind: str
+    """Its class in the style sheet."""
+
+
+@dataclass(frozen=True)
+class Lanes:
+    """What happened, in seconds since a test's first fault or an incident's beginning."""
+
+    from_s: float
+    until_s: float
+    bars: dict[str, list[Bar]]
+    """By the name of the lane."""
+
+    def percent(self, at_s: float) -> float:
+        """Return the place of a moment in the drawing."""
+        return round(100 * (at_s - self.from_s) / (self.until_s - self.from_s), 2)
+
+    @property
+    def ticks_s(self) -> range:
+        """Round moments for the axis."""
+        steps = (digit * 10**power for power in count() for digit in (1, 2, 5))
+        step = next(one for one in steps if one * MOST_TICKS >= self.until_s - self.from_s)
+        return range(0, int(self.until_s) + 1, step)
