@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
@@ -62,6 +63,9 @@ echo "linux $(uname -r)"
 read -r _ drbd _ < /proc/drbd && echo "drbd $drbd"
 dpkg-query --show --showformat='${Package} ${Version}\n' corosync pacemaker resource-agents \
     fence-agents-common fence-virt drbd-utils lvm2 libvirt-daemon qemu-system-x86 systemd
+! type rpm > /dev/null || rpm --query --queryformat '%{NAME} %{VERSION}-%{RELEASE}\n' corosync \
+    pacemaker resource-agents fence-agents-common fence-virt drbd-utils lvm2 libvirt-daemon \
+    qemu-kvm systemd | grep -v ' .* '
 } 2> /dev/null
 """
 """Goes before `QUERY` at the beginning of a test. What a node does not have is left out."""
@@ -69,6 +73,11 @@ dpkg-query --show --showformat='${Package} ${Version}\n' corosync pacemaker reso
 FAILED = "failed: "
 CLEANED_UP = "last-lrm-refresh"
 """Under this name crm_resource(8) stores the time of a cleanup, which configures nothing."""
+OPTION = re.compile(r"[a-z-]+")
+"""The form of each cluster option. An agent names its notes otherwise, as `db_REPL_INFO`."""
+NODE_OPTIONS = {"standby", "maintenance", "terminate", "site-name", "resource-discovery-enabled"}
+READS_ATTRIBUTE = ("attribute", "score-attribute", "node-attribute", "target-attribute")
+SETS = ("instance_attributes", "cluster_property_set")
 DIGITS = 12
 """Length of a stored digest in hexadecimal digits. It is enough to detect a change."""
 LONGEST = 120
@@ -121,6 +130,11 @@ def parse_node_state(node: str, answer: str) -> NodeState:
     )
 
 
+def parse_configuration(cib: str) -> dict[str, str]:
+    """Return `NodeState.elements` for the text of a CIB. Raises Unreadable."""
+    return _elements(_cib(cib))
+
+
 def _parts(answer: str) -> dict[str, list[str]]:
     """Return the lines below each heading."""
     parts: dict[str, list[str]] = {}
@@ -143,8 +157,10 @@ def _cib(text: str) -> etree._Element:
 def _elements(cib: etree._Element) -> dict[str, str]:
     """Return a digest for each id, of the element and of all references with the same id."""
     found: dict[str, list[object]] = {}
-    for element in cib.findall("configuration//*"):
-        if _configures_nothing(element) and (parent := element.getparent()) is not None:
+    notes = {*_notes_of_agents(cib)}
+    for element in reversed(cib.findall("configuration//*")):
+        is_state = element in notes or _configures_nothing(element)
+        if is_state and (parent := element.getparent()) is not None:
             parent.remove(element)
     for element in cib.iterfind("configuration//*[@id]"):
         found.setdefault(str(element.get("id")), []).append(_content(element))
@@ -153,9 +169,23 @@ def _elements(cib: etree._Element) -> dict[str, str]:
     return {name: _digest(content) for name, content in found.items()}
 
 
+def _notes_of_agents(cib: etree._Element) -> Iterator[etree._Element]:
+    """Yield the properties and node attributes that neither Pacemaker nor a rule reads.
+
+    The agents of Redis, MySQL and PostgreSQL keep the state of their replication there.
+    """
+    for pair in cib.iterfind("configuration/crm_config/*/nvpair[@name]"):
+        if not OPTION.fullmatch(str(pair.get("name"))):
+            yield pair
+    read = {each.get(key) for each in cib.iterfind("configuration//*") for key in READS_ATTRIBUTE}
+    for pair in cib.iterfind("configuration/nodes/node/instance_attributes/nvpair"):
+        if pair.get("name") not in read | NODE_OPTIONS:
+            yield pair
+
+
 def _configures_nothing(element: etree._Element) -> bool:
     """Whether it is the time of a cleanup, or an empty set, which crm_attribute(8) leaves."""
-    empty_set = element.tag == "instance_attributes" and len(element) == 0
+    empty_set = element.tag in SETS and len(element) == 0
     return empty_set or element.get("name") == CLEANED_UP
 
 

@@ -1,9 +1,10 @@
 """A node's answer: what configures it, and what is left behind on it."""
 
 import re
+import subprocess
 
 import pytest
-from quorate.cluster.node_state import Unreadable, parse_node_state
+from quorate.cluster.node_state import VERSIONS, Unreadable, parse_node_state
 
 from suites.checks.selftest.node_answers import CIB, COROSYNC, HASH, cib, node_answer
 
@@ -51,6 +52,27 @@ def test_an_empty_set_of_attributes_is_no_configuration():
     holds = f'<instance_attributes id="nodes-1">{standby}</instance_attributes>'
     ids = changed_ids(node, f'<node id="1" uname="alpha">{holds}</node>')
     assert ids == {"1", "nodes-1", "nodes-1-standby"}
+
+
+def test_what_an_agent_notes_is_no_configuration_unless_a_rule_reads_it():
+    pair = '<nvpair id="redis_replication-db_REPL_INFO" name="db_REPL_INFO" value="alpha"/>'
+    master = f'<cluster_property_set id="redis_replication">{pair}</cluster_property_set>'
+    assert changed_ids("</crm_config>", f"{master}</crm_config>") == set()
+    node = '<node id="1" uname="alpha"'
+    noted = '><instance_attributes id="s"><nvpair id="p" name="{}"/></instance_attributes></node>'
+    assert changed_ids(f"{node}/>", node + noted.format("pgsql-data-status")) == set()
+    assert changed_ids(f"{node}/>", node + noted.format("pingd")) == {"1", "s", "p"}
+
+
+def test_versions_come_from_rpm_too(tmp_path):
+    rpm = tmp_path / "rpm"
+    rpm.write_text("#!/bin/sh\necho pacemaker 2.1.9-1.el9; echo package lvm2 is not installed")
+    rpm.chmod(0o755)
+    script = f"PATH={tmp_path}:$PATH; dpkg-query() {{ false; }}{VERSIONS}"
+    printed = subprocess.check_output(["bash", "-c", script], text=True)
+    versions = parse_node_state("alpha", printed + node_answer()).versions
+    assert versions["pacemaker"] == "2.1.9-1.el9"
+    assert "package" not in versions
 
 
 def test_a_changed_setting_changes_its_own_element_alone():
