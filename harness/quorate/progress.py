@@ -33,6 +33,8 @@ class Reporter:
         """Called before a new line. pytest sets it, because it may have written half a line."""
         self.prefix = ""
         """Before each line, to tell several processes apart."""
+        self.shows_waits = False
+        """Whether each long wait says what it waits for."""
         self._lengths_file: Path | None = None
         self._lock = threading.Lock()
         self._open = 0

@@ -6,8 +6,10 @@ from typing import TypeVar
 
 from quorate import lab_time
 from quorate.errors import ClusterError
+from quorate.progress import reporter
 
 T = TypeVar("T")
+FIRST_NOTICE_S, NEXT_NOTICE_S = 10, 30
 
 
 class Timeout(ClusterError):
@@ -55,12 +57,16 @@ def wait_for(
         Timeout: after `within`.
     """
     start_s = lab_time.now_s()
-    reason = None
+    reason, notice_s = None, float(FIRST_NOTICE_S)
     for view in observations(observe, within=within, every=every):
         if met(view):
             return view
         if reason := impossible(view):
             break
+        if reporter.shows_waits and (waited_s := lab_time.now_s() - start_s) >= notice_s:
+            notice_s = waited_s + NEXT_NOTICE_S
+            time = f"{waited_s:.0f} s of at most {within.total_seconds():.0f}"
+            reporter.say(f"waiting ({time}) until {sentence}{missing(sentence, lacking(view))}")
     waited_s = lab_time.now_s() - start_s
     late = f"not in {waited_s:.0f} s: {sentence}{missing(sentence, lacking(view))}"
     error: ClusterError = Timeout(f"{late}; last seen: {view}")

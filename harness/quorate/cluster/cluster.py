@@ -201,9 +201,7 @@ class Cluster(Expectations):
         """
         within = within or self.timings.patience
         end_s = lab_time.now_s() + within.total_seconds()
-        outlook = Outlook(
-            self.target, self.timeline, condition.awaits, end_s=end_s, fences=condition.fences
-        )
+        outlook = self._outlook(condition, end_s)
         seen = wait_for(
             condition.sentence,
             self._logged_status,
@@ -264,6 +262,10 @@ class Cluster(Expectations):
         if not condition.holds(self._logged_status()):
             reason = f"did not hold: {condition.sentence}"
             self.timeline.note(Failure(reason=reason, blame="cluster"))
+
+    def _outlook(self, condition: Condition, end_s: float) -> Outlook:
+        awaits, fences = condition.awaits, condition.fences
+        return Outlook(self.target, self.timeline, awaits, end_s=end_s, fences=fences)
 
     def _logged_status(self) -> ClusterStatus:
         """Take a snapshot, and log what has changed since the last look."""

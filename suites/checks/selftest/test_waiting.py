@@ -35,6 +35,18 @@ def test_what_is_true_at_once_is_not_waited_for(clock):
     assert clock.now_s == begin
 
 
+def test_a_long_wait_says_what_it_waits_for_if_that_is_wanted(terminal, monkeypatch):
+    def wait():
+        world = Views(*["down"] * 45, "up")
+        wait_for("it is up", world, up, within=6 * WITHIN, lacking=lambda _: ["a disk"])
+        return terminal.getvalue().splitlines()
+
+    assert wait() == []
+    monkeypatch.setattr("quorate.waiting.reporter.shows_waits", True)
+    line = "waiting ({} s of at most 60) until it is up; missing: a disk"
+    assert wait() == [line.format(10), line.format(40)]
+
+
 def test_what_becomes_true_is_seen_at_the_next_look(clock):
     begin, world = clock.now_s, Views("down", "down", "up", "down")
     every = timedelta(seconds=3)
