@@ -35,11 +35,42 @@ def test_nothing_moves_when_a_daemon_of_pacemaker_is_killed(
     for client in clients.values():
         client.require(objectives.unaffected)
 
-    # The controller of a DC ends with its scheduler.
+    # The next test is for the DC.
     node = cluster.peer_of(host) if cluster.last_seen.view.dc == host.name else host
 
     with inject(KilledProcess(node, program)):
         cluster.holds(nobody_fenced_but() & runs_on(guest, host))
+
+
+@pytest.mark.parametrize("program", RECOVERS)
+def test_nothing_moves_when_a_daemon_of_the_dc_is_killed(
+    cluster, clients, inject, objectives, program
+):
+    """Given the DC, which in a cluster of two members is a data node,
+    when a daemon of Pacemaker is killed there,
+    then it is started again, and no node should be fenced and no guest be disturbed. But the
+    controller of a DC ends with its scheduler. Unless it is back in time, the DC is fenced, and its
+    guests fail over.
+    """
+    dc = cluster.topology.nodes[cluster.last_seen.view.dc]
+    for client in clients.values():
+        client.require(objectives.unaffected)
+        client.require(objectives.lost_daemon.hit)
+    ends_controller = program == "pacemaker-schedulerd"
+    if ends_controller:
+        cluster.known_gap(
+            "limit.reads limit.writes",
+            "the controller of a DC ends with its scheduler, and the next DC fences its node",
+            "none; the guests fail over as after the loss of the controller",
+            subject=r"unaffected \S+",
+            evidence=rf"^pacemaker-fenced: .*Requesting peer fencing .*targeting {dc}\b",
+            strict=False,
+        )
+
+    with inject(KilledProcess(dc, program)):
+        cluster.holds(nobody_fenced_but(dc) if ends_controller else nobody_fenced_but())
+        for client in clients.values():
+            client.wait_until_answered()
 
 
 @pytest.mark.parametrize("act", [KilledProcess, StoppedProcess], ids=["killed", "stopped"])

@@ -86,15 +86,17 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         most=MOST_S,
         strict=False,
     )
-    cluster.known_gap(
-        "limit.reads limit.writes",
-        "a node that goes on after a freeze is fenced all the same, so clients wait twice",
-        "a fence device that acts at once",
-        subject=r"fence_retry\.hit \S+|fence_retry\.bystander \S+\.\S+",
-        lengthens="fencing",
-        most=MOST_S,
-        strict=False,
-    )
+    # Only what the test injects is taken off: the freeze, and the delay of the device.
+    for lengthens, evidence in (("fault", ""), ("fencing", FaultyFenceAgent.DELAY)):
+        cluster.known_gap(
+            "limit.reads limit.writes",
+            "a node that goes on after a freeze is fenced all the same, so clients wait twice",
+            "a fence device that acts at once",
+            subject=r"fence_retry\.hit \S+|fence_retry\.bystander \S+\.\S+",
+            evidence=evidence,
+            lengthens=lengthens,
+            strict=False,
+        )
     delay_s = cluster.timers.slow_fencing_s
 
     with inject(FaultyFenceAgent(others, "slow", delay_s=delay_s)):

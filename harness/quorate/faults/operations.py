@@ -29,12 +29,15 @@ WRAPPER, REAL = "/var/quorate.fence_virt", "/var/quorate.fence_virt.real"
 SCRIPT = f"""#!/bin/sh
 request=$(cat)
 ask() {{ printf '%s\\n' "$request" | {REAL} "$@"; }}
+delay() {{
+  logger -t fence_virt "injected delay begins"; sleep $1; logger -t fence_virt "injected delay ends"
+}}
 case $request in *action=reboot*|*action=off*) ;; *) ask "$@"; exit ;; esac
 """
 """Pacemaker passes the request on standard input (fence-agents' API). Monitors stay as they are."""
 ACTS = {
-    "slow": 'sleep {delay_s}; ask "$@"',
-    "slow to confirm": 'ask "$@"; code=$?; sleep {delay_s}; exit $code',
+    "slow": 'delay {delay_s}; ask "$@"',
+    "slow to confirm": 'ask "$@"; code=$?; delay {delay_s}; exit $code',
     "refusing": "echo 'the fence device refuses the request' >&2; exit 1",
 }
 COVER = f"cp {AGENT} {REAL} && mount --bind {WRAPPER} {AGENT}"
@@ -219,6 +222,8 @@ class FaultyFenceAgent(ShellFault):
 
     ERRORS = FAILED_FENCING
     """What Pacemaker logs about any fencing that fails, for `cluster.expects`."""
+    DELAY = r"^fence_virt: injected delay (begins|ends)$"
+    """What a slow agent logs, as the `evidence` of a known gap."""
     features = ("fence device",)
     disturbs_guests = False
 

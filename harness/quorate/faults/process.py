@@ -72,7 +72,7 @@ class ProcessFault(NodeFault):
         if self.program == "corosync" and plan.topology.qdevices:
             why = "corosync-qdevice ends without Corosync"
             yield self.logs(QDEVICE_ENDED, why, Alarm.CRASHED_DAEMON)
-        if self.program in ENDS_CONTROLLER:
+        if self.program in (*ENDS_CONTROLLER, "pacemaker-schedulerd"):  # that of a DC
             yield from refused_promotion(self.node, plan)
         if self.program in ENDS_ATTRIBUTES:
             why = "a monitor of DRBD in that moment cannot set its score"
