@@ -88,7 +88,7 @@ class Cluster(Expectations):
 
     @property
     def data_nodes(self) -> tuple[Node, ...]:
-        """The two nodes that run guests."""
+        """The nodes that run guests."""
         return self.plan.data_nodes
 
     @property
@@ -180,9 +180,15 @@ class Cluster(Expectations):
         """Return whether the hypervisor has seen the node's watchdog fire in this test."""
         return (node.name, WATCHDOG) in ((e.node, e.change) for e in self.timeline.of(PowerChange))
 
-    def peer_of(self, node: Node) -> Node:
-        """Return the other data node."""
-        return next(other for other in self.topology.data_nodes if other.name != node.name)
+    def peer_of(self, node: Node, guest: Guest | None = None) -> Node:
+        """Return the other data node. Of three, one on which the guest may run.
+
+        Without `guest`, it is about a guest that prefers the node.
+        """
+        at_home = (other for other in self.guests if other.prefers == node.name)
+        guest = guest or next(at_home, None)
+        nodes = self.topology.nodes_of(guest) if guest else self.topology.data_nodes
+        return next(other for other in nodes if other.name != node.name)
 
     def wait_until(
         self, condition: Condition, *, within: timedelta | None = None, every: timedelta = POLL

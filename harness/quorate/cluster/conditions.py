@@ -144,8 +144,8 @@ def disconnected(guest: Guest) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
-        sides = _replicas(status, guest.name)
-        return len(sides) == 2 and all(map(drbd.is_alone, sides))
+        sides = _replicas(status, guest.name, guest.disk)
+        return len(sides) == len(guest.disk.nodes) and all(map(drbd.is_alone, sides))
 
     return Condition(f"the replicas of {guest} are not connected", holds)
 
@@ -158,7 +158,7 @@ def outdated(guest: Guest) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
-        sides = _replicas(status, guest.name)
+        sides = _replicas(status, guest.name, guest.disk)
         return any(one.writable and drbd.knows_peer_is_old(one) for one in sides)
 
     return Condition(f"the secondary of {guest} is outdated", holds)
@@ -173,13 +173,15 @@ def _healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
     storage, least = storage_of(volume), volume.primaries if used else 0
 
     def holds(status: ClusterStatus) -> bool:
-        sides, primaries = _replicas(status, name), len(status.primaries(name))
+        sides, primaries = _replicas(status, name, volume), len(status.primaries(name))
         roles_fit = not storage.promotes or least <= primaries <= volume.primaries
-        return len(sides) == 2 and all(map(storage.is_healthy, sides)) and roles_fit
+        return len(sides) == len(volume.nodes) and all(map(storage.is_healthy, sides)) and roles_fit
 
     if storage.replicates:
         return Condition(f"the replicas of {name} are up to date", holds)
-    return Condition(f"both data nodes reach the disk of {name}", holds)
+    return Condition(
+        f"{'all' if volume.nodes[2:] else 'both'} data nodes reach the disk of {name}", holds
+    )
 
 
 def idle() -> Condition:
@@ -242,7 +244,6 @@ def settled(plan: Plan | Topology) -> Condition:
     """
     topology = plan.topology if isinstance(plan, Plan) else plan
     guests, disks = topology.guests.values(), topology.disks if storage_of(topology).survey else {}
-    nodes = tuple(node.name for node in topology.data_nodes)
     whole = every(
         "the cluster is settled",
         [
@@ -253,12 +254,12 @@ def settled(plan: Plan | Topology) -> Condition:
             *(placed(guest) for guest in guests),
         ],
     )
-    return replace(whole, awaits=tuple(Awaited(guest.name, nodes) for guest in guests))
+    return replace(whole, awaits=tuple(Awaited(guest.name, guest.nodes) for guest in guests))
 
 
-def _replicas(status: ClusterStatus, name: str) -> list[Replica]:
+def _replicas(status: ClusterStatus, name: str, volume: Volume) -> list[Replica]:
     """Return the replicas of the guest that are seen."""
-    seen = status.reachable.values()
+    seen = (survey for node, survey in status.reachable.items() if node in volume.nodes)
     return [one.replicas[name] for one in seen if name in one.replicas]
 
 

@@ -52,7 +52,7 @@ def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
         return Recovery(guest, step, host)
     if ready := [s for s in primary(record, guest) if s.first_s > since_s or s.last_s >= end_s]:
         return Recovery(guest, "start", min(ready, key=lambda s: s.first_s).node, fenced)
-    peer = next((node for node in record.opened.data_nodes if node != host), host)
+    peer = next((node for node in record.topology.guests[guest].nodes if node != host), host)
     return Recovery(
         guest, "promotion" if guest in promoted(record.topology) else "start", peer, fenced
     )

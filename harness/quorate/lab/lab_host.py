@@ -88,7 +88,7 @@ def compare_copies(
 ) -> dict[str, int | None]:
     """Return by volume the first offset in bytes at which its replicas differ, or None.
 
-    One that is not in one piece on each data node is left out. The machines are paused only
+    One that is not in one piece on each of its nodes is left out. The machines are paused only
     while their disks' files are copied. The comparison reads the copies.
 
     Raises:
@@ -101,9 +101,9 @@ def compare_copies(
         copies = _copy_disks(plan, hypervisor, disks, Path(folder))
         for name, volume in plan.volumes.items():
             size = volume.size_mib << 20
-            found = {node: parse_volumes(table, size=size) for node, table in tables.items()}
+            found = {node: parse_volumes(tables[node], size=size) for node in volume.nodes}
             if all(name in offsets for offsets in found.values()):
-                differ[name] = _compare(copies, {n: found[n][name] for n in copies}, size=size)
+                differ[name] = _compare(copies, {n: found[n][name] for n in found}, size=size)
     return differ
 
 
@@ -137,7 +137,7 @@ def _copy_disks(plan: Plan, hypervisor: Hypervisor, disks: Path, folder: Path) -
 
 
 def _compare(disks: dict[str, Path], offsets: dict[str, int], *, size: int) -> int | None:
-    first, second = (disk.with_suffix(".raw") for disk in disks.values())
-    for (node, disk), volume in zip(disks.items(), (first, second), strict=True):
-        extract(disk, volume, offset=offsets[node], size=size)
+    first, second = (disks[node].with_suffix(".raw") for node in offsets)
+    for (node, offset), volume in zip(offsets.items(), (first, second), strict=True):
+        extract(disks[node], volume, offset=offset, size=size)
     return first_difference(first, second)

@@ -32,6 +32,7 @@ def inconsistencies(plan: Plan) -> list[str]:
         _check_addresses,
         _check_guests,
         _check_volumes,
+        _check_placement,
         _check_migration,
         _check_services,
         _check_stack,
@@ -42,8 +43,14 @@ def inconsistencies(plan: Plan) -> list[str]:
 
 
 def _check_roles(plan: Plan) -> Iterator[str]:
-    if len(plan.data_nodes) != 2 or len(plan.nodes) > 3:
-        yield "nodes: write two nodes with `role: data`, and at most one arbitrator or qdevice"
+    data, devices = len(plan.data_nodes), len(plan.nodes) - len(plan.members)
+    if data < 2 or len(plan.members) > 3 or len(plan.nodes) > data + 1:
+        yield (
+            "nodes: write two nodes with `role: data`, and at most one arbitrator or qdevice; "
+            "or three, and no arbitrator"
+        )
+    elif data == 3 and (devices or plan.corosync.two_node) and not plan.twin:
+        yield "nodes: three data nodes have a majority; write no qdevice and no `two_node`"
     for role in (role for role in (Role.DATA, Role.ARBITRATOR) if role not in plan.packages):
         yield f"packages.{role}: missing; write `{role}: {{}}`"
     if plan.corosync.two_node and len(plan.members) < len(plan.nodes):
@@ -150,23 +157,37 @@ def _addresses(plan: Plan) -> Iterator[tuple[str, str, IPv4Address]]:
 
 
 def _check_guests(plan: Plan) -> Iterator[str]:
-    """Check the guests. Each data node needs memory for all, because it may lose its peer."""
-    data = [node for node in plan.nodes.values() if node.role is Role.DATA]
+    """Check the guests. A data node needs memory for all that may run on it."""
     for guest in plan.guests.values():
-        if guest.kind != "vm":
+        if guest.kind != "vm" and not plan.twin:
             yield f"guests.{guest}.kind: a lab's guests are VMs; write vm"
-        if guest.prefers and guest.prefers not in (node.name for node in data):
-            names = ", ".join(map(str, data))
+        if guest.prefers and guest.prefers not in guest.nodes:
+            names = ", ".join(guest.nodes)
             yield f"guests.{guest}.prefers: no data node {guest.prefers!r}; write one of {names}"
-    needed_mib = sum(guest.memory_mib for guest in plan.guests.values()) + OVERHEAD_MIB
-    for node in data:
+    for node in plan.data_nodes:
+        needed_mib = OVERHEAD_MIB + sum(vm.memory_mib for vm in plan.vms if node.name in vm.nodes)
         if node.memory_mib < needed_mib:
             yield f"nodes.{node}.memory_mib: not all guests fit on it; write {needed_mib} or more"
 
 
+def _check_placement(plan: Plan) -> Iterator[str]:
+    data = tuple(node.name for node in plan.data_nodes)
+    if len(data) < 2:  # `_check_roles` reports it
+        return
+    parts = [(f"volumes.{volume}", volume.nodes, data) for volume in plan.volumes.values()]
+    for guest in plan.guests.values():
+        parts.append((f"guests.{guest}", guest.nodes, guest.disk.nodes if guest.volume else data))
+    for key, nodes, possible in parts:
+        if not 2 <= len(nodes) == len({*nodes} & {*possible}):
+            yield f"{key}.nodes: write two or more of {', '.join(possible)}, each once"
+            return
+        if nodes[2:] and plan.storage == "drbd" and key.startswith("volumes"):
+            yield f"{key}.nodes: DRBD 8.4 has two replicas; write two nodes"
+
+
 def _check_volumes(plan: Plan) -> Iterator[str]:
     for name, volume in plan.volumes.items():
-        guests = [guest for guest in plan.guests.values() if guest.volume == name]
+        guests = [vm for vm in plan.vms if vm.volume == name]
         if volume.port == SSH_PORT:
             yield f"volumes.{name}.port: sshd listens there; write another one, as 7789"
         if guests[1:] and not (volume.mount or plan.twin):
@@ -198,7 +219,7 @@ def _check_services(plan: Plan) -> Iterator[str]:
     for guest in plan.guests.values():
         for name in (name for name, uses in Counter(guest.services).items() if uses > 1):
             yield f"guests.{guest}.services: {name} is there twice; remove one of them"
-        if guest.services == ("http",):
+        if guest.services == ("http",) and guest.kind == "vm":
             yield f"guests.{guest}.services: nothing takes writes; write one more, as [http, file]"
 
 

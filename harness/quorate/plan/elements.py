@@ -1,9 +1,9 @@
 """The elements of a topology: nodes, guests, volumes and fence devices, with their names."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from ipaddress import IPv4Address
-from typing import Annotated, Literal, Self
+from typing import Annotated, Literal, Self, TypeVar
 
 from pydantic import Field, PrivateAttr, Strict
 
@@ -20,6 +20,7 @@ Host = Annotated[
     Field(union_mode="left_to_right"),
 ]
 """An address or a host name."""
+NodeNames = Annotated[tuple[str, ...], LAX, Field(description="data nodes, as [alpha, bravo]")]
 SIGN = r"^(address [0-9a-fA-F:.]+|(mount|pidfile) /.+|unit [\w@:.\\-]+)$"
 Sign = Annotated[str, Field(pattern=SIGN)]
 """What shows on a node that a service runs there: `address 192.0.2.7`, `mount /srv/www`, or its
@@ -79,6 +80,8 @@ class Volume(Named):
     primaries: Primaries = 1
     mount: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /srv/images")
     """Where its file system is mounted. Empty if a guest has it as a block device."""
+    nodes: NodeNames = ()
+    """The data nodes that have it. By default all; in a plan with DRBD, two of them."""
     _storage: StorageKind = PrivateAttr("drbd")
 
     @property
@@ -107,6 +110,8 @@ class Guest(Named):
     """The name of the volume with its data, if it has one."""
     live: Switch = False
     """Whether Pacemaker moves it by live migration."""
+    nodes: NodeNames = ()
+    """The data nodes on which it may run. By default those of its volume, or else all."""
     _disk: Volume | None = PrivateAttr(None)
 
     @property
@@ -147,9 +152,20 @@ class FenceDevice(StrictModel):
     """pcmk_delay_max."""
 
 
-def attach(guests: Mapping[str, Guest], volumes: Mapping[str, Volume], kind: StorageKind) -> None:
-    """Let each guest know its volume, and each volume its storage."""
-    for volume in volumes.values():
-        volume._storage = kind
-    for guest in guests.values():
-        guest._disk = volumes.get(guest.volume)
+G = TypeVar("G", bound=Guest)
+V = TypeVar("V", bound=Volume)
+
+
+def attach(
+    guests: dict[str, G], volumes: dict[str, V], kind: StorageKind, data_nodes: Sequence[Node]
+) -> None:
+    """Let each guest know its volume, each volume its storage, and both their nodes."""
+    everywhere = tuple(node.name for node in data_nodes)
+    for name, volume in volumes.items():
+        volumes[name] = volume.model_copy(update={"nodes": volume.nodes or everywhere})
+        volumes[name]._storage = kind
+    for name, guest in guests.items():
+        disk = volumes.get(guest.volume)
+        nodes = guest.nodes or (disk.nodes if disk else everywhere)
+        guests[name] = guest.model_copy(update={"nodes": nodes})
+        guests[name]._disk = disk

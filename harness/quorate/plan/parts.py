@@ -24,7 +24,10 @@ def inherited(own: Raw, reference: Raw, kind: str) -> dict[str, Any]:
 
 
 def wrong_names(base: Raw, overlay: Raw) -> Iterator[str]:
-    """Yield the mistakes in the names of an overlay's nodes and guests."""
+    """Yield the mistakes in the names of an overlay's packages, nodes and guests."""
+    packages = overlay.get("packages")
+    if isinstance(packages, Mapping) and all(wanted == {} for wanted in packages.values()):
+        yield "packages: empty; write at least one, or leave the key out"
     for kind in KINDS:
         names, known = overlay.get(kind), base.get(kind)
         if not (isinstance(names, Mapping) and isinstance(known, Mapping)):

@@ -66,7 +66,7 @@ class Plan(StrictModel):
     networks: dict[str, Network] = Field(
         description="networks for mgmt, backplane, lan, as 10.77.9.0/24"
     )
-    nodes: dict[str, NodePlan] = Field(description="two data nodes and at most one more by name")
+    nodes: dict[str, NodePlan] = Field(description="nodes by name, two or three with `role: data`")
     guests: dict[str, GuestPlan] = Field(min_length=1, description="guests by name")
     live_migration: Switch = False
     """`live` of each guest that does not state it."""
@@ -115,7 +115,7 @@ class Plan(StrictModel):
         self._name_nodes()
         self._name_guests()
         self._name_volumes()
-        attach(self.guests, self.volumes, self.storage)
+        attach(self.guests, self.volumes, self.storage, self.data_nodes)
         for name, place in self.components.items():
             how, _, other = place.rpartition(" ")
             if name not in self.stack and other in self.stack:
@@ -153,7 +153,15 @@ class Plan(StrictModel):
                 resource=f"drbd-{name}" if self.storage == "drbd" else "",
                 primaries=self.drbd.primaries,
                 size_mib=self.guest_disk_mib,
+                nodes=self._pair_for(name) if self.storage == "drbd" else (),
             )
+
+    def _pair_for(self, volume: str) -> tuple[str, ...]:
+        """Return the data node that the volume's guest prefers, and the next one."""
+        names = [node.name for node in self.data_nodes]
+        preferred = (guest.prefers for guest in self.guests.values() if guest.volume == volume)
+        first = next((names.index(name) for name in preferred if name in names), 0)
+        return tuple(name for name in names if name in (2 * names)[first : first + 2])
 
     @property
     def topology(self) -> Topology:
@@ -216,8 +224,13 @@ class Plan(StrictModel):
 
     @property
     def data_nodes(self) -> tuple[NodePlan, ...]:
-        """The two nodes that hold replicas and run guests."""
+        """The nodes that hold replicas and run guests."""
         return tuple(n for n in self.nodes.values() if n.role is Role.DATA)
+
+    @property
+    def vms(self) -> tuple[GuestPlan, ...]:
+        """The guests that are VMs."""
+        return tuple(guest for guest in self.guests.values() if guest.kind == "vm")
 
     @property
     def arbitrator(self) -> NodePlan:

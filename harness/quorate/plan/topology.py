@@ -82,7 +82,7 @@ class Topology(StrictModel):
         self.volumes.update({name: one.named(name) for name, one in self.volumes.items()})
         for name, guest in self.guests.items():
             self.guests[name] = guest.named(name, resource=name, domain=name)
-        attach(self.guests, self.volumes, self.storage)
+        attach(self.guests, self.volumes, self.storage, self.data_nodes)
 
     @property
     def machines(self) -> dict[str, Node]:
@@ -120,6 +120,14 @@ class Topology(StrictModel):
     def ignores_quorum(self) -> bool:
         """Whether it has two nodes that go on without quorum, as was usual before `two_node`."""
         return self.quorum.policy == "ignore" and len(self.machines) == 2
+
+    def nodes_of(self, part: Guest | Volume) -> tuple[Node, ...]:
+        """Return the nodes on which a guest may run, or those that have a volume."""
+        return tuple(self.nodes[name] for name in part.nodes)
+
+    def volumes_on(self, node: Node) -> list[Volume]:
+        """Return the volumes that a node has."""
+        return [volume for volume in self.volumes.values() if node.name in volume.nodes]
 
     def guests_on(self, volume: Volume) -> list[Guest]:
         """Return the guests with their data on a volume."""

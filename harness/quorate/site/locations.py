@@ -60,6 +60,14 @@ def allowed(site: Site, name: str) -> list[str]:
     return [node for node in site.nodes if not ban(site, name, node)]
 
 
+def preferred(site: Site, name: str) -> str:
+    """Return the member on which a primitive has the highest score, or "" in a tie."""
+    scores = of(site, name)
+    sums = {node: sum(at.score for at in scores if at.node == node) for node in site.nodes}
+    best = [node for node in sums if sums[node] == max(sums.values())]
+    return best[0] if len(best) == 1 else ""
+
+
 def may_be_chosen(site: Site, one: Resource, node: str) -> bool:
     """Return whether surely nothing keeps a resource, or what it runs with, from a node."""
     if node in site.cib.nodes and site.cib.nodes[node].attributes["standby"].on:

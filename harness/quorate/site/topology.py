@@ -1,7 +1,7 @@
 """The topology of a site, with its own names and addresses."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from itertools import count
 from math import ceil
 from pathlib import PurePosixPath
@@ -12,7 +12,9 @@ from quorate.plan.strict_yaml import checked
 from quorate.plan.topology import Topology
 from quorate.site import fence_device, fencing, layers, locations, replication, reported, sbd
 from quorate.site.networks import Networks, endpoint, listed, ping_targets
+from quorate.site.once import once
 from quorate.site.read.cib import Resource, score
+from quorate.site.read.drbd import Drbd
 from quorate.site.signs import signs_of
 from quorate.site.site import Site
 from quorate.site.unchecked import named
@@ -68,21 +70,39 @@ def volume_of(replica: Resource) -> str:
     return replica.params["drbd_resource"].text or replica.id
 
 
+@once
 def data_nodes(site: Site) -> list[str]:
     """Return the members that can run workloads. A third one in standby is there for its vote."""
-    found, known = site.nodes, site.cib.nodes
-    with_disk = {
-        node
-        for drbd in site.drbds
-        for node, host in replication.hosts_by_node(site, drbd).items()
-        if host not in drbd.diskless
-    }
+    known = site.cib.nodes
+    with_disk = {node for drbd in site.drbds for node in _with_disk(site, drbd)}
     allowed = {n for one in site.replicas or site.guests for n in locations.allowed(site, one.id)}
-    awake = {node for node in found if not (node in known and known[node].attributes["standby"].on)}
-    for able in (with_disk, allowed, awake):
-        fewer = [node for node in found if node in able]
-        found = fewer if len(fewer) >= 2 else found
-    return found
+    awake = {n for n in site.nodes if not (n in known and known[n].attributes["standby"].on)}
+    return _narrowed(site.nodes, with_disk, allowed, awake)
+
+
+def _narrowed(nodes: list[str], *choices: Collection[str]) -> list[str]:
+    """Return the nodes that are in each choice. One that leaves no failover is a mistake."""
+    for choice in choices:
+        fewer = [node for node in nodes if node in choice]
+        nodes = fewer if len(fewer) >= 2 else nodes
+    return nodes
+
+
+def _with_disk(site: Site, drbd: Drbd) -> list[str]:
+    hosts = replication.hosts_by_node(site, drbd)
+    return [node for node, host in hosts.items() if host not in drbd.diskless]
+
+
+def _nodes_of(site: Site, resource: Resource) -> list[str]:
+    """Return the data nodes that can run a resource, its storage, and what it must run with."""
+    chain = [resource, *layers.below(site, resource)]
+    leaders = site.constraints.firm_colocations.leaders(resource.id)
+    allowed = (
+        locations.allowed(site, name)
+        for name in (*(r.id for r in chain), *(end.id for end in leaders))
+    )
+    hosts = (replication.hosts_by_node(site, drbd) for drbd in map(site.drbd_of, chain) if drbd)
+    return _narrowed(data_nodes(site), *hosts, *allowed)
 
 
 def _nodes(site: Site, networks: Networks) -> Raw:
@@ -142,7 +162,7 @@ def _fencing(site: Site) -> Raw:
 
 
 def _volume(site: Site, replica: Resource) -> Raw:
-    found: Raw = {"resource": replica.id, "primaries": 1}
+    found: Raw = {"resource": replica.id, "primaries": 1, "nodes": _nodes_of(site, replica)}
     if replica.meta["promoted-max"].number > 1:
         found["primaries"] = 2
     if drbd := site.drbd_of(replica):
@@ -171,5 +191,7 @@ def _guest(site: Site, name: str, address: str) -> Raw:
         "resource": last.id,
         "domain": domain_of(site, last) if is_vm else "",
         "volume": volume_of(replica) if replica else "",
+        "nodes": _nodes_of(site, last),
+        "prefers": locations.preferred(site, last.id),
         "live": last.meta["allow-migrate"].on,
     }
