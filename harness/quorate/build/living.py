@@ -82,7 +82,7 @@ def plan_with(changes: Sequence[Change], read: ReadPlan) -> Plan:
     names = [change.name for change in changes]
     if len({*names}) < len(names):
         raise InputError(f"--change: two of {', '.join(names)} have one name; rename a file")
-    check_keys(changes, [key for component in stack for key in component.reads])
+    check_keys(changes, unchanged.twin.changeable([key for part in stack for key in part.reads]))
     overlays = {f"--change {change.name}": change.overlay(unchanged) for change in changes}
     for change, (name, overlay) in zip(changes, overlays.items(), strict=True):
         if not change.acts and read({name: overlay}) == unchanged:

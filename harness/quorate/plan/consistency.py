@@ -175,8 +175,10 @@ def _check_placement(plan: Plan) -> Iterator[str]:
     if len(data) < 2:  # `_check_roles` reports it
         return
     parts = [(f"volumes.{volume}", volume.nodes, data) for volume in plan.volumes.values()]
-    for guest in plan.guests.values():
-        parts.append((f"guests.{guest}", guest.nodes, guest.disk.nodes if guest.volume else data))
+    parts += [
+        (f"guests.{guest}", guest.nodes, guest.disk.nodes if guest.volume else data)
+        for guest in plan.guests.values()
+    ]
     for key, nodes, possible in parts:
         if not 2 <= len(nodes) == len({*nodes} & {*possible}):
             yield f"{key}.nodes: write two or more of {', '.join(possible)}, each once"
@@ -227,7 +229,7 @@ def _check_stack(plan: Plan) -> Iterator[str]:
     """Check that a cluster comes of it. An unknown component may stand for any other."""
     for name in (name for name in plan.components if name not in plan.stack):
         yield f"components.{name}: no such place; write one of {', '.join(plan.stack)}"
-    if not {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS, *SHARED_DISK}:
+    if plan.twin or not {*plan.stack} <= {*NEEDED_COMPONENTS, *OPTIONAL_COMPONENTS, *SHARED_DISK}:
         return
     built = {*plan.stack, *(part for name in plan.stack for part in SHARED_DISK.get(name, ()))}
     if lacking := [name for name in NEEDED_COMPONENTS if name not in built]:

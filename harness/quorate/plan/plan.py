@@ -8,7 +8,7 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, PrivateAttr
 
-from quorate.plan.elements import LAX, Node, Role as Role, StorageKind, attach
+from quorate.plan.elements import LAX, Guest, Node, Role as Role, StorageKind, attach
 from quorate.plan.features import require_features
 from quorate.plan.lab_elements import (
     OVERHEAD_MIB as OVERHEAD_MIB,
@@ -34,7 +34,7 @@ from quorate.plan.settings import (
 )
 from quorate.plan.strict_yaml import StrictModel
 from quorate.plan.topology import Quorum, Ring, Stonith, Topology
-from quorate.plan.twin import Twin
+from quorate.plan.twin import FORMER_PREFIX, Disk, Twin
 
 NETWORKS = ("mgmt", "backplane", "lan")
 RINGS = ("backplane", "lan")
@@ -116,8 +116,9 @@ class Plan(StrictModel):
         self._name_guests()
         self._name_volumes()
         attach(self.guests, self.volumes, self.storage, self.data_nodes)
+        self.stack[:] = [FORMER_PREFIX.sub("", name) for name in self.stack]
         for name, place in self.components.items():
-            how, _, other = place.rpartition(" ")
+            how, _, other = FORMER_PREFIX.sub("", place).rpartition(" ")
             if name not in self.stack and other in self.stack:
                 at = self.stack.index(other)
                 both = {"before": [name, other], "after": [other, name]}
@@ -193,7 +194,7 @@ class Plan(StrictModel):
             storage=self.storage,
             volumes={**self.volumes},
             guests={**self.guests},
-            from_templates={"membership", "resources"} <= {*self.stack},
+            from_templates={"membership", "resources"} <= {*self.stack} and not self.twin,
         )
 
     def about(self, topology: Topology) -> Self:
@@ -249,6 +250,11 @@ class Plan(StrictModel):
         for name in key.split("."):
             found = found[name] if isinstance(found, dict) else getattr(found, name)
         return found
+
+    def disk_of(self, guest: Guest) -> Disk:
+        """Return where a guest's disk lies on its volume, and how QEMU opens it."""
+        whole = Disk(cache=self.guest_disk.cache, error_policy=self.guest_disk.error_policy)
+        return self.twin.disks.get(guest.name, whole)
 
     def packages_of(self, node: Node) -> dict[str, str]:
         """Return a node's packages. A quorum device has the arbitrator's by default."""

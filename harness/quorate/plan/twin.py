@@ -1,6 +1,7 @@
 """What the plan of a twin has beside the usual keys. `quorate twin` writes it."""
 
 import hashlib
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Literal
@@ -18,6 +19,8 @@ CLOCK_RATE = 0.12
 """Of emulated nodes, as in the profile hardware-timers."""
 IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
 """Sections of a plan that the files of a twin take the place of."""
+FORMER_PREFIX = re.compile(r"\btwin_(?=(membership|drbd|guests|resources)\b)")
+"""Of the components in a twin that version 0.3.0 wrote."""
 
 
 class Disk(StrictModel):
@@ -58,6 +61,13 @@ class Twin(StrictModel):
 
     def __bool__(self) -> bool:
         return bool(self.of)
+
+    def changeable(self, keys: list[str]) -> list[str]:
+        """Return which of the components' keys a change may set. Files have only some settings."""
+        if not self:
+            return [key for key in keys if not key.startswith("twin.")]
+        in_files = (*IN_FILES, "timings", "fencing")
+        return [*self.as_read, *(key for key in keys if not key.startswith(in_files))]
 
     def text(self, name: str) -> str:
         """Return one of its files."""

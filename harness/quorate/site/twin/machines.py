@@ -48,15 +48,15 @@ def machines_of(site: Site, vms: Sequence[Vm], notes: Notes) -> Raw:
     guests = {vm.name: _guest(site, vm, lab, n, notes) for n, vm in enumerate(vms, start=21)}
     volumes = _volumes(own, vms, lab) if vms[0].storage else {}
     has_sbd = not volumes and has_only_sbd(site)
-    stack = ["packages", "network", "processor", *(["sbd"] if has_sbd else []), "twin_membership"]
+    stack = ["packages", "network", "processor", *(["sbd"] if has_sbd else []), "membership"]
     stack += ["qdevice"] if own.qdevices else []
-    stack += ["lvm", "twin_drbd"] if volumes else ["shared_disk"]
+    stack += ["lvm", "drbd"] if volumes else ["shared_disk"]
     stack += ["migration"] if any(guest["live"] for guest in guests.values()) else []
     return {
         "version": 1,
         "release": release,
         "hardware_timers": True,
-        "stack": [*stack, "twin_guests", "twin_resources"],
+        "stack": [*stack, "guests", "resources"],
         **_packages(stack),
         **(_sbd(site, notes) if has_sbd else {}),
         "nodes": _nodes(own, len(vms), lab),

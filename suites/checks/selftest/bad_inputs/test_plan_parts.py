@@ -23,7 +23,7 @@ PRIVATE = "write a private network from /16 to /"
     ("key", "value", "text"),
     [
         ("nodes/bravo", GONE, TWO_AND_ONE),
-        ("nodes/arbiter/role", "data", TWO_AND_ONE),
+        ("nodes/bravo/role", "arbitrator", TWO_AND_ONE),
         ("nodes/alpha/role", "arbitrator", TWO_AND_ONE),
         (
             "guests/web/prefers",

@@ -4,7 +4,7 @@ import pytest
 from lxml import etree
 from quorate.build.component import load_stack
 from quorate.errors import InputError
-from quorate.fixtures.stack import sbd, twin_drbd, twin_guests
+from quorate.fixtures.stack import guests, layers, sbd
 from quorate.judge import limits
 from quorate.judge.least_limits import too_low
 from quorate.plan.load import load, resolve
@@ -153,13 +153,13 @@ def test_no_secret_address_or_script_is_copied(twin):
 def test_vms_share_a_volume(twin, lab, edits, source, cache, made_once):
     lab.plan = plan = load(twin(*edits))
     lab.shell.answer("", "")
-    assert twin_guests.COMPONENT in load_stack(plan.stack)
+    assert guests.COMPONENT in load_stack(plan.stack)
 
-    twin_guests.install(lab)
+    guests.install(lab)
 
     disk = etree.fromstring(lab.shell.files["west", "/etc/guests/mail.xml.new"]).find(".//disk")
     assert (disk.find("source").attrib, disk.find("driver").get("cache")) == (source, cache)
-    script = "\n".join(twin_drbd.layers(plan, plan.volumes["mail"]))
+    script = "\n".join(layers.layers(plan, plan.volumes["mail"]))
     assert [script.count(word) for word in (made_once, *source.values(), "qemu-img")] == [1, 1, 2]
 
 
@@ -177,7 +177,7 @@ def test_shared_disk_keeps_its_sbd(tmp_path, lab):
     lab.plan = plan = load(tmp_path / "twin")
     lab.shell.answer("", "")
 
-    twin_guests.install(lab)
+    guests.install(lab)
     sbd.install(lab)
 
     assert b"\nSBD_PACEMAKER=yes\n" in lab.shell.files["west", "/etc/default/sbd"]
