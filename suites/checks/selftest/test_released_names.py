@@ -1,9 +1,8 @@
-"""What earlier releases offered can still be imported."""
+"""What earlier releases offered still works."""
 
 import subprocess
 import sys
 from importlib import import_module
-from pathlib import Path
 from pkgutil import resolve_name
 
 import pytest
@@ -11,20 +10,38 @@ from quorate.errors import OldName
 from quorate.former import hook, names
 from quorate.paths import CHECKOUT
 
+from suites.checks.releases import offered
+
 
 def rows(*tables):
     return [(module, *row) for table in tables for module in table for row in table[module].items()]
 
 
-@pytest.mark.parametrize("in_checkout", [True, False])
-def test_each_import_of_a_released_suite_or_manual_resolves(tmp_path, in_checkout):
-    lines = Path(__file__).with_name("released_names.txt").read_text().splitlines()
-    listed = [line.split() for line in lines if not line.startswith("#")]
-    imports = [f"from {module} import {', '.join(found)}" for module, *found in listed]
-    command = [sys.executable, "-W", "ignore", "-c", "\n".join(["import harness", *imports])]
-    folder = CHECKOUT if in_checkout else tmp_path
-    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+def python(*words, cwd):
+    command = [sys.executable, "-W", "ignore", *words]
+    done = subprocess.run(command, cwd=cwd, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
+
+
+def test_names_signatures_options_and_test_ids_of_each_release_still_work():
+    python(offered.__file__, "--check", cwd=CHECKOUT)
+
+
+def test_each_released_import_resolves_outside_the_checkout(tmp_path):
+    found = (line.split()[1].split(":") for line in offered.listed() if line.startswith("name "))
+    imports = [f"from {module} import {name}" for module, name in found if "." not in name]
+    python("-c", "\n".join(["import harness", *imports]), cwd=tmp_path)
+
+
+@pytest.mark.parametrize(
+    "changed",
+    [lambda a, b: (a, b), lambda a: a, lambda a, c=1, b=1: (a, b, c), lambda a, *, b=1: (a, b)],
+    ids=["required", "gone", "moved", "keyword"],
+)
+def test_a_changed_signature_is_found(changed):
+    offered.check_calls(lambda a, b=1, c=1: (a, b, c), ["a", "b="])
+    with pytest.raises(TypeError):
+        offered.check_calls(changed, ["a", "b="])
 
 
 def test_a_moved_name_gives_the_new_one_and_warns_its_user():
