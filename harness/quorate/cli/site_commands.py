@@ -123,7 +123,8 @@ def fence_peer(timeout: Annotated[int, _TIMEOUT] = 80) -> None:
     """Print a wrapper for the fence-peer handler of DRBD 8.4.
 
     It is the one that the lab's cluster runs. Install it on each node as /usr/local/sbin/fence-peer
-    with mode 755, and write `fence-peer "/usr/local/sbin/fence-peer";` in DRBD's `handlers`.
+    with mode 755, and write `fence-peer "/usr/local/sbin/fence-peer";` in DRBD's `handlers`,
+    beside `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";`. It refuses DRBD 9.
     """
     from quorate.site.fence_peer import wrapper  # a check starts sooner without Jinja
 

@@ -32,10 +32,14 @@ bridge() {
     echo "DELAY=$(($(cat "$1/forward_delay") / 100))"
 }
 
-missing_handlers() {
+handlers() {
     cat /etc/drbd.conf /etc/drbd.d/*.conf /etc/drbd.d/*.res | sed 's/#.*//' |
         grep -oE '(fence-peer|after-resync-target|split-brain)\s+"?/[^ ";]+' | grep -o '/.*' |
-        sort -u | while read -r program; do [ -x "$program" ] || echo "$program"; done
+        sort -u
+}
+
+missing_handlers() {
+    handlers | while read -r program; do [ -x "$program" ] || echo "$program"; done
 }
 
 output node uname -n
@@ -57,6 +61,11 @@ for folder in /sys/class/net/*/bridge; do
     [ -d "$folder" ] && output "bridges/ifcfg-${device##*/}" bridge "$folder"
 done
 output missing-handlers.txt missing_handlers
+# Only the script of `quorate fence-peer`: another handler may hold a password.
+handlers 2>/dev/null | while read -r program; do
+    grep -qs "^# DRBD's fence-peer handler: runs crm-fence-peer" "$program" &&
+        output "handlers/${program##*/}" cat "$program"
+done
 output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \
     --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec
 exit 0

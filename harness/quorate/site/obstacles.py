@@ -7,7 +7,7 @@ them to it as bans, and the rules report the same ones.
 from collections.abc import Collection, Iterator, Mapping
 from typing import Literal, NamedTuple
 
-from quorate.site import needs, replication
+from quorate.site import needs, replication, votes, wrappers
 from quorate.site.names import nearest, quotable
 from quorate.site.once import once
 from quorate.site.read.cib import Resource
@@ -81,6 +81,8 @@ def without(
     site: Site, lost: Collection[str], online: Collection[str], active: Nodes
 ) -> Iterator[Obstacle]:
     """Yield the replicas that cannot be primary after some nodes have lost power."""
+    ignores_quorum = site.options["no-quorum-policy"].is_("ignore")
+    in_minority = ignores_quorum and not all(votes.stays_quorate(site, online, n) for n in lost)
     for user, drbd in needs.promoters(site) if lost else ():
         hosts = replication.hosts_by_node(site, drbd)
         gone = {hosts[node] for node in lost if node in hosts}
@@ -91,7 +93,7 @@ def without(
             host = hosts[node]
             whys = (
                 *_alone(drbd, host, (gone | down) - {host}),
-                *_unfenced(site, user, drbd, host, gone),
+                *_unfenced(site, user, drbd, host, gone, in_minority=in_minority),
             )
             yield from (Obstacle("promotion", user, node, f"DRBD on {node} {why}") for why in whys)
 
@@ -103,7 +105,9 @@ def _alone(drbd: Drbd, host: str, gone: set[str]) -> Iterator[str]:
         yield f"has no quorum: {lack}"
 
 
-def _unfenced(site: Site, user: Resource, drbd: Drbd, host: str, gone: set[str]) -> Iterator[str]:
+def _unfenced(
+    site: Site, user: Resource, drbd: Drbd, host: str, gone: set[str], *, in_minority: bool
+) -> Iterator[str]:
     for link in replication.links(site, drbd):
         if host in link.hosts and gone & {*link.hosts} and link.fences:
             if not _has_handler(site, link, host):
@@ -111,6 +115,10 @@ def _unfenced(site: Site, user: Resource, drbd: Drbd, host: str, gone: set[str])
             waits = link.handler_wait_s >= user.timeout_s("promote")
             if waits and replication.misreads_cib(site, link):
                 yield "waits for a fence-peer handler that misreads the CIB"
+            if drbd.is_version_9 and wrappers.is_called(site, link):
+                yield "calls a fence-peer wrapper that is for DRBD 8.4"
+            if in_minority and wrappers.is_faulty_on(site, link, host):
+                yield "calls an old fence-peer wrapper, which waits for a quorum"
 
 
 def _has_handler(site: Site, link: Options, host: str) -> bool:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from quorate.site import replication, wrappers
 from quorate.site.reported import has_state
 from quorate.site.site import Site
 
@@ -52,6 +53,9 @@ def _of_nodes(site: Site) -> Iterator[str]:
         yield f"Votes and rings{guess}: add /etc/corosync/corosync.conf"
     if replicas := [one.id for one in site.replicas if not site.drbd_of(one)]:
         yield f"DRBD's side of {named(replicas)}: add /etc/drbd.d"
+    links = replication.links(site)
+    if any(wrappers.is_called(site, link) and not wrappers.copies(site, link) for link in links):
+        yield f"Whether {wrappers.PATH} is a faulty wrapper, of Quorate 0.3.0 or older: add it"
     domains = site.cib.of_type("VirtualDomain")
     if guests := [one.id for one in domains if not site.definition_of(one)]:
         yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"

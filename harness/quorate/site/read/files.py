@@ -25,7 +25,8 @@ ARCHIVE = re.compile(r"\.(tar(\.\w+)?|t[gbx]z2?|zip)$", re.IGNORECASE)
 PACKED: dict[str, Callable[..., Any]] = {".gz": gzip.open, ".bz2": bz2.open, ".xz": lzma.open}
 ASIDE = re.compile(
     r"(\.(log|raw|sig|last|bak|old|orig|example|sample|dpkg-\w+|rpm\w+|md|rst|html|py|ya?ml|gz|bz2|xz)"
-    r"|~)$|\.example\.|(^|/)(var/log|usr|pengine|sos_commands/(?!pacemaker|virsh|systemd)\w+)/"
+    r"|~)$|\.example\.|(^|/)(var/log|pengine|sos_commands/(?!pacemaker|virsh|systemd)\w+)/"
+    r"|(^|/)usr/(?!local/sbin/fence-peer$)"
     r"|(^|/)drbd_info\.txt$|(^|/)(README|\.\w+_history)[^/]*$|sos_commands/\w+/pcs_(?!config$)"
 )
 """Logs, earlier versions, documents, and crm_report's mix of DRBD's state and settings. They are
@@ -120,7 +121,8 @@ class Files:
             raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
 
     def _keep(self, name: str, text: str) -> None:
-        kind = kinds.by_name(name, kinds.BY_NAME)
+        is_wrapper = text.startswith("#!") and kinds.WRAPPER.search(text)
+        kind = "wrapper" if is_wrapper else kinds.by_name(name, kinds.BY_NAME)
         found = paste.Split([Source(name, kind, text)], []) if kind else paste.split(name, text)
         if found.sources:
             self.sources += found.sources

@@ -77,6 +77,8 @@ FAILURE = re.compile(
     re.IGNORECASE,
 )
 """What a file holds when the command that should have filled it has failed, or has printed JSON."""
+WRAPPER = re.compile(r"^# DRBD's fence-peer handler: runs crm-fence-peer\.sh", re.MULTILINE)
+"""A line of the script of `quorate fence-peer`, in each release."""
 MANIFEST = re.compile(r"^[ \t]*\w+ +=> +\S.*,$", re.MULTILINE)
 
 

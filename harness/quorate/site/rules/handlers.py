@@ -3,10 +3,9 @@
 import re
 from itertools import product
 
-from quorate.site import (
-    replication,
-)
-from quorate.site.rules.rule import Hits, rule
+from quorate.site import replication, wrappers
+from quorate.site.read.source import Place
+from quorate.site.rules.rule import Hits, Severity, rule
 from quorate.site.site import Site
 
 
@@ -37,8 +36,24 @@ def unfence_handler_missing(site: Site) -> Hits:
     by_agent = {drbd.name for one, drbd in site.managed if one.params["unfence_if_all_uptodate"].on}
     for one in replication.links(site):
         undoes = one["unfence-peer"] or "unfence" in one["after-resync-target"].value
-        if one.handler_wait_s and not undoes and one.name not in by_agent:
+        bans = one.handler_wait_s or wrappers.is_called(site, one)
+        if bans and not undoes and one.name not in by_agent:
             yield one.handler.place, one.stated("after-resync-target")
+
+
+@rule("error")
+def wrapper_outdated(site: Site) -> Hits:
+    """The fence-peer wrapper is a faulty one, of Quorate 0.3.0 or older.
+
+    Two primaries can both write: it trusts a ban that it placed without quorum, and that of 0.3.0
+    can remove the peer's ban. With no-quorum-policy=ignore, a survivor without quorum hangs.
+
+    Type `quorate fence-peer > fence-peer`, and on each node `install fence-peer /usr/local/sbin/`.
+    Nothing needs a restart.
+    """
+    for copy in site.files.of("wrapper"):
+        if release := wrappers.faulty_release(copy):
+            yield Place(copy.name), f"from Quorate {release}"
 
 
 @rule("note")
@@ -66,7 +81,8 @@ def handlers_swapped(site: Site) -> Hits:
     """
     wrong = {"fence-peer": "unfence", "unfence-peer": "fence", "after-resync-target": "fence"}
     for link, hook in product(replication.links(site), wrong):
-        if link.fences and f"crm-{wrong[hook]}-peer" in link.word(hook):
+        is_wrapper = wrong[hook] == "fence" and wrappers.is_called(site, link, hook)
+        if is_wrapper or (link.fences and f"crm-{wrong[hook]}-peer" in link.word(hook)):
             yield link[hook].place, link.stated(hook)
 
 
@@ -88,7 +104,13 @@ def unfence_on_wrong_hook(site: Site) -> Hits:
             yield one[hook].place, f"{one.name}: in {hook}"
 
 
-@rule("warning")
+def _with_drbd_9(site: Site) -> Severity:
+    """The wrapper refuses DRBD 9. What DRBD's script does depends on its version."""
+    refuses = any(drbd.is_version_9 and wrappers.is_called(site, drbd) for drbd in site.drbds)
+    return "error" if refuses else "warning"
+
+
+@rule("warning", in_use=_with_drbd_9)
 def handler_for_drbd_8(site: Site) -> Hits:
     """A resource of DRBD 9 calls a script for DRBD 8.
 
@@ -99,5 +121,6 @@ def handler_for_drbd_8(site: Site) -> Hits:
     `unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh";`.
     """
     for one, hook in product(site.drbds, ("fence-peer", "unfence-peer")):
-        if one.is_version_9 and re.search(r"/crm-(un)?fence-peer\.sh$", one.word(hook)):
+        is_script = re.search(r"/crm-(un)?fence-peer\.sh$", one.word(hook))
+        if one.is_version_9 and (is_script or wrappers.is_called(site, one, hook)):
             yield one[hook].place, one.stated(hook)

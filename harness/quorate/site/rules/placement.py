@@ -1,12 +1,16 @@
 """Mistakes in where resources may run."""
 
 from quorate.site import locations, reported
+from quorate.site.names import quotable
+from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.rules.rule import Hits, meant, rule
 from quorate.site.site import Site
 
 NAME_NODES = {"constraints/rsc_location": "node", "fencing-topology/*": "target"}
 """The elements that name a node, and their attribute."""
+SET_BY_AGENT = ("cpu", "host_memory", "hv_memory")
+"""The utilization attributes that VirtualDomain gives a VM by default."""
 
 
 @rule("warning")
@@ -90,12 +94,42 @@ def utilization_ignored(site: Site) -> Hits:
 
     After a failover it starts guests that do not fit, and the OOM killer may kill one of them.
 
-    Type `crm_attribute --node NODE --utilization -n hv_memory -v MIB` for each node, and then
-    `crm_attribute -n placement-strategy -v utilization`.
+    First give each node every attribute that a resource needs, or that resource stops. For VMs:
+    `crm_attribute --node NODE --utilization -n hv_memory -v MIB`, `crm_attribute --node NODE
+    --utilization -n host_memory -v MIB` and `crm_attribute --node NODE --utilization -n cpu -v
+    VCPUS`, with the virtual CPUs of all VMs together. Last, type `crm_attribute -n
+    placement-strategy -v utilization`. A VM that does not fit then moves or stops.
     """
     option = site.options["placement-strategy"]
     if site.cib.whole and option.is_("", "default") and any(r.utilization for r in site.resources):
-        yield option.place, str(option)
+        names = {name for resource in site.resources for name in _utilization(site, resource)}
+        yield option.place, f"{option}; resources need {', '.join(sorted(map(quotable, names)))}"
+
+
+@rule("warning", "Pacemaker starts a guest that does not fit")
+def utilization_missing(site: Site) -> Hits:
+    """A resource needs a utilization attribute that no node has.
+
+    It fits nowhere, and Pacemaker stops it. By default, VirtualDomain gives each VM `cpu`,
+    `host_memory` and `hv_memory` as soon as it runs.
+
+    For each node and attribute, type `crm_attribute --node NODE --utilization -n NAME -v AMOUNT`.
+    """
+    counts = site.options["placement-strategy"].is_("utilization", "balanced", "minimal")
+    if not (counts and site.cib.whole and site.cib.nodes) or site.cib.of_type("NodeUtilization"):
+        return
+    offered = {name for node in site.cib.nodes.values() for name in node.utilization}
+    for resource in site.resources:
+        if missing := sorted(map(quotable, _utilization(site, resource) - offered)):
+            yield resource.place, f"{resource.id}: {', '.join(missing)}"
+
+
+def _utilization(site: Site, resource: Resource) -> set[str]:
+    """Return the attributes that a resource needs. In a running cluster its agent has set them."""
+    names = {name for name, amount in resource.utilization.items() if amount.number}
+    if resource.type == "VirtualDomain" and not reported.has_state(site):
+        names |= {n for n in SET_BY_AGENT if not resource.params[f"autoset_utilization_{n}"].off}
+    return names
 
 
 @rule("warning")

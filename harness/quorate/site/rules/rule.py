@@ -30,7 +30,7 @@ class Rule:
     """The first words of a heading in docs/findings.md, if the lab has measured it."""
     find: Find
     in_use: InUse | None = None
-    """For a rule about an upgrade: its severity with the versions that a site runs today."""
+    """Its severity with the versions that a site runs today, if that depends on them."""
 
     def on(self, site: Site) -> "Rule":
         """Return the rule with the severity that it has for a site."""

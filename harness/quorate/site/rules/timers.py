@@ -1,6 +1,6 @@
 """Timers of one layer that do not fit those of another. Those of SBD are in `watchdog.py`."""
 
-from quorate.site import fence_device, fencing, replication, sbd
+from quorate.site import fence_device, fencing, replication, sbd, wrappers
 from quorate.site.read.cib import Resource
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
@@ -53,8 +53,12 @@ def handler_outlasts_promotion(site: Site) -> Hits:
     """
     for replica, drbd in site.managed:
         for link in replication.links(site, drbd):
-            if (wait_s := link.handler_wait_s) >= (limit_s := replica.timeout_s("promote")) > 0:
-                yield link.handler.place, f"{replica.id}: waits {wait_s} s (timeout {limit_s:g} s)"
+            wait_s = wrappers.promotion_wait_s(site, link)
+            if wait_s >= (limit_s := replica.timeout_s("promote")) > 0:
+                yield (
+                    link.handler.place,
+                    f"{replica.id}: waits {wait_s:g} s (timeout {limit_s:g} s)",
+                )
 
 
 def _lost_after_s(site: Site) -> float:

@@ -81,8 +81,10 @@ def watchdog_before_quorum_device(site: Site) -> Hits:
     After a loss, the quorum is undecided for up to `sync_timeout`, by default 30 s. Both sides may
     run resources meanwhile, or SBD distrusts the quorum and resets the survivor.
 
-    Write `SBD_WATCHDOG_TIMEOUT=35` (5 s above sync_timeout) in /etc/default/sbd, restart the
-    cluster, and type `crm_attribute -n stonith-watchdog-timeout -v 70`.
+    First type `crm_attribute -n stonith-watchdog-timeout -v 70` (twice the new timeout): Pacemaker
+    exits if it is below SBD's. Keep stonith-timeout above it. Then write `SBD_WATCHDOG_TIMEOUT=35`
+    (5 s above sync_timeout) in /etc/default/sbd, and restart the cluster, which stops its
+    resources.
     """
     sync_s = site.corosync.device["sync_timeout"].number(30_000) / 1000
     at_most = site.options["stonith-watchdog-timeout"].place, sbd.waited_s(site)

@@ -29,6 +29,7 @@ BASES = {
         "crm.txt | | property stonith-watchdog-timeout=70",
         "sbd | | SBD_WATCHDOG_TIMEOUT=35",
     ),
+    "WRAPPER": ("drbd.res | /usr/lib/drbd/crm-fence-peer.sh | /usr/local/sbin/fence-peer",),
     "DRBD_9": (
         "drbd.res | fencing resource-and-stonith; |",
         "drbd.res | protocol C; | protocol C; fencing resource-and-stonith;",

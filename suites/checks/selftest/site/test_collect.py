@@ -5,7 +5,10 @@ from itertools import product
 
 import pytest
 from quorate.errors import Exit
+from quorate.site.fence_peer import wrapper
 from quorate.site.secrets import masked
+
+from suites.checks.selftest.site.test_wrappers import RELEASED
 
 SSH = r"""[ "$1" = east ] || { echo "no route" >&2; exit 255; }
 printf 'motd\0node\0east\n\0cib.xml\0<a passwd="hunter2"/>\0../../out\0x\0%s/out\0x' "$PWD"
@@ -94,3 +97,14 @@ def test_it_has_the_bridges_of_the_kernel_and_tells_equal_secrets_from_others(no
     assert (nodes / "cluster/west/bridges/ifcfg-br0").read_text() == "STP=on\nDELAY=15\n"
     drbd = (nodes / "cluster/west/etc/drbd.d/a.res").read_text()
     assert drbd == 'shared-secret "****1";\nshared-secret "****3";\n'
+
+
+def test_of_the_handlers_only_the_wrapper_is_fetched(nodes, quorate):
+    scripts = {"old": (RELEASED / "0.3.0.txt").read_text(), "new": wrapper(80), "own": "#!/bin/sh"}
+    for name, text in scripts.items():
+        (nodes / name).write_text(text)
+        (nodes / f"east/etc/drbd.d/{name}.res").write_text(f'fence-peer "{nodes / name}";\n')
+    assert quorate("collect", "east", "--ssh=sh ssh").code == Exit.OK
+    assert {file.name for file in (nodes / "cluster/east/handlers").iterdir()} == {"old", "new"}
+    lines = [line for line in quorate("check", "cluster").out.split("\n") if "from Quorate" in line]
+    assert lines == ["    cluster/east/handlers/old:1: from Quorate 0.3.0"]

@@ -1,0 +1,47 @@
+"""The copies of `quorate fence-peer` among a site's files, and the connections that call one."""
+
+import re
+from pathlib import PurePosixPath
+
+from quorate.site.read.drbd import Options
+from quorate.site.read.source import Source
+from quorate.site.site import Site
+
+PATH, TIMEOUT_S = "/usr/local/sbin/fence-peer", 80
+"""Where the manual installs it, and how long a promotion waits for it by default."""
+
+
+def copies(site: Site, link: Options, hook: str = "fence-peer") -> list[Source]:
+    """Return the copies that have the name of a handler's program."""
+    name = PurePosixPath(link.word(hook)).name
+    return [copy for copy in site.files.of("wrapper") if PurePosixPath(copy.name).name == name]
+
+
+def is_called(site: Site, link: Options, hook: str = "fence-peer") -> bool:
+    """Return whether a handler is the wrapper. Without its file, the path decides."""
+    return link.fences and (link.word(hook) == PATH or bool(copies(site, link, hook)))
+
+
+def faulty_release(copy: Source) -> str:
+    """Return the release that a faulty copy is from, or "". Those have no line with a revision."""
+    if re.search(r"^# .*, revision \d+\.$", copy.text, re.MULTILINE):
+        return ""
+    if "lift_stale_ban" in copy.text:
+        return "0.3.0"
+    return "0.2.0" if "exec timeout" in copy.text else "0.1.0"
+
+
+def is_faulty_on(site: Site, link: Options, host: str) -> bool:
+    """Return whether a host calls a faulty copy. One outside a node's folder counts for all."""
+    called = copies(site, link)
+    on_host = [copy for copy in site.files.on_node(host) or () if copy in called]
+    return any(map(faulty_release, on_host or called))
+
+
+def promotion_wait_s(site: Site, link: Options) -> float:
+    """Return how long a promotion waits for the wrapper or for DRBD's script; 0 without them."""
+    if not is_called(site, link):
+        return link.handler_wait_s
+    pattern = r"exec timeout (\d+(\.\d+)?) "
+    calls_s = [float(line[1]) for copy in copies(site, link) for _, line in copy.matches(pattern)]
+    return 4 * max(calls_s) if calls_s else TIMEOUT_S  # DRBD asks four times
