@@ -228,3 +228,10 @@ def test_the_copy_for_other_clusters_finds_its_resource_with_the_real_cibadmin(h
     program(handler, text.replace("/proc/drbd", f"{folder}/drbd"))
     assert run(handler, minor="1 2").returncode == 0
     assert 'uname="alpha" in_ccm="false"' in (folder / "read").read_text()
+
+
+def test_it_refuses_drbd_9(handler, capfd):
+    (handler.parent / "drbd").write_text("version: 9.2.8 (api:2/proto:86-122)\n")
+    program(handler.parent / "logger", '#!/bin/sh\necho "$*"\n')
+    assert run(handler).returncode == 1
+    assert "With DRBD 9, call" in capfd.readouterr().out

@@ -38,7 +38,7 @@ def test_a_healthy_cluster_fails_over():
         ("crm.txt | enabled=true | enabled=false", "Nobody fences it: fencing is off"),
         ("crm.txt | | location ban mail -inf: west", "Down (ban rules out west): mail"),
         (
-            "crm.txt | west utilization hv_memory=8192 | west",
+            "crm.txt | west utilization hv_memory=8192 | west utilization",
             "Down (no node has the capacity): mail",
         ),
         ("crm.txt | | property maintenance-mode=true", "Down (not managed): mail, disk"),
