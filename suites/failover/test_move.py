@@ -26,4 +26,4 @@ def test_guest_is_moved_by_a_person(cluster, guest, probe, bystander, inject, ob
     with inject(Move(guest, peer, source=host)):
         cluster.wait_until(runs_on(guest, peer) & nobody_fenced_but())
         probe.wait_until_answered()
-    assert cluster.ends_of(guest) == ["Stopped Shutdown"]
+    assert cluster.ends_of(guest) == (["Stopped Shutdown"] if guest.kind == "vm" else [])

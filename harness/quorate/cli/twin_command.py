@@ -15,7 +15,7 @@ from quorate.site.twin import folder, make
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives, as for `quorate check`.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder, or that of a twin.")
 _GUEST = typer.Option(
-    metavar="NAME", help="A VM that is real in the lab; can be repeated. Default: all."
+    metavar="NAME", help="A VM or service that is real in the lab; can be repeated. Default: all."
 )
 
 
@@ -43,3 +43,5 @@ def twin(
     for name in kept:
         write(f"Your {into / name} is kept. The derived limits are in {name}.new.")
     write(f"Now type: quorate test failover -m quick --plan {shlex.quote(str(into))}")
+    for failure in made.failures:
+        write(failure)

@@ -9,7 +9,10 @@ from quorate.plan.mistakes import cut
 from quorate.plan.plan import Plan
 
 NAMES = {
-    "nodes": (r"(?=.{1,63}$)[A-Za-z](?:[-.]?[A-Za-z0-9])*", "single dashes or dots, 63"),
+    "nodes": (
+        r"(?=.{1,63}$)(?=.*[A-Za-z])[A-Za-z0-9](?:[-.]?[A-Za-z0-9])*",
+        "single dashes or dots, 63",
+    ),
     "guests": (r"(?=.{1,31}$)[A-Za-z](?:-?[A-Za-z0-9_])*", "_ and single dashes, 31"),
     "volumes": (r"(?=.{1,63}$)[A-Za-z0-9_](?:[-.]?[A-Za-z0-9_])*", "_, single dashes or dots, 63"),
 }
@@ -90,7 +93,7 @@ def _identifiers(plan: Plan) -> Iterator[Mapping[str, object]]:
     guests, volumes = plan.guests.values(), plan.volumes.values() if plan.storage == "drbd" else ()
     yield {f"nodes.{node}.id": node.id for node in plan.nodes.values()}
     yield {f"nodes.{name}": name.lower() for name in plan.nodes}
-    yield {f"guests.{guest}.domain": guest.domain for guest in guests}
+    yield {f"guests.{guest}.domain": guest.domain for guest in guests if guest.kind == "vm"}
     yield {f"volumes.{volume}.minor": str(volume.minor) for volume in volumes}
     yield {f"volumes.{volume}.port": volume.port for volume in volumes}
     yield _resource_ids(plan)
@@ -121,6 +124,8 @@ def _problem(plan: Plan, kind: str, name: str) -> str | None:
     if not re.fullmatch(pattern, name):
         return f"write a name of letters, digits, {allowed} characters at most"
     makes_ids = "resources" in plan.stack
+    if makes_ids and kind == "nodes" and name[0].isdigit():
+        return "Pacemaker refuses an id that begins with a digit; write another name"
     in_ids = name.startswith(RESERVED_PREFIXES) or name.endswith(RESERVED_SUFFIXES)
     if makes_ids and (name in RESERVED or in_ids):
         return "this name has a meaning in the stack; write another one"

@@ -14,7 +14,7 @@ def check_shared_disk(plan: Plan) -> Iterator[str]:
     if {"shared_disk", "sbd"} & {*plan.stack} and plan.storage != "shared-disk":
         yield f"storage: the stack needs a shared disk; {PROFILE}"
     if "shared_disk" in plan.stack:
-        for guest in (guest for guest in plan.guests.values() if not guest.volume):
+        for guest in (guest for guest in plan.guests.values() if guest.domain and not guest.volume):
             yield f"guests.{guest}.volume: a guest needs one; remove the key"
         for name in (name for name in plan.volumes if len(name) > LONGEST_LABEL):
             yield f"volumes.{name}: it names a partition; write {LONGEST_LABEL} characters at most"

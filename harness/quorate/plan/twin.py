@@ -15,6 +15,8 @@ from quorate.plan.strict_yaml import StrictModel
 
 PLAN, OBJECTIVES = "plan.yml", "objectives.yml"
 CIB, COROSYNC, DRBD = "cib.xml", "corosync.conf", "drbd.res"
+SERVERS = "/etc/lab-servers"
+"""On the nodes: the configuration of each service that is no VM."""
 CLOCK_RATE = 0.12
 """Of emulated nodes, as in the profile hardware-timers."""
 IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
@@ -43,6 +45,28 @@ class Disk(StrictModel):
         """Return what QEMU opens."""
         return f"{self.folder}/{guest}.img" if self.folder else self.device(volume)
 
+    def records(self, service: str) -> str:
+        """Return the file that takes the writes of a service on the nodes."""
+        return f"{self.folder}/{service}.records"
+
+    def pgdata(self, service: str) -> str:
+        """Return the data directory of its PostgreSQL."""
+        return f"{self.folder}/{service}.pgdata"
+
+
+class Page(StrictModel):
+    """The web page of a service on the nodes, which clients read."""
+
+    server: Literal["apache", "nginx", "lab"] = "lab"
+    """Pacemaker starts the first two. That of the lab always runs, on each node."""
+    needs: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /run/x")
+    """A file without which the lab's server answers with an error."""
+
+    @staticmethod
+    def local(address: object) -> str:
+        """Return where an agent reads the page, also before the service has its address."""
+        return f"127.{str(address).partition('.')[2]}"
+
 
 class Twin(StrictModel):
     """The copy of a user's cluster. In any other plan it is false."""
@@ -51,10 +75,13 @@ class Twin(StrictModel):
     replaced: list[str] = Field(default=[], description="a list of sentences")
     left_out: list[str] = Field(default=[], description="a list of sentences")
     disks: dict[str, Disk] = Field(default={}, description="disks by guest")
+    pages: dict[str, Page] = Field(default={}, description="pages by service")
     as_read: dict[str, bool | int | str] = Field(default={}, description="values by key")
     """The settings of the plan that came from the files. One that differs overrides them."""
     sbd_pacemaker: bool = Field(default=False, description="true or false")
     """SBD_PACEMAKER: whether a node with quorum outlives the loss of SBD's disk."""
+    sbd_delay_start: bool = Field(default=True, description="true or false")
+    """SBD_DELAY_START: whether a node that boots waits until its fencing is confirmed."""
     folder: str = ""
     digest: str = ""
     """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""

@@ -22,16 +22,18 @@ max_logical_replication_workers = 0
 recovery_init_sync_method = syncfs
 """
 AS_POSTGRES = "setpriv --reuid postgres --regid postgres --init-groups"
-SETUP = f"""
-cd /etc/postgresql/*/main
-mv /etc/postgresql/lab.conf conf.d/
-echo 'host postgres {USER} 0.0.0.0/0 trust' > pg_hba.conf
-{AS_POSTGRES} /usr/lib/postgresql/*/bin/postgres --single -D "$PWD" -c exit_on_error=on <<END
+TABLES = f"""
 CREATE USER {USER}
 CREATE TABLE greeting AS SELECT '{GREETING}' AS words
 CREATE TABLE ledger (id bigint GENERATED ALWAYS AS IDENTITY, entry text)
 GRANT ALL ON greeting, ledger TO {USER}
-END
+"""
+SETUP = f"""
+cd /etc/postgresql/*/main
+mv /etc/postgresql/lab.conf conf.d/
+echo 'host postgres {USER} 0.0.0.0/0 trust' > pg_hba.conf
+{AS_POSTGRES} /usr/lib/postgresql/*/bin/postgres --single -D "$PWD" -c exit_on_error=on \
+<<END{TABLES}END
 # The compiler for JIT would be a third of the image.
 rm -rf /usr/lib/*/libLLVM* /usr/lib/*/libz3* /usr/lib/postgresql/*/lib/bitcode
 """

@@ -240,7 +240,8 @@ def _wrong_plug(site: Site, device: Resource, node: str) -> Iterator[Defect]:
 def owners(site: Site) -> dict[tuple[str, ...], str]:
     """Return the first node that each outlet is given to. A stopped device comes last."""
     found: dict[tuple[str, ...], str] = {}
-    for device in sorted(devices(site), key=lambda one: one.is_stopped):
+    every = (one for one in site.resources if one.is_fence_device)  # also while fencing is off
+    for device in sorted(every, key=lambda one: one.is_stopped):
         for node in (one for one in _victims(site) if one.lower() in fence_device.listed(device)):
             for outlet in fence_device.outlets(device, node):
                 found.setdefault(outlet, node)

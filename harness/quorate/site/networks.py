@@ -16,17 +16,30 @@ class Networks:
     def __init__(self, site: Site, served: Iterable[str] = ()) -> None:
         """`served` are addresses that clients use."""
         self._site = site
-        rings = _ring_networks(site)
+        self._hosts = hosts(site)
+        stated = _ring_addresses(site)
+        self.unresolved = [name for name in stated if name and not self._network(name)]
+        """The host names of rings that no file resolves. Each counts as a network of its own."""
+        rings = [self._network(name) or f"ring {n}" for n, name in enumerate(stated or [""])]
         ends = (endpoint(one, node)[0] for one in site.drbds for node in site.nodes)
-        copied = next(filter(None, map(_network, ends)), rings[0])
+        copied = next(filter(None, map(self._network, ends)), rings[0])
         used = [*dict.fromkeys((copied, *rings))]
         floating = (one.params["ip"].text for one in site.cib.of_type("IPaddr", "IPaddr2"))
-        clients = map(_network, (*served, *floating, *ping_targets(site)))
+        clients = map(self._network, (*served, *floating, *ping_targets(site)))
         lan = next((one for one in clients if one in used), used[-1] if used[1:] else "")
         free = ["backplane", *(f"link{number}" for number in range(10))]
         names = {one: "lan" if one == lan else free.pop(0) for one in used}
         self.rings = [names[one] for one in rings]
         self.replication = names[copied]
+        self._names = names
+
+    def name_of(self, host: str) -> str:
+        """Return the network of a ring or of DRBD that a host is on, or ""."""
+        return self._names.get(self._network(host), "")
+
+    def _network(self, host: str) -> str:
+        found = re.fullmatch(r"((?:\d+\.){3})\d+|(.*:)\w*", self._hosts.get(host.lower(), host))
+        return found[1] or found[2] if found else ""
 
     def of(self, node: str) -> dict[str, str]:
         """Return a node's address on each network, as far as the files have it."""
@@ -59,14 +72,15 @@ def ping_targets(site: Site) -> list[str]:
     return [host for text in lists for host in re.findall(r"[\w:][\w.:-]*", text)]
 
 
-def _ring_networks(site: Site) -> list[str]:
-    """A ring that has host names counts as a network of its own."""
+def hosts(site: Site) -> dict[str, str]:
+    """Return the address of each name in the `hosts` files, but for those of the loopback."""
+    lines = [found[0].split() for file in site.files.of("hosts") for _, found in file.matches(".+")]
+    remote = (line for line in reversed(lines) if not re.match(r"127\.|::1$", line[0]))
+    return {name.lower(): line[0] for line in remote for name in line[1:]}
+
+
+def _ring_addresses(site: Site) -> list[str]:
     corosync = site.corosync
     stated = max(map(addresses, corosync.nodes), key=len, default=[])
     stated = stated or [one["bindnetaddr"] for one in corosync.totem.all("interface")]
-    return [_network(one.value) or f"ring {n}" for n, one in enumerate(stated[:8])] or ["ring 0"]
-
-
-def _network(address: str) -> str:
-    found = re.fullmatch(r"((?:\d+\.){3})\d+|(.*:)\w*", address)
-    return found[1] or found[2] if found else ""
+    return [entry.value for entry in stated[:8]]

@@ -13,7 +13,7 @@ from quorate.site.rules.rule import Hits, rule, shared
 from quorate.site.site import Site
 
 
-def _units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
+def units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
     """Yield the properties of some services on each node, from the output of `systemctl show`."""
     for source in site.files.of("units"):
         blocks: list[list[Value]] = [[]]
@@ -94,7 +94,7 @@ def service_competes(site: Site) -> Hits:
     Type `systemctl disable libvirt-guests drbd`.
     """
     managed = {"libvirt-guests": site.guests, "drbd": site.replicas}
-    for name, unit in _units(site, *managed):
+    for name, unit in units(site, *managed):
         if managed[name] and unit["UnitFileState"].is_("enabled"):
             yield unit["UnitFileState"].place, name
 
@@ -108,8 +108,8 @@ def stop_outlasts_node(site: Site) -> Hits:
     Shorten the guest's stop. Or type `crm_attribute -n shutdown-escalation -v 1h`, and write
     `TimeoutStopSec=70min` with `systemctl edit pacemaker`.
     """
-    units = [unit["TimeoutStopUSec"].seconds(INFINITY) for _, unit in _units(site, "pacemaker")]
-    limit_s = min(site.options["shutdown-escalation"].seconds() or 1200, *(units or [1800]))
+    stated = [unit["TimeoutStopUSec"].seconds(INFINITY) for _, unit in units(site, "pacemaker")]
+    limit_s = min(site.options["shutdown-escalation"].seconds() or 1200, *(stated or [1800]))
     for guest in site.guests:
         if (stop_s := guest.timeout_s("stop")) >= limit_s:
             yield guest.operation("stop").place, f"{guest.id}: {stop_s:g} s, of {limit_s:g} s"
@@ -151,7 +151,7 @@ def corosync_killable(site: Site) -> Hits:
 
     Write `OOMScoreAdjust=-900` below `[Service]`, with `systemctl edit corosync pacemaker`.
     """
-    values = (unit["OOMScoreAdjust"] for _, unit in _units(site, "corosync"))
+    values = (unit["OOMScoreAdjust"] for _, unit in units(site, "corosync"))
     yield from ((value.place, str(value)) for value in values if value and value.number >= 0)
 
 
@@ -164,7 +164,7 @@ def cpu_weight_missing(site: Site) -> Hits:
 
     Type `systemctl set-property pacemaker CPUWeight=100`.
     """
-    values = (unit["CPUWeight"] for _, unit in _units(site, "pacemaker"))
+    values = (unit["CPUWeight"] for _, unit in units(site, "pacemaker"))
     yield from ((value.place, str(value)) for value in values if value and not value.number)
 
 

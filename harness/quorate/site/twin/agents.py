@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from quorate.plan.plan import Plan
 from quorate.site.read.cib import Resource
 from quorate.site.twin.notes import Notes
-from quorate.site.twin.vms import Vm
+from quorate.site.twin.workloads import Workload
+from quorate.storage.catalogue import storage_of
 
 Agent = tuple[str, dict[str, str]]
 KEPT = {
@@ -15,6 +16,8 @@ KEPT = {
         remove_master_score_if_peer_primary fail_promote_early_if_peer_primary
         unfence_if_all_uptodate connect_only_after_promote""",
     "Filesystem": "run_fsck fast_stop force_unmount",
+    "IPaddr2": "arp_count arp_count_refresh arp_interval arp_bg flush_routes",
+    "pgsql": "stop_escalate",
     "ping": "name dampen multiplier attempts timeout failure_score",
 }
 """The parameters that name no path, address or program."""
@@ -22,7 +25,7 @@ MOUNT_OPTION = re.compile(r"(no|rel|nodir)atime|(dir)?sync|nobarrier|(barrier|co
 UTILIZATIONS = ("cpu", "host_memory", "hv_memory")
 
 
-def of_vm(vm: Vm, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
+def of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
     """Yield the id and the agent of a VM, and of each resource below it."""
     params = {"config": f"/etc/guests/{vm.name}.xml", "hypervisor": "qemu:///system"}
     # The agent would overwrite the user's sizes with those of the lab's guest.
@@ -33,9 +36,17 @@ def of_vm(vm: Vm, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
         if "--unsafe" in vm.owner.params["migrate_options"].text:
             params["migrate_options"] = "--unsafe"
     agent = "ocf:heartbeat:VirtualDomain"
-    yield vm.id, _own(vm.owner, agent, params, notes) if vm.owner.is_guest else (agent, params)
-    for one in vm.storage:
-        yield one.id, _own(one, *_of_storage(one, vm, plan, notes), notes)
+    yield (
+        vm.id,
+        with_own_params(vm.owner, agent, params, notes) if vm.owner.is_guest else (agent, params),
+    )
+    yield from of_storage(vm, plan, notes)
+
+
+def of_storage(workload: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
+    """Yield the id and the agent of each resource below a workload."""
+    for layer in workload.storage:
+        yield layer.id, with_own_params(layer, *_of_layer(layer, workload, plan, notes), notes)
 
 
 def of_other(one: Resource, plan: Plan, notes: Notes) -> Agent:
@@ -44,18 +55,20 @@ def of_other(one: Resource, plan: Plan, notes: Notes) -> Agent:
         hosts = [str(plan.gateway("lan")) for _ in one.params["host_list"].text.split() or [""]]
         notes.replaced.add("The lab's gateway, for each ping target", one.id)
         quick = {"attempts": "1"} if one.type == "pingd" else {}  # its monitor did not wait
-        return _own(one, "ocf:pacemaker:ping", {"host_list": " ".join(hosts), **quick}, notes)
+        return with_own_params(
+            one, "ocf:pacemaker:ping", {"host_list": " ".join(hosts), **quick}, notes
+        )
     name = "Stateful" if one.is_promotable else "Dummy"
     notes.replaced.add(f"Pacemaker's {name}, which does nothing", f"{one.id} ({one.type})")
     return f"ocf:pacemaker:{name}", {}
 
 
-def _of_storage(one: Resource, vm: Vm, plan: Plan, notes: Notes) -> Agent:
-    disk = vm.disk
+def _of_layer(one: Resource, workload: Workload, plan: Plan, notes: Notes) -> Agent:
+    disk = workload.disk
     if one.type == "drbd":
-        return "ocf:linbit:drbd", {"drbd_resource": vm.volume}
+        return "ocf:linbit:drbd", {"drbd_resource": workload.volume}
     if one.type == "Filesystem":
-        device = disk.device(f"/dev/drbd{plan.volumes[vm.volume].minor}")
+        device = disk.device(storage_of(plan.topology).device_of(plan.volumes[workload.volume]))
         params = {"device": device, "directory": disk.folder, "fstype": "ext4"}
         if options := [*filter(MOUNT_OPTION.fullmatch, one.params["options"].text.split(","))]:
             params["options"] = ",".join(options)
@@ -70,7 +83,7 @@ def _of_storage(one: Resource, vm: Vm, plan: Plan, notes: Notes) -> Agent:
     return "ocf:heartbeat:LVM-activate", params
 
 
-def _own(one: Resource, agent: str, given: dict[str, str], notes: Notes) -> Agent:
+def with_own_params(one: Resource, agent: str, given: dict[str, str], notes: Notes) -> Agent:
     """Add the user's harmless parameters to those that the lab gives."""
     names, params = KEPT.get(agent.rpartition(":")[2], "").split(), dict(given)
     if one.type != agent.rpartition(":")[2] or one.agent == "ocf:heartbeat:drbd":

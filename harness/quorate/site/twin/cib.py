@@ -10,30 +10,33 @@ from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.scheduler_input import allow_everywhere, child, set_value
 from quorate.site.site import Site
-from quorate.site.twin import agents, devices
+from quorate.site.twin import agents, devices, servers
 from quorate.site.twin.cleaning import clean
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.syntax import remove, set_agent, text_of, uniform
-from quorate.site.twin.vms import Vm
+from quorate.site.twin.workloads import Workload
 
 
-def cib_of(site: Site, vms: Sequence[Vm], plan: Plan, notes: Notes) -> str:
-    """Return the CIB for the machines of a plan, in which these VMs are real."""
+def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) -> str:
+    """Return the CIB for the machines of a plan, in which these workloads are real."""
     root = uniform(site)
     configuration = child(root, "configuration")
     arbitrators = [node.name for node in plan.members if node not in plan.data_nodes]
     notes.own.add("Pacemaker's options, ids, constraints, operations, timeouts and fencing levels")
     clean(site, root, arbitrators, notes)
     _set_nodes(site, child(configuration, "nodes"), plan, notes)
-    for vm in (vm for vm in vms if not vm.owner.is_guest):
-        _add_follower(configuration, vm, site.nodes)
-    real = dict(pair for vm in vms for pair in agents.of_vm(vm, plan, notes))
+    real: dict[str, agents.Agent] = {}
+    barred: dict[str, list[str]] = {}
+    for workload in workloads:
+        found = _real_agents(configuration, workload, plan, notes)
+        others = [node for node in site.nodes if node not in plan.guests[workload.name].nodes]
+        real, barred = real | found, barred | dict.fromkeys(found, others)
     for primitive in [*root.iter("primitive")]:
         name = primitive.get("id", "")
         one = site.cib.resources.get(name)
         if not one or name in real:
             set_agent(primitive, *real[name])
-            _keep_off(configuration, primitive, arbitrators, notes)
+            _keep_off(configuration, primitive, barred[name], notes)
         elif one.is_fence_device:
             devices.replace(site, one, primitive, plan, notes)
         else:
@@ -46,6 +49,17 @@ def cib_of(site: Site, vms: Sequence[Vm], plan: Plan, notes: Notes) -> str:
             notes.left_out.add("Rules on attributes that nothing sets in the lab", *unknown)
             allow_everywhere(rule)
     return text_of(root)
+
+
+def _real_agents(
+    configuration: Element, workload: Workload, plan: Plan, notes: Notes
+) -> dict[str, agents.Agent]:
+    """Return the agents of a workload by id. A VM or an address that it lacks is added."""
+    if workload.added:
+        _add_follower(configuration, workload.added, workload.owner.id, [*plan.topology.nodes])
+    if workload.service:
+        return dict(servers.agents_of(workload, workload.service, plan, notes))
+    return dict(agents.of_vm(workload, plan, notes))
 
 
 def with_ties_broken(cib: str, node: str, notes: Notes) -> str:
@@ -76,27 +90,33 @@ def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
                 set_value(node, "instance_attributes", name, value)
 
 
-def _add_follower(configuration: Element, vm: Vm, nodes: Sequence[str]) -> None:
-    """Add a VM that runs where a service runs, and after it. An opt-in cluster needs locations."""
-    primitive = etree.SubElement(child(configuration, "resources"), "primitive", id=vm.id)
+def _add_follower(configuration: Element, added: str, leader: str, nodes: Sequence[str]) -> None:
+    """Add a resource that runs where another runs, and after it. It adds nothing to any score.
+
+    An opt-in cluster needs the locations.
+    """
+    primitive = etree.SubElement(child(configuration, "resources"), "primitive", id=added)
+    set_value(primitive, "meta_attributes", "resource-stickiness", "0")
     for name, interval in (("start", "0"), ("stop", "0"), ("monitor", "10s")):
-        op = {"id": f"{vm.id}-{name}", "name": name, "interval": interval, "timeout": "90s"}
+        op = {"id": f"{added}-{name}", "name": name, "interval": interval, "timeout": "90s"}
         etree.SubElement(child(primitive, "operations"), "op", op)
     constraints = child(configuration, "constraints")
-    together = {"rsc": vm.id, "with-rsc": vm.owner.id, "score": "INFINITY"}
-    etree.SubElement(constraints, "rsc_colocation", together, id=f"{vm.id}-with")
-    etree.SubElement(constraints, "rsc_order", id=f"{vm.id}-after", first=vm.owner.id, then=vm.id)
+    together = {"rsc": added, "with-rsc": leader, "score": "INFINITY"}
+    etree.SubElement(constraints, "rsc_colocation", together, id=f"{added}-with")
+    etree.SubElement(constraints, "rsc_order", id=f"{added}-after", first=leader, then=added)
     for node in nodes:
-        where = {"rsc": vm.id, "node": node, "score": "0"}
-        etree.SubElement(constraints, "rsc_location", where, id=f"{vm.id}-on-{node}")
+        where = {"rsc": added, "node": node, "score": "0"}
+        etree.SubElement(constraints, "rsc_location", where, id=f"{added}-on-{node}")
 
 
 def _keep_off(configuration: Element, real: Element, nodes: Sequence[str], notes: Notes) -> None:
-    """The lab's third node has no disk. DRBD's agent refuses more than two copies of 8.4."""
+    """Ban a resource from the nodes that lack its disk. DRBD 8.4 has at most two copies."""
     top = [real, *real.iterancestors("group", "clone")][-1]
     name, constraints = top.get("id", ""), child(configuration, "constraints")
     for node in nodes:
-        notes.replaced.add("A node that only votes, with a ban of VMs and their storage", node)
+        notes.replaced.add(
+            "Bans from a node that only votes, or has no replica", f"{name} from {node}"
+        )
         ban = {"rsc": name, "node": node, "score": "-INFINITY", "resource-discovery": "never"}
         etree.SubElement(constraints, "rsc_location", ban, id=f"lab-{real.get('id')}-not-on-{node}")
         if real.get("type") == "drbd":

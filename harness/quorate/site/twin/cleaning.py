@@ -5,6 +5,7 @@ A setting stays only if its name is known. So no list of secrets has to be compl
 
 import re
 from collections.abc import Collection
+from itertools import product
 
 from quorate.site import reported
 from quorate.site.read.cib import Value
@@ -50,7 +51,7 @@ def _drop_elements(root: Element, notes: Notes) -> None:
 def clean(site: Site, root: Element, arbitrators: Collection[str], notes: Notes) -> None:
     """Clean a CIB. Its resources then have no parameters."""
     _drop_elements(root, notes)
-    read = _read_attributes(root)
+    read = {name for name in _read_attributes(root) if _disguise(root, name, notes)}
     for pair in [*root.iter("nvpair")]:
         if (pair.get("name"), pair.get("value")) == ("requires", "unfencing"):
             pair.set("value", "fencing")
@@ -58,11 +59,33 @@ def clean(site: Site, root: Element, arbitrators: Collection[str], notes: Notes)
             remove(pair)
 
 
-def _read_attributes(root: Element) -> set[str]:
+def _read_attributes(root: Element) -> list[str]:
     keys = ("node-attribute", "target-attribute")
     names = {one.get(key, "") for one in root.iter() for key in keys}
     names.update(*map(reported.read_by, root.iter("rule")))
-    return {name for name in names if not re.search(SECRET, name, re.IGNORECASE)}
+    return sorted(names - {""})
+
+
+def _disguise(root: Element, name: str, notes: Notes) -> bool:
+    """Give a node attribute other values if its own may be secrets. Return whether it can stay.
+
+    Values that were equal stay equal, so a rule that compares them keeps its effect.
+    """
+    pairs = [p for p in root.iterfind("configuration/nodes//nvpair") if p.get("name") == name]
+    is_plain = all(PLAIN.fullmatch(pair.get("value", "")) for pair in pairs)
+    if is_plain and not re.search(SECRET, name, re.IGNORECASE):
+        return True
+    tests = [test for test in root.iter("expression") if test.get("attribute") == name]
+    is_score = any(rule.get("score-attribute") == name for rule in root.iter("rule"))
+    if is_score or any(test.get("operation", "").startswith(("lt", "gt")) for test in tests):
+        return all(re.fullmatch(r"-?\d{1,4}", pair.get("value", "")) for pair in pairs)
+    levels = [f for f in root.iter("fencing-level") if f.get("target-attribute") == name]
+    aliases: dict[str, str] = {}
+    for element, key in product((*pairs, *tests, *levels), ("value", "target-value")):
+        if value := element.get(key):
+            element.set(key, aliases.setdefault(value.lower(), str(len(aliases) + 1)))
+    notes.replaced.add("Numbers, for the values of node attributes that may be secrets", name)
+    return True
 
 
 def _stays(

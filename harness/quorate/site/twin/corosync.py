@@ -11,6 +11,7 @@ from quorate.site.read.sections import Directive
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
 from quorate.site.twin.notes import Notes
+from quorate.site.twin.refusals import Refused
 
 KEPT = {
     "totem": """token token_coefficient token_retransmit token_warning hold join send_join consensus
@@ -77,7 +78,8 @@ def _renumbered(site: Site, lines: Iterable[str], notes: Notes) -> Iterator[str]
 def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
     totem, rings = site.corosync.totem, len(plan.corosync.rings)
     own = totem["transport"].value
-    is_keyed = (totem["crypto_hash"] or totem["secauth"]).value not in ("", "none", "off")
+    keys = totem["crypto_hash"] or totem["secauth"] or totem["crypto_cipher"]
+    is_keyed = keys.value not in ("", "none", "off")
     transport = "udpu" if own == "udpu" and not is_keyed and rings == 1 else "knet"
     is_old = () < versions.pacemaker(site) < (2,)
     if not totem:
@@ -86,11 +88,35 @@ def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
         notes.replaced.add("Corosync's transport is knet")
     yield from ("version: 2", f"cluster_name: {plan.corosync.cluster_name}")
     yield f"transport: {transport}"
-    yield from _copied_options(totem, notes)
+    yield from (line for line in _copied_options(totem, notes) if line != "crypto_cipher: 3des")
+    yield from _former_defaults(site, notes)
     for one in totem.all("interface"):
         number = (one["linknumber"] or one["ringnumber"]).number(0)
         if (lines := [*_copied_options(one, notes)]) and number < rings:
             yield from section("interface", [f"linknumber: {number}", *lines])
+
+
+def _former_defaults(site: Site, notes: Notes) -> Iterator[str]:
+    """Yield what an older Corosync took for granted. 3.1 came out with Pacemaker 2.0.5."""
+    totem, version = site.corosync.totem, versions.pacemaker(site)
+    has_old_syntax = totem["rrp_mode"] or totem["interface"]["bindnetaddr"]
+    if totem and not totem["token"]:
+        if version < (2, 0, 5) and (version or has_old_syntax):
+            notes.replaced.add("token: 1000 is written out, the default before Corosync 3.1")
+            yield "token: 1000"
+        elif version < (3,):
+            notes.replaced.add("The token is 3000 ms; before Corosync 3.1 the default was 1000")
+    cipher, digest = totem["crypto_cipher"].value, totem["crypto_hash"].value
+    if cipher == "3des":
+        notes.replaced.add("aes256 for 3des, which Corosync 3 lacks")
+        yield "crypto_cipher: aes256"
+    if cipher not in ("", "none") and digest == "none":
+        raise Refused(
+            "Corosync does not start with a cipher but no hash; write crypto_hash: sha256"
+        )
+    if cipher not in ("", "none") and not digest:
+        notes.replaced.add("crypto_hash: sha1 is written out, since Corosync 3 has no default")
+        yield "crypto_hash: sha1"
 
 
 def _quorum(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:

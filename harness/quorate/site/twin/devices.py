@@ -20,6 +20,11 @@ KEPT = re.compile(
     r"pcmk_(delay_(base|max)|action_limit|[a-z]+_(timeout|retries))=[\w.:; -]+"
     r"|pcmk_(reboot|off)_action=(off|reboot|monitor|metadata|status)"
 )
+REPLACED = re.compile(
+    r"pcmk_host_(list|map)|host(name|list)|plug|port|ip(addr|port)?|devices|sbd_device"
+    r"|login|user(name|id)|passw(or)?d|delay|power_wait"
+)
+"""The parameters that the lab's device has in another form."""
 LONGEST_MSGWAIT_S = 120
 NO_PLUG = "no-such-plug"
 ADDED, ADDED_DELAY_S = "lab-fence", 5
@@ -34,11 +39,7 @@ def has_only_sbd(site: Site) -> bool:
 
 def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes: Notes) -> None:
     """Make a primitive the lab's fence device."""
-    params = {n: v.text for n, v in device.params.items() if KEPT.fullmatch(f"{n}={v.text}")}
-    if msgwait_s := sbd.msgwait_s(site, device):
-        notes.replaced.add(f"A msgwait of {msgwait_s} s is assumed", device.id)
-    if delay_s := device.params["delay"].seconds() + (0 if "sbd" in plan.stack else msgwait_s):
-        params["delay"] = str(ceil(delay_s))
+    params = _timers(site, device, plan, notes)
     hosts = _hosts(site, device, notes)
     plugs = {node: _switched(site, device, node) for node in hosts if node in site.nodes}
     if any(node != plug for node, plug in plugs.items()):
@@ -54,6 +55,22 @@ def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes:
         notes.left_out.add(
             "That a BMC loses power with its node; the lab's still answers", device.id
         )
+
+
+def _timers(site: Site, device: Resource, plan: Plan, notes: Notes) -> dict[str, str]:
+    """Return the delays, timeouts and actions. Name each other parameter."""
+    params = {n: v.text for n, v in device.params.items() if KEPT.fullmatch(f"{n}={v.text}")}
+    if msgwait_s := sbd.msgwait_s(site, device):
+        notes.replaced.add(f"A msgwait of {msgwait_s} s is assumed", device.id)
+    if wait_s := device.params["power_wait"].seconds():
+        notes.replaced.add("A delay before the fencing, for power_wait after it", device.id)
+    for name in device.params:
+        if name not in params and not REPLACED.fullmatch(name):
+            notes.left_out.add("Parameters", f"{name} of {device.id}")
+    wait_s += 0 if "sbd" in plan.stack else msgwait_s
+    if delay_s := device.params["delay"].seconds() + wait_s:
+        params["delay"] = str(ceil(delay_s))
+    return params
 
 
 def add_missing(site: Site, root: Element, plan: Plan, notes: Notes) -> None:

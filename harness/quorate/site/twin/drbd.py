@@ -5,12 +5,12 @@ from collections.abc import Iterator
 
 from quorate.plan.elements import Volume
 from quorate.plan.plan import Plan
-from quorate.site import replication
+from quorate.site import replication, versions
 from quorate.site.read.drbd import Drbd, Options
 from quorate.site.site import Site
 from quorate.site.twin.corosync import section
+from quorate.site.twin.disks import LAB_GROUP
 from quorate.site.twin.notes import Notes
-from quorate.site.twin.vms import LAB_GROUP
 
 OPTIONS = {
     "options": "on-no-data-accessible",
@@ -32,6 +32,10 @@ PLACES = "device disk meta-disk flexible-meta-disk address node-id host hosts"
 UNFIT = "shared-secret cram-hmac-alg cpu-mask size resync-after after become-primary-on"
 WRAPPER, SCRIPTS = "/usr/local/sbin/fence-peer", "/usr/lib/drbd"
 ARGUMENT = re.compile(r" (?:-t|--(?:dc-)?timeout|--net-hickup-time)[ =]\d+\b| --suicide[a-z-]+")
+ENDING = re.compile(r"\s*(?:;|&&|\|\|)\s*(?:exit \d{1,3}|true|false)\s*;?\s*$")
+"""It changes the exit status, by which DRBD decides whether the peer is fenced."""
+STOCK = ("crm-fence-peer.sh", "stonith_admin-fence-peer.sh")
+OF_8_3 = {"ko-count": "7 (8.3: 0)", "on-io-error": "detach (8.3: pass_on)"}
 
 
 def drbd_of(site: Site, plan: Plan, notes: Notes) -> str:
@@ -42,13 +46,21 @@ def drbd_of(site: Site, plan: Plan, notes: Notes) -> str:
 
 def has_stock_handler(link: Options) -> bool:
     """Return whether it calls the fence-peer script of DRBD 8 itself."""
-    return link.fences and link.handler.value.partition(" ")[0].endswith("/crm-fence-peer.sh")
+    return link.fences and _path(link).endswith("/crm-fence-peer.sh")
+
+
+def _path(link: Options) -> str:
+    return re.split(r"[\s;&|]", link.handler.value)[0]
 
 
 def _resource(site: Site, volume: Volume, plan: Plan, notes: Notes) -> list[str]:
     if own := site.drbd_of(site.cib.resources[volume.resource]):
         link = [*replication.links(site, own), own][0]
         options = dict((*_options(own, link, notes), *_handlers(link, notes)))
+        is_old = own.section["syncer"] or own.common["syncer"]
+        if is_old or () < versions.pacemaker(site) < (1, 1, 10):
+            for name in (name for name in OF_8_3 if name not in options):
+                notes.replaced.add("The defaults of DRBD 8.4", f"{name} {OF_8_3[name]}")
         if own.hosts[2:] or len(own.devices) > 1:
             notes.left_out.add("Further hosts or volumes of DRBD", own.name)
     else:
@@ -62,7 +74,7 @@ def _resource(site: Site, volume: Volume, plan: Plan, notes: Notes) -> list[str]
         ]
         if stated or within in ("disk", "net"):
             lines += section(within, stated)
-    for node in plan.data_nodes:
+    for node in (plan.nodes[name] for name in volume.nodes):
         lines.append(f'on "{node}" {{ address {node.addresses[plan.replication]}:{volume.port}; }}')
     return section(f'resource "{volume}"', lines)
 
@@ -75,7 +87,8 @@ def _options(own: Drbd, link: Options, notes: Notes) -> Iterator[tuple[str, str]
         if name.startswith("no-") and name[3:] in SECTION:
             name, value = name[3:], "no"
         if within.endswith("handlers") or SECTION.get(name) == "handlers":
-            if one is not link.handler and "crm-unfence-peer" not in one.value:
+            is_hook = name in ("after-resync-target", "unfence-peer")
+            if one is not link.handler and not (is_hook and "crm-unfence-peer" in one.value):
                 notes.left_out.add("DRBD's handlers", name)
         elif name in SECTION and re.fullmatch(r"[\w-]*", value, re.ASCII):
             notes.own.add("DRBD", f"{name} {value}".strip())
@@ -88,13 +101,22 @@ def _options(own: Drbd, link: Options, notes: Notes) -> Iterator[tuple[str, str]
 
 def _handlers(link: Options, notes: Notes) -> Iterator[tuple[str, str]]:
     """Yield only programs that the lab's nodes have from Debian or from Quorate."""
-    command = link.handler.value
-    program = command.partition(" ")[0].rpartition("/")[2]
-    if program in ("crm-fence-peer.sh", "stonith_admin-fence-peer.sh"):
-        notes.own.add("DRBD", f"fence-peer {program}")
-        yield "fence-peer", f'"{SCRIPTS}/{program}{"".join(ARGUMENT.findall(command))}"'
+    command, path = link.handler.value, _path(link)
+    program, ending = path.rpartition("/")[2], "".join(ENDING.findall(command))
+    arguments = "".join(ARGUMENT.findall(command)) if program in STOCK else ""
+    unfences = "crm-unfence-peer" in link["after-resync-target"].value + link["unfence-peer"].value
+    if program in STOCK:
+        notes.own.add("DRBD", f"fence-peer {program}{arguments}{ending}")
+        yield "fence-peer", f'"{SCRIPTS}/{program}{arguments}{ending}"'
     elif command:
         notes.replaced.add("The script of `quorate fence-peer`, for the fence-peer of", link.name)
-        yield "fence-peer", f'"{WRAPPER}"'
-    if "crm-unfence-peer" in link["after-resync-target"].value + link["unfence-peer"].value:
+        yield "fence-peer", f'"{WRAPPER}{ending}"'
+        if not (unfences or path == WRAPPER or "crm-fence-peer" in command):
+            notes.replaced.add("crm-unfence-peer.sh is added to lift that script's ban", link.name)
+            unfences = True
+    if command != path + arguments + ending:
+        notes.left_out.add("Further arguments and commands in the fence-peer handler of", link.name)
+    if unfences:
+        if link["after-resync-target"].value.split()[1:]:
+            notes.left_out.add("Further arguments and commands in after-resync-target", link.name)
         yield "after-resync-target", f'"{SCRIPTS}/crm-unfence-peer.sh"'

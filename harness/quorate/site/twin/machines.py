@@ -13,15 +13,18 @@ from quorate.plan.load import MOST_MEMORY, load, merge, profile_file
 from quorate.plan.plan import OVERHEAD_MIB, Plan
 from quorate.plan.strict_yaml import content
 from quorate.plan.topology import Topology
-from quorate.site import replication, sbd, versions
+from quorate.site import sbd
 from quorate.site.settings import timed_like
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology import data_nodes, topology_of
 from quorate.site.twin.corosync import assumes_two_node, node_ids
 from quorate.site.twin.devices import has_only_sbd
-from quorate.site.twin.drbd import has_stock_handler
+from quorate.site.twin.disks import note_disks
+from quorate.site.twin.links import links_of
 from quorate.site.twin.notes import Notes
-from quorate.site.twin.vms import Vm
+from quorate.site.twin.servers import PACKAGES
+from quorate.site.twin.systems import release_of, remedies_of
+from quorate.site.twin.workloads import Workload
 
 Raw = dict[str, Any]
 GUEST_MIB, QEMU_MIB, CACHE_MIB, THIRD_MIB = 128, 64, 256, 512
@@ -35,57 +38,75 @@ PROFILES = {"qdevice": "qdevice", "sbd": "shared-disk"}
 
 def most_vms(site: Site) -> int:
     """Return how many VMs this machine holds. Each data node needs memory for all."""
-    third_mib = THIRD_MIB if site.nodes[2:] or site.corosync.device else 0
-    node_mib = (int(psutil.virtual_memory().total * MOST_MEMORY) // 2**20 - third_mib) // 2
+    hosts = len(data_nodes(site))
+    others_mib = THIRD_MIB * (len(site.nodes) - hosts + bool(site.corosync.device))
+    node_mib = (int(psutil.virtual_memory().total * MOST_MEMORY) // 2**20 - others_mib) // hosts
     return max(1, min(MOST_VMS, (node_mib - _node_mib(0)) // (GUEST_MIB + QEMU_MIB)))
 
 
-def machines_of(site: Site, vms: Sequence[Vm], notes: Notes) -> Raw:
+def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
     """Return the part of a plan that the twin's files are made for."""
     own, lab = topology_of(site, {}), load()
     notes.own.add("Nodes", *own.nodes)
-    release = _release(site, notes)
+    release = release_of(site, notes)
     guests = {vm.name: _guest(site, vm, lab, n, notes) for n, vm in enumerate(vms, start=21)}
-    volumes = _volumes(own, vms, lab) if vms[0].storage else {}
-    has_sbd = not volumes and has_only_sbd(site)
-    stack = ["packages", "network", "processor", *(["sbd"] if has_sbd else []), "membership"]
+    volumes = _volumes(own, vms, lab)
+    storage = "drbd" if any(vm.replica for vm in vms) else "shared-disk" if volumes else "none"
+    has_sbd = storage == "shared-disk" and has_only_sbd(site)
+    remedies, settings = remedies_of(site, notes)
+    rings, replication = links_of(site, own, notes)
+    stack = ["packages", "network", *remedies, *(["sbd"] if has_sbd else []), "membership"]
     stack += ["qdevice"] if own.qdevices else []
-    stack += ["lvm", "drbd"] if volumes else ["shared_disk"]
+    stack += ["node_services"] if any(vm.service for vm in vms) else []
+    stack += {"drbd": ["lvm", "drbd"], "shared-disk": ["shared_disk"], "none": []}[storage]
     stack += ["migration"] if any(guest["live"] for guest in guests.values()) else []
+    stack += ["guests"] if any(vm.domain for vm in vms) else []
     return {
         "version": 1,
         "release": release,
         "hardware_timers": True,
-        "stack": [*stack, "guests", "resources"],
-        **_packages(stack),
+        "stack": [*stack, "resources"],
+        **_packages(stack, vms),
+        **settings,
         **(_sbd(site, notes) if has_sbd else {}),
         "nodes": _nodes(own, len(vms), lab),
         "guests": guests,
-        "storage": "drbd" if volumes else "shared-disk",
+        "storage": storage,
         "volumes": volumes,
         "data_disk_mib": max(lab.data_disk_mib, 2 * len(vms) * lab.guest_disk_mib),
-        "replication": "lan" if own.replication == "lan" else "backplane",
+        "replication": replication,
         "corosync": {
             "cluster_name": re.sub(r"[^A-Za-z0-9-]|^-", "_", own.name)[:63] or "twin",
-            "rings": _rings(site, own, notes),
+            "rings": rings,
             "two_node": own.quorum.two_node or assumes_two_node(site),
             "wait_for_all": own.quorum.wait_for_all or assumes_two_node(site),
         },
     }
 
 
-def _packages(stack: Sequence[str]) -> Raw:
+def _packages(stack: Sequence[str], vms: Sequence[Workload]) -> Raw:
     files = [profile_file(PROFILES[name]) for name in stack if name in PROFILES]
-    return reduce(merge, ({"packages": content(one, Plan)["packages"]} for one in files), Raw())
+    names = [*PACKAGES, *("postgresql" for vm in vms if vm.database)]
+    servers: Raw = {"packages": {"data": dict.fromkeys(names, "*")}}
+    first = servers if "node_services" in stack else {}
+    return reduce(merge, ({"packages": content(one, Plan)["packages"]} for one in files), first)
 
 
 def _sbd(site: Site, notes: Notes) -> Raw:
     stays = not any(one["SBD_PACEMAKER"].off for one in sbd.settings(site))
-    word = "yes" if stays else "no"
-    notes.replaced.add(f"The lab's SBD on the disk of the VMs, with SBD_PACEMAKER={word}")
+    delays = [file["SBD_DELAY_START"] for file in sbd.settings(site)]
+    waits = bool(delays) and all(delay and not delay.off for delay in delays)
+    notes.replaced.add(
+        "The lab's SBD on the shared disk",
+        f"SBD_PACEMAKER={'yes' if stays else 'no'}",
+        "an SBD_DELAY_START that outlasts the fencing" if waits else "SBD_DELAY_START=no",
+    )
+    for name in (name for file in sbd.settings(site) for name in file):
+        if not re.fullmatch("SBD_(PACEMAKER|DELAY_START|DEVICE|WATCHDOG_(DEV|TIMEOUT))", name):
+            notes.left_out.add("Of SBD's settings", name)
     timeout_s = timed_like(site).at("timings.kvm.stonith_timeout_s")
     return {
-        "twin": {"sbd_pacemaker": stays},
+        "twin": {"sbd_pacemaker": stays, "sbd_delay_start": waits},
         "fencing": {"per_node": False, "watchdog_s": sbd.watchdog_s(site)},
         "timings": {"kvm": {"stonith_timeout_s": timeout_s}},
     }
@@ -110,9 +131,14 @@ def _nodes(own: Topology, vms: int, lab: Plan) -> Raw:
     }
 
 
-def _guest(site: Site, vm: Vm, lab: Plan, number: int, notes: Notes) -> Raw:
-    definition = site.definition_of(vm.owner)
-    if not vm.owner.is_guest:
+def _guest(site: Site, vm: Workload, lab: Plan, number: int, notes: Notes) -> Raw:
+    definition, address = site.definition_of(vm.owner), str(lab.networks["lan"][number])
+    keys: Raw = {}
+    if vm.service:
+        store = "postgresql" if vm.database else "file" if vm.storage else "http"
+        signs = [f"address {address}", *([f"mount {vm.disk.folder}"] if vm.storage else [])]
+        keys = {"kind": "resource", "services": [store], "signs": signs}
+    elif not vm.owner.is_guest:
         notes.replaced.add("An added VM follows a service, and writes to its storage", vm.name)
     else:
         name = vm.name if vm.name == vm.id else f"{vm.name} ({vm.id})"
@@ -121,49 +147,27 @@ def _guest(site: Site, vm: Vm, lab: Plan, number: int, notes: Notes) -> Raw:
             notes.own.add("Cache modes", f"{vm.disk.cache} for {vm.name}")
         else:
             notes.replaced.add("cache=none is assumed without `virsh dumpxml`", vm.name)
-    if not vm.storage:
-        notes.replaced.add("Storage that both nodes see is assumed: the lab's shared disk", vm.name)
-    return {
+    note_disks(site, vm.owner, vm.storage, notes)
+    return keys | {
         "resource": vm.id,
         "domain": vm.domain,
         "volume": vm.volume,
         "live": vm.owner.is_guest and vm.owner.meta["allow-migrate"].on,
         "prefers": "",
-        "address": str(lab.networks["lan"][number]),
+        "address": address,
         "memory_mib": GUEST_MIB,
     }
 
 
-def _volumes(own: Topology, vms: Sequence[Vm], lab: Plan) -> Raw:
+def _volumes(own: Topology, vms: Sequence[Workload], lab: Plan) -> Raw:
     found: Raw = {}
-    for vm in vms:
-        volume, taken = own.volumes[vm.volume], {one["minor"] for one in found.values()}
-        minor = next(number for number in count(volume.minor) if number not in taken)
-        new = {"resource": vm.storage[-1].id, "minor": minor, "primaries": volume.primaries}
-        keys = found.setdefault(vm.volume, new | {"mount": vm.disk.folder, "size_mib": 0})
-        keys["size_mib"] += lab.guest_disk_mib + (LAYER_MIB if vm.storage[1:] else 0)
+    for vm in (vm for vm in vms if vm.volume):
+        new: Raw = {"mount": vm.disk.folder, "size_mib": 0}
+        if vm.replica:
+            volume, taken = own.volumes[vm.volume], {one["minor"] for one in found.values()}
+            minor = next(number for number in count(volume.minor) if number not in taken)
+            new |= {"resource": vm.replica.id, "minor": minor, "primaries": volume.primaries}
+            new["nodes"] = [*volume.nodes[:2]]
+        layer_mib = LAYER_MIB if vm.disk.folder or vm.disk.group else 0
+        found.setdefault(vm.volume, new)["size_mib"] += lab.guest_disk_mib + layer_mib
     return found
-
-
-def _rings(site: Site, own: Topology, notes: Notes) -> list[str]:
-    """Two rings on one network fail together, as one does."""
-    networks = [*dict.fromkeys(ring.network for ring in own.rings)][:2]
-    if len(networks) < len(own.rings):
-        notes.left_out.add("A third ring, or a second one on the same network")
-    if not site.corosync.totem:
-        return ["lan" if own.replication == "lan" else "backplane"]
-    free = [one for one in ("backplane", "lan") if one not in networks]
-    return [free.pop(0) if one.startswith("link") else one for one in networks]
-
-
-def _release(site: Site, notes: Notes) -> str:
-    """DRBD's own handler works only before Pacemaker 2.1.7. A site with both gets both."""
-    is_stock = any(map(has_stock_handler, replication.links(site)))
-    is_old = is_stock and () < versions.pacemaker(site) < (2, 1, 7)
-    system = "Debian 12 with Pacemaker 2.1" if is_old else "Debian 13 with Pacemaker 3.0"
-    notes.replaced.add(f"{system}, Corosync 3.1 and DRBD 8.4, and the lab's addresses and keys")
-    if is_stock and not is_old:
-        way_out = "see `quorate rules handler-misreads-cib`, or add --profile debian-12"
-        notes.own.add(f"crm-fence-peer.sh, which holds up a failover with Pacemaker 3; {way_out}")
-    notes.left_out.add("Hardware, bonds, firewalls, other settings of the nodes, and all data")
-    return "bookworm" if is_old else "trixie"

@@ -1,6 +1,7 @@
 """Makes the files of a twin, and lets Pacemaker's and DRBD's programs check them."""
 
 from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
@@ -14,22 +15,33 @@ from quorate.site.check import check_site, secrets_of
 from quorate.site.limits import limits_of
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
+from quorate.site.scheduler_input import set_option
 from quorate.site.settings import nested, settings_of
 from quorate.site.simulation import present
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
 from quorate.site.twin.cib import cib_of, with_ties_broken
 from quorate.site.twin.corosync import corosync_of
+from quorate.site.twin.differences import certain_failures, note_differences
+from quorate.site.twin.disks import note_unused_replicas
 from quorate.site.twin.drbd import drbd_of
 from quorate.site.twin.machines import machines_of, most_vms
+from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons
-from quorate.site.twin.vms import Vm, candidates
+from quorate.site.twin.servers import page_of
+from quorate.site.twin.syntax import text_of
+from quorate.site.twin.systems import PACEMAKER
+from quorate.site.twin.workloads import Workload, candidates
 from quorate.site.unchecked import named
+from quorate.storage.catalogue import storage_of
 
 KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd", "sbd": "sbd"}
 ON_PAGE = 12
 """Names for each sentence in the plan, and so on the first screen of a report."""
+DOMAIN = """<domain type="kvm"><name>{vm.domain}</name><devices><disk>
+<driver cache="{vm.disk.cache}" error_policy="{vm.disk.error_policy}"/><source dev="{path}"/>
+</disk></devices></domain>"""
 WHY = "`quorate check` says why"
 
 
@@ -42,6 +54,8 @@ class Made:
     objectives: dict[str, Any]
     told: dict[str, list[str]]
     """Sentences for the user, by their heading."""
+    failures: Sequence[str] = ()
+    """Why a power cut of the twin must fail, each with the way out."""
 
 
 def make(files: Files, wanted: Sequence[str] = ()) -> Made:
@@ -51,15 +65,16 @@ def make(files: Files, wanted: Sequence[str] = ()) -> Made:
         InputError: the lab cannot build it.
         LabError: a program that reads or checks the files is missing.
     """
-    site = Site(files)
+    notes = Notes()
+    site = with_host_names(Site(files), notes)
     hide = secrets_of(site).hide
     try:
-        for failure in site.failed:
-            raise tools.Failed(failure)
-        for reason in reasons(site):
+        if site.failed:
+            raise tools.Failed(site.failed[0])
+        if reason := next(reasons(site), ""):
             raise Refused(reason)
         vms, others = candidates(site)
-        return _made(site, _chosen(site, vms, others, wanted), others)
+        return _made(site, _chosen(site, vms, others, wanted), others, notes)
     except (Refused, InputError) as error:
         raise InputError(hide(f"no twin of {files.name}: {error}")) from None
     except tools.Failed as error:
@@ -71,19 +86,21 @@ def read_back(files: Mapping[str, str]) -> Site:
     return Site(Files("the twin", [Source(n, KINDS[n], text) for n, text in files.items()]))
 
 
-def _chosen(site: Site, vms: list[Vm], others: dict[str, str], wanted: Sequence[str]) -> list[Vm]:
+def _chosen(
+    site: Site, vms: list[Workload], others: dict[str, str], wanted: Sequence[str]
+) -> list[Workload]:
     for name, why in others.items():
         if name in wanted or not vms:
             raise Refused(f"{name}: {why}")
     if not vms:
-        way_out = INSTEAD if site.cib.find("constraints/*") else f"if they are a part, {WHOLE}"
-        raise Refused(
-            f"the files have no VM, and no service on a promoted DRBD resource; {way_out}"
-        )
-    known = {name: vm for vm in vms for name in (vm.owner.id, vm.domain, vm.name)}
+        way_out = INSTEAD if site.cib.whole else f"if the files are a part, {WHOLE}"
+        raise Refused(f"it has only clones and fence devices, so nothing fails over; {way_out}")
+    known = {
+        name: vm for vm in vms for name in (f"with-{vm.owner.id}", vm.owner.id, vm.domain, vm.name)
+    }
     listed = named([vm.name for vm in vms], 30)
-    for name in (name for name in wanted if name not in known):
-        raise Refused(f"--guest {name}: no such VM; name some of {listed}")
+    if unknown := [name for name in wanted if name not in known]:
+        raise Refused(f"--guest {unknown[0]}: no such VM or service; name some of {listed}")
     chosen = [vm for vm in vms if not wanted or vm in map(known.get, wanted)]
     if len(chosen) > (most := most_vms(site)):
         way_out = f"choose with --guest NAME which are real: {listed}"
@@ -91,8 +108,8 @@ def _chosen(site: Site, vms: list[Vm], others: dict[str, str], wanted: Sequence[
     return chosen
 
 
-def _made(site: Site, vms: Sequence[Vm], others: Mapping[str, str]) -> Made:
-    notes, hide = Notes(), secrets_of(site).hide
+def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes: Notes) -> Made:
+    hide = secrets_of(site).hide
     raw = machines_of(site, vms, notes)
     raw = merge(raw, {"twin": {"of": hide(topology_of(site, {}).name or named(site.nodes))}})
     plan = plan_from(raw, "its plan")
@@ -102,9 +119,8 @@ def _made(site: Site, vms: Sequence[Vm], others: Mapping[str, str]) -> Made:
         DRBD: drbd_of(site, plan, notes),
     }
     for name, why in others.items():
-        notes.left_out.add(f"No real VM, because {why.partition(';')[0]}", name)
-    for error in check_site(site, forecast=False).of("error"):
-        notes.left_out.add("A test may not show these errors of `quorate check`", error.rule.name)
+        notes.left_out.add(f"Not real, because {why.partition(';')[0]}", name)
+    note_unused_replicas(site, [vm.replica for vm in vms if vm.replica], notes)
     _verify(files, plan)
     sbd = {"sbd": f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}"} if "sbd" in plan.stack else {}
     twin = read_back(files | sbd)
@@ -112,7 +128,10 @@ def _made(site: Site, vms: Sequence[Vm], others: Mapping[str, str]) -> Made:
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
         twin = read_back(files | sbd)
     objectives = limits_of(twin)
+    checked = check_site(_as_installed(twin, plan, vms), forecast=True)
+    note_differences(check_site(site, forecast=True), checked, notes)
     raw["twin"] |= {
+        "pages": {vm.name: page_of(vm, vm.service).model_dump() for vm in vms if vm.service},
         "replaced": notes.replaced.lines(hide, ON_PAGE),
         "left_out": notes.left_out.lines(hide, ON_PAGE),
         "disks": {vm.name: vm.disk.model_dump(exclude_defaults=True) for vm in vms},
@@ -122,7 +141,19 @@ def _made(site: Site, vms: Sequence[Vm], others: Mapping[str, str]) -> Made:
         raw = merge(raw, part)
     plan_from(raw, "its plan")
     told = {"Your own": notes.own, "Replaced": notes.replaced, "Left out": notes.left_out}
-    return Made(files, raw, objectives, {title: one.lines(hide) for title, one in told.items()})
+    lines = {title: topics.lines(hide) for title, topics in told.items()}
+    return Made(files, raw, objectives, lines, [*certain_failures(checked, [vm.id for vm in vms])])
+
+
+def _as_installed(twin: Site, plan: Plan, vms: Sequence[Workload]) -> Site:
+    """Return the twin with what only its nodes will have: a version, and the VMs' definitions."""
+    root = deepcopy(twin.cib.root)
+    set_option(root, "dc-version", PACEMAKER[plan.release])
+    sources = [Source(CIB, "cib", text_of(root)), *twin.files.of("corosync", "drbd", "sbd")]
+    for vm in (vm for vm in vms if vm.domain):
+        path = vm.disk.path(storage_of(plan.topology).device_of(plan.volumes[vm.volume]), vm.name)
+        sources.append(Source(f"{vm.name}.xml", "guest", DOMAIN.format(vm=vm, path=path)))
+    return Site(Files("the twin", sources))
 
 
 def _verify(files: Mapping[str, str], plan: Plan) -> None:
@@ -134,19 +165,26 @@ def _verify(files: Mapping[str, str], plan: Plan) -> None:
             raise Refused(f"DRBD 8.4 refuses an option ({' '.join(error.split())}); correct it")
 
 
-def _placement(twin: Site, vms: Sequence[Vm]) -> dict[str, Any]:
+def _placement(twin: Site, vms: Sequence[Workload]) -> dict[str, Any]:
     """Return where each VM starts. A twin that would never settle is refused now."""
     state = present(twin)
     for vm in vms:
         hosts = state.running.get(vm.id)
         if not hosts:
             raise Refused(f"{vm.id} would run nowhere; {WHY}, and --guest chooses other VMs")
-        for one in vm.storage:
+        parts = (vm.service.first("address"), vm.service.web, vm.database) if vm.service else ()
+        for one in filter(None, (*vm.storage, *parts)):
             if hosts[0] not in state.running.get(one.id, ()):
                 raise Refused(f"{vm.id} would start on {hosts[0]} without {one.id}; {WHY}")
             if one.type == "drbd" and len(state.active[one.id]) < 2:
                 raise Refused(f"{one.id} would run on one node only; {WHY}")
-    return {"guests": {vm.name: {"prefers": state.running[vm.id][0]} for vm in vms}}
+    guests = topology_of(twin, {vm.id: vm.name for vm in vms}).guests.values()
+    nodes = {guest.resource: [*guest.nodes] for guest in guests}
+    return {
+        "guests": {
+            vm.name: {"prefers": state.running[vm.id][0], "nodes": nodes[vm.id]} for vm in vms
+        }
+    }
 
 
 def _facts(twin: Site) -> dict[str, Any]:

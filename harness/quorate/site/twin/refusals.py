@@ -8,7 +8,6 @@ from quorate.site import fencing, needs, sbd
 from quorate.site.read.constraints import references
 from quorate.site.site import Site
 from quorate.site.topology import data_nodes
-from quorate.site.unchecked import named
 
 WHOLE = "add the output of `cibadmin -Q`"
 INSTEAD = "test the cluster itself with --inventory"
@@ -67,10 +66,10 @@ def _others(site: Site) -> Iterator[str]:
 def _of_nodes(site: Site) -> Iterator[str]:
     if len(site.nodes) < 2:
         yield f"the files name fewer than two nodes; {WHOLE}"
-    if len(data := data_nodes(site)) > 2:
-        yield f"{named(data)} can all run resources, and the lab has two such nodes; {INSTEAD}"
-    if len(site.nodes) + bool(site.corosync.device) > 3:
-        yield f"the lab has at most three machines; {INSTEAD}"
+    if len(site.nodes) > 3:
+        yield f"it has {len(site.nodes)} nodes, and the lab at most three; {INSTEAD}"
+    if site.corosync.device and len(data_nodes(site)) < len(site.nodes):
+        yield f"the lab has no quorum device beside a node that only votes; {INSTEAD}"
     for name in site.nodes:
         if not re.fullmatch(NAMES["nodes"][0], name):
-            yield f"node {name} needs a host name that begins with a letter; rename it in a copy"
+            yield f"node {name} needs a host name with a letter in it; rename it in a copy"

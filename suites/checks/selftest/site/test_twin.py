@@ -90,7 +90,7 @@ REFUSED = {
     "mail would run nowhere": ["crm.txt | hv_memory=4096 | hv_memory=9999"],
     "on no file system": ["mail.xml | dev='/dev/drbd0' | file='/local/mail.img'"],
     "DRBD 8.4 refuses": ["drbd.res | ko-count 3 | ko-count 9999"],
-    "needs a host name": ["crm.txt | 1: east | 1: 192.0.2.11"],
+    "needs a host name": ["crm.txt | 1: east | 1: 11"],
 }
 STATEMENTS = crm_statements(
     [IMAGES, LVM, SECRETS, [LIVE], *REFUSED.values(), *(edits for edits, _ in KEPT.values())]

@@ -1,0 +1,104 @@
+"""Checks a twin like any cluster, and names what `quorate check` says of only one of the two.
+
+So a mistake that the twin loses or gains is named, also if no other module knows of it.
+"""
+
+from collections.abc import Collection, Iterator
+
+from quorate.site import fencing, replication
+from quorate.site.check import Checked
+from quorate.site.forecast import Forecast
+from quorate.site.twin.notes import Notes
+from quorate.site.twin.systems import FOLLOWED
+
+EVENTS = {"power": "a power cut of", "standby": "standby of", "quorum": "a loss of quorum"}
+
+
+def note_differences(original: Checked, twin: Checked, notes: Notes) -> None:
+    """Name each finding that went or came, and each forecast that differs."""
+    _compare_findings(original, twin, notes)
+    _compare_forecasts(original, twin, notes)
+
+
+def _compare_findings(original: Checked, twin: Checked, notes: Notes) -> None:
+    before, after = _findings(original), _findings(twin)
+    errors = {finding.rule.name for finding in original.of("error")}
+    for rule, places in before.items():
+        if rule not in after:
+            notes.left_out.add("The twin lacks these findings of `quorate check`", rule)
+        elif after[rule] < places:
+            notes.left_out.add("The twin has fewer of these findings of `quorate check`", rule)
+        elif rule in errors:
+            notes.left_out.add("A test may not show these errors of `quorate check`", rule)
+    if added := [rule for rule, places in after.items() if places > before.get(rule, 0)]:
+        notes.replaced.add("The twin adds these findings of `quorate check`", *added)
+
+
+def _compare_forecasts(original: Checked, twin: Checked, notes: Notes) -> None:
+    if not (original.now and twin.now):
+        notes.left_out.add("A comparison of the forecasts, since `quorate check` gives none")
+        return
+    moved = False
+    for resource in (r for r in original.site.resources if not r.is_fence_device):
+        yours, ours = (now.running.get(resource.id, []) for now in (original.now, twin.now))
+        if yours != ours:
+            moved = True
+            notes.replaced.add("Another placement at the start", _pair(resource.id, ours, yours))
+    forecasts = {(f.event, frozenset(f.nodes)): f for f in twin.forecasts}
+    for forecast in original.forecasts:
+        other = forecasts.get((forecast.event, frozenset(forecast.nodes)))
+        if other and (changes := [*_changes(forecast, other, moved=moved)]):
+            notes.replaced.add(f"Another forecast for {_event(forecast)}", *changes)
+
+
+def certain_failures(twin: Checked, real: Collection[str]) -> Iterator[str]:
+    """Yield why a power cut of the twin must fail, with the way out."""
+    site = twin.site
+    if not fencing.is_on(site):
+        yield (
+            "STONITH is off, so each test fails in which a node must be fenced. Add a fence "
+            "device, type `crm_attribute -n stonith-enabled -v true`, and make the twin again."
+        )
+    if any(replication.misreads_cib(site, link) for link in replication.links(site)):
+        yield (
+            "A power cut will fail: crm-fence-peer.sh holds up the failover with your Pacemaker. "
+            "`quorate rules handler-misreads-cib` has the fix; --profile debian-12 avoids it."
+        )
+        return
+    for forecast in (f for f in twin.forecasts if f.event == "power"):
+        if down := [f for f in forecast.fates if f.what == "down" and f.resource in real]:
+            yield (
+                f"The test of {_event(forecast)} will fail: {down[0].resource} stays down "
+                f"({down[0].why}). `quorate check` has the fix."
+            )
+
+
+def _findings(checked: Checked) -> dict[str, int]:
+    """Count each rule's remarks. Copies of a file on several nodes count once."""
+    return {
+        finding.rule.name: len({remark.text for remark in finding.remarks})
+        for finding in checked.findings
+        if finding.rule.severity != "upgrade" and finding.rule.name not in FOLLOWED
+    }
+
+
+def _changes(original: Forecast, twin: Forecast, *, moved: bool) -> Iterator[str]:
+    """After another start, only whether a resource runs can be compared."""
+    if original.quorate != twin.quorate:
+        yield f"only {'the twin' if twin.quorate else 'your cluster'} keeps quorum"
+    if original.unfenced != twin.unfenced:
+        yield f"only {'your cluster' if twin.unfenced else 'the twin'} fences the node"
+    nodes = {fate.resource: fate.nodes for fate in twin.fates}
+    for fate in original.fates:
+        ours = nodes.get(fate.resource, ())
+        if bool(ours) != bool(fate.nodes) or (ours != fate.nodes and not moved):
+            yield _pair(fate.resource, ours, fate.nodes)
+
+
+def _event(forecast: Forecast) -> str:
+    return f"{EVENTS[forecast.event]} {' and '.join(forecast.nodes)}".strip()
+
+
+def _pair(resource: str, twin: Collection[str], original: Collection[str]) -> str:
+    ours, yours = (f"on {' and '.join(nodes)}" if nodes else "down" for nodes in (twin, original))
+    return f"{resource} {ours} (yours: {yours})"

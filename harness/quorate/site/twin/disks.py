@@ -1,0 +1,68 @@
+"""The one disk that a workload has in the lab, and what that hides of its own disks."""
+
+from collections.abc import Sequence
+from itertools import pairwise
+from typing import get_args
+
+from quorate.plan.twin import Disk
+from quorate.site import layers, needs, replication
+from quorate.site.read.cib import Resource
+from quorate.site.site import Site
+from quorate.site.twin.names import distinct
+from quorate.site.twin.notes import Notes
+
+LAB_GROUP = "vg_guests"
+"""The volume group below DRBD."""
+
+
+def disk_of(site: Site, owner: Resource, storage: Sequence[Resource], name: str) -> Disk:
+    """Return the disk of a VM or a service on its layers of storage."""
+    found = _driver(site, owner)
+    for layer in storage:
+        if layer.type == "Filesystem":
+            found["folder"], name = f"/mnt/{distinct(layer.id)}", layer.id
+        elif layer.type != "drbd":
+            group = (layer.params["vgname"] or layer.params["volgrpname"]).text or layer.id
+            found["group"] = f"{group}_own" if group == LAB_GROUP else distinct(group)
+            found["system_id"] = layer.type == "LVM-activate" and not layer.is_clone
+            found["logical_volume"] = distinct(layer.params["lvname"].text or name)
+    return Disk.model_validate(found)
+
+
+def _driver(site: Site, owner: Resource) -> dict[str, object]:
+    definition = site.definition_of(owner) if owner.is_guest else None
+    devices = definition.root.findall("devices/disk") if definition else []
+    disks = [disk for disk in devices if disk.get("device", "disk") == "disk"]
+    if not disks:
+        return {}
+    found: dict[str, object] = {"cache": "default", "error_policy": "enospace"}  # as QEMU has them
+    for key, value in (pair for driver in disks[0].iterfind("driver") for pair in driver.items()):
+        if key in found and value in get_args(Disk.model_fields[str(key)].annotation):
+            found[str(key)] = str(value)
+    return found
+
+
+def note_disks(site: Site, owner: Resource, storage: Sequence[Resource], notes: Notes) -> None:
+    """Name each disk that the lab drops, or puts on better storage than the files show."""
+    stack = [owner, *storage] if owner.is_guest else storage
+    for user, lower in pairwise(stack):
+        path = layers.device_of(site, user)
+        is_open = path.startswith("/dev/drbd") and not site.drbd_of(storage[-1])
+        if path and not is_open and lower not in needs.providers(site, path):
+            text = "DRBD, for a disk that your files show on no DRBD, so that it may not fail over"
+            notes.replaced.add(text, f"{path} of {user.id}")
+    if stack and stack[-1].type != "drbd":
+        where = " of ".join(filter(None, (layers.device_of(site, stack[-1]), stack[-1].id)))
+        notes.replaced.add("The lab's shared disk; a local one would not fail over", where)
+    definition = site.definition_of(owner) if owner.is_guest else None
+    for path in [*definition.disks][1:] if definition else ():
+        risk = "" if needs.providers(site, path) else ", which no resource moves to another node"
+        notes.left_out.add(f"Further disks{risk}", f"{path} of {owner.id}")
+
+
+def note_unused_replicas(site: Site, real: Sequence[Resource], notes: Notes) -> None:
+    """Name the DRBD resources that no test writes to."""
+    for replica, drbd in site.managed:
+        if replica not in real and any(c.is_asynchronous for c in replication.links(site, drbd)):
+            text = "Writes to asynchronous DRBD resources, which a power cut can lose"
+            notes.left_out.add(text, drbd.name)

@@ -1,0 +1,43 @@
+"""Which of the lab's networks carries what, and where that differs from the site."""
+
+from quorate.plan.topology import Topology
+from quorate.site import fence_device, fencing
+from quorate.site.networks import Networks
+from quorate.site.site import Site
+from quorate.site.twin.notes import Notes
+
+LINKS = ("backplane", "lan")
+
+
+def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], str]:
+    """Return the network of each ring, and that of the replication."""
+    replication = "lan" if topology.replication == "lan" else "backplane"
+    rings = _rings(topology, notes) if site.corosync.totem else [replication]
+    uses = [(network, f"ring {number}") for number, network in enumerate(rings)]
+    uses += [(replication, "DRBD")] if site.replicas else []
+    uses.append(("lan", "the clients"))
+    for link in LINKS:
+        if users := [user for network, user in uses if network == link]:
+            notes.replaced.add("Networks", f"{link} for {' and '.join(users)}")
+    networks = Networks(site)
+    if networks.unresolved:
+        text = "A network of its own is assumed for a ring, since no `hosts` file has its name"
+        notes.replaced.add(text, *networks.unresolved)
+    for device in fencing.devices(site):
+        if networks.name_of(fence_device.address(device)):
+            text = "Fence devices get a network of their own; yours fail with a ring or DRBD's link"
+            notes.replaced.add(text, device.id)
+    if networks.name_of(site.corosync.device["net"]["host"].value) not in ("", "lan"):
+        notes.replaced.add("The quorum device leaves the network of a ring or of DRBD")
+    return rings, replication
+
+
+def _rings(topology: Topology, notes: Notes) -> list[str]:
+    """Two rings on one network fail together, as one does."""
+    networks = [*dict.fromkeys(ring.network for ring in topology.rings)][:2]
+    if len(networks) < len(topology.rings):
+        notes.left_out.add("A third ring, or a second one on the same network")
+    if {*networks} - {*LINKS}:
+        notes.replaced.add("A ring shares the network of DRBD or the clients; yours has its own")
+    free = [link for link in LINKS if link not in networks]
+    return [network if network in LINKS else free.pop(0) for network in networks]

@@ -1,0 +1,54 @@
+"""Names that the lab can use, for those of a site that it cannot."""
+
+import re
+import zlib
+from collections.abc import Collection
+from dataclasses import replace
+from itertools import count
+
+from quorate.plan.names import NAMES
+from quorate.site.read.source import Source
+from quorate.site.site import Site
+from quorate.site.twin.notes import Notes
+
+
+def word(name: str) -> str:
+    """Return a name that a plan takes for a guest, and LVM for a volume."""
+    plain = re.sub(r"[^A-Za-z0-9-]|(?<=-)-", "_", name)
+    return (plain if plain[:1].isalpha() else f"vm{plain}")[:31].rstrip("-")
+
+
+def distinct(name: str) -> str:
+    """Return a `word` that no other name gives."""
+    return name if word(name) == name else f"{word(name)[:22]}_{zlib.crc32(name.encode()):08x}"
+
+
+def unused(name: str, taken: Collection[str]) -> str:
+    """Return a `word`, with a number if it is taken."""
+    if word(name) not in taken:
+        return word(name)
+    return next(new for n in count(2) if (new := f"{word(name)[:26]}_{n}") not in taken)
+
+
+def with_host_names(site: Site, notes: Notes) -> Site:
+    """Return the site with a host name for each node that has none, as `node_1` or `192.0.2.1`."""
+    sources = site.files.sources
+    for number, node in enumerate(site.nodes, start=1):
+        if re.fullmatch(NAMES["nodes"][0], node) or node.isdecimal():
+            continue
+        is_address = bool(re.fullmatch(r"[\d.]+|.*:.*", node))
+        host = re.sub(r"[^A-Za-z0-9.]+", "-", node).strip("-")
+        if is_address or host in site.nodes or not re.fullmatch(NAMES["nodes"][0], host):
+            host = f"lab-node{number}"
+        notes.replaced.add("A host name, for a node whose name is none", f"{host} ({node})")
+        sources = [_renamed(source, node, host, is_address=is_address) for source in sources]
+        if is_address:
+            sources.append(Source(f"hosts of {host}", "hosts", f"{node} {host}"))
+    return site if sources is site.files.sources else Site(replace(site.files, sources=sources))
+
+
+def _renamed(source: Source, node: str, host: str, *, is_address: bool) -> Source:
+    if is_address and source.kind in ("drbd", "hosts"):
+        return source
+    whole = re.compile(rf"(?<![\w.-]){re.escape(node)}(?![\w.-])")
+    return replace(source, name=whole.sub(host, source.name), text=whole.sub(host, source.text))

@@ -1,0 +1,80 @@
+"""The real agents of a service on the nodes: its addresses, its web server, its database."""
+
+from collections.abc import Iterator
+
+from quorate.plan.plan import Plan
+from quorate.plan.twin import SERVERS, Page
+from quorate.site.twin.agents import Agent, of_storage, with_own_params
+from quorate.site.twin.notes import Notes
+from quorate.site.twin.services import Service, kind_of
+from quorate.site.twin.workloads import Workload
+
+ADDRESS = "ocf:heartbeat:IPaddr2"
+PACKAGES = ("apache2-bin", "nginx")
+"""Both for any service, so that one image serves most twins."""
+
+
+def page_of(workload: Workload, service: Service) -> Page:
+    """Return how clients see a service. Without a web server, it is up while its last part is."""
+    if service.web:
+        return Page.model_validate({"server": kind_of(service.web)})
+    if workload.database:
+        return Page(needs=f"{workload.disk.pgdata(workload.name)}/postmaster.pid")
+    if workload.owner in (service.first("address"), *workload.storage):
+        return Page(needs=workload.disk.records(workload.name) if workload.storage else "")
+    return Page(needs=f"/run/lab-{workload.name}.state")
+
+
+def agents_of(
+    workload: Workload, service: Service, plan: Plan, notes: Notes
+) -> Iterator[tuple[str, Agent]]:
+    """Yield the id and the agent of each resource of a service that the lab gives a job."""
+    name, page = workload.name, page_of(workload, service)
+    ip = str(plan.guests[name].address)
+    params = {"ip": ip, "cidr_netmask": str(plan.networks["lan"].prefixlen)}
+    if address := service.first("address"):
+        notes.replaced.add("An address of the lab", f"{ip} for {address.id}")
+        yield address.id, with_own_params(address, ADDRESS, params, notes)
+    else:
+        notes.replaced.add("An address is added, so that clients reach the service", name)
+        yield workload.added, (ADDRESS, params)
+    yield from of_storage(workload, plan, notes)
+    for server, agent in (
+        (service.web, _web_server(name, page.server, ip)),
+        (workload.database, _database(workload)),
+    ):
+        if server:
+            notes.replaced.add("Real servers with the lab's configuration and data", server.id)
+            yield server.id, with_own_params(server, *agent, notes)
+    if not service.web:
+        notes.replaced.add("A web page of the lab answers while the service runs", name)
+    if page.needs.endswith(".state"):
+        last = workload.owner
+        notes.replaced.add("Pacemaker's Dummy, which does nothing", f"{last.id} ({last.type})")
+        yield last.id, ("ocf:pacemaker:Dummy", {"state": page.needs})
+    if not workload.storage:
+        notes.left_out.add("Writes, since the cluster moves no storage with the service", name)
+
+
+def _web_server(name: str, server: str, ip: str) -> Agent:
+    """Each depth of the agent's monitor reads the page."""
+    url, params = f"http://{Page.local(ip)}/", {"configfile": f"{SERVERS}/{name}/{server}.conf"}
+    if server == "apache":
+        params |= {"httpd": "/usr/sbin/apache2", "envfiles": f"{SERVERS}/envvars"}
+        params |= {"statusurl": url, "testregex": "boot", "testurl": url, "testregex10": "boot"}
+    else:
+        params |= {"httpd": "/usr/sbin/nginx", "external_monitor30_cmd": "/bin/true"}
+        params |= {"status10url": url, "status10regex": "boot"}
+        params |= {"test20url": url, "test20regex": "boot"}
+    return f"ocf:heartbeat:{server}", params
+
+
+def _database(workload: Workload) -> Agent:
+    return "ocf:heartbeat:pgsql", {
+        "pgctl": f"{SERVERS}/postgresql.bin/pg_ctl",
+        "psql": f"{SERVERS}/postgresql.bin/psql",
+        "pgdata": workload.disk.pgdata(workload.name),
+        "config": f"{SERVERS}/{workload.name}/postgresql.conf",
+        "pghost": f"/run/postgresql-{workload.name}",
+        "socketdir": f"/run/postgresql-{workload.name}",
+    }

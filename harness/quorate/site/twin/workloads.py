@@ -1,0 +1,134 @@
+"""The VMs or services of a site that can be real in the lab, each with its storage."""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from quorate.plan.twin import Disk
+from quorate.site import layers, needs
+from quorate.site.read.cib import Resource
+from quorate.site.site import Site
+from quorate.site.topology import domain_of, volume_of
+from quorate.site.twin.disks import disk_of
+from quorate.site.twin.names import unused
+from quorate.site.twin.refusals import WHOLE
+from quorate.site.twin.services import Service, services_of, stack_of
+
+
+@dataclass(frozen=True)
+class Workload:
+    """A guest of the lab: a VM of the site, a service, or a VM that is added to a service."""
+
+    name: str
+    domain: str
+    """Empty for a service on the nodes."""
+    owner: Resource
+    """The VM that it stands for, or the last resource of the service."""
+    storage: Sequence[Resource]
+    """From the top down. It ends with DRBD, unless it is on the shared disk."""
+    disk: Disk
+    service: Service | None = None
+    """None for a VM."""
+
+    @property
+    def id(self) -> str:
+        """Its id in Pacemaker."""
+        return self.owner.id if self.owner.is_guest or self.service else self.name
+
+    @property
+    def added(self) -> str:
+        """The id of the VM or the address that the lab adds to a service, or ""."""
+        if self.service:
+            return "" if self.service.first("address") else f"lab-address-{self.name}"
+        return "" if self.owner.is_guest else self.name
+
+    @property
+    def replica(self) -> Resource | None:
+        """Its DRBD resource."""
+        return next((layer for layer in self.storage if layer.type == "drbd"), None)
+
+    @property
+    def database(self) -> Resource | None:
+        """Its PostgreSQL, if that has a file system for its data."""
+        return self.service.first("pgsql") if self.service and self.storage else None
+
+    @property
+    def volume(self) -> str:
+        """The name of its volume, or ""."""
+        if self.replica:
+            return volume_of(self.replica)
+        return "" if self.service and not self.storage else self.name
+
+
+def candidates(site: Site) -> tuple[list[Workload], dict[str, str]]:
+    """Return the workloads that the lab can run, and by the id of each other one the reason."""
+    found: list[Workload] = []
+    others = {}
+    for owner, storage, service in _found(site):
+        taken = {*site.nodes, *(name for w in found for name in (w.name, w.domain))}
+        name, domain = (unused(service.top, taken), "") if service else _names(site, owner, taken)
+        disk = disk_of(site, owner, storage, name)
+        workload = Workload(name, domain, owner, storage, disk, service)
+        if why := next(_obstacles(site, workload, found), ""):
+            others[owner.id] = why
+        else:
+            found.append(workload)
+    return found, others
+
+
+def _found(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
+    """Yield each owner with its storage. Only a VM can write to DRBD without a file system."""
+    yield from ((guest, _on_drbd(site, guest), None) for guest in site.guests)
+    for service in () if site.guests else services_of(site):
+        stacks = [stack for member in service.members if (stack := _on_drbd(site, member))]
+        mounts = [member for member in service.members if member.type == "Filesystem"]
+        last = service.members[-1]
+        if mounted := [stack for stack in stacks if stack[0].type == "Filesystem"]:
+            yield last, mounted[0], service
+        elif stacks:
+            yield last, stacks[-1], None
+        else:
+            yield last, mounts[:1], service
+
+
+def _on_drbd(site: Site, resource: Resource) -> list[Resource]:
+    stack = stack_of(site, resource)
+    return stack if stack and stack[-1].type == "drbd" else []
+
+
+def _names(site: Site, owner: Resource, taken: set[str]) -> tuple[str, str]:
+    """Return a VM's name in the plan and in libvirt."""
+    domain = domain_of(site, owner) if owner.is_guest else f"with-{owner.id}"
+    name = unused(domain, taken if owner.is_guest else {*taken, *site.cib.by_id})
+    is_plain = re.fullmatch(r"\w[\w.-]{0,63}", domain, re.ASCII) and domain not in taken
+    return name, domain if is_plain else name
+
+
+def _obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
+    device = layers.device_of(site, [workload.owner, *workload.storage][-1])
+    if workload.owner.is_clone:
+        yield "it is a clone"
+    if workload.replica:
+        yield from _drbd_obstacles(site, workload, earlier)
+    elif workload.volume and (site.replicas or site.drbds or device.startswith("/dev/drbd")):
+        yield f"its disk is on no DRBD resource that Pacemaker promotes; {WHOLE}"
+
+
+def _drbd_obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
+    replica = workload.storage[-1]
+    device = layers.device_of(site, workload.owner) if workload.owner.is_guest else ""
+    if device and not needs.providers(site, device) and not device.startswith("/dev/"):
+        yield "its image is on no file system that the cluster mounts; move it to one"
+    if not replica.is_promotable:
+        yield f"its DRBD resource is no promotable clone; {WHOLE}"
+    if not (replica.meta["notify"].on or replica.params["ignore_missing_notifications"].on):
+        yield "DRBD's agent does not start without notify=true; add that to the clone"
+    if any(layer.is_clone and layer.type == "Filesystem" for layer in workload.storage):
+        yield "its file system is mounted on both nodes"
+    if not all(_can_share(workload.disk, w.disk) for w in earlier if w.volume == workload.volume):
+        yield "another VM has the one volume that its DRBD resource has in the lab"
+
+
+def _can_share(disk: Disk, other: Disk) -> bool:
+    is_apart = disk.group == other.group and disk.logical_volume != other.logical_volume
+    return is_apart or (bool(disk.folder) and disk.folder == other.folder)
