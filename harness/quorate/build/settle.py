@@ -11,6 +11,7 @@ from quorate.errors import ClusterError, LabError
 from quorate.faults.operations import Move
 from quorate.lab.lab import Lab
 from quorate.plan.plan import GuestPlan
+from quorate.plan.twin import TIE
 from quorate.record.timeline import Timeline
 from quorate.target.target import Target
 from quorate.waiting import wait_for, wait_until
@@ -52,6 +53,9 @@ def come_to_rest(target: Target) -> None:
     """
     cluster, within = Cluster(target, Timeline()), target.timings.rejoin_patience
     target.shell.each(cluster.nodes, lambda node: target.shell.check(node, "attrd_updater -R"))
+    if target.plan.twin.configured(f"constraints/*[@id='{TIE}']"):
+        untie = f"cibadmin --delete --xml-text '<rsc_location id=\"{TIE}\"/>'"
+        target.shell.check(cluster.some_member(), untie)
     cluster.wait_for_pacemaker(within=within)
     verify(target, within=within)
 

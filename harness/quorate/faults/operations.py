@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from dataclasses import KW_ONLY
 from typing import Annotated, Any, Literal
 
+from lxml import etree
 from pydantic import Field
 from pydantic.dataclasses import dataclass
 
@@ -16,8 +17,10 @@ from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
 from quorate.target.target import Target
 
-CONSTRAINT = "grep -q 'id=\"cli-prefer-$resource\"'"
+CONSTRAINT = """grep 'id="cli-prefer-$resource"' | grep -q 'node="$destination"'"""
 """The id that crm_resource(8) gives to the constraint of a move."""
+CONSTRAIN = "cibadmin --modify --allow-create --scope constraints --xml-text"
+IS_OFF = "--query --default off | grep -Eiq 'value=(off|false|no?|0)'"
 STANDBY = "crm_attribute --node $node --name standby"
 MAINTENANCE = "crm_attribute --name maintenance-mode"
 NEED = "crm_resource --resource $resource --utilization"
@@ -68,7 +71,7 @@ class Move(ShellFault):
     INJECT = "crm_resource --resource $resource --move --node $destination"
     BITES = f"cibadmin --query --scope constraints | {CONSTRAINT}"
     GONE = f'listed=$(cibadmin --query --scope constraints) && ! echo "$listed" | {CONSTRAINT}'
-    LIFT = "crm_resource --resource $resource --clear"
+    LIFT = "crm_resource --resource $resource --clear$restore"
 
     ends_with_boot = False
 
@@ -80,7 +83,29 @@ class Move(ShellFault):
         return of_moving(self.guest, plan)
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        return {**super().words(plan), "resource": self.guest.resource}
+        """A twin may have constraints of earlier moves, which `--clear` removes too."""
+        resource = _moved(self.guest, plan)
+        locations = plan.twin.configured(f"constraints/rsc_location[@rsc='{resource}']")
+        earlier = (xml for xml in locations if xml.get("id", "").startswith("cli-"))
+        texts = (etree.tostring(xml, encoding="unicode", with_tail=False) for xml in earlier)
+        restore = "".join(f" && {CONSTRAIN} {shlex.quote(text)}" for text in texts)
+        return {**super().words(plan), "resource": resource, "restore": restore}
+
+
+def _moved(guest: Guest, plan: Plan) -> str:
+    """Return what the administrator moves: the whole group, and for an added VM its service."""
+    name, configured = guest.resource, plan.twin.configured
+    if name.startswith("with-") and (added := configured(f"constraints/*[@id='{name}-with']")):
+        leader = added[0].get("with-rsc", "")
+        name = name if configured(f"resources/clone//*[@id='{leader}']") else leader
+    groups = configured(f"resources/group/primitive[@id='{name}']/..")
+    return groups[0].get("id", "") if groups else name
+
+
+def _undo(plan: Plan, path: str) -> str:
+    """Return the option of crm_attribute that restores a setting. crmsh leaves `standby=off`."""
+    pairs = plan.twin.configured(path)
+    return f"--update {shlex.quote(pairs[0].get('value', ''))}" if pairs else "--delete"
 
 
 @dataclass(frozen=True)
@@ -98,8 +123,8 @@ class Standby(NodeFault):
     NAME = "standby of $node"
     INJECT = f"{STANDBY} --update on"
     BITES = f"{STANDBY} --query --default off | grep -q value=on"
-    GONE = f"{STANDBY} --query --default off | grep -q value=off"
-    LIFT = f"{STANDBY} --delete"
+    GONE = f"{STANDBY} {IS_OFF}"
+    LIFT = f"{STANDBY} $undo"
     """Leaves an empty set of attributes. cibadmin(8) could delete that too, but Pacemaker then
     starts an election, which keeps the processors of all nodes busy for seconds in emulation."""
 
@@ -110,6 +135,10 @@ class Standby(NodeFault):
 
     def place(self, plan: Plan) -> Node | None:
         return None
+
+    def words(self, plan: Plan) -> dict[str, Any]:
+        path = f"nodes/node[@uname='{self.node}']/*/nvpair[@name='standby']"
+        return {**super().words(plan), "undo": _undo(plan, path)}
 
 
 @dataclass(frozen=True)
@@ -128,11 +157,14 @@ class Maintenance(ShellFault):
     INJECT = f"{MAINTENANCE} --update true"
     BITES = """
 crm_mon --output-as=xml --include=none,options | grep -q 'maintenance-mode="true"'"""
-    GONE = f"{MAINTENANCE} --query --default off | grep -q value=off"
-    LIFT = f"{MAINTENANCE} --delete"
+    GONE = f"{MAINTENANCE} {IS_OFF}"
+    LIFT = f"{MAINTENANCE} $undo"
 
     disturbs_guests = False
     ends_with_boot = False
+
+    def words(self, plan: Plan) -> dict[str, Any]:
+        return {"undo": _undo(plan, "crm_config/*/nvpair[@name='maintenance-mode']")}
 
 
 @dataclass(frozen=True)

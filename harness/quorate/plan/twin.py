@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Literal
 
+from lxml import etree
 from pydantic import Field
 
 from quorate.errors import InputError
@@ -17,6 +18,8 @@ PLAN, OBJECTIVES = "plan.yml", "objectives.yml"
 CIB, COROSYNC, DRBD = "cib.xml", "corosync.conf", "drbd.res"
 SERVERS = "/etc/lab-servers"
 """On the nodes: the configuration of each service that is no VM."""
+TIE = "lab-tie"
+"""The id of a constraint that only places the resources at their first start."""
 CLOCK_RATE = 0.12
 """Of emulated nodes, as in the profile hardware-timers."""
 IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
@@ -99,6 +102,12 @@ class Twin(StrictModel):
     def text(self, name: str) -> str:
         """Return one of its files."""
         return Path(self.folder, name).read_text("utf-8-sig", errors="replace")
+
+    def configured(self, path: str) -> list[etree._Element]:
+        """Return elements of its CIB's configuration; none in a plan that is no twin."""
+        if not self.folder:
+            return []
+        return etree.fromstring(self.text(CIB).encode()).findall(f"configuration/{path}")
 
 
 def plan_file(path: Path) -> Path:

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from lxml import etree
 
 from quorate.plan.plan import Plan
+from quorate.plan.twin import TIE
 from quorate.site import reported
 from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
@@ -66,11 +67,12 @@ def with_ties_broken(cib: str, node: str, notes: Notes) -> str:
     """Return a CIB whose resources prefer one node where the scores are equal.
 
     A service that needs two unrelated resources runs only if these happen to start on one node.
+    The lab removes the constraint after the start, since it would cause a failback.
     """
     root = etree.fromstring(cib)
-    notes.replaced.add("Your constraints leave a start to chance; all get a score of 1 for", node)
+    notes.replaced.add("Your constraints leave it to chance whether all starts; it begins on", node)
     if root.find(".//nvpair[@name='symmetric-cluster'][@value='false']") is None:
-        where = {"id": "lab-tie", "rsc-pattern": ".*", "node": node, "score": "1"}
+        where = {"id": TIE, "rsc-pattern": ".*", "node": node, "score": "1"}
         etree.SubElement(root.findall("configuration/constraints")[0], "rsc_location", where)
     return text_of(root)
 
