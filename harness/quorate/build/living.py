@@ -248,6 +248,8 @@ def _change(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bool) -> 
 
     def settle(lab: Lab) -> None:
         verify(lab, within=lab.timings.rejoin_patience)
+        if lab.plan.twin:
+            come_to_rest(lab)
         sync_files(lab)
         clean_history(lab)
 

@@ -165,3 +165,9 @@ class Fencing(NodeFault):
         command = f"stonith_admin --reboot {self.node} --timeout {limit_s}"
         deadline = timedelta(seconds=limit_s) + LAST_WORDS
         target.shell.check(self.elsewhere(target), command, deadline=deadline)
+
+    def lift(self, target: Target) -> None:
+        """Switch the node on, if its device has left it off (`pcmk_reboot_action=off`)."""
+        if target.plan.twin and not target.power.is_running(self.node.name):
+            target.power.power_on(self.node.name)
+        super().lift(target)
