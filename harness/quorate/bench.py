@@ -10,8 +10,9 @@ import subprocess
 import sys
 import tempfile
 import time
+from itertools import islice
 from pathlib import Path
-from statistics import median
+from statistics import mean, median
 from typing import Any
 
 from rich.console import Console
@@ -20,8 +21,11 @@ from rich.table import Table
 
 from quorate.paths import CHECKOUT
 from quorate.runs.junit import durations
+from quorate.runs.run_folder import runs
+from quorate.runs.wall_time import PARTS, of_runs
 
 LAB = "bench"
+LATEST_TESTS = 12
 LIMITS = {
     "bare machine to first verdict [s]": 240.0,
     "no checkpoint, to a settled cluster [s]": 300.0,
@@ -47,7 +51,13 @@ LEAST = {REBOOT_RATIO: 15.0, READING: 100_000.0}
 
 
 def main() -> None:
-    """Measure all figures, print them, and write them to reports/bench.json."""
+    """Measure all figures, print them, and write them to reports/bench.json.
+
+    With the folders of runs as arguments, it only shows where their time went, and needs no lab.
+    """
+    if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
+        _print_parts([*of_runs(named)])
+        return
     measured: dict[str, float] = {}
     if "--no-bare" not in sys.argv:
         measured["bare machine to first verdict [s]"] = _bare()
@@ -76,8 +86,10 @@ def main() -> None:
     measured["freeze [s]"] = max(figures["freeze_s"])
     measured["thaw to a shell [s]"] = max(figures["thaw_s"])
     _print(measured, figures)
+    parts = [*islice(of_runs([*runs(CHECKOUT / "reports")][::-1]), LATEST_TESTS)]
+    _print_parts(parts)
     limits = {"at most": LIMITS, "at least": LEAST}
-    content = {"measured": measured, "limits": limits, "figures": figures}
+    content = {"measured": measured, "limits": limits, "figures": figures, "parts_s": parts}
     (CHECKOUT / "reports" / "bench.json").write_text(json.dumps(content, indent=1) + "\n")
 
 
@@ -144,6 +156,18 @@ def _print(measured: dict[str, float], figures: dict[str, list[float]]) -> None:
         table.add_row(
             f"[dim]{name} ({len(values)})", "", f"[dim]{median(values):.2f}", f"[dim]{value_range}"
         )
+    Console().print(table)
+
+
+def _print_parts(tests: list[dict[str, float]]) -> None:
+    if not tests:
+        sys.exit("bench: no record of a fault; name the folders of runs in reports/")
+    by_part = {part: [test[part] for test in tests if part in test] for part in PARTS}
+    means_s = {part: mean(values) for part, values in by_part.items() if values}
+    table = Table("wall time of a test", "tests", "mean", "share", "what")
+    for part, mean_s in means_s.items():
+        share = mean_s / sum(means_s.values())
+        table.add_row(part, str(len(by_part[part])), f"{mean_s:.1f} s", f"{share:.0%}", PARTS[part])
     Console().print(table)
 
 

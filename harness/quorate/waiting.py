@@ -9,6 +9,8 @@ from quorate.errors import ClusterError
 from quorate.progress import reporter
 
 T = TypeVar("T")
+Pause = Callable[[float], None]
+"""Waits between two observations, for at most so many seconds."""
 FIRST_NOTICE_S, NEXT_NOTICE_S = 10, 30
 
 
@@ -23,7 +25,9 @@ class Impossible(ClusterError):
     """A wait ended early, because success has become impossible."""
 
 
-def observations(observe: Callable[[], T], *, within: timedelta, every: timedelta) -> Iterator[T]:
+def observations(
+    observe: Callable[[], T], *, within: timedelta, every: timedelta, pause: Pause | None = None
+) -> Iterator[T]:
     """Yield what `observe` returns, until one observation has begun at the limit or after it.
 
     So there is at least one, and one slow observation before the limit is not the last.
@@ -35,7 +39,7 @@ def observations(observe: Callable[[], T], *, within: timedelta, every: timedelt
         if late:
             return
         left_s = max(end_s - lab_time.now_s(), 0)
-        lab_time.sleep(min(every.total_seconds(), left_s))
+        (pause or lab_time.sleep)(min(every.total_seconds(), left_s))
 
 
 def wait_for(
@@ -47,6 +51,7 @@ def wait_for(
     every: timedelta = timedelta(seconds=1),
     impossible: Callable[[T], str | None] = lambda _: None,
     lacking: Callable[[T], Sequence[str]] = lambda _: (),
+    pause: Pause | None = None,
 ) -> T:
     """Call `observe` until `met` accepts the result, and return that result.
 
@@ -58,7 +63,7 @@ def wait_for(
     """
     start_s = lab_time.now_s()
     reason, notice_s = None, float(FIRST_NOTICE_S)
-    for view in observations(observe, within=within, every=every):
+    for view in observations(observe, within=within, every=every, pause=pause):
         if met(view):
             return view
         if reason := impossible(view):

@@ -1,0 +1,40 @@
+"""Where a test's time goes, and how soon a wait looks again."""
+
+import pytest
+from quorate import lab_time
+from quorate.cluster.pace import Pace
+from quorate.record.events import PowerChange, Read
+from quorate.record.timeline import Record
+from quorate.runs.wall_time import of_record
+
+from suites.checks.selftest.doctored import honest
+
+
+def test_the_parts_of_a_real_power_cut_add_up_to_its_record():
+    record = Record(honest())
+    parts = of_record(record)
+    del parts["judging"]
+    assert sum(parts.values()) == pytest.approx(record.end_s - record.opened.at_s)
+    assert (round(parts["baseline"]), max(parts, key=parts.get)) == (5, "recovery")
+    assert parts["holding"] < 1
+
+
+def pauses_s(pace, count):
+    for _ in range(count):
+        began_s = lab_time.now_s()
+        pace.pause(5)
+        yield round(lab_time.now_s() - began_s)
+
+
+@pytest.mark.usefixtures("clock")
+def test_a_wait_looks_again_soon_after_a_change_but_not_during_an_outage():
+    pace, record = Pace(), Record(honest())
+    assert [*pauses_s(pace, 1)] == [5]
+    pace.hear(record.of(PowerChange)[0])
+    assert [*pauses_s(pace, 5)] == [1, 1, 2, 4, 5]
+    failed = next(read for read in record.of(Read) if read.problem)
+    pace.hear(failed)
+    pace.hear(record.of(PowerChange)[0])
+    assert [*pauses_s(pace, 1)] == [5]
+    pace.hear(failed.model_copy(update={"problem": None}))
+    assert [*pauses_s(pace, 1)] == [1]
