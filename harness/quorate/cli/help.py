@@ -10,7 +10,13 @@ from typer.core import TyperCommand, TyperGroup
 Function = TypeVar("Function", bound=Callable[..., Any])
 BY_HAND = "Use the lab by hand"
 GROUPS = {
-    "Check your own cluster (no lab, no root)": ("check", "collect", "rules", "fence-peer"),
+    "Check your own cluster (no lab, no root)": (
+        "check",
+        "collect",
+        "explain",
+        "rules",
+        "fence-peer",
+    ),
     "Run tests in the lab": ("doctor", "init", "twin", "test", "gate", "night"),
     "Read the results": ("list", "report", "compare", "judge", "accept"),
     BY_HAND: ("up", "status", "ssh", "console", "fault", "thaw", "down"),
@@ -19,6 +25,8 @@ EXAMPLES = (
     "check cluster/ --page check.html",
     "check new.xml --against cluster/",
     "collect root@node1 root@node2",
+    "collect root@node1 root@node2 --since 'yesterday 22:00'",
+    "explain cluster/ --page incidents.html",
     "rules fence-race I5",
     "fence-peer > fence-peer",
     "doctor",

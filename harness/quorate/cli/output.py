@@ -6,7 +6,7 @@ import sys
 
 import typer
 
-from quorate.errors import Exit, LabError
+from quorate.errors import Exit, LabError, one_line
 
 
 def print_json(content: object) -> None:
@@ -16,6 +16,12 @@ def print_json(content: object) -> None:
         LabError: as `write`.
     """
     write(json.dumps(content, indent=1))
+
+
+def progress(step: str) -> None:
+    """Show on a terminal what is being done."""
+    if sys.stderr.isatty():
+        print(f"quorate: {one_line(step)}", file=sys.stderr)
 
 
 def write(title: str, *lines: str) -> None:

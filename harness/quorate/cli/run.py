@@ -14,6 +14,7 @@ from quorate.errors import Exit, InputError, LabError, one_line
 MODULES = (
     "site_commands",
     "rules_command",
+    "explain_command",
     "change_commands",
     "console_command",
     "fault_commands",
@@ -25,13 +26,13 @@ MODULES = (
     "twin_command",
 )
 """Each adds its commands to `app` when it is imported."""
-OF_SITE = {"check", "collect", "fence-peer", "rules"}
-"""Commands that need only the first two modules. The others take longer than a check."""
+OF_SITE = {"check", "collect", "explain", "fence-peer", "rules"}
+"""Commands that need only the first three modules. The others take longer than a check."""
 
 
 def load() -> None:
     """Import the commands."""
-    for name in MODULES[:2] if OF_SITE & {*sys.argv[1:2]} else MODULES:
+    for name in MODULES[:3] if OF_SITE & {*sys.argv[1:2]} else MODULES:
         import_module(f"quorate.cli.{name}")
 
 

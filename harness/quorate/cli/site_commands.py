@@ -1,8 +1,8 @@
 """Commands for the files of a user's own cluster. They need no lab and no root."""
 
 import json
+import re
 import shlex
-import sys
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
@@ -11,7 +11,7 @@ from typing import Annotated, Literal
 import typer
 
 from quorate.cli.options import Json, Page, app, new_file
-from quorate.cli.output import print_json, write
+from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.files import write_text
 from quorate.report import site_check as report, site_data
@@ -38,6 +38,10 @@ _HOSTS = typer.Argument(metavar="HOST", help="Nodes, as for ssh: root@alpha.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder for the files.")
 _SSH = typer.Option(metavar="COMMAND", help="The program that logs in, with its options.")
 _SUDO = typer.Option("--sudo", help="Read with sudo, which must need no password.")
+_SINCE = typer.Option(
+    metavar="TIME",
+    help="Fetch the logs too, for `quorate explain`: 'yesterday 22:00', '3 hours ago'.",
+)
 _TIMEOUT = typer.Option(
     min=1,
     metavar="SECONDS",
@@ -61,7 +65,7 @@ def check_files(
     DRBD's files and `virsh dumpxml`, also from a folder or an archive of `crm report` or
     `sos report`.
     """
-    _progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
+    progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
     difference = _compared(paths, against, forecast=forecast) if against else None
     sites = []
     for checked in [difference.new] if difference else _checked(paths, forecast=forecast):
@@ -82,7 +86,7 @@ def check_files(
 
 def _checked(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
     for files in clusters(paths):
-        _progress(f"checking {len(files.sources)} files of {files.name}")
+        progress(f"checking {len(files.sources)} files of {files.name}")
         yield check(files, forecast=forecast)
 
 
@@ -92,7 +96,7 @@ def _compared(paths: list[Path], against: list[Path], *, forecast: bool) -> Diff
     new, old = _one_cluster(paths), _one_cluster(against)
     if not any(path.is_dir() or ARCHIVE.search(path.name) for path in paths):
         new = completed(new, old)
-    _progress(f"checking {new.name} against {old.name}")
+    progress(f"checking {new.name} against {old.name}")
     return compare(new, old, forecast=forecast)
 
 
@@ -102,11 +106,6 @@ def _one_cluster(paths: list[Path]) -> Files:
         both = f"{first.name} and {others[0].name}"
         raise InputError(f"--against: {both} are two clusters; name one folder on each side")
     return first
-
-
-def _progress(step: str) -> None:
-    if sys.stderr.isatty():
-        print(f"quorate: {one_line(step)}", file=sys.stderr)
 
 
 def _exit(sites: list[Checked], fail_on: Level) -> None:
@@ -137,8 +136,9 @@ def collect(
     into: Annotated[Path, _INTO] = Path("cluster"),
     ssh: Annotated[str, _SSH] = "ssh -o ConnectTimeout=15",
     sudo: Annotated[bool, _SUDO] = False,
+    since: Annotated[str | None, _SINCE] = None,
 ) -> None:
-    """Fetch the files for `quorate check` from the nodes, without their secrets.
+    """Fetch the files for `check` and `explain` from the nodes, without their secrets.
 
     It only reads. If a node or a file cannot be read, it fetches the others, and exits with 11.
     """
@@ -146,8 +146,9 @@ def collect(
     if into.exists() and any(into.iterdir()):
         raise InputError(f"{into}: is not empty; remove it, or name another folder with --into")
     for host in hosts:
+        progress(f"reading {host}")
         try:
-            node, files = fetch(host, command, shared, sudo=sudo)
+            node, files = fetch(host, command, shared, sudo=sudo, since=since)
         except LabError as error:
             errors.append(str(error))
             continue
@@ -155,12 +156,14 @@ def collect(
         for name, text in files.items():
             (into / node / name).parent.mkdir(parents=True, exist_ok=True)
             write_text(into / node / name, text)
-        write(f"{host}: {len(files)} files in {into / node}", *map(one_line, files))
+        listed = dict.fromkeys(re.sub("(?<=/pengine/).*", "*", name) for name in files)
+        write(f"{host}: {len(files)} files in {into / node}", *map(one_line, listed))
         if paths := files.get(UNREADABLE, "").splitlines():
             errors.append(f"{host}: cannot read {named(paths)}; log in as root, or add --sudo")
     if errors:
         raise LabError("; ".join(errors))
-    write(f"Known kinds of secrets are masked. Now type: quorate check {shlex.quote(str(into))}")
+    following = shlex.join(("quorate", "explain" if since else "check", str(into)))
+    write(f"Known kinds of secrets are masked. Now type: {following}")
 
 
 def _login(ssh: str, hosts: list[str]) -> list[str]:

@@ -9,7 +9,7 @@ from quorate.judge.invariants.leftovers import MADE
 from quorate.judge.measures.outage import Outage, reads
 from quorate.record.events import ClusterView, Configuration, ConsoleLine, GuestLoad, NodeSurvey
 from quorate.record.finding import Finding
-from quorate.record.journal_lines import refusals
+from quorate.record.journal_lines import confirmations, refusals
 from quorate.record.power import away, off
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import CONSTRAINTS, storage_of
@@ -23,7 +23,10 @@ LAST_LINES = 3
 def causes(record: Record) -> Iterator[Finding]:
     """Yield what is out of order at the end of a record, but not the effects of its faults."""
     lasting = [fault for fault in record.faults if record.lifted_s(fault) is None]
-    lost = {node for fault in lasting for node in fault.victims if node in fault.may_be_fenced}
+    fenced = {node for _, node in confirmations(record)}
+    lost: set[str] = set()
+    for fault in lasting:  # in a split, the victim's peer may be the one that is fenced
+        lost |= fenced & {*fault.may_be_fenced} or {*fault.victims} & {*fault.may_be_fenced}
     hit = {node for fault in record.faults for node in fault.may_be_fenced}
     lost |= {node for node in hit if away(record, node)}  # the test ended before it could be back
     for node in record.opened.nodes:

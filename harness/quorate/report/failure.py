@@ -3,27 +3,28 @@
 import re
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import chain, islice
 from pathlib import Path
 
 from quorate.errors import one_line
+from quorate.incident.inputs import Scheduler
+from quorate.incident.mistakes import broken_rules
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.recovery import Recovery, Step, recovery
-from quorate.judge.scheduling import Scheduler
 from quorate.record.finding import Finding
+from quorate.record.journal_lines import confirmations
 from quorate.record.timeline import Damaged, Record, read
-from quorate.report.complaints import complaints, hint, last_words
+from quorate.report.cause import Inquiry
 from quorate.report.limits import STEPS, missed
-from quorate.report.suspects import Cause, forbidding, mistakes
+from quorate.report.recorded_evidence import evidence_of
 from quorate.report.verdicts import told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import TIMELINE
 from quorate.storage.catalogue import promoted
 
 GRAVEST = (
-    "I5 I1 I2 I7.copies I6 I3 I4 I10 I13 assertion unended.reads expected I11 I12 "
+    "I5 I1 I2 I7.copies I6 I3 I4 I10 I13 I12 assertion unended.reads expected I11 "
     "limit.reads limit.writes limit"
 )
 """The order in which broken promises lead a statement. The later ones often follow from it."""
@@ -37,6 +38,16 @@ STOPPED: dict[Step, str] = {
     "start": "{node} was promoted, but {guest} did not start there",
     "answer": "{guest} was started on {node}, but does not answer",
 }
+HINTS: dict[Step, str] = {
+    "detection": "Check Corosync's token, and the interval and timeout of the monitor of {guest}.",
+    "fencing": "Check the fence device of {node}, and its delay.",
+    "stop": "Check that {guest} shuts down within the timeout of its stop operation.",
+    "promotion": "Check DRBD's disk state and its fence-peer handler on {node}.",
+    "start": "Check the definition of {guest} on {node}, and the disks and networks that it needs.",
+    "answer": "Check the start of {guest} itself, and the network between its clients and {node}.",
+}
+"""Where to look, if the evidence shows no cause."""
+FETCH = "the logs of the service itself; those of the nodes are in the folder of the test"
 
 
 def statement_of(test: Path, judged: Judgement) -> Statement | None:
@@ -57,29 +68,27 @@ def state(
 ) -> Statement:
     """Make the statement of a failed test. `test` is the folder with its evidence."""
     lead = min(judged.broken, key=_rank)
+    inquiry = Inquiry(record, evidence_of(record, test, schedule))
     if lead.is_of("unended.reads") and (at := recovery(record, lead.subject, lead.from_s or 0)):
-        what = [*_still_out(judged), _stopped(record, at)]
-        placed = at.step not in ("promotion", "start")
-        asked = () if placed else forbidding(test, record.topology.guests[at.guest], schedule)
-        said = chain(complaints(record, at), asked, last_words(record, at))
+        what, cause = [*_still_out(judged), _stopped(record, at)], inquiry.of_outage(at)
     elif slow := _slow_step(judged, record, lead):
         at, what = slow[0], [_broken(judged, lead), slow[1]]
-        said = chain(complaints(record, at))
+        cause = inquiry.of_delay(at)
     else:
-        at, said = None, chain()
-        what = [_broken(judged, lead), *_suffered(judged, lead)]
-    topic = at.step if at else re.sub(r"^(I\d+)\..*", r"\1", lead.rule)
-    if topic == "fencing" and lead.is_of("limit"):  # it succeeded, so nothing prevents it
-        topic = "late fencing"
-    causes = [*islice(said, 1)]
-    if not any(one.fix for one in causes):
-        causes += islice(mistakes(test, topic), 1)
-    causes = causes or [*islice(_noted(judged), 1)]
+        at, what = None, [_broken(judged, lead), *_suffered(judged, lead)]
+        cause = inquiry.of_promise(lead)
+    if lead.is_of("I12") and cause.cause and "failed back" in cause.links[0].text:
+        cause = cause.cause
+    noted = "" if cause else next(_noted(judged, record, lead), "")
     return Statement(
         what=one_line(" ".join(filter(None, what))),
         step=at.step if at else "",
-        cause=one_line(" ".join(one.text for one in causes)),
-        fix=next((one.fix for one in causes if one.fix), hint(at) if at else ""),
+        cause=one_line(cause.sentence if cause else noted),
+        fetch="" if cause or noted else one_line(cause.fetch or FETCH),
+        fix=one_line(
+            cause.fix or (HINTS[at.step].format(guest=at.guest, node=at.node) if at else "")
+        ),
+        also=[name for name in broken_rules(inquiry.evidence) if name not in cause.fix],
     )
 
 
@@ -101,6 +110,10 @@ def _broken(judged: Judgement, lead: Finding) -> str:
         return f"Acknowledged writes were lost: {counts}."
     if lead.is_of("unended.reads", "unended.writes"):
         return " ".join(_still_out(judged))
+    if lead.is_of("I12") and "from_" in lead.facts:
+        return (
+            f"{lead.subject} failed back from {lead.facts['from_']} to {lead.facts['node']} (I12)."
+        )
     if text := missed(lead):
         return text
     text = re.split(r"; (?:last )?seen: ", told(judged, lead))[0]
@@ -159,16 +172,18 @@ def _slow_step(judged: Judgement, record: Record, lead: Finding) -> tuple[Recove
     end = max([one for one in late if one in lengths_s] or lengths_s, key=lengths_s.__getitem__)
     if end not in STEPS or (end == "answer" and "started" not in lengths_s):
         return None
-    step, hit = STEPS[end], [node for fault in record.faults for node in fault.victims]
-    node = hit[0] if hit and step in ("detection", "fencing") else runs[-1].node
+    step, lost = STEPS[end], [node for _, node in confirmations(record)]
+    node = (lost or [runs[0].node])[0] if step in ("detection", "fencing") else runs[-1].node
     text = "" if lead.is_of("limit.phase") else f"The {step} took {lengths_s[end]:.1f} s."
     return Recovery(guest, step, node), text
 
 
-def _noted(judged: Judgement) -> Iterator[Cause]:
-    """Yield what the judge found out of order, and why a wait was given up."""
-    for rule in ("cause.split_brain", "cause.fencing", "cause.failure", "cause.silent"):
-        found = (told(judged, one) for one in judged.causes if one.is_of(rule))
-        yield from (Cause(f"{text.rstrip('.')}.") for text in found)
+def _noted(judged: Judgement, record: Record, lead: Finding) -> Iterator[str]:
+    """Yield what the snapshots say about the same guest or node, and why a wait was given up."""
+    guest = record.topology.guests.get(guest_of(lead.subject))
+    names = (guest.name, *(f"{name}_" for name in guest.resources)) if guest else (lead.subject,)
+    for one in judged.causes if lead.is_of("unended", "expected", "I7") else ():
+        if one.is_of("cause.split_brain", "cause.failure") and one.subject.startswith(names):
+            yield f"{told(judged, one).rstrip('.')}."
     for one in judged.broken:
-        yield from (Cause(f"{why}.") for why in IMPOSSIBLE.findall(str(one.facts.get("reason"))))
+        yield from (f"{why}." for why in IMPOSSIBLE.findall(str(one.facts.get("reason"))))

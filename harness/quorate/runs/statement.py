@@ -17,14 +17,29 @@ class Statement(BaseModel):
     step: str = ""
     """The step of the recovery that failed or took too long."""
     cause: str = ""
-    """In the stack's own words."""
+    """The chain that the evidence shows, back to its first link."""
+    fetch: str = ""
+    """What may show the cause, if none was found."""
     fix: str = ""
+    also: list[str] = []
+    """Rules of `quorate check` that the cluster breaks, and that were not seen at work."""
+
+    @property
+    def parts(self) -> dict[str, str]:
+        """What follows `what`, by its label."""
+        also = ", ".join(self.also)
+        parts = {
+            "Cause": self.cause,
+            "Cause not found": self.fetch and f"fetch {self.fetch}.",
+            "Fix": self.fix,
+            "Also found": also and f"{also} (see `quorate rules`).",
+        }
+        return {label: text for label, text in parts.items() if text}
 
     @property
     def lines(self) -> list[str]:
-        """One to three lines."""
-        parts = {"": self.what, "Cause: ": self.cause, "Fix: ": self.fix}
-        return [label + text for label, text in parts.items() if text]
+        """One to four lines."""
+        return [self.what, *(f"{label}: {text}" for label, text in self.parts.items())]
 
     def write(self, test: Path) -> None:
         """Store it in the folder of its test."""

@@ -41,6 +41,12 @@ DAMAGED = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 """Secrets in lines that have lost a quote, a space or an equals sign."""
+STATED = re.compile(
+    rf"""(?:(?:passw(?:or)?d|secret|community|api.?key)["']? *[:=] *| -p(?=\S)){VALUE}""",
+    re.IGNORECASE,
+)
+"""How programs log a secret, beside the forms of `PATTERNS`."""
+SUSPECT = re.compile(r"pass|pw|secret|commu|token|cred|psk|hook|key|://| -[pu-]|bearer|basic|<")
 HARMLESS = re.compile(
     r"[+-]?(\d{1,6}(\.\d+)?(m?s|min|[hkmg])?|inf(inity)?)|true|false|yes|no|on|off"
 )
@@ -78,6 +84,14 @@ def masked(text: str) -> str:
     return text
 
 
+def masked_log(text: str) -> str:
+    """Return the lines of a log without what looks like a secret. Few lines can have one."""
+    return "\n".join(
+        STATED.sub(_without_secret, masked(line)) if SUSPECT.search(line.lower()) else line
+        for line in text.split("\n")
+    )
+
+
 class Secrets:
     """The secrets of some files.
 
@@ -99,10 +113,14 @@ class Secrets:
 
     def hide(self, line: str) -> str:
         """Return a line of output without them."""
-        line = self._anywhere.sub(MASK, line)
+        line = self.hide_known(line)
         for pattern in PATTERNS if self._pieces else ():
             line = pattern.sub(self._without_known, line)
         return line
+
+    def hide_known(self, text: str) -> str:
+        """Return a text without those that are no public word."""
+        return self._anywhere.sub(MASK, text)
 
     def _without_known(self, found: re.Match[str]) -> str:
         is_known = self._pieces.intersection(PIECE.findall(found["secret"].lower()))

@@ -1,0 +1,54 @@
+"""`quorate explain`. Like `check`, it needs no lab and no root."""
+
+from datetime import UTC, datetime
+from math import inf
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from quorate.cli.options import Json, Page, app
+from quorate.cli.output import print_json, progress, write
+from quorate.errors import InputError, one_line
+
+_PATHS = typer.Argument(metavar="PATH", help="Logs, folders or archives. - is standard input.")
+_SINCE = typer.Option(metavar="TIME", help="Leave out earlier incidents: '2026-03-08 02:00'.")
+_UNTIL = typer.Option(metavar="TIME", help="Leave out later incidents.")
+
+
+@app.command(name="explain", no_args_is_help=True)
+def explain_incidents(
+    paths: Annotated[list[Path], _PATHS],
+    since: Annotated[str | None, _SINCE] = None,
+    until: Annotated[str | None, _UNTIL] = None,
+    page: Page = None,
+    as_json: Json = False,
+) -> None:
+    """Say why a node was fenced or a failover failed, from the logs of a cluster.
+
+    It reads what `quorate collect --since` has fetched, an archive of crm_report, `crm report` or
+    `sos report`, or plain logs: the journal, syslog, pacemaker.log, corosync.log.
+    """
+    from quorate.incident.explain import explain  # a check starts sooner without these
+    from quorate.report import incidents as report
+
+    from_s, until_s = _seconds("--since", since, -inf), _seconds("--until", until, inf)
+    if from_s > until_s:
+        raise InputError("--since is later than --until; swap them")
+    files = [Path("/dev/stdin") if path == Path("-") else path for path in paths]
+    found = explain(files, from_s, until_s, progress)
+    if page:
+        report.write_incidents(found, page)
+    if as_json:
+        print_json(report.plain(found))
+    else:
+        write("\n".join(map(one_line, report.text(found))).rstrip())
+
+
+def _seconds(option: str, text: str | None, default_s: float) -> float:
+    try:
+        return datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() if text else default_s
+    except ValueError:
+        raise InputError(
+            f"{option} {text}: write a time of the logs, as '2026-03-08 02:00'"
+        ) from None

@@ -1,0 +1,67 @@
+"""A cause: the links from an effect back to the first one that the evidence shows."""
+
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from quorate.incident.line import Line
+from quorate.site.read.source import Place
+
+
+class Link(NamedTuple):
+    """A statement, and the line that shows it."""
+
+    text: str
+    place: Place
+    at_s: float | None = None
+    """None for a setting."""
+
+
+@dataclass(frozen=True)
+class Chain:
+    """Each link happened because of the next one."""
+
+    links: tuple[Link, ...] = ()
+    fix: str = ""
+    fetch: str = ""
+    """What would show the cause of the last link. If it is empty, that link is the first cause."""
+    intended: bool = False
+    """Whether it begins with an order of the administrator, or with the fault of a test."""
+
+    def __bool__(self) -> bool:
+        return bool(self.links)
+
+    def because(self, cause: "Chain") -> "Chain":
+        """Return it with its cause. The fix nearest to the first cause counts."""
+        return replace(cause, links=self.links + cause.links, fix=cause.fix or self.fix)
+
+    def then(self, step: str) -> "Chain":
+        """Return it with what must be done after its fix."""
+        return self if step in self.fix else replace(self, fix=f"{self.fix} {step}".strip())
+
+    @property
+    def cause(self) -> "Chain":
+        """It without its effect."""
+        return replace(self, links=self.links[1:])
+
+    @property
+    def sentence(self) -> str:
+        """All of it in one line, to follow `Cause: `."""
+        text = ", because ".join(link.text for link in self.links)
+        if not self.fetch:
+            return text and f"{text}."
+        return f"{f'{text}. Its cause was ' if text else ''}not found. Fetch {self.fetch}."
+
+
+def logged(text: str, line: Line, fix: str = "", *, intended: bool = False) -> Chain:
+    """Return a link that a log shows."""
+    return Chain((Link(text, line.place, line.at_s),), fix, intended=intended)
+
+
+def configured(text: str, place: Place, fix: str = "", *, intended: bool = False) -> Chain:
+    """Return a link that the configuration shows."""
+    return Chain((Link(text, place),), fix, intended=intended)
+
+
+def not_found(fetch: str) -> Chain:
+    """Return the end of a chain whose evidence is missing."""
+    return Chain(fetch=fetch)

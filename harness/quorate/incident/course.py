@@ -1,0 +1,140 @@
+"""The course of an incident: how long each step took, and what became of each resource."""
+
+import re
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from quorate.incident.evidence import SLACK_S, Evidence
+from quorate.incident.line import Line
+from quorate.incident.membership import DETECTION_S, losses
+from quorate.incident.messages import Fact, Kind
+from quorate.incident.operations import NOUNS
+from quorate.site import history
+from quorate.site.read.source import Place
+
+Result = Literal["ok", "failed", "unknown"]
+ARRIVALS = ("start", "promote", "migrate_from")
+
+
+class Step(NamedTuple):
+    """A detection, a fencing, or an operation of a resource."""
+
+    what: str
+    subject: str
+    node: str
+    from_s: float
+    until_s: float
+    result: Result
+    place: Place
+
+
+class Outcome(NamedTuple):
+    """Where a resource was before an incident, and after it."""
+
+    resource: str
+    source: str
+    target: str
+    """Empty if it stayed down, or if the logs end before its start."""
+    is_down: bool
+    line: Line
+
+
+def steps(evidence: Evidence, from_s: float, until_s: float) -> list[Step]:
+    """Return the steps that began in a period."""
+    found = [*_detections(evidence, from_s, until_s)]
+    busy_s: dict[tuple[str, str, str], float] = {}
+    for kind in (Kind.FENCE_ASKED, Kind.BEGUN):
+        for fact in evidence.all(kind, from_s, until_s):
+            key = fact.node, fact.resource, fact.action
+            if fact.action in ("monitor", "probe") or fact.at_s <= busy_s.get(key, from_s - 1):
+                continue
+            end, result = _end(evidence, fact, until_s)
+            busy_s[key] = max(end.at_s, fact.at_s + SLACK_S * (result != "failed"))
+            what = NOUNS.get(fact.action, fact.action) if fact.resource else "fencing"
+            period = fact.at_s, max(fact.at_s, end.at_s)
+            found.append(
+                Step(what, fact.resource or fact.node, fact.node, *period, result, end.line.place)
+            )
+    return sorted(found, key=lambda step: step.from_s)
+
+
+def _detections(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Step]:
+    for loss in losses(evidence, from_s, until_s):
+        witness = loss.line.node
+        if evidence.first(Kind.FENCE_ASKED, loss.at_s - 60, loss.at_s - SLACK_S, node=loss.node):
+            continue  # it left because it was fenced
+        if token := evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S, node=witness):
+            first = evidence.before(Kind.LINK_DOWN, token.at_s, 30, node=witness) or token
+            period = min(first.at_s, token.at_s, loss.at_s), loss.at_s
+            yield Step("detection", loss.node, loss.node, *period, "ok", loss.line.place)
+
+
+def _end(evidence: Evidence, begun: Fact, until_s: float) -> tuple[Fact, Result]:
+    same = {"node": begun.node, "resource": begun.resource, "action": begun.action}
+    good, bad = (Kind.SUCCEEDED, Kind.FAILED) if begun.resource else (Kind.FENCED, Kind.NOT_FENCED)
+    for kind in (Kind.JOINED, Kind.BOOTED) if begun.resource else ():
+        again = evidence.first(kind, begun.at_s + SLACK_S, until_s, node=begun.node)
+        until_s = again.at_s if again else until_s
+    for from_s in (begun.at_s, begun.at_s - SLACK_S):
+        ends = filter(None, (evidence.first(kind, from_s, until_s, **same) for kind in (good, bad)))
+        if end := min(ends, key=lambda fact: fact.at_s, default=None):
+            return end, "ok" if end.kind is good else "failed"
+    return begun, "unknown"
+
+
+def outcomes(evidence: Evidence, from_s: float, until_s: float) -> list[Outcome]:
+    """Return the resources that were disturbed. Of a clone, only the promoted role counts."""
+    firsts: dict[str, Fact] = {}
+    for fact in sorted(_disturbances(evidence, from_s, until_s), key=lambda fact: fact.at_s):
+        firsts.setdefault(fact.resource, fact)
+    services = (fact for fact in firsts.values() if not evidence.is_fence_device(fact))
+    return [_outcome(evidence, fact, until_s) for fact in services]
+
+
+def _disturbances(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Fact]:
+    plans = evidence.all(Kind.PLANNED, from_s, until_s)
+    for plan in plans:
+        if _is_promoted(plan) or f"{plan.resource}:" not in plan.line.text:
+            yield plan._replace(node="") if plan.action in ("Start", "Promote") else plan
+    planned = {plan.resource for plan in plans}
+    yield from (f for f in _abandoned(evidence, from_s, until_s) if f.resource not in planned)
+    if not plans:
+        results = evidence.all(Kind.SUCCEEDED, from_s, until_s)  # only the DC logs its plans
+        yield from (result._replace(node="") for result in results if result.action in ARRIVALS)
+
+
+def _abandoned(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Fact]:
+    """Yield what ran on a lost node. If it is not managed, no plan names it."""
+    for loss in losses(evidence, from_s, until_s):
+        transition = evidence.first(Kind.TRANSITION, loss.at_s - SLACK_S, until_s)
+        if transition and (site := evidence.input_of(transition)):
+            for name, node in sorted(history.running(site.cib.root)):
+                resource = site.cib.resources.get(name)
+                if node == loss.node != transition.node and resource and not resource.is_clone:
+                    yield loss._replace(resource=name)
+
+
+def _is_promoted(plan: Fact) -> bool:
+    return bool(re.search(r"\(.*\b(Promoted|Master) ", plan.line.text))
+
+
+def _outcome(evidence: Evidence, first: Fact, until_s: float) -> Outcome:
+    name, actions = first.resource, ("promote",) if _is_promoted(first) else ARRIVALS
+    plans = evidence.all(Kind.PLANNED, first.at_s, until_s, resource=name)
+    plans = [plan for plan in plans if _is_promoted(plan) == _is_promoted(first)]
+    plan = plans[-1] if plans else first
+    for kind in (Kind.SUCCEEDED, Kind.BEGUN):
+        facts = evidence.all(kind, plan.at_s - 0.5, until_s, resource=name)
+        for arrival in [fact for fact in facts if fact.action in actions][-1:]:
+            end, result = _end(evidence, arrival, until_s)
+            if result == "failed":
+                return Outcome(name, first.node, "", True, end.line)
+            is_done = result == "ok" or evidence.first(Kind.COMPLETE, arrival.at_s, until_s)
+            if plan.action != "Stop" or arrival.at_s > plan.at_s:
+                return Outcome(name, first.node, arrival.node if is_done else "", False, end.line)
+    waits = evidence.first(Kind.NOT_FENCED, first.at_s, until_s) and not evidence.first(
+        Kind.FENCED, plan.at_s, until_s
+    )
+    is_down = waits or plan.action in ("Stop", "Demote", "") or "blocked" in plan.detail
+    is_down = is_down or evidence.first(Kind.FAILED, plan.at_s, until_s)
+    return Outcome(name, first.node, "", bool(is_down), plan.line)

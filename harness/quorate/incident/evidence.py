@@ -1,0 +1,88 @@
+"""All that is known of a cluster during a period: its logs, and its configuration."""
+
+import re
+from bisect import bisect_left, bisect_right
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
+from math import inf
+from operator import attrgetter
+from typing import TypeVar
+
+from quorate.incident.inputs import Inputs
+from quorate.incident.line import Line
+from quorate.incident.messages import Fact, Kind, understood
+from quorate.site.site import Site, short
+
+SLACK_S = 2.0
+"""By so much an effect may seem to precede its cause: in another log, or one with whole seconds."""
+TIME = attrgetter("at_s")
+Timed = TypeVar("Timed", Line, Fact)
+
+
+class Evidence:
+    """Lines and facts are in the order of time, and name nodes as Pacemaker does."""
+
+    def __init__(self, lines: Iterable[Line], inputs: Inputs, faults: Iterable[Fact] = ()) -> None:
+        self.inputs = inputs
+        ordered = sorted(lines, key=TIME)
+        self.names = _names(ordered)
+        self._lines: dict[str, list[Line]] = defaultdict(list)
+        self._facts: dict[Kind, list[Fact]] = defaultdict(list)
+        ordered = [line._replace(node=self.names[line.node]) for line in ordered]
+        self.facts = sorted([*filter(None, map(understood, ordered)), *faults], key=TIME)
+        for line in ordered:
+            self._lines[line.node].append(line)
+        for fact in self.facts:
+            self._facts[fact.kind].append(fact)
+
+    def lines(self, node: str, from_s: float = -inf, until_s: float = inf) -> Sequence[Line]:
+        """Return what a node logged."""
+        return _between(self._lines.get(node, []), from_s, until_s)
+
+    def all(
+        self, kind: Kind, from_s: float = -inf, until_s: float = inf, **same: str
+    ) -> list[Fact]:
+        """Return the facts of a kind whose fields have some values."""
+        facts = _between(self._facts[kind], from_s, until_s)
+        return [f for f in facts if all(getattr(f, name) == text for name, text in same.items())]
+
+    def first(self, kind: Kind, from_s: float, until_s: float = inf, **same: str) -> Fact | None:
+        """Return the first of `all`."""
+        return next(iter(self.all(kind, from_s, until_s, **same)), None)
+
+    def before(self, kind: Kind, at_s: float, within_s: float = inf, **same: str) -> Fact | None:
+        """Return the last fact up to a moment, or else the first one within the slack after it."""
+        earlier = self.all(kind, at_s - within_s, at_s, **same)
+        return earlier[-1] if earlier else self.first(kind, at_s, at_s + SLACK_S, **same)
+
+    def input_of(self, transition: Fact | None) -> Site | None:
+        """Return the cluster as the scheduler saw it."""
+        return transition and self.inputs.named(transition.detail, transition.node)
+
+    def site_at(self, at_s: float) -> Site | None:
+        """Return the scheduler's last input up to a moment, or else the present configuration."""
+        return self.input_of(self.before(Kind.TRANSITION, at_s)) or self.inputs.present
+
+    def is_fence_device(self, fact: Fact) -> bool:
+        """Return whether a fact is about one. Without a CIB, its name has to tell."""
+        site = self.site_at(fact.at_s)
+        if site and fact.resource in site.cib.resources:
+            return site.cib.resources[fact.resource].is_fence_device
+        return bool(re.search(r"(?i)fenc|stonith|ipmi|sbd|\bilo|drac", fact.resource))
+
+
+def _between(items: list[Timed], from_s: float, until_s: float) -> list[Timed]:
+    return items[bisect_left(items, from_s, key=TIME) : bisect_right(items, until_s, key=TIME)]
+
+
+def _names(lines: Sequence[Line]) -> dict[str, str]:
+    """Return Pacemaker's name for each host name. A node logs the results of its own operations."""
+    named: dict[str, str] = {}
+    results: dict[str, Counter[str]] = defaultdict(Counter)
+    for line in lines:
+        if (fact := understood(line._replace(node=""))) and fact.node:
+            named[short(fact.node)] = fact.node
+            if line.text.startswith("Result of"):
+                results[short(line.node)][fact.node] += 1
+    names = {host: nodes.most_common(1)[0][0] for host, nodes in results.items()} | named
+    return {host: names.get(short(host), host) for host in {line.node for line in lines}}

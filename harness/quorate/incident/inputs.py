@@ -1,0 +1,73 @@
+"""The configuration of a cluster, and the inputs that its scheduler has saved."""
+
+import bz2
+import re
+from collections.abc import Callable, Mapping
+from functools import cached_property, lru_cache
+from pathlib import Path
+
+from quorate.site import tools
+from quorate.site.check import secrets_of
+from quorate.site.read.files import DAMAGE, LARGEST, Files
+from quorate.site.read.source import Source
+from quorate.site.secrets import masked_log
+from quorate.site.site import Site, short
+
+INPUT = re.compile(r"pe-(?:input|warn|error)-\d+(?=(?:\.bz2|\.xml)?$)")
+Scheduler = Callable[[bytes], bytes]
+"""Returns the transition graph for a CIB, or nothing if it cannot."""
+
+
+class Inputs:
+    """Files are parsed when they are needed. `remote` helps if this machine has no scheduler."""
+
+    def __init__(
+        self, configuration: Files, saved: Mapping[str, Path], remote: Scheduler | None = None
+    ) -> None:
+        self._configuration, self._remote = configuration, remote
+        self._saved: dict[str, dict[str, Path]] = {}
+        for name, path in saved.items():
+            self._saved.setdefault(INPUT.findall(name)[0], {})[name] = path
+        self.problems: set[str] = set()
+        self._site = lru_cache(maxsize=8)(self._read)
+        self._secrets = lru_cache(maxsize=8)(secrets_of)
+
+    @cached_property
+    def present(self) -> Site | None:
+        """The configuration when the files were fetched."""
+        return Site(self._configuration) if self._configuration.sources else None
+
+    def named(self, name: str, node: str) -> Site | None:
+        """Return an input, such as pe-warn-3. Each node counts its own."""
+        for file in self._saved.get(name, {}).items():
+            site = self._site(*file)
+            nodes = site.cib.nodes.items()
+            if any(
+                short(uname) == short(node) and known.id == site.cib.root.get("dc-uuid")
+                for uname, known in nodes
+            ):
+                return site
+        return None
+
+    def _read(self, name: str, path: Path) -> Site:
+        try:
+            with bz2.open(path) if name.endswith(".bz2") else path.open("rb") as stream:
+                text = stream.read(LARGEST).decode(errors="replace")
+        except DAMAGE:
+            self.problems.add(f"{name}: cannot be read; copy it again")
+            return Site(Files(name))
+        return Site(Files(name, [Source(name, "cib", text)]))
+
+    def schedule(self, cib: bytes) -> bytes:
+        """Return the transition graph for a CIB, or nothing."""
+        try:
+            return tools.schedule(cib)[1]
+        except tools.Failed as error:
+            self.problems.add(self.hide(str(error)))
+            return self._remote(cib) if self._remote else b""
+
+    def hide(self, text: str, then: Site | None = None) -> str:
+        """Return a logged text without secrets: those of today, and those of its time."""
+        for site in filter(None, {self.present, then}):
+            text = self._secrets(site).hide(text)
+        return masked_log(text)

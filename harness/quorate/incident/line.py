@@ -1,0 +1,49 @@
+"""A line of a node's log, wherever it was read."""
+
+import re
+from typing import NamedTuple
+
+from quorate.site.read.source import Place
+
+ERROR, WARNING, NOTICE, INFO = 3, 4, 5, 6
+"""Of syslog(3)."""
+LEVELS = {"emerg": 0, "crit": 2, "error": 3, "warning": 4, "notice": 5, "info": 6, "debug": 7}
+LEVEL = re.compile(
+    rf"(?:\S+ +(?=[a-z]+: \w+: ))?((?i:{'|'.join(LEVELS)}))(?::| +(?=\[))\s*"
+    r"(?:(?:[a-z]+_[a-z_]+|Log[A-Z]\w+|stage\d):\s+)?"
+)
+"""How the stack and its agents begin a message: its level, and maybe the name of a C function."""
+STACK = (
+    *("pacemaker", "corosync", "sbd"),
+    *("crmd", "pengine", "stonith-ng", "lrmd", "attrd", "cib"),  # before Pacemaker 2.0
+)
+TROUBLE = re.compile(
+    r"error|fail|cannot|can't|could ?n.?t|unable|invalid|denied|refus|time[d ]*out|busy|fatal"
+    r"|no such|no space|missing|unknown|kill|segfault|in use|not (?:found|exist|running)|broken"
+)
+
+
+class Line(NamedTuple):
+    """A message, without the level with which it may begin."""
+
+    at_s: float
+    node: str
+    program: str
+    level: int
+    text: str
+    place: Place
+
+    @property
+    def is_complaint(self) -> bool:
+        """Whether it reports trouble. A log in plain text has lost the level of most lines."""
+        return self.level <= ERROR or bool(TROUBLE.search(self.text.lower()))
+
+
+def message(program: str, text: str, level: int = NOTICE) -> tuple[int, str]:
+    """Return the level and the text of a message, the same for syslog and pacemaker.log."""
+    text = text.strip()
+    if found := LEVEL.match(text):
+        level, text = LEVELS[found[1].lower()], text[found.end() :]
+    if program.startswith(STACK) and not text.endswith("]"):
+        text = text.partition(" | ")[0].rstrip()
+    return level, text

@@ -1,0 +1,59 @@
+"""Fencings that switched off more than their target: a wrong plug, or a fence race."""
+
+from quorate.incident.chain import Chain, logged
+from quorate.incident.evidence import SLACK_S, Evidence
+from quorate.incident.messages import Fact, Kind
+from quorate.incident.mistakes import mistake
+from quorate.site import fencing
+
+FENCING_S = 60.0
+"""Pacemaker's default timeout."""
+RACE = "quorum-ignored two-node-with-third-vote fence-race"
+
+
+def misfire(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
+    """Return the chain of a node that went down while another one was being fenced."""
+    for request in evidence.all(Kind.FENCE_ASKED, from_s, until_s):
+        if request.node == node or not (down_s := _went_down_s(evidence, node, request)):
+            continue
+        answer = evidence.first(Kind.FENCE_ASKED, request.at_s - FENCING_S, down_s, node=node)
+        if not answer:
+            return _wrong_plug(evidence, node, request)
+        if answer.line.node == request.node and _went_down_s(evidence, request.node, answer):
+            return _race(evidence, min(request, answer, key=lambda fact: fact.at_s))
+    return Chain()
+
+
+def _went_down_s(evidence: Evidence, node: str, request: Fact) -> float | None:
+    """Return when a node fell silent, if it was a member and never learnt the result."""
+    ends = (evidence.first(kind, request.at_s, node=node) for kind in (Kind.OFF, Kind.BOOTED))
+    if not (end := next(filter(None, ends), None)):
+        return None
+    for kind in (Kind.FENCED, Kind.NOT_FENCED, Kind.SHUTDOWN, Kind.DIED, Kind.CRASHED):
+        if any(fact.line.node == node for fact in evidence.all(kind, request.at_s, end.at_s)):
+            return None
+    lines = evidence.lines(node, request.at_s - 2 * SLACK_S, end.at_s)
+    times_s = [line.at_s for line in lines if line.program.startswith("pacemaker")]
+    if not times_s or times_s[-1] > request.at_s + FENCING_S:
+        return None
+    return max(times_s[-1], request.at_s) + SLACK_S
+
+
+def _wrong_plug(evidence: Evidence, node: str, request: Fact) -> Chain:
+    target, site = request.node, evidence.site_at(request.at_s)
+    effect = logged(f"{node} went down, and nobody had asked for its fencing", request.line)
+    devices = [device.id for device in fencing.of(site, target, site.nodes).devices] if site else []
+    through = f" through {', '.join(devices)}" if devices else ""
+    fix = (
+        f"Check that the address and plug in the fence device of {target} are not those of {node}."
+    )
+    cause = logged(f"the fencing of {target}{through} hit {node}", request.line, fix)
+    return effect.because(cause).because(mistake(evidence, site, "fence-devices-swapped", node))
+
+
+def _race(evidence: Evidence, first: Fact) -> Chain:
+    nodes = " and ".join(sorted((first.node, first.line.node)))
+    effect = logged(f"{nodes} fenced each other", first.line)
+    fix = "Give one fence device a pcmk_delay_base that is longer than a fencing takes."
+    cause = logged("each had lost the other, and fenced it at the same time", first.line, fix)
+    return effect.because(cause).because(mistake(evidence, evidence.inputs.present, RACE))

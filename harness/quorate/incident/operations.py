@@ -1,0 +1,143 @@
+"""Why an operation of a resource failed."""
+
+import re
+from math import inf
+
+from quorate.incident import words
+from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.evidence import SLACK_S, Evidence
+from quorate.incident.line import Line
+from quorate.incident.messages import Fact, Kind
+from quorate.site.read.cib import Value
+
+NOUNS = {
+    "promote": "promotion",
+    "demote": "demotion",
+    "migrate_to": "live migration",
+    "migrate_from": "live migration",
+}
+USUAL_S = 60.0
+"""How far back the words for a failure are sought, if its beginning is not logged."""
+CHECK_DEVICE = "Check the address, user, password and plug of the fence device {}."
+CLEAN_UP = "Then type `crm_resource --cleanup --resource {}`."
+
+
+def failures(evidence: Evidence, from_s: float, until_s: float, **same: str) -> list[Fact]:
+    """Return each failed operation once, from the line that says most about it."""
+    found: list[Fact] = []
+    latest: dict[tuple[str, str, str], int] = {}
+    for kind in (Kind.FAILED, Kind.FAILED_EARLIER):
+        for fact in evidence.all(kind, -inf, until_s, **same):
+            key = fact.node, fact.resource, fact.action.replace("probe", "monitor")
+            known = found[latest[key]] if key in latest else None
+            if not known or (kind is Kind.FAILED and fact.at_s > known.at_s + 2 * SLACK_S):
+                latest[key] = len(found)
+                found.append(fact)
+            elif kind is known.kind and _worth(fact) > _worth(known):
+                found[latest[key]] = fact
+    return sorted((fact for fact in found if fact.at_s >= from_s), key=lambda fact: fact.at_s)
+
+
+def _worth(failure: Fact) -> tuple[bool, int]:
+    return failure.line.node == failure.node and bool(failure.detail), len(failure.detail)
+
+
+def why_failed(evidence: Evidence, failure: Fact) -> Chain:
+    """Return the chain of a failed operation."""
+    effect, line = _effect(evidence, failure), _words(evidence, failure)
+    if earlier := _earlier(evidence, failure, has_words=bool(line)):
+        return effect.because(why_failed(evidence, earlier))
+    if line:
+        return effect.because(words.quoted(evidence, line, _fix(evidence, failure, line)))
+    if _timed_out(failure) or re.search(r"[a-z] \(\D|: |(?i:not installed)", failure.detail):
+        return effect  # Pacemaker has given the reason
+    seen = evidence.lines(failure.node, failure.at_s - USUAL_S, failure.at_s + SLACK_S)
+    if seen and failure.kind is Kind.FAILED:
+        return effect.because(not_found(f"the log of {failure.resource} itself on {failure.node}"))
+    return effect.because(not_found(f"the journal of {failure.node} from the time of that failure"))
+
+
+def _effect(evidence: Evidence, failure: Fact) -> Chain:
+    what = (
+        f"the {NOUNS.get(failure.action, failure.action)} of {failure.resource} on {failure.node}"
+    )
+    if _timed_out(failure):
+        text = f"{what} timed out{_after(evidence, failure)}"
+    else:
+        result = words.safe(evidence, failure.line, failure.detail)
+        result = re.sub(r"^\d+ \((.*)\)$", r"\1", result)
+        result = re.sub(
+            r"(?i)^(?:unknown )?error(?: occurred)?(?:$|: | \((.*?)\.?\)$)", r"\1", result
+        )
+        text = f"{what} failed" + (f" ({result})" if result else "")
+    return logged(text, failure.line, _fix(evidence, failure, None))
+
+
+def _timed_out(failure: Fact) -> bool:
+    return failure.detail.lower().startswith("timed out")
+
+
+def _timeout_s(evidence: Evidence, failure: Fact) -> float:
+    if stated := re.search(r"after (\w+)", failure.detail):
+        return Value("timeout", stated[1], failure.line.place).seconds()
+    site = evidence.site_at(failure.at_s)
+    resource = site and site.cib.resources.get(failure.resource)
+    return resource.timeout_s(failure.action) if resource else 0
+
+
+def _after(evidence: Evidence, failure: Fact) -> str:
+    return f" after {timeout_s:g} s" if (timeout_s := _timeout_s(evidence, failure)) else ""
+
+
+def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> str:
+    name, node = failure.resource, failure.node
+    if evidence.is_fence_device(failure):
+        return CHECK_DEVICE.format(name)
+    if line and re.search(r"(?i)busy|held open|in use", line.text):
+        return f"Find the program that uses it on {node} (fuser, lsof), and keep it away."
+    if not line and _timed_out(failure):
+        return (
+            f"Find out what slows {name} on {node}, or raise the timeout of `op {failure.action}`."
+        )
+    return f"Fix that error of {name} on {node}." if line else f"Check {name} on {node}."
+
+
+def begun(evidence: Evidence, result: Fact) -> Fact | None:
+    """Return the beginning of an operation. A monitor that repeats has none."""
+    same = {"node": result.node, "resource": result.resource, "action": result.action}
+    return None if result.action == "monitor" else evidence.before(Kind.BEGUN, result.at_s, **same)
+
+
+def _period(evidence: Evidence, result: Fact) -> tuple[float, float]:
+    beginning = begun(evidence, result)
+    length_s = max(USUAL_S, _timeout_s(evidence, result))
+    return (beginning.at_s if beginning else result.at_s - length_s) - 1, result.at_s + 1
+
+
+def _words(evidence: Evidence, failure: Fact) -> Line | None:
+    """Return the most telling line. What also came with a success explains no failure."""
+    from_s, until_s = _period(evidence, failure)
+    same = {"resource": failure.resource, "action": failure.action}
+    successes = evidence.all(Kind.SUCCEEDED, -inf, from_s, **same)[-1:]
+    usual = {
+        line.text for ok in successes for line in words.about(evidence, ok, *_period(evidence, ok))
+    }
+    recovery = evidence.first(Kind.BEGUN, failure.at_s + 0.001, until_s, resource=failure.resource)
+    lines = words.about(evidence, failure, from_s, recovery.at_s if recovery else until_s)
+    if _timed_out(failure):
+        stalls = evidence.all(Kind.STALLED, from_s, until_s, node=failure.node)
+        lines = [line for line in lines if line.at_s < failure.at_s - 1]  # then it is killed
+        lines += [stall.line for stall in stalls if "I/O error" not in stall.line.text]
+    new = (line for line in lines if line.text not in usual and line.text not in failure.detail)
+    return words.most_telling(new)
+
+
+def _earlier(evidence: Evidence, failure: Fact, *, has_words: bool) -> Fact | None:
+    """Return the failure that a failed stop follows from. A stop includes the demotion."""
+    same = {"node": failure.node, "resource": failure.resource}
+    from_s = _period(evidence, failure)[0] - USUAL_S
+    for earlier in reversed(failures(evidence, from_s, failure.at_s, **same)):
+        is_cause = earlier.action == "demote" or not (has_words or _timed_out(failure))
+        if failure.action == "stop" != earlier.action and is_cause:
+            return earlier
+    return None

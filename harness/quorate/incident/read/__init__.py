@@ -1,0 +1,1 @@
+"""From logs and archives to the lines around each incident, on one clock."""

@@ -1,0 +1,117 @@
+"""The periods in which something may have happened, and their lines from all logs."""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+
+from quorate.incident.line import INFO, STACK, WARNING, Line
+from quorate.incident.messages import SIGNS, Kind, understood
+from quorate.incident.read.clocks import WORDS, Clock, Clocks
+from quorate.incident.read.formats import Calendar
+from quorate.incident.read.log import Log
+from quorate.incident.read.unpack import Stored
+from quorate.site.site import short
+
+BEFORE_S, AFTER_S, LONGEST_S = 900, 600, 6 * 3600
+"""What is read around a sign, and in one piece."""
+MOST_LINES, MOST_IN_MINUTE = 100_000, 300
+"""Lines of a period; and lines of one program in a minute that are no facts."""
+HALF_YEAR_S = 180 * 86400
+
+
+class Periods:
+    """Scans all logs once."""
+
+    def __init__(self, stored: Sequence[Stored], progress: Callable[[str], None]) -> None:
+        self.calendar = Calendar(max(file.changed_s for file in stored) - HALF_YEAR_S)
+        self.logs = [Log(file, self.calendar) for file in stored]
+        if dated := [log.first.at_s for log in self.logs if log.style in ("zone", "year")]:
+            self.calendar.near_s = max(dated)
+        self.logs.sort(key=lambda log: log.first.at_s % 1 == 0)  # of two copies, the first counts
+        self.clocks = Clocks()
+        self.leads_s: dict[tuple[str, str], float] = {}
+        """The corrections that were made, by file and node."""
+        self.crowded_s: list[float] = []
+        self._minutes: set[tuple[Clock, int]] = set()
+        self._repeated: set[int] = set()
+        for log in self.logs:
+            progress(f"reading {log.name}")
+            self._scan(log)
+        self.clocks.compare()
+
+    def _scan(self, log: Log) -> None:
+        for line in log.scan((*SIGNS, *WORDS)):
+            clock = Clock(short(line.node), log.style)
+            self.clocks.note(clock, line)
+            fact = understood(line)
+            if not fact or fact.kind in (Kind.SUCCEEDED, Kind.TRANSITION):
+                continue
+            if fact.kind is Kind.FAILED_EARLIER and not line.text.startswith("Setting"):
+                if hash(line.text) in self._repeated:
+                    continue
+                self._repeated.add(hash(line.text))
+            self._minutes.add((clock, int(line.at_s // 60) * 60))
+
+    @property
+    def whole(self) -> tuple[float, float]:
+        """The first and the last moment in the logs."""
+        times_s = [
+            at_s - self.clocks.lead_s(Clock(short(log.first.node), log.style), at_s)
+            for log in self.logs
+            for block in log.blocks
+            for at_s in (block.from_s, block.until_s)
+        ]
+        return min(times_s), max(times_s)
+
+    def between(self, from_s: float, until_s: float) -> list[tuple[float, float]]:
+        """Return the periods around the signs between two moments."""
+        found: list[tuple[float, float]] = []
+        signs_s = sorted(at_s - self.clocks.lead_s(clock, at_s) for clock, at_s in self._minutes)
+        for at_s in (at_s for at_s in signs_s if from_s - 60 <= at_s <= until_s):
+            if not found or at_s - BEFORE_S > found[-1][1]:
+                found.append((at_s - BEFORE_S, at_s + AFTER_S))
+            elif at_s - found[-1][0] < LONGEST_S:
+                found[-1] = found[-1][0], at_s + AFTER_S
+            else:
+                found[-1:] = [(found[-1][0], at_s - 120), (at_s - 120, at_s + AFTER_S)]
+        return found
+
+    def lines(self, from_s: float, until_s: float) -> list[Line]:
+        """Return the lines of a period that can matter, each once."""
+        found: list[Line] = []
+        files: dict[int, str] = {}
+        counts: Counter[tuple[str, str, float]] = Counter()
+        for line in (line for log in self.logs for line in self._corrected(log, from_s, until_s)):
+            node, file = short(line.node), line.place.file
+            if not _is_wanted(line, node, counts):
+                continue
+            keys = [hash((node, line.text, int(line.at_s) + step)) for step in (0, -1, 1)]
+            if keys[0] in files or any(files.get(key, file) != file for key in keys):
+                continue
+            if len(found) >= MOST_LINES:
+                self.crowded_s.append(from_s)
+                break
+            files[keys[0]] = file
+            found.append(line)
+        return found
+
+    def _corrected(self, log: Log, from_s: float, until_s: float) -> Iterator[Line]:
+        middle_s = (from_s + until_s) / 2
+        leads_s = {n: self.clocks.lead_s(Clock(short(n), log.style), middle_s) for n in log.nodes}
+        for line in log.between(from_s + min(leads_s.values()), until_s + max(leads_s.values())):
+            lead_s = leads_s.get(line.node, 0)
+            if from_s <= line.at_s - lead_s < until_s:
+                if lead_s:
+                    self.leads_s[log.name, line.node] = lead_s
+                yield line._replace(at_s=line.at_s - lead_s) if lead_s else line
+
+
+def _is_wanted(line: Line, node: str, counts: Counter[tuple[str, str, float]]) -> bool:
+    """Facts are, and complaints unless they flood the log. One more line shows that a node runs."""
+    is_detail = line.level >= INFO and line.program.startswith(STACK)
+    if not (is_detail and line.program == "pacemaker-based") and understood(line):
+        return True
+    may_tell = line.level <= WARNING or "(" in line.program or line.program == "corosync"
+    may_tell = may_tell or " [ " in line.text or (not is_detail and line.is_complaint)
+    key = node, line.program if may_tell else "", line.at_s // 60
+    counts[key] += 1
+    return counts[key] <= (MOST_IN_MINUTE if may_tell else 1)

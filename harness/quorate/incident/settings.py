@@ -1,0 +1,57 @@
+"""A constraint or a setting that has decided a placement, as a link with its fix."""
+
+import shlex
+from collections.abc import Iterator, Sequence
+
+from quorate.incident.chain import Chain, configured
+from quorate.site.read.xml import Element
+from quorate.site.secrets import masked
+from quorate.site.site import Site
+
+ORDERS = ("target-role", "standby", "stop-all-resources", "shutdown-lock")
+"""Settings with which the administrator stops or moves resources."""
+
+
+def described(site: Site, elements: Sequence[Element], verb: str) -> Chain:
+    """Return one link for all. `verb` is what each does, as `forbids it`."""
+    texts, fixes = zip(*(_described(site, element, verb) for element in elements), strict=True)
+    intended = all(element.get("name") in ORDERS for element in elements)
+    place = site.cib.at(elements[0])
+    return configured(" and ".join(texts), place, " ".join(fixes), intended=intended)
+
+
+def _described(site: Site, element: Element, verb: str) -> tuple[str, str]:
+    if element.tag == "nvpair":
+        return _setting(element, verb)
+    name = element.get("id", "")
+    command = shlex.join(["cibadmin", "--delete", "--xml-text", f'<{element.tag} id="{name}"/>'])
+    fix = f"Change the constraint, or remove it: `{command}`."
+    if name.startswith("drbd-fence-by-handler"):
+        fix = "This replica may be outdated. Bring its peer back, and let DRBD resynchronize."
+    elif name.startswith("cli-"):
+        fix = f"An earlier move or ban has left this constraint. Remove it: `{command}`."
+    pairs = (pair for part in element.iter("*") for pair in part.items())
+    words = " ".join(f"{key!s}={value!s}" for key, value in pairs if key != "id")
+    if read := [*_attributes(site, element)]:
+        words, fix = (
+            f"{words}; {', '.join(read)}",
+            "Check what sets that attribute, or change the rule.",
+        )
+    return f"the constraint {name} {verb} ({masked(words)})", fix
+
+
+def _attributes(site: Site, constraint: Element) -> Iterator[str]:
+    """Yield the values that its rules read."""
+    for name in sorted({part.get("attribute", "#") for part in constraint.iter("expression")}):
+        for node, known in () if name.startswith("#") else site.cib.nodes.items():
+            yield f"{node} has {known.attributes[name]}"
+
+
+def _setting(pair: Element, verb: str) -> tuple[str, str]:
+    within, *owners = pair.iterancestors()
+    names = [owner.get("uname") for owner in owners] + [owners[0].get("id"), "the cluster"]
+    setting = f"{pair.get('name')}={pair.get('value')} of {next(filter(None, names))}"
+    if within.tag == "utilization":
+        fix = "Give the node more capacity, or the resources less."
+        return f"the capacity is too small for the utilization {setting}", fix
+    return f"the setting {setting} {verb}", f"Remove {setting}."

@@ -1,0 +1,122 @@
+"""The words of an agent, a daemon or the kernel for a failure, on its node and at its time."""
+
+import errno
+import os
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from textwrap import shorten
+
+from quorate.incident.chain import Chain, logged
+from quorate.incident.evidence import Evidence
+from quorate.incident.line import ERROR, INFO, STACK, WARNING, Line
+from quorate.incident.messages import Fact
+
+OUTPUT = re.compile(
+    r"(?P<of>\S+?)(?::\d+(?::std\w+)?|\[\d+\] (?:error output|std\w+:?)|@\S+ output|\[\d+\]) "
+    r"\[ ?(?P<text>.*?) ?\]?$"
+)
+"""How Pacemaker passes on what an agent has printed."""
+NOISE = re.compile(r"^(?:[\d-]{10} [\d:,]+ )?(?:ocf-exit-reason:|(?i:error): ?(?:root:)?)*\s*")
+REASON = re.compile(
+    "|".join(re.escape(os.strerror(number)) for number in errno.errorcode)
+    + r"|denied|refus|busy|in use|held|syntax|not (?:found|exist)|missing|unknown|invalid|n.t find"
+    r"|unauthori|signal|killed|segfault|out of memory|no space|broken|need access|unable to",
+    re.IGNORECASE,
+)
+"""Words that say why, and not only that something has failed."""
+BELOW = {
+    "virtualdomain": "libvirtd virtqemud qemu",
+    "filesystem": "mount ext xfs gfs ocfs btrfs",
+    "apache": "httpd",
+    "pgsql": "postgres",
+    "pgsqlms": "postgres",
+    "mysql": "mysqld mariadbd",
+}
+"""What works for an agent, if that has another name."""
+VAGUE = {"res", "rsc", "resource", "service", "server", "cluster", "systemd", "system", "the"}
+VISITORS = ("sshd", "sudo", "audit", "quorate", "pcs", "CRON")
+"""Programs that log what others have typed."""
+LONGEST = 300
+
+
+def quoted(evidence: Evidence, line: Line, fix: str = "") -> Chain:
+    """Return a line as a link."""
+    who = "the kernel" if line.program == "kernel" else line.program
+    return logged(f'{who} on {line.node} reported "{safe(evidence, line)}"', line, fix)
+
+
+def safe(evidence: Evidence, line: Line, text: str | None = None) -> str:
+    """Return a line or a part of it without secrets. All that is quoted goes through here."""
+    text = evidence.inputs.hide(line.text if text is None else text, evidence.site_at(line.at_s))
+    return shorten(text, LONGEST, placeholder=" ...").rstrip(".")
+
+
+def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> list[Line]:
+    """Return the complaints about a resource on the node of a failure."""
+    lines, name = evidence.lines(failure.line.node, from_s, until_s), failure.resource
+    if failure.action in ("reboot", "off"):
+        return [*_of_device(evidence, failure, lines)]
+    lines = evidence.lines(failure.node, from_s, until_s)
+    if evidence.is_fence_device(failure):
+        return [*_of_device(evidence, failure, lines)]
+    names, strangers = _names(evidence, failure)
+    found = [
+        *_printed(
+            lines, rf"(.+-)?{re.escape(name)}_{failure.action}_\d+|{re.escape(name)}_monitor_0"
+        )
+    ]
+    for line in lines:
+        if line.program.startswith((*STACK, *VISITORS)) or not line.is_complaint:
+            continue
+        if agent := re.fullmatch(r".+\((.+?)(?::\d+)?\)", line.program):
+            found += [line] if agent[1] == name and line.level < INFO else []
+        elif (words := _words(f"{line.program} {line.text}")) & names and not words & strangers:
+            found.append(line)
+    return found
+
+
+def most_telling(lines: Iterable[Line]) -> Line | None:
+    """Return the first line that gives a reason, from as deep in the stack as possible."""
+
+    def rank(line: Line) -> tuple[bool, bool, bool, bool, float]:
+        is_vague, is_warning = not REASON.search(line.text), line.level == WARNING
+        return is_warning, is_vague, not line.is_complaint, line.program != "kernel", line.at_s
+
+    return min(lines, key=rank, default=None)
+
+
+def _printed(lines: Iterable[Line], source: str) -> Iterator[Line]:
+    for line in lines:
+        found = line.program.startswith(STACK) and OUTPUT.match(line.text)
+        for text in found["text"].split("\\n") if found and re.match(source, found["of"]) else ():
+            level = ERROR if "exit-reason" in text else WARNING if "warn" in text.lower() else INFO
+            printed = line._replace(program="the agent", level=level, text=text)
+            if printed.is_complaint and (text := NOISE.sub("", text).strip()):
+                yield printed._replace(text=text)
+
+
+def _of_device(evidence: Evidence, failure: Fact, lines: Sequence[Line]) -> Iterator[Line]:
+    site = evidence.site_at(failure.at_s)
+    device = site and site.cib.resources.get(failure.resource)
+    agent = re.escape(device.type) if device else "fence_|external/"
+    yield from _printed(lines, rf"{agent}|{re.escape(failure.resource)}(_|$)")
+    yield from (line for line in lines if re.search(agent, line.program) and line.is_complaint)
+
+
+def _names(evidence: Evidence, failure: Fact) -> tuple[set[str], set[str]]:
+    """Return the words that make a line one about the resource, and those of its siblings."""
+    site, name = evidence.site_at(failure.at_s), failure.resource
+    if site and (resource := site.cib.resources.get(name)):
+        agents, siblings = {resource.type}, [each.id for each in site.cib.of_type(resource.type)]
+    else:
+        programs = {line.program for line in evidence.lines(failure.node)}
+        agents, siblings = {p.partition("(")[0] for p in programs if f"({name})" in p}, []
+        if not agents and ("mote" in failure.action or f"{name}:" in failure.line.text):
+            agents = {name, "drbd"}  # the only promotable resource for which the kernel speaks
+    below = (BELOW.get(agent.lower(), "") for agent in agents)
+    names = _words(" ".join((*(agents or [name]), *below))) - VAGUE - _words(failure.node)
+    return names, _words(" ".join(siblings)) - names - _words(name) - VAGUE
+
+
+def _words(text: str) -> set[str]:
+    return {*re.findall(r"[a-z]{3,}", text.lower())}

@@ -1,0 +1,160 @@
+"""The cause of a failed test: which question its broken promise puts to the evidence."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import islice
+
+from quorate.incident import words
+from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.evidence import SLACK_S, Evidence
+from quorate.incident.fencing import fencing_is_off, why_late
+from quorate.incident.incidents import chains
+from quorate.incident.line import Line
+from quorate.incident.messages import Kind
+from quorate.incident.mistakes import mistake
+from quorate.incident.placement import why_down
+from quorate.incident.scheduler import needed_by
+from quorate.judge.measures.spans import running
+from quorate.judge.measures.write_loss import guest_of
+from quorate.judge.recovery import Recovery
+from quorate.record.events import ConsoleLine
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+
+
+@dataclass(frozen=True)
+class Inquiry:
+    """About the time from a test's beginning to its end."""
+
+    record: Record
+    evidence: Evidence
+
+    def of_outage(self, at: Recovery) -> Chain:
+        """Return why a guest never came back."""
+        if at.step == "answer":
+            return self._of_answer(at) or self._console(at)
+        resource = self.record.topology.guests[at.guest].resource
+        cause = why_down(self.evidence, resource, self.record.settled_s, self.record.end_s)
+        if not cause and at.step == "detection":
+            cause = self._mistake("monitor-missing role-not-monitored not-managed", at.guest)
+        return cause or self._about(at.guest) or self._unfenced() or cause
+
+    def of_delay(self, at: Recovery) -> Chain:
+        """Return why a step took too long."""
+        evidence, from_s = self.evidence, self.record.settled_s
+        if at.step == "fencing" and (done := evidence.first(Kind.FENCED, from_s, node=at.node)):
+            return why_late(evidence, done, from_s)
+        token = evidence.first(Kind.TOKEN_LOST, from_s)
+        if at.step == "detection" and token and "timed out" in token.line.text:
+            return words.quoted(evidence, token.line, "Lower `token` in corosync.conf.")
+        return (at.step == "answer" and self._of_answer(at)) or self._about(at.guest)
+
+    def of_promise(self, broken: Finding) -> Chain:
+        """Return why any other promise was broken."""
+        topology = self.record.topology
+        subject = broken.subject if broken.subject in topology.nodes else guest_of(broken.subject)
+        if cause := next(filter(None, self._at_work(broken, subject)), None):
+            return cause
+        if broken.is_of("I1", "I2", "I3", "I4", "I5", "I7.copies", "I9"):
+            return Chain()  # nothing that Pacemaker logs as trouble explains these
+        if subject in (*topology.nodes, *topology.guests):
+            return self._about(subject)
+        said = f"{broken.subject} {broken.facts.get('reason', '')}".partition("seen: ")[0]
+        named = [name for name in (*topology.guests, *topology.nodes) if _has(said, {name})]
+        return next(filter(None, map(self._about, named or [""])), Chain()) or self._unfenced()
+
+    def _at_work(self, broken: Finding, subject: str) -> Iterator[Chain]:
+        """Yield the findings of `check` whose consequence the record shows, for this subject."""
+        evidence, record = self.evidence, self.record
+        off = {fact.node for fact in evidence.all(Kind.OFF)}
+        if broken.is_of("I1", "I2", "I3"):
+            yield self._unfenced()
+            yield self._untrue()
+        if broken.is_of("I4"):
+            yield self._mistake("quorum-ignored quorum-freezes")
+        if broken.is_of("I10"):
+            rules = "order-missing order-after-start colocation-missing dependency-optional"
+            yield self._mistake(rules, subject)
+        if subject not in record.topology.guests:
+            return
+        guest = record.topology.guests[subject]
+        hosts = {span.node for span in running(record, subject)}
+        went_on = self._logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
+        shown = {
+            ("I5", "split-brain-discards"): evidence.all(Kind.SPLIT_BRAIN),
+            ("I5", "replication-asynchronous cache-unsafe"): off & hosts,
+            ("I5 I2", "drbd-does-not-fence"): len(went_on) > 1,
+            ("I5", "flushes-off"): off >= {*guest.nodes},
+            ("limit.writes", "slow-peer-holds-writes"): self._logs("ko-count", guest.volume),
+            ("limit.redundant", "resync-slow"): self._logs("Began resync", ""),
+        }
+        for (promises, rules), is_at_work in shown.items():
+            if is_at_work and broken.is_of(*promises.split()):
+                yield self._mistake(rules, subject)
+
+    def _logs(self, pattern: str, name: str) -> list[Line]:
+        """Return the first line of each node's kernel that has a pattern and a name."""
+        found = (
+            (e for e in self.evidence.lines(node) if name in e.text and re.search(pattern, e.text))
+            for node in self.record.topology.nodes
+        )
+        return [line for lines in found for line in islice(lines, 1)]
+
+    def _unfenced(self) -> Chain:
+        return fencing_is_off(self.evidence, self.record.end_s)
+
+    def _untrue(self) -> Chain:
+        """Return a fencing that was confirmed, though its target never lost power."""
+        for done in self.evidence.all(Kind.FENCED):
+            goes_on = self.evidence.lines(done.node, done.at_s + SLACK_S)
+            ends = (self.evidence.all(kind, node=done.node) for kind in (Kind.OFF, Kind.BOOTED))
+            if goes_on and not any(ends):
+                text = f"the fence device confirmed the fencing of {done.node}, which kept running"
+                return logged(text, done.line, f"Check its agent, and the plug of {done.node}.")
+        return Chain()
+
+    def _mistake(self, rules: str, guest: str = "") -> Chain:
+        known = self.record.topology.guests.get(guest)
+        names = (*known.resources, known.volume, known.domain) if known else ()
+        return mistake(self.evidence, self.evidence.inputs.present, rules, *names)
+
+    def _about(self, subject: str) -> Chain:
+        """Return the gravest chain that begins with a node, or with what a guest needs."""
+        names, site = {subject}, self.evidence.inputs.present
+        hosts: set[str] = set()
+        if guest := self.record.topology.guests.get(subject):
+            names |= {*guest.resources, *needed_by(site, guest.resource)}
+            hosts = {span.node for span in running(self.record, subject)} or {*guest.nodes}
+        for chain in self._chains:
+            effect = chain.links[0].text
+            of_node = "fenc" in effect or effect.split()[0] in self.record.topology.nodes
+            if not subject or (
+                (guest or of_node) and _has(effect, names | hosts if of_node else names)
+            ):
+                return chain
+        return Chain()
+
+    @cached_property
+    def _chains(self) -> list[Chain]:
+        """What went wrong until each fault was reverted, and until the end; not what it intends."""
+        record = self.record
+        ends_s = [*filter(None, map(record.lifted_s, record.faults[-1:])), record.end_s]
+        found = (c for end_s in ends_s for c in chains(self.evidence, record.settled_s, end_s))
+        return [chain for chain in found if not chain.intended and (chain.cause or chain.fix)]
+
+    def _of_answer(self, at: Recovery) -> Chain:
+        waits = [line for line in self._logs("entered listening state", "") if line.node == at.node]
+        fix = f"Switch STP off on that bridge of {at.node}: it delays each new port."
+        return words.quoted(self.evidence, waits[0], fix) if waits else Chain()
+
+    def _console(self, at: Recovery) -> Chain:
+        own = (e for e in self.record.of(ConsoleLine) if e.machine == f"{at.node}-{at.guest}")
+        last = [e.text.strip() for e in own if e.text.strip()][-1:]
+        ending = "".join(f'; its console ends with "{text}"' for text in last)
+        return self._about(at.guest) or not_found(f"the log of {at.guest} itself{ending}")
+
+
+def _has(text: str, names: set[str]) -> bool:
+    return not names.isdisjoint(re.findall(r"[\w-]+(?:\.[\w-]+)*", text))
