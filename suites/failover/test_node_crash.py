@@ -90,7 +90,7 @@ def test_power_cut_soon_after_a_freeze_is_noticed_in_time(
     then the membership, the fencing and the failover take no longer than in a plain power cut.
     """
     host = cluster.host_of(guest)
-    token_s = cluster.plan.corosync.token_ms / 1000
+    token_s = cluster.timers.token_s
     probe.require(objectives.power_cut.hit)
     bystander.require(objectives.power_cut.bystander)
 

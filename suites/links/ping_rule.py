@@ -1,11 +1,12 @@
 """The rule that moves guests away from a node that has lost its ping target."""
 
 from datetime import timedelta
+from shlex import quote
 
 from quorate import Cluster, NodePlan, wait_until
 from quorate.suites.monitors import reacted
 
-NOTICED = """attrd_updater --query --name pingd | grep -q 'value="0"'"""
+NOTICED = """attrd_updater --query --name {} | grep -q 'value="0"'"""
 """The attribute daemon has the result of a monitor at once. It dampens only the way to the CIB."""
 
 
@@ -13,7 +14,7 @@ def wait_until_noticed(cluster: Cluster, node: NodePlan) -> None:
     """Wait until the node's monitor has missed the ping target."""
     wait_until(
         f"{node} misses its ping target",
-        lambda: cluster.succeeds(node, NOTICED),
+        lambda: cluster.succeeds(node, NOTICED.format(quote(cluster.topology.ping_attribute))),
         within=time_to_act(cluster),
         every=timedelta(seconds=2),
     )
@@ -25,7 +26,5 @@ def time_to_act(cluster: Cluster) -> timedelta:
     Each node notices the loss at its next monitor, after some attempts. The attribute daemon then
     dampens the new value.
     """
-    plan = cluster.plan
-    attempts_s = plan.ping.attempts * plan.ping.timeout_s
-    dampened = timedelta(seconds=attempts_s + cluster.timings.ping_dampen_s)
-    return reacted(cluster, plan.operations.ping_monitor_s) + dampened
+    dampened = timedelta(seconds=cluster.timers.ping_attempts_s + cluster.timers.ping_dampen_s)
+    return reacted(cluster, cluster.plan.operations.ping_monitor_s) + dampened

@@ -79,7 +79,7 @@ class Cluster(Expectations):
     @property
     def timers(self) -> Timers:
         """Seconds from a fault to each reaction, as in `cluster.timers.membership_s`."""
-        return Timers(self.plan, self.timings)
+        return self.topology.timers
 
     @property
     def guests(self) -> tuple[Guest, ...]:

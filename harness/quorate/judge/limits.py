@@ -1,15 +1,18 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
+from difflib import get_close_matches
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from pydantic import Field, create_model
 
-from quorate.judge.design_waits import add_waits
-from quorate.paths import FIXTURES
+from quorate.errors import InputError
+from quorate.judge.derived_limits import DEFAULT as DEFAULT, LONGEST_S, limits_of, too_low
 from quorate.plan.load import merge
+from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import StrictModel, checked, content
 from quorate.plan.timers import Timers
@@ -22,9 +25,6 @@ from quorate.record.events import (
     RedundancyObjective,
 )
 
-DEFAULT = FIXTURES / "objectives.yml"
-LONGEST_S = 1000
-"""A larger limit for an outage was meant in milliseconds. No cluster could miss it."""
 LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
 COUNT = "a whole number from 0 to 1000"
 
@@ -126,6 +126,11 @@ class FaultObjectives:
     """For a guest that runs elsewhere and has its other replica on the victim."""
 
 
+def _shipped(fault: str) -> FaultObjectives:
+    objectives: FaultObjectives = getattr(load(Acceleration.KVM), fault)
+    return objectives
+
+
 @dataclass(frozen=True)
 class Objectives:
     """The objectives of an acceleration, by class of fault.
@@ -140,31 +145,60 @@ class Objectives:
     unaffected: GuestObjective
     """For a guest that has nothing on the victim, or that the fault must not touch."""
     power_cut: FaultObjectives
+    """A node loses power, crashes or is fenced."""
     isolation: FaultObjectives
+    """A node is cut off from the others."""
     full_disk: FaultObjectives
+    """A file system of a node is full."""
     planned_move: FaultObjectives
+    """The administrator moves a guest by stop and start."""
     guest_crash: FaultObjectives
+    """A guest ends, and Pacemaker starts it again."""
     short_freeze: FaultObjectives
+    """A node hangs for less time than Corosync waits."""
     replication_loss: FaultObjectives
+    """DRBD's link is lost."""
     fence_retry: FaultObjectives
+    """A node is lost, and its fencing is slow or fails at first."""
     lan_loss: FaultObjectives
+    """A node loses the clients' network."""
     flapping_node: FaultObjectives
+    """A node is lost again as it returns."""
     unsteady_link: FaultObjectives
+    """A link goes down several times, for a second each."""
     lossy_link: FaultObjectives
+    """A link loses packets."""
     starved_node: FaultObjectives
+    """A real-time program takes a node's CPUs."""
     lost_daemon: FaultObjectives
+    """A daemon of the cluster ends or hangs."""
     stalled_disk: FaultObjectives
-    lost_disk: FaultObjectives
-    live_migration: FaultObjectives
-    precopied_migration: FaultObjectives
-    stopped_migration: FaultObjectives
-    converted_migration: FaultObjectives
-    converted_power_cut: FaultObjectives
-    own: Mapping[str, FaultObjectives]
+    """The disk under DRBD's secondary hangs."""
+    lost_disk: FaultObjectives = field(default_factory=partial(_shipped, "lost_disk"))
+    """A node loses the shared disk."""
+    live_migration: FaultObjectives = field(default_factory=partial(_shipped, "live_migration"))
+    """A guest moves by live migration."""
+    precopied_migration: FaultObjectives = field(
+        default_factory=partial(_shipped, "precopied_migration")
+    )
+    """A machine's disk is copied into the cluster while it runs."""
+    stopped_migration: FaultObjectives = field(
+        default_factory=partial(_shipped, "stopped_migration")
+    )
+    """A machine's disk is copied into the cluster while it is off."""
+    converted_migration: FaultObjectives = field(
+        default_factory=partial(_shipped, "converted_migration")
+    )
+    """A physical or Xen machine is converted to a guest."""
+    converted_power_cut: FaultObjectives = field(
+        default_factory=partial(_shipped, "converted_power_cut")
+    )
+    """The node of a converted machine loses power."""
+    own: Mapping[str, FaultObjectives] = field(default_factory=dict)
     """The classes that your file of objectives has under `own`."""
 
 
-CLASSES = [field.name for field in fields(Objectives) if field.type is FaultObjectives]
+CLASSES = [key.name for key in fields(Objectives) if key.type is FaultObjectives]
 COMPLETE = {"unaffected", *CLASSES[: CLASSES.index("stalled_disk") + 1]}
 """What a complete file has for both accelerations. Later classes are optional: add them last."""
 _KEYS: dict[str, Any] = {
@@ -181,7 +215,7 @@ FileLimits = create_model(
 
 class _OwnClasses(dict[str, FaultObjectives]):
     def __missing__(self, name: str) -> FaultObjectives:
-        raise KeyError(f"no objective {name}; write it under kvm.own and tcg.own in --objectives")
+        raise KeyError(f"no objective {name}; write it under `own` in --objectives")
 
 
 def check(file: Path) -> None:
@@ -190,35 +224,44 @@ def check(file: Path) -> None:
     Raises:
         InputError: names the file and all mistakes in it, in one line.
     """
-    _read(file)
+    in_force(file)
+
+
+def warnings_of(file: Path, accel: Acceleration, timers: Timers) -> Iterator[str]:
+    """Yield why a file of objectives may not do in this run what its writer wants."""
+    if accel not in _stated(file):
+        way_out = "write the classes at the top, without kvm: or tcg:"
+        yield f"{file} has no effect: this run uses the limits of {accel}; {way_out}"
+    if low := too_low(in_force(file, timers)[accel], timers):
+        yield f"a healthy cluster can fail: {first_of(low)}; raise the limit with --objectives FILE"
 
 
 def load(accel: Acceleration, file: Path = DEFAULT, timers: Timers | None = None) -> Objectives:
     """Read the objectives of an acceleration. The file states what differs from the shipped one.
 
-    With `timers`, the shipped limits include their fencing delay and their wait for a quorum
-    device. A limit in another file stands as it is written.
+    With `timers`, the shipped limits grow with them. Another file's limits stand as written.
 
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
     """
-    limits = getattr(_read(file, timers), accel)
+    limits = getattr(FileLimits.model_validate(in_force(file, timers)), accel)
     unaffected = GuestObjective("unaffected", limits.unaffected)
     own = {name: _objectives_of(name, of, unaffected) for name, of in limits.own.items()}
     shipped = {name: _objectives_of(name, getattr(limits, name), unaffected) for name in CLASSES}
     return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
 
 
-def _read(file: Path, timers: Timers | None = None) -> StrictModel:
-    """Read a file over the shipped limits.
+def in_force(
+    file: Path, timers: Timers | None = None, restart_s: int | None = None
+) -> dict[str, Any]:
+    """Return a file's limits over those of `limits_of`, as a complete file.
 
-    A complete file stands as it is written: a phase that it leaves out has no limit.
+    A file that is complete itself stands as it is written: a phase that it leaves out has no limit.
     """
-    own = content(file, FileLimits)
-    shipped = own if file == DEFAULT else content(DEFAULT, FileLimits)
-    if timers:
-        for classes in shipped.values():
-            add_waits(classes, timers, most_s=LONGEST_S)
+    shipped = {accel.value: limits_of(accel, timers, restart_s) for accel in Acceleration}
+    if file == DEFAULT:
+        return shipped
+    own = _stated(file)
     stated = {accel: own[accel] for accel in shipped if isinstance(own.get(accel), dict)}
     if all(stated.get(accel, {}).keys() >= COMPLETE for accel in shipped):
         raw = own | {accel: shipped[accel] | stated[accel] for accel in shipped}
@@ -226,7 +269,22 @@ def _read(file: Path, timers: Timers | None = None) -> StrictModel:
         raw = merge(shipped, own)
         for accel in stated:
             _complete_bystanders(raw[accel])
-    return checked(raw, FileLimits, source=str(file))
+    checked(raw, FileLimits, source=str(file))
+    return raw
+
+
+def _stated(file: Path) -> dict[str, Any]:
+    """Return what a file states for each acceleration. A class at its top holds for both."""
+    stated = content(file, FileLimits)
+    if not stated:
+        raise InputError(f"{file}: empty, write a class of fault, as power_cut")
+    classes = [key for key in stated if get_close_matches(str(key), _KEYS)]  # also misspelt ones
+    common = {key: stated.pop(key) for key in classes}
+    if common:  # so that a mistake is named as it is written
+        whole = merge(limits_of(Acceleration.KVM, None), common)
+        _complete_bystanders(whole)
+        checked(whole, AccelerationLimits, source=str(file))
+    return merge({accel.value: common for accel in Acceleration if common}, stated)
 
 
 def _complete_bystanders(classes: dict[str, Any]) -> None:

@@ -43,6 +43,8 @@ class Lab:
 
     capabilities = frozenset(Capability)
     earlier_fencings = ()
+    accel = Acceleration.TCG
+    """`open` chooses it. Until then, the longer waits hold."""
     baseline: Baseline
     """The state from which each test starts. Whoever brings up the cluster sets it."""
 
@@ -76,7 +78,7 @@ class Lab:
         self.node_image, self.guest_image = image.both(self.state, self.plan, bare=bare)
         slow_clocks = self._wanted_accel == "auto" and self.plan.clock_rate != 1
         wanted = Acceleration.TCG if slow_clocks else self._wanted_accel
-        self.accel: Acceleration = accel.choose(wanted, self.state, self.node_image)
+        self.accel = accel.choose(wanted, self.state, self.node_image)
         if self.accel is Acceleration.KVM and self.plan.clock_rate != 1:
             raise LabError("clock_rate: a lab with KVM runs in real time; write 1 or --accel tcg")
 
@@ -89,7 +91,7 @@ class Lab:
     @property
     def topology(self) -> Topology:
         """See `Target.topology`."""
-        return self.plan.topology
+        return self.plan.topology_with(self.accel)
 
     @property
     def timings(self) -> Timings:

@@ -89,6 +89,11 @@ class FencingPlan(StrictModel):
         """How long SBD waits before it confirms a fencing, as sbd(8) advises."""
         return 2 * self.watchdog_s
 
+    def longest_delay_s(self, nodes: Sequence[Node]) -> int:
+        """Return the longest delay of a device, or that of SBD with its msgwait."""
+        delays = (max(d.delay_s, d.delay_max_s) for d in self.devices_for(nodes).values())
+        return max(delays, default=self.delay_s + self.msgwait_s if self.watchdog_s else 0)
+
     def devices_for(self, nodes: Sequence[Node]) -> dict[str, FenceDevice]:
         """Return the devices of a cluster with these members."""
         if self.devices or not self.per_node:

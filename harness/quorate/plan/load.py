@@ -6,6 +6,7 @@ processes read.
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
+from functools import reduce
 from pathlib import Path
 from typing import Any
 
@@ -158,13 +159,18 @@ def parse_setting(text: str, option: str = "--set") -> Overlay:
     if not equals or not all(names) or len(names) > DEEPEST:
         raise InputError(f"{option} {text}: write a key of the plan and its value, as a.b=1")
     try:
-        overlay: Any = parse(value)
+        return nested({key: parse(value)})
     except NotPlain as error:
         raise InputError(f"{option} {text}: the value: {error}") from None
-    for name in reversed(names):
-        overlay = {name: overlay}
-    nested: Overlay = overlay
-    return nested
+
+
+def nested(settings: Mapping[str, object]) -> dict[str, Any]:
+    """Return dotted keys as they are in a file."""
+    found: dict[str, Any] = {}
+    for key, value in settings.items():
+        *sections, name = key.split(".")
+        reduce(lambda part, one: part.setdefault(one, {}), sections, found)[name] = value
+    return found
 
 
 def merge(base: Overlay, overlay: Overlay) -> dict[str, Any]:

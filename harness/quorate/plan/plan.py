@@ -33,6 +33,7 @@ from quorate.plan.settings import (
     Timings,
 )
 from quorate.plan.strict_yaml import StrictModel
+from quorate.plan.timers import CONSENSUS, QDEVICE_TIMEOUT_S, Timers, most_on_a_node
 from quorate.plan.topology import Quorum, Ring, Stonith, Topology
 from quorate.plan.twin import FORMER_PREFIX, Disk, Twin
 
@@ -166,12 +167,17 @@ class Plan(StrictModel):
 
     @property
     def topology(self) -> Topology:
-        """What the cluster of this plan is."""
+        """What the cluster of this plan is, with the timers of hardware."""
+        return self.topology_with(Acceleration.KVM)
+
+    def topology_with(self, accel: Acceleration) -> Topology:
+        """Return what the cluster is in a lab with this acceleration."""
         if self._about:
             return self._about
         corosync, rings = self.corosync, zip(self.corosync.rings, RING_PORTS, strict=False)
         waits = corosync.two_node if corosync.wait_for_all == "default" else corosync.wait_for_all
         routed = (name for name, subnet in self.networks.items() if subnet.prefixlen < DIRECT)
+        token_ms = corosync.token_ms + len(self.members[2:]) * corosync.token_coefficient_ms
         return Topology(
             name=corosync.cluster_name,
             nodes={node.name: node for node in self.members},
@@ -179,13 +185,16 @@ class Plan(StrictModel):
             quorum=Quorum(
                 two_node=corosync.two_node,
                 wait_for_all=waits,
+                tie_breaker=self.twin.tie_breaker,
                 policy=self.pacemaker.no_quorum_policy,
             ),
-            token_ms=corosync.token_ms,
+            token_ms=token_ms,
+            timers=self._timers(token_ms, self.timings[self.timers(accel)]),
             rings=tuple(Ring(network=network, port=port) for network, port in rings),
             replication=self.replication if self.storage == "drbd" else "",
             gateways={name: self.gateway(name) for name in routed},
             ping_rule=self.ping.enabled,
+            ping_attribute=self.twin.ping_attribute,
             fencing=Stonith(
                 enabled=self.pacemaker.stonith_enabled,
                 devices=self.fencing.devices_for(self.members),
@@ -197,8 +206,36 @@ class Plan(StrictModel):
             from_templates={"membership", "resources"} <= {*self.stack} and not self.twin,
         )
 
+    def _timers(self, token_ms: int, timings: Timings) -> Timers:
+        drbd, scale = self.drbd, timings.monitor_scale
+        of_drbd = {
+            "drbd_ping_int_s": drbd.ping_int_s,
+            "drbd_ping_timeout_s": timings.drbd_ping_timeout_ds / 10,
+            "holds_writes": drbd.fencing == "resource-and-stonith",
+            "stalled_peer_s": drbd.ko_count * timings.drbd_timeout_ds / 10,
+        }
+        of_ping = {
+            "ping_monitor_s": self.operations.ping_monitor_s * scale,
+            "ping_attempts_s": self.ping.attempts * self.ping.timeout_s,
+            "ping_dampen_s": timings.ping_dampen_s,
+        }
+        timers = {
+            "token_s": token_ms / 1000,
+            "consensus_s": CONSENSUS * token_ms / 1000,
+            "qdevice_timeout_s": QDEVICE_TIMEOUT_S if len(self.members) < len(self.nodes) else 0,
+            "fence_delay_s": self.fencing.longest_delay_s(self.members),
+            "stonith_timeout_s": timings.stonith_timeout_s,
+            "watchdog_s": self.fencing.watchdog_s,
+            "guest_monitor_s": self.operations.guest_monitor_s * scale,
+            "starts": most_on_a_node(vm.prefers for vm in self.vms),
+            "boot_s": timings.boot_delay_s,
+            **(of_drbd if self.storage == "drbd" else {}),
+            **(of_ping if self.ping.enabled else {}),
+        }
+        return Timers.model_validate(timers | self.twin.timers.model_dump(exclude_defaults=True))
+
     def about(self, topology: Topology) -> Self:
-        """Return a plan with these timers for a cluster that exists. No lab can build it."""
+        """Return the plan that tests get for an existing cluster. No lab can build it."""
         nodes = {
             name: NodePlan.model_construct(**{"cpus": 0, "memory_mib": 0, **dict(node)})
             for name, node in topology.nodes.items()

@@ -1,10 +1,10 @@
-"""How long the timers of a plan let a healthy cluster wait, on a machine of any speed."""
+"""How long the timers of a cluster let it wait, on a machine of any speed."""
 
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Iterable
 from math import ceil
 
-from quorate.plan.plan import Plan
-from quorate.plan.settings import Timings
+from quorate.plan.strict_yaml import StrictModel
 
 CONSENSUS = 1.2
 """Corosync's consensus timeout as a multiple of the token (corosync.conf(5))."""
@@ -13,44 +13,55 @@ SBD_PATIENCE_S = 4
 HANDLER_POLL_S = 5.6
 """crm-fence-peer.sh reads the CIB again after this time while the lost peer is listed as online:
 it waits 3.6 s for the peer's controller, and sleeps for 2 s."""
-QNETD_S = 12.0
-"""corosync-qnetd drops a silent node after 1.5 heartbeats, of 8 s by default."""
+QNETD_PATIENCE = 1.2
+"""corosync-qnetd drops a silent node after 1.5 heartbeats, each 0.8 of the device's timeout."""
+QDEVICE_TIMEOUT_S = 10
+"""The default of that timeout (corosync-qdevice(8))."""
+START_S = 2
+"""For each further VM, file system or volume group that starts. A VM's start took 0.8 to 1.2 s."""
 
 
-@dataclass(frozen=True)
-class Timers:
+class Timers(StrictModel):
     """Seconds from a fault to each reaction, if the fault comes at the worst moment.
+
+    The fields are settings, 0 for a part that the cluster lacks. Of several, the longest counts.
 
     Example:
         cluster.timers.membership_s
     """
 
-    plan: Plan
-    timings: Timings
+    token_s: float = 0
+    consensus_s: float = 0
+    qdevice_timeout_s: float = 0
+    fence_delay_s: int = 0
+    """The delays before a node is fenced, with SBD's msgwait."""
+    stonith_timeout_s: int = 0
+    watchdog_s: int = 0
+    drbd_ping_int_s: float = 0
+    drbd_ping_timeout_s: float = 0
+    holds_writes: bool = False
+    """Whether a DRBD primary that has lost its peer waits for the fencing."""
+    stalled_peer_s: float = 0
+    """Until DRBD has dropped a peer whose disk hangs."""
+    guest_monitor_s: float = 0
+    """Until Pacemaker has noticed that a guest has ended."""
+    ping_monitor_s: float = 0
+    ping_attempts_s: float = 0
+    ping_dampen_s: float = 0
+    starts: int = 1
+    """How many VMs, file systems and volume groups the loss of one node can start."""
+    boot_s: float = 0
+    """From power-on until the kernel starts. No file of a cluster has it."""
 
     @property
     def membership_s(self) -> float:
         """Until Corosync has dropped a silent node, and knows whether it has quorum."""
-        return self._consensus_s + self.vote_s
+        return self.token_s + self.consensus_s + self.vote_s
 
     @property
     def vote_s(self) -> float:
         """How long a new membership waits for a quorum device, which must miss the node too."""
-        return max(0.0, QNETD_S - self._consensus_s) if self.plan.topology.qdevices else 0.0
-
-    @property
-    def _consensus_s(self) -> float:
-        corosync, further_nodes = self.plan.corosync, len(self.plan.members) - 2
-        token_ms = corosync.token_ms + further_nodes * corosync.token_coefficient_ms
-        return (1 + CONSENSUS) * token_ms / 1000
-
-    @property
-    def fence_delay_s(self) -> int:
-        """The longest delay of a fence device, or that of SBD with its msgwait."""
-        if "sbd" in self.plan.stack:
-            return self.plan.fencing.delay_s + self.plan.fencing.msgwait_s
-        devices = self.plan.topology.fencing.devices.values()
-        return max((max(one.delay_s, one.delay_max_s) for one in devices), default=0)
+        return max(0.0, QNETD_PATIENCE * self.qdevice_timeout_s - self.token_s - self.consensus_s)
 
     @property
     def sbd_start_delay_s(self) -> int:
@@ -60,40 +71,46 @@ class Timers:
     @property
     def self_reset_s(self) -> int:
         """Until SBD has reset a node that has lost its disk."""
-        return SBD_PATIENCE_S + self.plan.fencing.watchdog_s if self.plan.fencing.watchdog_s else 0
+        return SBD_PATIENCE_S + self.watchdog_s if self.watchdog_s else 0
 
     @property
     def disconnect_s(self) -> float:
         """Until DRBD has dropped a silent peer."""
-        return 2 * self.plan.drbd.ping_int_s + self.timings.drbd_ping_timeout_ds / 10
+        return 2 * self.drbd_ping_int_s + self.drbd_ping_timeout_s
+
+    @property
+    def late_disconnect_s(self) -> float:
+        """How much later than Corosync it does that."""
+        return max(0.0, self.disconnect_s - self.membership_s)
 
     @property
     def held_writes_s(self) -> float:
-        """Until a DRBD primary writes again after the loss of the other data node."""
-        if self.plan.storage != "drbd":
-            return 0.0
-        if self.plan.drbd.fencing != "resource-and-stonith":
-            return self.disconnect_s
-        return max(self.disconnect_s, self.membership_s + self.fence_delay_s + HANDLER_POLL_S)
+        """Until a DRBD primary writes again after the loss of its peer's node."""
+        fenced_s = self.membership_s + self.fence_delay_s + HANDLER_POLL_S
+        return max(self.disconnect_s, fenced_s if self.holds_writes else 0)
 
     @property
-    def stalled_peer_s(self) -> float:
-        """Until DRBD has dropped a peer whose disk hangs."""
-        return self.plan.drbd.ko_count * self.timings.drbd_timeout_ds / 10
-
-    @property
-    def guest_monitor_s(self) -> float:
-        """Until Pacemaker has noticed that a guest has ended."""
-        return self.plan.operations.guest_monitor_s * self.timings.monitor_scale
+    def after_fencing_s(self) -> float:
+        """The part of that time which comes after the fencing."""
+        return max(0.0, self.held_writes_s - self.membership_s - self.fence_delay_s)
 
     @property
     def lan_loss_s(self) -> float:
         """Until Pacemaker acts on the loss of the ping target."""
-        interval_s = self.plan.operations.ping_monitor_s * self.timings.monitor_scale
-        attempts_s = self.plan.ping.attempts * self.plan.ping.timeout_s
-        return interval_s + attempts_s + self.timings.ping_dampen_s
+        return self.ping_monitor_s + self.ping_attempts_s + self.ping_dampen_s
+
+    @property
+    def further_starts_s(self) -> int:
+        """How long a guest may wait for the other starts."""
+        return START_S * max(0, self.starts - 1)
 
     @property
     def slow_fencing_s(self) -> int:
         """The delay of a slow fence device in the tests: well within the STONITH timeout."""
-        return max(1, min(30, self.timings.stonith_timeout_s // 2))
+        return max(1, min(30, self.stonith_timeout_s // 2))
+
+
+def most_on_a_node(preferred: Iterable[str]) -> int:
+    """Return how many guests can share a node, given the one that each prefers, or ""."""
+    counts = Counter(preferred)
+    return counts.pop("", 0) + max(counts.values(), default=0)

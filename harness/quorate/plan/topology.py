@@ -18,6 +18,7 @@ from quorate.plan.elements import (
 )
 from quorate.plan.settings import Id
 from quorate.plan.strict_yaml import StrictModel
+from quorate.plan.timers import Timers
 
 
 class Ring(StrictModel):
@@ -32,7 +33,14 @@ class Quorum(StrictModel):
 
     two_node: bool = False
     wait_for_all: bool = False
+    tie_breaker: str = ""
+    """With `auto_tie_breaker`, the member whose half has quorum."""
     policy: str = "stop"
+
+
+def has_quorum(votes: int, expected: int, *, wins_tie: bool = False) -> bool:
+    """Return whether a partition has quorum. `two_node` or `auto_tie_breaker` let it win a tie."""
+    return 2 * votes > expected or (wins_tie and 2 * votes == expected)
 
 
 class Stonith(StrictModel):
@@ -58,6 +66,8 @@ class Topology(StrictModel):
     """The quorum device, if there is one."""
     quorum: Quorum = Quorum()
     token_ms: int = 3000
+    """With what `token_coefficient` adds."""
+    timers: Timers = Timers()
     rings: Annotated[tuple[Ring, ...], LAX] = ()
     replication: str = ""
     """The network of the storage's replication, if it has one."""
@@ -65,6 +75,8 @@ class Topology(StrictModel):
     """By network: an address that answers pings, and is no node's."""
     ping_rule: bool = False
     """Whether guests leave a node that has lost the gateway of `lan`."""
+    ping_attribute: str = "pingd"
+    """The node attribute that this rule reads."""
     fencing: Stonith = Stonith()
     storage: StorageKind = "none"
     unseen_storage: str = ""
@@ -134,11 +146,14 @@ class Topology(StrictModel):
         return [guest for guest in self.guests.values() if guest.volume == volume.name]
 
     def is_majority(self, names: Collection[str]) -> bool:
-        """Return whether these machines have most of the votes, so that no others have quorum."""
-        votes = {name: node.votes for name, node in self.machines.items()}
-        return 2 * sum(votes.get(name, 0) for name in names) > sum(votes.values())
+        """Return whether these machines have quorum, so that no others can have it."""
+        return self._has_quorum(names, two_node=False)
 
     def may_be_quorate(self, names: Collection[str]) -> bool:
         """Return whether these members can have quorum, with `two_node` or the device's vote."""
-        alone = self.quorum.two_node and any(self.nodes[name].votes for name in names)
-        return alone or self.is_majority({*names, *self.qdevices})
+        return self._has_quorum({*names, *self.qdevices}, two_node=self.quorum.two_node)
+
+    def _has_quorum(self, names: Collection[str], *, two_node: bool) -> bool:
+        votes = sum(node.votes for name, node in self.machines.items() if name in names)
+        expected = sum(node.votes for node in self.machines.values())
+        return has_quorum(votes, expected, wins_tie=two_node or self.quorum.tie_breaker in names)

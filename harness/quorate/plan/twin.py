@@ -13,6 +13,7 @@ from quorate.errors import InputError
 from quorate.plan.mistakes import Raw
 from quorate.plan.settings import Id
 from quorate.plan.strict_yaml import StrictModel
+from quorate.plan.timers import Timers
 
 PLAN, OBJECTIVES = "plan.yml", "objectives.yml"
 CIB, COROSYNC, DRBD = "cib.xml", "corosync.conf", "drbd.res"
@@ -85,6 +86,12 @@ class Twin(StrictModel):
     """SBD_PACEMAKER: whether a node with quorum outlives the loss of SBD's disk."""
     sbd_delay_start: bool = Field(default=True, description="true or false")
     """SBD_DELAY_START: whether a node that boots waits until its fencing is confirmed."""
+    timers: Timers = Timers()
+    """Those of the files that no key of a plan states, such as Corosync's `consensus`."""
+    ping_attribute: str = Field(default="pingd", description="the name of a node attribute")
+    """The node attribute that the ping rule reads."""
+    tie_breaker: Id = ""
+    """With `auto_tie_breaker`, the member whose half has quorum."""
     folder: str = ""
     digest: str = ""
     """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""

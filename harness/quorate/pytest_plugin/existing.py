@@ -11,7 +11,6 @@ from quorate.errors import Exit, InputError, LabError, Unsupported
 from quorate.existing import probes
 from quorate.existing.faults import Allowable
 from quorate.existing.guard import Guard
-from quorate.existing.limits import limits_for
 from quorate.existing.observers import observers_of
 from quorate.existing.scenarios import aimed
 from quorate.existing.target import ExistingCluster
@@ -20,7 +19,6 @@ from quorate.judge import limits
 from quorate.observe.observation import Observers
 from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Acceleration, GuestPlan
-from quorate.plan.timers import Timers
 from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import PLAN, plan_of, settings
@@ -168,8 +166,7 @@ def inject(cluster: Cluster, trial: Trial, fault_guard: Guard) -> Iterator[Injec
 def objectives(restored: ExistingCluster, pytestconfig: pytest.Config) -> limits.Objectives:
     """The limits from the cluster's timers, with `--objectives` over them. The run keeps them."""
     file, own = pytestconfig.stash[RUN] / "objectives.yml", settings(pytestconfig).objectives
-    if restored.accel is Acceleration.TCG:  # the derived limits are for hardware
-        return limits.load(restored.accel, own, Timers(restored.plan, restored.timings))
-    found = limits_for(restored.site, restored.inventory.restart_s, own)
+    restart_s = restored.inventory.restart_s if restored.accel is Acceleration.KVM else None
+    found = limits.in_force(own, restored.topology.timers, restart_s)
     YAML(typ="safe", pure=True).dump(found, file)
     return limits.load(restored.accel, file)

@@ -3,12 +3,11 @@
 The tables say where the files have each key, and its default there.
 """
 
-from collections.abc import Iterator, Mapping
-from functools import reduce
+from collections.abc import Iterator
 from math import ceil
 from typing import Any, get_args
 
-from quorate.plan.load import load, merge
+from quorate.plan.load import load
 from quorate.plan.plan import Plan
 from quorate.site import replication
 from quorate.site.read.cib import PROMOTED, Resource, Value, Values
@@ -60,30 +59,18 @@ INTERVALS = {
 }
 
 
-def settings_of(site: Site) -> dict[str, Setting]:
+def stated_in(site: Site) -> dict[str, Any]:
     """Return the settings by their dotted keys. Where resources differ, the largest counts."""
     found: dict[str, Any] = {}
     for key, value in (*_options(site), *_operations(site)):
         found[key] = max(found.get(key, value), value)
-    reference = load()
-    return {key: _fitted(reference, key, value) for key, value in found.items()}
-
-
-def nested(settings: Mapping[str, object]) -> dict[str, Any]:
-    """Return dotted keys as they are in a file."""
-    found: dict[str, Any] = {}
-    for key, value in settings.items():
-        *sections, name = key.split(".")
-        reduce(lambda part, one: part.setdefault(one, {}), sections, found)[name] = value
     return found
 
 
-def timed_like(site: Site) -> Plan:
-    """Return the reference plan with the site's timers, for `kvm`."""
-    token_ms = min(60_000, max(300, site.corosync.token_ms))
-    token = {"corosync.token_ms": token_ms, "corosync.token_coefficient_ms": 0}
-    reference = load().model_dump(mode="json")
-    return Plan.model_validate(merge(reference, nested({**settings_of(site), **token})))
+def settings_of(site: Site) -> dict[str, Setting]:
+    """Return them within the bounds of a plan."""
+    reference = load()
+    return {key: _fitted(reference, key, value) for key, value in stated_in(site).items()}
 
 
 def resources_of(site: Site, kind: str) -> list[Resource]:

@@ -10,13 +10,14 @@ from typing import Any
 from quorate.errors import InputError
 from quorate.plan.strict_yaml import checked
 from quorate.plan.topology import Topology
-from quorate.site import fence_device, fencing, layers, locations, replication, reported, sbd
+from quorate.site import fence_device, fencing, layers, locations, replication, reported
 from quorate.site.networks import Networks, endpoint, listed, ping_targets
 from quorate.site.once import once
 from quorate.site.read.cib import Resource, score
 from quorate.site.read.drbd import Drbd
 from quorate.site.signs import signs_of
 from quorate.site.site import Site
+from quorate.site.timers import timers_of
 from quorate.site.unchecked import named
 
 Raw = dict[str, Any]
@@ -31,21 +32,25 @@ def topology_of(site: Site, workloads: Mapping[str, str]) -> Topology:
     networks, corosync = Networks(site, workloads.values()), site.corosync
     guests = {key_of(name): _guest(site, name, address) for name, address in workloads.items()}
     has_vms = any(guest["kind"] == "vm" for guest in guests.values())
+    nodes, timers, pinged = _nodes(site, networks), timers_of(site), _ping_attribute(site)
     raw = {
         "name": corosync.totem["cluster_name"].value or site.options["cluster-name"].text,
-        "nodes": _nodes(site, networks),
+        "nodes": nodes,
         "qdevices": _qdevices(site),
         "quorum": {
             "two_node": corosync.two_node,
             "wait_for_all": bool(corosync.quorum["wait_for_all"].number(corosync.two_node)),
+            "tie_breaker": next((n for n in nodes if nodes[n]["id"] == corosync.tie_breaker), ""),
             "policy": site.options["no-quorum-policy"].text.lower() or "stop",
         },
         "token_ms": corosync.token_ms,
+        "timers": timers,
         "rings": [{"network": one, "port": _port(site, n)} for n, one in enumerate(networks.rings)],
         "replication": networks.replication if site.replicas else "",
         "gateways": {"lan": hosts[0]} if (hosts := ping_targets(site)) else {},
-        "ping_rule": _has_ping_rule(site),
-        "fencing": _fencing(site),
+        "ping_rule": bool(pinged),
+        "ping_attribute": pinged or "pingd",
+        "fencing": _fencing(site) | {"watchdog_s": timers.watchdog_s},
         "storage": "drbd" if site.replicas else "shared-disk" if has_vms else "none",
         "volumes": {volume_of(one): _volume(site, one) for one in site.replicas},
         "guests": guests,
@@ -139,9 +144,11 @@ def _port(site: Site, ring: int) -> int:
     return 5405 + ring
 
 
-def _has_ping_rule(site: Site) -> bool:
+def _ping_attribute(site: Site) -> str:
+    """Return the attribute of a ping resource that a rule reads, or ""."""
     read = {name for rule in site.cib.find("constraints//rule") for name in reported.read_by(rule)}
-    return any(name in read and "ping" in one.type for name, one in reported.watchers(site).items())
+    pings = (name for name, agent in reported.watchers(site).items() if "ping" in agent.type)
+    return next((name for name in pings if name in read), "")
 
 
 def _fencing(site: Site) -> Raw:
@@ -153,12 +160,7 @@ def _fencing(site: Site) -> Raw:
             "delay_s": ceil(max((fence_device.delay_s(one, node) for node in targets), default=0)),
             "delay_max_s": ceil(one.params["pcmk_delay_max"].seconds()),
         }
-    has_sbd = sbd.is_trusted(site) or any("sbd" in one.type for one in fencing.devices(site))
-    return {
-        "enabled": fencing.is_on(site),
-        "devices": devices,
-        "watchdog_s": sbd.watchdog_s(site) if has_sbd else 0,
-    }
+    return {"enabled": fencing.is_on(site), "devices": devices}
 
 
 def _volume(site: Site, replica: Resource) -> Raw:

@@ -2,17 +2,20 @@
 
 from collections.abc import Collection
 
+from quorate.plan.topology import has_quorum
 from quorate.site.names import node_named
+from quorate.site.networks import listed
 from quorate.site.read.corosync import addresses, name_of
+from quorate.site.read.sections import Directive
 from quorate.site.site import Site
 
 
 def device_host(site: Site) -> str:
     """Return the node that runs the server of the quorum device, or "" if it is another machine."""
     host = site.corosync.device["net"]["host"].value.lower()
-    for listed in site.corosync.nodes:
-        if host in (entry.value.lower() for entry in addresses(listed)):
-            return name_of(listed)
+    for entries in site.corosync.nodes:
+        if host in (entry.value.lower() for entry in addresses(entries)):
+            return name_of(entries)
     node = node_named(host, site.nodes)
     in_other_domain = "." in host and "." in node and host != node.lower()
     return "" if in_other_domain else node
@@ -33,12 +36,18 @@ def device_refusal(site: Site) -> str:
 def stays_quorate(site: Site, online: Collection[str], lost: str) -> bool:
     """Return whether the others that are online have quorum without a node."""
     corosync, left = site.corosync, {*site.nodes} & {*online} - {lost}
+    if len(site.nodes) == 2 and left and not (corosync.votes or corosync.device):
+        return "openais" not in site.options["cluster-infrastructure"].text  # it has no `two_node`
     device_is_lost = device_host(site) == lost or bool(device_refusal(site))
-    if corosync.votes and len(left) == len(site.nodes) - 1 and not device_is_lost:
-        known = site.cib.nodes.get(lost)
-        return corosync.is_quorate_without({lost, known.id if known else lost})
-    if len(site.nodes) == 2 and left and not corosync.device:  # Corosync 1 has no `two_node`
-        return "openais" not in site.options["cluster-infrastructure"].text
-    own = {name_of(node): node["quorum_votes"].number(1) for node in corosync.nodes}
-    votes = sum(own.get(node, 1) for node in left)
-    return 2 * (votes + (0 if device_is_lost else corosync.device_votes)) > site.votes
+    missing = [listed(site, node) for node in {*site.nodes} - left]
+    return is_quorate_without(site, missing, corosync.device_votes if device_is_lost else 0)
+
+
+def is_quorate_without(site: Site, missing: Collection[Directive], device_votes: int = 0) -> bool:
+    """Return whether the others have quorum without these nodes of corosync.conf."""
+    corosync = site.corosync
+    votes = site.votes - device_votes - sum(node["quorum_votes"].number(1) for node in missing)
+    wins_tie = corosync.two_node and site.votes <= 2
+    if corosync.tie_breaker is not None:
+        wins_tie = all(node["nodeid"].number(0) != corosync.tie_breaker for node in missing)
+    return has_quorum(votes, site.votes, wins_tie=wins_tie)

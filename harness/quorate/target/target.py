@@ -191,11 +191,11 @@ class Target(Protocol):
     """
 
     plan: Plan
-    """For its timers, and for suites. A cluster that no lab has built has `Plan.about`."""
+    """For suites and faults. A cluster that no lab has built has `Plan.about`."""
 
     @property
     def topology(self) -> Topology:
-        """What the cluster is. It equals `plan.topology`."""
+        """What the cluster is."""
 
     @property
     def earlier_fencings(self) -> Collection[Fencing]:

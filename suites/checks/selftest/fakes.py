@@ -208,7 +208,7 @@ class FakeTarget:
 
     @property
     def topology(self):
-        return self.plan.topology
+        return self.plan.topology_with(self.accel)
 
     @property
     def timings(self):

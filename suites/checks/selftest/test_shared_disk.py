@@ -9,15 +9,13 @@ from quorate.build.component import load_stack
 from quorate.cluster.snapshot import parse_survey
 from quorate.errors import InputError, LabError
 from quorate.fixtures.stack import resources
-from quorate.judge import limits
-from quorate.judge.least_limits import too_low
+from quorate.judge.derived_limits import limits_of, too_low
 from quorate.lab import shared_disk
 from quorate.lab.checkpoint import Checkpoint
 from quorate.lab.state import State
 from quorate.observe.power_log import PowerLog
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
-from quorate.plan.timers import Timers
 from quorate.record.events import PowerChange
 from quorate.record.timeline import Timeline
 
@@ -46,13 +44,13 @@ def test_it_combines_with_other_profiles(lab, other):
     assert {*constrained} <= {*cib.xpath("resources//@id")}
     [fenced] = cib.xpath("//nvpair[@name='pcmk_host_list']/@value")
     assert fenced.split() == shared_disk.users(lab.plan) == [*lab.topology.nodes]
-    timers = Timers(lab.plan, lab.plan.timings[Acceleration.KVM])
-    assert too_low(limits.load(Acceleration.KVM, timers=timers), timers) == []
+    timers = lab.plan.topology.timers
+    assert too_low(limits_of(Acceleration.KVM, timers), timers) == []
 
 
 def test_of_two_nodes_the_first_is_fenced_later_and_its_start_waits_for_that(lab):
     assert cib_of(lab, "two-nodes").xpath("//*[@name='pcmk_delay_base']/@value") == ["alpha:10s"]
-    assert Timers(lab.plan, lab.timings).sbd_start_delay_s == 7 + 10 + 10
+    assert lab.topology.timers.sbd_start_delay_s == 7 + 10 + 10
 
 
 @pytest.mark.parametrize(

@@ -5,11 +5,10 @@ from quorate.changes.change import load_change
 from quorate.cluster.votes import total_votes
 from quorate.errors import InputError
 from quorate.judge import limits
-from quorate.judge.least_limits import too_low
+from quorate.judge.derived_limits import limits_of, too_low
 from quorate.judge.verdict import judge
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
-from quorate.plan.timers import Timers
 from quorate.record.journal_lines import confirmations
 from quorate.record.timeline import Record
 
@@ -22,7 +21,7 @@ each_profile = pytest.mark.parametrize("profile", ["two-nodes", "qdevice"])
 
 def timers(*profiles):
     plan = load(profiles=profiles)
-    return Timers(plan, plan.timings[KVM])
+    return plan.topology.timers
 
 
 @each_profile
@@ -59,7 +58,7 @@ def test_a_wait_is_added_to_its_phase_and_to_the_outage(profile, seconds):
     hit = objectives.power_cut.hit.limits
     assert (hit.phases.membership_s, hit.phases.fenced_s, hit.reads.longest_s) == seconds
     assert objectives.planned_move == limits.load(KVM).planned_move
-    assert too_low(objectives, own) == []
+    assert too_low(limits_of(KVM, own), own) == []
 
 
 def test_nothing_is_added_for_the_reference_plan():

@@ -1,8 +1,8 @@
 """What a corosync.conf means. The defaults are those of corosync.conf(5) and votequorum(5)."""
 
 import re
-from collections.abc import Collection
 
+from quorate.plan.timers import CONSENSUS
 from quorate.site.read.sections import Directive
 
 
@@ -29,6 +29,11 @@ class Corosync:
         return self.totem["token"].number(3000) + more
 
     @property
+    def consensus_ms(self) -> float:
+        """The consensus timeout in effect."""
+        return self.totem["consensus"].number(0) or CONSENSUS * self.token_ms
+
+    @property
     def device_votes(self) -> int:
         """The votes of the quorum device."""
         usual = len(self.nodes) - 1 if self.device["net"]["algorithm"].value == "lms" else 1
@@ -40,16 +45,14 @@ class Corosync:
         listed = sum(node["quorum_votes"].number(1) for node in self.nodes)
         return listed + self.device_votes if listed else self.quorum["expected_votes"].number(0)
 
-    def is_quorate_without(self, names: Collection[str]) -> bool:
-        """Return whether the others have quorum when one node is lost, given its name and id."""
-        own = [node for node in self.nodes if {name_of(node), node["nodeid"].value} & {*names}]
-        left = self.votes - (own[0]["quorum_votes"].number(1) if own else 1)
-        if self.quorum["auto_tie_breaker"].number(0) and 2 * left == self.votes and own:
-            ids = sorted(node["nodeid"].number(0) for node in self.nodes)
-            chosen = self.quorum["auto_tie_breaker_node"]
-            winner = chosen.number(ids[-1] if chosen.value == "highest" else ids[0])
-            return own[0]["nodeid"].number(0) != winner
-        return 2 * left > self.votes or (self.two_node and self.votes <= 2)
+    @property
+    def tie_breaker(self) -> int | None:
+        """With `auto_tie_breaker`, the id of the node whose half has quorum."""
+        ids = sorted(node["nodeid"].number(0) for node in self.nodes)
+        if not (ids and self.quorum["auto_tie_breaker"].number(0)):
+            return None
+        chosen = self.quorum["auto_tie_breaker_node"]
+        return chosen.number(ids[-1] if chosen.value == "highest" else ids[0])
 
 
 def addresses(node: Directive) -> list[Directive]:

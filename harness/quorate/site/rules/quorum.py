@@ -1,6 +1,7 @@
 """Mistakes in votes, and in what a node does without quorum. See votequorum(5)."""
 
 from quorate.site import fencing, votes
+from quorate.site.networks import listed
 from quorate.site.read.corosync import name_of
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
@@ -57,8 +58,10 @@ def survivor_has_no_quorum(site: Site) -> Hits:
     """
     corosync = site.corosync
     if corosync.votes > 1 and site.cib.whole and not site.options["no-quorum-policy"].is_("ignore"):
-        for node in [*map(name_of, corosync.nodes)] or site.nodes:
-            if not corosync.is_quorate_without({node}) and not _breaks_tie_for_sbd(site):
+        nodes = {name_of(entry): entry for entry in corosync.nodes}
+        for node in nodes or site.nodes:
+            lost = nodes.get(node, listed(site, node))
+            if not votes.is_quorate_without(site, [lost]) and not _breaks_tie_for_sbd(site):
                 yield corosync.quorum.place, f"without {node}"
 
 

@@ -14,7 +14,7 @@ from quorate.plan.plan import OVERHEAD_MIB, Plan
 from quorate.plan.strict_yaml import content
 from quorate.plan.topology import Topology
 from quorate.site import sbd
-from quorate.site.settings import timed_like
+from quorate.site.settings import settings_of
 from quorate.site.site import Site
 from quorate.site.topology import data_nodes, topology_of
 from quorate.site.twin.corosync import assumes_two_node, node_ids
@@ -104,7 +104,7 @@ def _sbd(site: Site, notes: Notes) -> Raw:
     for name in (name for file in sbd.settings(site) for name in file):
         if not re.fullmatch("SBD_(PACEMAKER|DELAY_START|DEVICE|WATCHDOG_(DEV|TIMEOUT))", name):
             notes.left_out.add("Of SBD's settings", name)
-    timeout_s = timed_like(site).at("timings.kvm.stonith_timeout_s")
+    timeout_s = settings_of(site)["timings.kvm.stonith_timeout_s"]
     return {
         "twin": {"sbd_pacemaker": stays, "sbd_delay_start": waits},
         "fencing": {"per_node": False, "watchdog_s": sbd.watchdog_s(site)},

@@ -3,20 +3,21 @@
 from collections.abc import Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass
+from math import ceil
 from typing import Any
 
 from quorate.errors import InputError, LabError
-from quorate.plan.load import merge, plan_from, profile_file
-from quorate.plan.plan import Plan
+from quorate.judge.derived_limits import timed_limits
+from quorate.plan.load import merge, nested, plan_from, profile_file
+from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.strict_yaml import content
 from quorate.plan.twin import CIB, COROSYNC, DRBD
 from quorate.site import tools
 from quorate.site.check import check_site, secrets_of
-from quorate.site.limits import limits_of
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
 from quorate.site.scheduler_input import set_option
-from quorate.site.settings import nested, settings_of
+from quorate.site.settings import settings_of
 from quorate.site.simulation import present
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
@@ -127,7 +128,8 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
     if not all(vm.id in present(twin).running for vm in vms):
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
         twin = read_back(files | sbd)
-    objectives = limits_of(twin)
+    topology = topology_of(twin, {})
+    objectives = {"kvm": timed_limits(Acceleration.KVM, topology.timers)}
     checked = check_site(_as_installed(twin, plan, vms), forecast=True)
     note_differences(check_site(site, forecast=True), checked, notes)
     raw["twin"] |= {
@@ -135,11 +137,16 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
         "replaced": notes.replaced.lines(hide, ON_PAGE),
         "left_out": notes.left_out.lines(hide, ON_PAGE),
         "disks": {vm.name: vm.disk.model_dump(exclude_defaults=True) for vm in vms},
+        "ping_attribute": topology.ping_attribute,
+        "tie_breaker": topology.quorum.tie_breaker,
         "as_read": settings_of(twin),
     }
     for part in (_placement(twin, vms), _facts(twin), _timings(plan, objectives)):
         raw = merge(raw, part)
-    plan_from(raw, "its plan")
+    planned = dict(plan_from(raw, "its plan").topology.timers)
+    raw["twin"]["timers"] = {
+        key: value for key, value in topology.timers if value not in (0, planned[key])
+    }
     told = {"Your own": notes.own, "Replaced": notes.replaced, "Left out": notes.left_out}
     lines = {title: topics.lines(hide) for title, topics in told.items()}
     return Made(files, raw, objectives, lines, [*certain_failures(checked, [vm.id for vm in vms])])
@@ -200,7 +207,7 @@ def _timings(plan: Plan, objectives: dict[str, Any]) -> dict[str, Any]:
     """Let a test wait for longer than any limit."""
     hits = (of["hit"] for of in objectives["kvm"].values() if "hit" in of)
     usual = plan.at("timings.kvm")
-    patience_s = max(usual.patience_s, 30 + max(hit["writes"]["longest_s"] for hit in hits))
+    patience_s = max(usual.patience_s, 30 + max(ceil(hit["writes"]["longest_s"]) for hit in hits))
     rejoin_s = usual.rejoin_patience_s + patience_s - usual.patience_s
     measured = content(profile_file("hardware-timers"), Plan)["timings"]["kvm"]
     return {

@@ -6,7 +6,6 @@ import pytest
 from quorate.errors import InputError, LabError, Unsupported
 from quorate.existing import faults, health
 from quorate.existing.guard import Guard, Refused
-from quorate.existing.limits import limits_for
 from quorate.existing.scenarios import aimed
 from quorate.faults.inject import Injector
 from quorate.faults.operations import Standby
@@ -141,10 +140,10 @@ def test_no_fault_that_could_not_be_reverted(connect, nodes):
 
 
 def test_limits_have_time_for_a_restart_and_yield_to_the_users(connect, tmp_path):
-    site, file = connect().site, tmp_path / "objectives.yml"
+    timers, file = connect().topology.timers, tmp_path / "objectives.yml"
     file.write_text("kvm: {power_cut: {hit: {reads: {longest_s: 7}}}}")
-    quick = limits_for(site, 0)["kvm"]["power_cut"]["hit"]["writes"]["longest_s"]
-    file.write_text(json.dumps(limits_for(site, 100, file)))
+    quick = limits.in_force(file, timers, 0)["kvm"]["power_cut"]["hit"]["writes"]["longest_s"]
+    file.write_text(json.dumps(limits.in_force(file, timers, 100)))
     hit = limits.load("kvm", file).power_cut.hit.limits
     assert (hit.reads.longest_s, hit.writes.longest_s, hit.phases) == (7, quick + 100, None)
 

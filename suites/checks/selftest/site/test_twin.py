@@ -6,9 +6,8 @@ from quorate.build.component import load_stack
 from quorate.errors import InputError
 from quorate.fixtures.stack import guests, layers, sbd
 from quorate.judge import limits
-from quorate.judge.least_limits import too_low
+from quorate.judge.derived_limits import too_low
 from quorate.plan.load import load, resolve
-from quorate.plan.timers import Timers
 from quorate.site import tools
 from quorate.site.check import clusters
 from quorate.site.settings import settings_of
@@ -185,8 +184,7 @@ def test_shared_disk_keeps_its_sbd(tmp_path, lab):
     assert b"drbd" not in lab.shell.files["west", "/etc/guests/mail.xml.new"]
     assert 'id="poison" class="stonith" type="fence_sbd"' in made.files["cib.xml"]
     assert made.objectives["kvm"]["power_cut"]["hit"]["phases"]["fenced_s"] == 5 + 3 + 16
-    derived = limits.load("kvm", tmp_path / "twin" / "objectives.yml")
-    assert not too_low(derived, Timers(plan, plan.timings["kvm"]))
+    assert not too_low(made.objectives["kvm"], plan.topology.timers)
 
 
 def test_guest_of_the_reference_plan_is_not_added(twin):
@@ -209,7 +207,8 @@ def test_limits_follow_the_timers(twin):
     plan, derived = load(path), limits.load("kvm", path / "objectives.yml")
 
     assert derived.power_cut.hit.limits.reads.longest_s == 24 + 11 + 15
-    assert not too_low(derived, Timers(plan, plan.timings["kvm"]))
+    assert derived == limits.load("kvm", timers=plan.topology.timers)
+    assert plan.topology.timers.ping_attempts_s == 36
 
 
 def test_each_number_of_the_plan_reaches_the_files(twin):

@@ -3,7 +3,7 @@
 from copy import deepcopy
 
 import pytest
-from quorate.judge.limits import COMPLETE, load
+from quorate.judge.limits import COMPLETE, Objectives, load, warnings_of
 from quorate.plan.plan import Acceleration
 
 from suites.checks.selftest.judge.limits.limits_file import SHIPPED, refusal
@@ -53,8 +53,26 @@ def test_a_user_adds_a_class(file):
         ("tcg: {power_cot: {}}", "tcg.power_cot: unknown key, write power_cut"),
         ("tcg: {unaffected: 3}", "tcg.unaffected: found 3"),
         ("tcg: {own: {backup: {}}}", "tcg.own.backup.hit: missing"),
+        ("power_cot: {}", "power_cot: unknown key, write power_cut"),
+        ("{}", "empty, write a class"),
         ("tcg:", "tcg: found no value"),
     ],
 )
 def test_a_mistake_in_a_short_file_is_named(file, text, expected):
     assert refusal(file, text).startswith(expected)
+
+
+def test_a_class_at_the_top_holds_for_both_accelerations_unless_one_states_it(file):
+    file.write_text("unaffected: {lost_writes: 1}\ntcg: {unaffected: {lost_writes: 2}}")
+    assert [load(accel, file).unaffected.limits.lost_writes for accel in (KVM, TCG)] == [1, 2]
+
+
+def test_a_file_for_the_other_acceleration_is_named(file, plan):
+    file.write_text("kvm: {unaffected: {lost_writes: 1}}")
+    assert not [*warnings_of(file, KVM, plan.topology.timers)]
+    assert "has no effect" in next(warnings_of(file, TCG, plan.topology.timers))
+
+
+def test_the_classes_of_the_first_release_make_objectives():
+    shipped = load(KVM)
+    assert Objectives(**{name: getattr(shipped, name) for name in COMPLETE}) == shipped

@@ -6,10 +6,9 @@ from functools import cache
 import pytest
 from quorate.changes.change import BROKEN, load_change
 from quorate.judge import limits
-from quorate.judge.least_limits import too_low
+from quorate.judge.derived_limits import limits_of, too_low
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
-from quorate.plan.timers import Timers
 
 from suites.failover.test_slow_replication import delay_ms
 
@@ -19,12 +18,12 @@ shipped = cache(limits.load)
 
 
 def timers(plan, accel):
-    return Timers(plan, plan.timings[accel])
+    return plan.topology_with(accel).timers
 
 
 @both
 def test_each_shipped_limit_is_above_its_timers(plan, accel):
-    assert too_low(shipped(accel), timers(plan, accel)) == []
+    assert too_low(limits_of(accel, None), timers(plan, accel)) == []
 
 
 @both
@@ -37,7 +36,7 @@ def test_a_test_waits_for_longer_than_its_limit(plan, accel):
 
 def test_a_bystander_cannot_be_sure_to_write_within_ten_seconds(plan, file):
     file.write_text("kvm: {isolation: {bystander: {writes: {longest_s: 10}}}}")
-    assert too_low(limits.load(KVM, file), timers(plan, KVM)) == [
+    assert too_low(limits.in_force(file)[KVM], timers(plan, KVM)) == [
         "isolation.bystander.writes.longest_s is 10 s, but the plan's timers alone can take 12.2 s"
     ]
 
@@ -53,9 +52,10 @@ def test_a_bystander_cannot_be_sure_to_write_within_ten_seconds(plan, file):
         ("timings.kvm.boot_delay_s=200", "power_cut.hit.redundant_again_s"),
     ],
 )
-def test_a_longer_timer_needs_a_higher_limit(setting, key):
-    found = too_low(shipped(KVM), timers(load(settings=[setting]), KVM))
-    assert any(line.startswith(key) for line in found)
+def test_a_longer_timer_gets_a_higher_limit(setting, key):
+    longer = timers(load(settings=[setting]), KVM)
+    assert any(line.startswith(key) for line in too_low(limits_of(KVM, None), longer))
+    assert too_low(limits_of(KVM, longer), longer) == []
 
 
 @both
@@ -79,7 +79,7 @@ def test_broken_clusters_that_are_only_slow_miss_a_limit_before_the_wait_ends(pl
     if accel is KVM:  # in emulation, the node's boot adds another 100 s
         assert hit.redundant_again_s < resync_s < timings.rejoin_patience_s
     slow = load(changes={"": load_change("ko-count-7").plan})
-    [line] = too_low(shipped(accel), timers(slow, accel))
+    [line] = too_low(limits_of(accel, None), timers(slow, accel))
     assert line.startswith("stalled_disk.hit.writes")
 
 

@@ -1,0 +1,76 @@
+"""The limits of a cluster: the shipped ones, plus what its timers take longer than the reference.
+
+They are in the form of one acceleration in objectives.yml.
+"""
+
+from functools import cache, reduce
+from typing import Any
+
+from quorate.judge.waits import FENCED, MOVED, waits
+from quorate.paths import FIXTURES
+from quorate.plan.load import load, merge, nested
+from quorate.plan.plan import Acceleration
+from quorate.plan.strict_yaml import StrictModel, content
+from quorate.plan.timers import Timers
+
+DEFAULT = FIXTURES / "objectives.yml"
+LONGEST_S = 1000
+"""A larger limit for an outage was meant in milliseconds. No cluster could miss it."""
+SWITCHING_S = 20
+"""For a fence device to switch a server off: the default of the agents' power_timeout."""
+Classes = dict[str, Any]
+_shipped, _reference = cache(lambda: content(DEFAULT, StrictModel)), cache(load)
+
+
+def limits_of(accel: Acceleration, timers: Timers | None, restart_s: int | None = None) -> Classes:
+    """Return all limits. `restart_s` is for real servers: the time that their services take."""
+    classes = merge(_shipped()[accel], timed_limits(accel, timers) if timers else {})
+    return classes if restart_s is None else _on_real_servers(classes, restart_s)
+
+
+def timed_limits(accel: Acceleration, timers: Timers) -> Classes:
+    """Return those that depend on timers. A shorter timer makes no limit tighter."""
+    usual, found = dict(waits(_reference().topology_with(accel).timers)), {}
+    for key, seconds in waits(timers):
+        if limit_s := _at(_shipped()[accel], key):
+            more_s = sum(
+                max(0, s - usual_s) for s, usual_s in zip(seconds, usual[key], strict=True)
+            )
+            found[key] = min(LONGEST_S, round(limit_s + more_s, 1))
+    return nested(found)
+
+
+def too_low(classes: Classes, timers: Timers) -> list[str]:
+    """Return each limit that a healthy cluster can miss, because its timers take longer."""
+    return [
+        f"{key} is {limit_s:g} s, but the plan's timers alone can take {sum(seconds):.1f} s"
+        for key, seconds in waits(timers)
+        if (limit_s := _at(classes, key)) and limit_s <= sum(seconds)
+        if timers.holds_writes or ".bystander." not in key
+    ]
+
+
+def _at(classes: Classes, key: str) -> Any:
+    return reduce(lambda part, name: part.get(name, {}), key.split("."), classes)
+
+
+def _on_real_servers(classes: Classes, restart_s: int) -> Classes:
+    """Phases and a node's return depend on the hardware, so they have no limit.
+
+    A real server logs each read, so its reads wait while its writes are held.
+    """
+    for fault in MOVED:
+        parts, switching_s = classes[fault], SWITCHING_S if fault in FENCED else 0
+        hit = parts["hit"] = {key: parts["hit"][key] for key in ("reads", "writes", "lost_writes")}
+        for access in ("reads", "writes"):
+            _lengthen(hit[access], restart_s + switching_s)
+        if bystander := parts.get("bystander"):
+            _lengthen(bystander["writes"], switching_s)
+            bystander["reads"] = {**bystander["writes"]}
+    primary = classes["replication_loss"]["hit"]
+    primary["reads"] = {**primary["writes"]}
+    return classes
+
+
+def _lengthen(outages: dict[str, float], more_s: float) -> None:
+    outages["longest_s"] = min(LONGEST_S, outages["longest_s"] + more_s)

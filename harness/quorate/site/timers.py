@@ -1,0 +1,60 @@
+"""The timers of a site, from its files."""
+
+from math import ceil
+
+from quorate.plan.timers import QDEVICE_TIMEOUT_S, Timers, most_on_a_node
+from quorate.site import fence_device, fencing, layers, locations, replication, sbd
+from quorate.site.read.cib import Resource
+from quorate.site.settings import resources_of, stated_in
+from quorate.site.site import Site
+
+
+def timers_of(site: Site) -> Timers:
+    """Return them. What the files leave out has the default of its program."""
+    stated, corosync = stated_in(site), site.corosync
+    device_ms = corosync.device["timeout"].number(1000 * QDEVICE_TIMEOUT_S)
+    has_sbd = sbd.is_trusted(site) or any("sbd" in device.type for device in fencing.devices(site))
+    policies = {link.word("fencing") for link in replication.links(site)}
+    of_drbd = {
+        "drbd_ping_int_s": stated["drbd.ping_int_s"],
+        "drbd_ping_timeout_s": stated["timings.kvm.drbd_ping_timeout_ds"] / 10,
+        "holds_writes": "resource-and-stonith" in policies,
+        "stalled_peer_s": stated["drbd.ko_count"] * stated["timings.kvm.drbd_timeout_ds"] / 10,
+    }
+    return Timers(
+        token_s=corosync.token_ms / 1000,
+        consensus_s=corosync.consensus_ms / 1000,
+        qdevice_timeout_s=device_ms / 1000 if corosync.device else 0,
+        fence_delay_s=ceil(_fence_delay_s(site)),
+        stonith_timeout_s=stated["timings.kvm.stonith_timeout_s"],
+        watchdog_s=sbd.watchdog_s(site) if has_sbd else 0,
+        guest_monitor_s=stated.get("operations.guest_monitor_s", 0),
+        ping_monitor_s=stated.get("operations.ping_monitor_s", 0),
+        ping_attempts_s=max(map(_attempts_s, resources_of(site, "ping")), default=0),
+        ping_dampen_s=stated.get("timings.kvm.ping_dampen_s", 0),
+        starts=_starts(site),
+        **(of_drbd if site.replicas else {}),
+    )
+
+
+def _fence_delay_s(site: Site) -> float:
+    """Return the longest wait before a node is fenced, if each level is tried."""
+    delays = [
+        sum(fence_device.longest_delay_s(d, node) + sbd.msgwait_s(site, d) for d in how.devices)
+        for node, how in fencing.of_each(site).items()
+    ]
+    by_priority_s = site.options["priority-fencing-delay"].seconds()
+    return max(*delays, sbd.waited_s(site)) + by_priority_s if delays else 0
+
+
+def _attempts_s(ping: Resource) -> float:
+    """Without `timeout`, the agent waits for one attempt's share of its monitor's timeout."""
+    hosts, attempts = ping.params["host_list"].text.split(), ping.params["attempts"].number or 3
+    stated_s = len(hosts) * attempts * ping.params["timeout"].seconds()
+    return stated_s or int(ping.timeout_s("monitor") / 1.1 / attempts)
+
+
+def _starts(site: Site) -> int:
+    storage = {layer for guest in site.guests for layer in layers.below(site, guest)}
+    vms = most_on_a_node(locations.preferred(site, guest.id) for guest in site.guests)
+    return vms + sum(layer.type != "drbd" for layer in storage)

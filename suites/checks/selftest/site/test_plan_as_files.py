@@ -1,0 +1,61 @@
+"""A plan, and the files that the lab installs for it, describe the same cluster."""
+
+import pytest
+from quorate.fixtures.stack.configuration import configuration_of
+from quorate.fixtures.stack.templating import render
+from quorate.judge import limits
+from quorate.plan.load import PROFILES, load
+from quorate.plan.plan import Acceleration
+from quorate.site.check import clusters
+from quorate.site.site import Site
+from quorate.site.topology import topology_of
+
+KVM, TCG = Acceleration
+PLANS = [
+    *((file.stem, KVM) for file in sorted(PROFILES.glob("*.yml"))),
+    ("debian-13", TCG),
+    ("two-nodes shared-disk", KVM),
+    ("corosync.token_ms=10000 corosync.token_coefficient_ms=650 drbd.ping_int_s=10", KVM),
+    ("guests.shop.prefers=alpha ping.enabled=false", KVM),
+]
+
+
+def site_of(lab, folder):
+    files = configuration_of(lab)
+    cib = f'<cib validate-with="pacemaker-3.7" epoch="1">{files.cib({})}<status/></cib>'
+    texts = {"cib.xml": cib, "corosync.conf": files.corosync, **files.drbd}
+    if "sbd" in lab.plan.stack:
+        texts["sbd"] = render(lab, "sbd/default", device="/dev/sdb", delay_s=20)
+    folder.mkdir()
+    for name, text in texts.items():
+        (folder / name).write_text(text)
+    return Site(*clusters([folder]))
+
+
+def in_files(topology):
+    """Return all but what these files do not have: the lab's access, and the guests' insides."""
+    found = topology.model_dump(mode="json", exclude={"from_templates", "gateways"})
+    del found["timers"]["boot_s"]
+    found["qdevices"] = [(q["votes"], q["addresses"]["lan"]) for q in found["qdevices"].values()]
+    found["fencing"]["devices"].pop("fence-sbd", None)  # a plan lists those that switch power
+    for node in found["nodes"].values():
+        del node["interfaces"]
+        node["addresses"].pop("mgmt", None)
+    for guest in found["guests"].values():
+        del guest["services"]
+        if topology.storage == "shared-disk":  # Pacemaker does not know its partitions
+            guest["volume"] = found["volumes"] = None
+    return found
+
+
+@pytest.mark.parametrize(("options", "accel"), PLANS)
+def test_both_have_the_same_topology_and_limits(lab, tmp_path, options, accel):
+    settings = [word for word in options.split() if "=" in word]
+    lab.plan = load(profiles=[] if settings else options.split(), settings=settings)
+    lab.accel = accel
+    addresses = {name: str(guest.address) for name, guest in lab.plan.guests.items()}
+
+    planned, read = lab.topology, topology_of(site_of(lab, tmp_path / "site"), addresses)
+
+    assert in_files(read) == in_files(planned)
+    assert limits.load(accel, timers=read.timers) == limits.load(accel, timers=planned.timers)
