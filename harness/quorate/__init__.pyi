@@ -7,6 +7,7 @@ from quorate.cluster.conditions import (
     disconnected as disconnected,
     every as every,
     fenced as fenced,
+    links_up as links_up,
     nobody_fenced_but as nobody_fenced_but,
     not_fenced as not_fenced,
     not_rebooted as not_rebooted,

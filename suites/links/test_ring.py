@@ -1,7 +1,7 @@
 """One Corosync ring is lost: the other one carries the membership, and nothing else happens."""
 
 import pytest
-from quorate import DroppedTraffic, nobody_fenced_but, wait_until
+from quorate import DroppedTraffic, links_up, nobody_fenced_but
 
 pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
@@ -24,12 +24,4 @@ def test_nothing_happens_when_a_data_node_loses_packets_of_one_ring(
 
     with inject(DroppedTraffic(node, (network,), way, ports=ports)):
         cluster.holds(nobody_fenced_but())
-    patience = cluster.timings.patience
-    wait_until("both rings are connected", lambda: rings_connected(cluster), within=patience)
-
-
-def rings_connected(cluster):
-    """Return whether each member reaches the others on each ring."""
-    shown = (cluster.run(node, "corosync-cfgtool -s") for node in cluster.nodes)
-    rings = len(cluster.topology.rings)
-    return all(one.count("LINK ID") >= rings and "disconnected" not in one for one in shown)
+    cluster.wait_until(links_up(cluster.topology))

@@ -2,15 +2,16 @@
 
 from collections.abc import Iterable
 from datetime import timedelta
+from functools import partial
 
 from quorate import lab_time
 from quorate.cluster.asking import some_member, victims_so_far
 from quorate.cluster.condition import Condition
+from quorate.cluster.conditions import counts_votes
 from quorate.cluster.expectations import Expectations
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.snapshot import take_snapshot
 from quorate.cluster.status import ClusterStatus, changes
-from quorate.cluster.votes import wait_for_votes
 from quorate.errors import ClusterError, Invalid, Unsupported
 from quorate.plan.elements import Guest, Node
 from quorate.plan.features import require_features
@@ -138,13 +139,15 @@ class Cluster(Expectations):
                 return False
             raise
 
-    def status(self) -> ClusterStatus:
+    def status(self, *, membership: bool = False) -> ClusterStatus:
         """Ask all nodes that have power, in parallel. A node that does not answer is None.
+
+        With `membership`, each also reports its votes and its links.
 
         Example:
             assert settled(cluster.plan).holds(cluster.status())
         """
-        return take_snapshot(self.target, self.timeline)
+        return take_snapshot(self.target, self.timeline, membership=membership)
 
     def host_of(self, guest: Guest) -> Node:
         """Return the data node that runs the guest now.
@@ -210,7 +213,7 @@ class Cluster(Expectations):
         outlook = self._outlook(condition, end_s)
         seen = wait_for(
             condition.sentence,
-            self._logged_status,
+            partial(self._logged_status, condition),
             condition.holds,
             within=within,
             every=every,
@@ -240,7 +243,7 @@ class Cluster(Expectations):
 
     def wait_for_votes(self, voters: Iterable[Node]) -> None:
         """Wait until each member counts as many votes as these nodes and quorum devices have."""
-        wait_for_votes(self.target, voters)
+        self.wait_until(counts_votes(sum(voter.votes for voter in voters)))
 
     def holds(self, condition: Condition, *, throughout: timedelta = REACTION) -> None:
         """Check that the condition holds in every snapshot for that time, by default `REACTION`.
@@ -256,7 +259,9 @@ class Cluster(Expectations):
             Broken: at the first snapshot which shows that the condition does not hold.
             Timeout: Pacemaker does not report again.
         """
-        for status in observations(self._logged_status, within=throughout, every=POLL):
+        for status in observations(
+            partial(self._logged_status, condition), within=throughout, every=POLL
+        ):
             if condition.broken(status):
                 parts = missing(condition.sentence, condition.lacking(status))
                 raise Broken(f"did not hold: {condition.sentence}{parts}; seen: {status}")
@@ -265,7 +270,7 @@ class Cluster(Expectations):
 
     def check(self, condition: Condition) -> None:
         """Check the condition now. If it does not hold, the test goes on, and fails at its end."""
-        if not condition.holds(self._logged_status()):
+        if not condition.holds(self._logged_status(condition)):
             reason = f"did not hold: {condition.sentence}"
             self.timeline.note(Failure(reason=reason, blame="cluster"))
 
@@ -273,9 +278,9 @@ class Cluster(Expectations):
         awaits, fences = condition.awaits, condition.fences
         return Outlook(self.target, self.timeline, awaits, end_s=end_s, fences=fences)
 
-    def _logged_status(self) -> ClusterStatus:
+    def _logged_status(self, condition: Condition) -> ClusterStatus:
         """Take a snapshot, and log what has changed since the last look."""
-        status = self.status()
+        status = self.status(membership=True) if condition.membership else self.status()
         for change in changes(self._seen, status) if self._seen else ():
             log.info("cluster: %s", change)
         self._seen = status

@@ -32,6 +32,8 @@ class Condition:
     """Whether the snapshot cannot tell, so that the condition neither holds nor is broken."""
     fences: tuple[str, ...] = ()
     """The nodes that must be fenced first."""
+    membership: bool = False
+    """Whether it needs a snapshot with the votes and the links."""
 
     def __and__(self, other: "Condition") -> "Condition":
         return every(f"{self.sentence}, and {other.sentence}", [self, other])
@@ -41,6 +43,7 @@ class Condition:
             f"either ({self}) or ({other})",
             lambda status: self.holds(status) or other.holds(status),
             unknown=lambda status: not (self.broken(status) and other.broken(status)),
+            membership=self.membership or other.membership,
         )
 
     def lacking(self, status: ClusterStatus) -> list[str]:
@@ -70,5 +73,10 @@ def every(sentence: str, parts: Iterable[Condition]) -> Condition:
     awaits = tuple(one for part in chosen for one in part.awaits)
     fences = tuple(node for part in chosen for node in part.fences)
     return Condition(
-        sentence, lambda s: all(part.holds(s) for part in chosen), chosen, awaits, fences=fences
+        sentence,
+        lambda s: all(part.holds(s) for part in chosen),
+        chosen,
+        awaits,
+        fences=fences,
+        membership=any(part.membership for part in chosen),
     )

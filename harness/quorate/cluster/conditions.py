@@ -1,8 +1,9 @@
 """The conditions that tests wait for. `&` and `|` combine two."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 
+from quorate.cluster import health
 from quorate.cluster.condition import (
     Awaited,
     Condition as Condition,  # its users import it from here
@@ -12,7 +13,7 @@ from quorate.cluster.status import ClusterStatus
 from quorate.plan.elements import Guest, Node, Volume
 from quorate.plan.plan import Plan
 from quorate.plan.topology import Topology
-from quorate.record.status import Replica
+from quorate.record.status import Membership, Replica
 from quorate.storage import drbd
 from quorate.storage.catalogue import storage_of
 
@@ -119,6 +120,27 @@ def online(nodes: Iterable[Node]) -> Condition:
     return Condition(f"{', '.join(names)} {'are' if names[1:] else 'is'} online", holds)
 
 
+def links_up(topology: Topology) -> Condition:
+    """Each member reaches the others on each ring of Corosync."""
+
+    def holds(seen: Membership) -> bool:
+        return len(seen.links) >= len(topology.rings) and not any(health.links("", seen))
+
+    return _on_each_member("all rings are connected", holds)
+
+
+def counts_votes(votes: int) -> Condition:
+    """Each member counts so many votes. Pacemaker does not show that of a quorum device."""
+    return _on_each_member(f"each node counts {votes} votes", lambda seen: seen.votes == votes)
+
+
+def _on_each_member(sentence: str, fact: Callable[[Membership], bool]) -> Condition:
+    def holds(status: ClusterStatus) -> bool:
+        return all(survey and fact(survey.membership) for survey in status.nodes.values())
+
+    return Condition(sentence, holds, membership=True)
+
+
 def dc_among(nodes: Iterable[Node]) -> Condition:
     """Pacemaker's controller (DC) is on one of these nodes."""
     names = [node.name for node in nodes]
@@ -205,12 +227,7 @@ def no_guest_stops(plan: Plan | Topology) -> Condition:
 
 def nothing_failed() -> Condition:
     """There is no failed action, and no failed or unmanaged resource."""
-
-    def holds(status: ClusterStatus) -> bool:
-        view = status.view
-        return not view.failures and all(r.managed and not r.failed for r in view.resources)
-
-    return Condition("nothing has failed", holds)
+    return Condition("nothing has failed", lambda status: not any(health.failures(status.view)))
 
 
 def under_control() -> Condition:

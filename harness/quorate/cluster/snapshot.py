@@ -3,6 +3,7 @@
 Every node answers `SURVEY`, in parallel, and one quorate node answers `VIEW`.
 """
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
@@ -17,7 +18,16 @@ from quorate.plan.elements import Node
 from quorate.plan.topology import Topology
 from quorate.record.events import Blind, ClusterView, NodeSurvey
 from quorate.record.power import is_silent
-from quorate.record.status import Barred, Fencing, Member, NodeStatus, Pacemaker, Resource
+from quorate.record.status import (
+    Barred,
+    Fencing,
+    Link,
+    Member,
+    Membership,
+    NodeStatus,
+    Pacemaker,
+    Resource,
+)
 from quorate.record.timeline import Timeline
 from quorate.storage.catalogue import storage_of
 from quorate.target.shell import Unreachable
@@ -35,6 +45,9 @@ true
 """
 """The query for every node. It uses bash alone: each further process costs an emulated node 50 ms,
 and polling must not slow the cluster down."""
+
+MEMBERSHIP = "corosync-quorumtool -s; corosync-cfgtool -s"
+"""Asked only when it is needed: both commands hang while Corosync does."""
 
 VIEW = (
     "crm_mon --output-as=xml "
@@ -55,15 +68,18 @@ class _Answer(NamedTuple):
     view: Pacemaker | None
 
 
-def take_snapshot(target: Target, timeline: Timeline) -> ClusterStatus:
+def take_snapshot(target: Target, timeline: Timeline, *, membership: bool = False) -> ClusterStatus:
     """Ask all nodes that have power, in parallel. A node that does not answer is None.
 
-    The view is the arbitrator's, which has the least load, or that of a quorate data node.
+    The view is the arbitrator's, which has the least load, or that of a quorate data node. With
+    `membership`, it has the votes and the links too.
     """
     topology = target.topology
     members = by_preference(topology, victims_so_far(timeline))
     first = topology.arbitrator or members[0]
-    answers = target.shell.each(topology.nodes.values(), partial(_ask, target, timeline, first))
+    query = storage_of(topology).survey + SURVEY + (f"\n{MEMBERSHIP}" if membership else "")
+    ask = partial(_ask, target, timeline, query, first)
+    answers = target.shell.each(topology.nodes.values(), ask)
     others = (node for node in members if node != first and answers[node.name].survey)
     views = filter(None, (_view_of(target, timeline, node) for node in others))
     view = answers[first.name].view or next(views, Pacemaker())
@@ -81,22 +97,20 @@ def _with_resources(own: NodeStatus, node: str, view: Pacemaker, topology: Topol
     return replace(own, guests=(*own.guests, *more))
 
 
-def _ask(target: Target, timeline: Timeline, first: Node, node: Node) -> _Answer:
-    survey = _survey(target, timeline, node)
+def _ask(target: Target, timeline: Timeline, query: str, first: Node, node: Node) -> _Answer:
+    survey = _survey(target, timeline, query, node)
     if survey is None or node != first:
         return _Answer(survey, None)
     return _Answer(survey, _view_of(target, timeline, node))
 
 
-def _survey(target: Target, timeline: Timeline, node: Node) -> NodeStatus | None:
+def _survey(target: Target, timeline: Timeline, query: str, node: Node) -> NodeStatus | None:
     try:
         if target.is_off(node):
             raise Unreachable("no power")
         if is_silent(timeline, node.name):
             raise Unreachable("it boots")
-        answer = target.shell.run(
-            node, storage_of(target.topology).survey + SURVEY, deadline=DEADLINE
-        )
+        answer = target.shell.run(node, query, deadline=DEADLINE)
     except Unreachable as error:
         timeline.note(Blind(observer="survey", part=node.name, reason=str(error)))
         return None
@@ -129,7 +143,18 @@ def parse_survey(answer: str, topology: Topology) -> NodeStatus:
         boot=next((rest for word, rest in lines if word == "boot"), ""),
         replicas=storage.read_survey(replicas, topology.disks),
         guests=tuple(sorted({names.get(domain, domain) for domain in domains})),
+        membership=parse_membership(answer),
     )
+
+
+def parse_membership(text: str) -> Membership:
+    """Parse the output of `MEMBERSHIP`."""
+    votes, links = dict(re.findall(r"(Expected|Total) votes: +(\d+)", text)), []
+    for link in re.split(r"(?:LINK|RING) ID (?=\d+\s)", text)[1:]:
+        address = re.search(r"(?:addr|id)\s*= ([\w.:]+)", link)
+        is_down = re.search(r"disconnected|FAULTY|connected: *0", link)
+        links.append(Link(int(link.split()[0]), address[1] if address else "", not is_down))
+    return Membership(int(votes.get("Total", 0)), int(votes.get("Expected", 0)), tuple(links))
 
 
 def parse_pacemaker(text: str) -> Pacemaker:

@@ -87,4 +87,5 @@ def _own_report(name: str, status: NodeStatus | None) -> str:
         return f"{name}: no answer"
     sides = sorted(status.replicas.items())
     replicas = "".join(f", {g} {r.role}/{r.disk}/{r.connection}" for g, r in sides)
-    return f"{name}: runs {','.join(status.guests) or 'no guest'}{replicas}"
+    votes = f", {status.membership.votes} votes" if status.membership.votes else ""
+    return f"{name}: runs {','.join(status.guests) or 'no guest'}{replicas}{votes}"

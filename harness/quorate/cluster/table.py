@@ -30,7 +30,10 @@ def guests_table(plan: Plan, status: ClusterStatus, serving: dict[str, bool]) ->
     )
     for guest in plan.guests:
         hosts = ", ".join(status.running(guest)) or "nowhere"
-        sides = (_side(status, node, guest) for node in data_nodes)
+        sides = (
+            _side(status, node, guest) if node in plan.guests[guest].nodes else ""
+            for node in data_nodes
+        )
         table.add_row(guest, hosts, *sides, _yes(serving[guest]))
     return table
 

@@ -52,9 +52,7 @@ def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) ->
     for name in inventory.services if inventory.allow else ():
         if site.cib.resources[found.guests[key_of(name)].resource].is_clone:
             raise InputError(f"services.{name}: a clone does not fail over; name its IP address")
-    # The observers read /proc/drbd, where DRBD 9 shows no state.
-    unseen = "DRBD 9" if any(node.has_drbd_9 for node in nodes) else ""
-    volumes = {} if unseen else _volumes_in_use(site, found, nodes)
+    volumes = _volumes_in_use(site, found, nodes)
     guests = {}
     for name, service in inventory.services.items():
         guest, stores = found.guests[key_of(name)], tuple(dict.fromkeys(service.write))
@@ -62,7 +60,7 @@ def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) ->
         guests[guest.name] = guest.model_copy(update={"services": stores, "volume": volume})
     storage = {
         "storage": "drbd" if volumes else "none",
-        "unseen_storage": unseen or ("the VMs' storage" if found.by_domain and not volumes else ""),
+        "unseen_storage": "the VMs' storage" if found.by_domain and not volumes else "",
     }
     return Topology(**{**dict(found), "guests": guests, "volumes": volumes, **storage})
 

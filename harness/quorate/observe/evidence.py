@@ -26,7 +26,7 @@ COMMANDS = {
     "kernel": "dmesg",
     # The newest lines of all boots: those of a fenced node are in an earlier boot.
     "journal": "journalctl --no-pager -o short-precise -n 4000",
-    "drbd": "cat /proc/drbd",
+    "drbd": "cat /proc/drbd; ! grep -qs '^version: 9' /proc/drbd || drbdsetup status --verbose",
     "drbd-conf": "drbdadm dump 2>/dev/null | grep -v shared-secret",
     "corosync-conf": "grep -v '^[[:space:]]*key:' /etc/corosync/corosync.conf",
     "status": "ip -br a; corosync-quorumtool -s; corosync-cfgtool -s; crm_mon -1rf",

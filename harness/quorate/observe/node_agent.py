@@ -209,11 +209,34 @@ class Stream:
             os.waitpid(self._pid, os.WNOHANG)
 
 
+class Roles:
+    """Which of DRBD's devices are primary."""
+
+    def __init__(self) -> None:
+        self._roles: dict[str, str] = {}
+        self._resources: dict[str, str] = {}
+
+    def hear(self, event: str) -> None:
+        """Take a line of `drbdsetup events2`."""
+        facts = dict(word.partition(":")[::2] for word in event.split())
+        if "resource" in facts and "role" in facts:
+            self._roles[facts["name"]] = facts["role"]
+        elif "device" in facts and "minor" in facts:
+            self._resources[facts["minor"]] = facts["name"]
+
+    def sample(self, table: str) -> str:
+        """Return their minor numbers. /proc/drbd is a second witness, but empty with DRBD 9."""
+        if not table.startswith("version: 9"):
+            return primaries(table)
+        return ",".join(m for m, n in self._resources.items() if self._roles.get(n) == "Primary")
+
+
 class Streams:
     """The streams that are open. One that has ended is opened again."""
 
     def __init__(self, output: Output, names: list[str]) -> None:
         self.open: list[Stream] = []
+        self.roles = Roles()
         self._output = output
         self._due_s = dict.fromkeys(names, 0.0)
 
@@ -316,6 +339,7 @@ def listen(streams: Streams, guests: Guests, output: Output, until_s: float) -> 
             lines = stream.lines()
             for line in lines or ():
                 output.write(f"{stream.name}={line}", time.time())
+                streams.roles.hear(line)
             if lines is None:
                 streams.end(stream)
             elif stream.name == "domain":
@@ -339,7 +363,7 @@ def main(host: str, port: str, names: str = ",".join(STREAMS), *wanted: str) -> 
                 output.write(last, last_s)
             last, last_signs = "", found
             continue
-        seen = f"{guests.sample()} primary={primaries(read('/proc/drbd'))}"
+        seen = f"{guests.sample()} primary={streams.roles.sample(read('/proc/drbd'))}"
         seen += f" signs={found}" if found else ""
         if seen != last or looked_s >= due_s:
             load = f"served={guests.served()} free={free_mib()} waited={waited()}"

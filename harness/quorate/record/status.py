@@ -7,6 +7,15 @@ FAIL_COUNT = "fail-count-"
 
 
 @dataclass(frozen=True)
+class Peer:
+    """What a replica knows of another one."""
+
+    name: str
+    connection: str
+    disk: str
+
+
+@dataclass(frozen=True)
 class Replica:
     """One node's replica of a guest, in the words of its storage. `quorate.storage` reads them."""
 
@@ -14,6 +23,8 @@ class Replica:
     disk: str = "Unknown"
     connection: str = "Unknown"
     peer_disk: str = "Unknown"
+    """This and `connection` are those of the peer in the worst state."""
+    peers: tuple[Peer, ...] = field(default=(), compare=False)
 
     @property
     def writable(self) -> bool:
@@ -100,6 +111,25 @@ class Pacemaker:
 
 
 @dataclass(frozen=True)
+class Link:
+    """A node's end of a link of Corosync."""
+
+    number: int
+    address: str
+    connected: bool
+    """Whether it reaches all other nodes."""
+
+
+@dataclass(frozen=True)
+class Membership:
+    """What Corosync reports on a node. Empty if it did not answer, or was not asked."""
+
+    votes: int = 0
+    expected_votes: int = 0
+    links: tuple[Link, ...] = ()
+
+
+@dataclass(frozen=True)
 class NodeStatus:
     """The state of one node, reported by the node without Pacemaker or libvirt."""
 
@@ -107,3 +137,4 @@ class NodeStatus:
     replicas: dict[str, Replica]
     guests: tuple[str, ...]
     """Guests with a QEMU process on this node."""
+    membership: Membership = Membership()

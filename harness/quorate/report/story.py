@@ -88,7 +88,7 @@ def _drbd(event: ReplicaChange) -> Iterator[Fact]:
         return
     change = "" if event.change == "change" else event.change
     states = (f"{name}:{state}" for name, state in event.states.items())
-    subject = f"{event.node} DRBD {event.what} of {event.guest}"
+    subject = f"{event.node} DRBD {event.what} of {event.guest} {event.peer}".rstrip()
     yield Fact(subject, " ".join((change, *states)), event.boot)
 
 

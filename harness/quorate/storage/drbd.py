@@ -1,4 +1,4 @@
-"""DRBD 8.4: its states (drbdsetup-8.4(8)), its events, its log lines and what it leaves behind."""
+"""DRBD: what its states and events mean, and the log lines of version 8.4."""
 
 import re
 from collections.abc import Mapping
@@ -9,37 +9,31 @@ from quorate.record.events import JournalLine, ReplicaChange
 from quorate.record.expected_lines import ERROR_WORDS, Alarm, Expected, Period
 from quorate.record.status import Replica
 from quorate.record.timeline import Record
+from quorate.storage.drbd_state import EVENT, GOOD, ONLY_PEER, disk_of, facts_of, read_resources
 from quorate.storage.kind import CONNECTED, HOLDING, OWN, PEER, Storage
 
 NAME = "drbd"
 """As the node agent and the survey mark its lines."""
 CONSTRAINT = "drbd-fence-by-handler-"
 """Prefix of the ids of constraints that its fence handler creates."""
-SURVEY = f'while read -r line; do echo "{NAME} $line"; done 2>/dev/null < /proc/drbd'
-"""Prints the state of all replicas of a node. It uses bash alone."""
-STATE = re.compile(r"^\s*(\d+): cs:(\w+)(?: ro:(\w+)/\w+ ds:(\w+)/(\w+))?", re.MULTILINE)
-"""A line of /proc/drbd: `1: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate`."""
+SURVEY = f"""[ ! -e /proc/drbd ] || while read -r -t 10 line; do echo "{NAME} $line"
+done < <(exec drbdsetup events2 --now all 2> /dev/null < /dev/null)"""
+"""Without /proc/drbd, drbdsetup would load the module. It may wait for a command that hangs."""
 ALONE = (
     *("StandAlone", "Disconnecting", "Unconnected", "Timeout", "BrokenPipe", "NetworkFailure"),
-    *("ProtocolError", "TearDown", "WFConnection", "WFReportParams"),
+    *("ProtocolError", "TearDown", "WFConnection", "WFReportParams", "Connecting", "Off"),
 )
 """Connection states in which it exchanges no data with the peer."""
-EVENT = re.compile(
-    r"(?P<change>exists|create|change|destroy|call|response) (?P<what>[a-z-]+) name:(?P<guest>\S+)"
-    r"(?P<facts>.*)"
-)
-"""A line of `drbdsetup events2`: `change resource name:web role:Primary`."""
 IDS = ("peer-node-id", "conn-name", "volume", "minor")
-"""Keys that are left out, because a guest has one volume and one peer."""
+"""Keys of an event that are no states."""
 ROLES = {"resource": OWN, "connection": PEER}
 DISKS = {"device": (OWN, "disk"), "peer-device": (PEER, "peer-disk")}
 """By the part that an event is about: whose state it reports, and for a disk under which key."""
 
 
 def is_healthy(replica: Replica) -> bool:
-    """Return whether it is connected, and up to date on both sides."""
-    states = replica.connection, replica.disk, replica.peer_disk
-    return states == ("Connected", "UpToDate", "UpToDate")
+    """Return whether it is connected to each peer, and all disks are up to date."""
+    return replica.connection == "Connected" and {replica.disk, replica.peer_disk} <= {*GOOD}
 
 
 def may_write(replica: Replica) -> bool:
@@ -53,8 +47,9 @@ def is_alone(replica: Replica) -> bool:
 
 
 def is_at_rest(replica: Replica) -> bool:
-    """Return whether nothing is copied. A replica that is down is unconfigured."""
-    return replica.connection in ("Connected", "Unconfigured", *ALONE)
+    """Return whether nothing is copied."""
+    states = {replica.connection, *(peer.connection for peer in replica.peers)}
+    return states <= {"Connected", "Unconfigured", *ALONE}
 
 
 def knows_peer_is_old(replica: Replica) -> bool:
@@ -63,18 +58,9 @@ def knows_peer_is_old(replica: Replica) -> bool:
 
 
 def read_replicas(text: str, volumes: Mapping[str, Volume]) -> dict[str, Replica]:
-    """Parse /proc/drbd. Return the replica of each of the volumes that it lists."""
-    return {
-        name: Replica(
-            role=role or "Unknown",
-            disk=disk or "Unknown",
-            connection=connection,
-            peer_disk=peer_disk or "Unknown",
-        )
-        for minor, connection, role, disk, peer_disk in STATE.findall(text)
-        for name, volume in volumes.items()
-        if volume.minor == int(minor)
-    }
+    """Parse the survey. Return the replica of each of the volumes that is up."""
+    found = read_resources(text)
+    return {name: found[volume.name] for name, volume in volumes.items() if volume.name in found}
 
 
 def read_change(text: str, life: Life, at_s: float) -> ReplicaChange | None:
@@ -82,11 +68,14 @@ def read_change(text: str, life: Life, at_s: float) -> ReplicaChange | None:
     found = EVENT.fullmatch(text)
     if found is None:
         return None
-    words = dict(word.partition(":")[::2] for word in found["facts"].split())
+    words = facts_of(found)
+    peer = words.get("conn-name", ONLY_PEER)
     return ReplicaChange(
         at_s=at_s,
         **life._asdict(),
-        guest=found["guest"],
+        guest=found["name"],
+        peer="" if peer == ONLY_PEER else peer,
+        volume=words.get("volume", "").lstrip("0"),
         change=found["change"],
         what=found["what"],
         states={name: state for name, state in words.items() if name not in IDS},
@@ -110,7 +99,7 @@ def writers(change: ReplicaChange) -> dict[str, bool]:
     """Return whose right to write it reports, and whether that side may write from then on."""
     if change.what not in ROLES or "role" not in change.states:
         return {}
-    return {ROLES[change.what]: change.states["role"] == "Primary"}
+    return {_side(ROLES[change.what], change): change.states["role"] == "Primary"}
 
 
 def guards(change: ReplicaChange) -> dict[str, bool]:
@@ -128,8 +117,12 @@ def disks(change: ReplicaChange) -> dict[str, bool | None]:
         return {}
     side, key = DISKS[change.what]
     if change.change == "destroy":
-        return {side: None}
-    return {side: change.states[key] == "UpToDate"} if key in change.states else {}
+        return {_side(side, change): None}
+    return {_side(side, change): disk_of(change.states) in GOOD} if key in change.states else {}
+
+
+def _side(side: str, change: ReplicaChange) -> str:
+    return " ".join(filter(None, (side, change.peer, change.volume)))
 
 
 SPLIT = re.compile(r"(?:drbd (?P<guest>[^/ :]+)\S* )?.*Split-Brain detected but unresolved")

@@ -13,7 +13,7 @@ from quorate.record.status import Replica
 from quorate.record.timeline import Record
 
 OWN, PEER = "own", "peer"
-"""The replica of the node that reports, and that of the other data node."""
+"""The replica of the node that reports, and another one. A peer's name and a volume may follow."""
 CONNECTED, HOLDING = "connected", "holding"
 """What keeps two primaries equal: each write reaches the peer, or none is completed."""
 
@@ -34,7 +34,7 @@ class Storage:
     """Those of its own."""
 
     survey: str = ""
-    """Lines of bash that print how a node sees the volumes. They should start no process."""
+    """Lines of bash that print how a node sees the volumes. Each process costs 50 ms."""
     read_survey: Callable[[str, Mapping[str, Volume]], dict[str, Replica]] = lambda *_: {}
     """Parses that for `Topology.disks`."""
     is_healthy: Callable[[Replica], bool] = lambda _: True

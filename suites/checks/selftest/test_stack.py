@@ -35,6 +35,7 @@ def forming(lab):
     """A cluster that forms as it should."""
     lab.shell.answer("^systemctl start --no-block pacemaker$")
     lab.shell.answer("crm_mon -1 --exclude", ONLINE)
+    lab.shell.answer("crm_mon --output-as=xml")
     lab.shell.answer("crm_mon -1 --include=none,dc$", CONTROLLER.format("arbiter"))
     lab.shell.answer("corosync-cfgtool", RING.format("connected"))
     return lab

@@ -9,7 +9,6 @@ from quorate.cluster.snapshot import VIEW as QUERY, parse_pacemaker, parse_surve
 from quorate.cluster.status import ClusterStatus
 from quorate.plan.load import load
 from quorate.record.status import Barred, NodeStatus, Pacemaker, Replica, Resource
-from quorate.storage import drbd
 
 CAPTURED = Path(__file__).parent / "captured"
 VIEW = (CAPTURED / "view-settled-arbiter.xml").read_text()
@@ -178,26 +177,6 @@ def test_what_is_no_view_reads_as_an_empty_one(text):
 
 def test_words_before_the_view_do_not_matter():
     assert parse_pacemaker(f"warning: something\n{VIEW}") == parse_pacemaker(VIEW)
-
-
-@pytest.mark.parametrize(
-    ("line", "replica"),
-    [
-        (
-            "1: cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C r-----",
-            Replica("Primary", "UpToDate", "WFConnection", "DUnknown"),
-        ),
-        (
-            "1: cs:SyncTarget ro:Secondary/Primary ds:Inconsistent/UpToDate C r-----",
-            Replica("Secondary", "Inconsistent", "SyncTarget", "UpToDate"),
-        ),
-        ("1: cs:Unconfigured", Replica(connection="Unconfigured")),
-    ],
-    ids=["alone", "behind", "not set up"],
-)
-def test_a_replica_in_trouble_is_told_in_drbds_words(line, replica):
-    """DRBD 8.4's own wording (user's guide, /proc/drbd); the others here are captured."""
-    assert drbd.read_replicas(line, TOPOLOGY.disks) == {"web": replica}
 
 
 def test_a_device_that_is_no_guests_is_left_out():

@@ -42,9 +42,9 @@ def test_a_guest_without_a_process_is_not_seen():
     assert "seen" not in survey().guests
 
 
-def test_no_other_process_is_started():
+def test_drbdsetup_is_the_only_other_process():
     """Each costs an emulated node 50 ms, every two seconds."""
-    programs = {"cat", "sed", "grep", "awk", "pgrep", "tr", "crm_mon", "drbdsetup", "virsh"}
+    programs = {"cat", "sed", "grep", "awk", "pgrep", "tr", "crm_mon", "virsh"}
     assert not programs & set(SURVEY.split())
     assert "$(" not in SURVEY
     assert "|" not in SURVEY.replace("|qemu-kvm|kvm)", "").replace("||", "")

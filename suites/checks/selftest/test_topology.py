@@ -28,7 +28,11 @@ VIEW = f"""<pacemaker-result><summary><current_dc present="true" name="{ONE}" wi
 <resources><resource id="other" role="Stopped" managed="true"/><group id="g">
 <resource id="p_vm" role="Started" managed="true"><node name="{TWO}"/></resource>
 </group></resources></pacemaker-result>"""
-REPLICA = "drbd 0: cs:Connected ro:{} ds:UpToDate/UpToDate\n"
+REPLICA = """drbd exists resource name:r0 role:{}
+drbd exists connection name:r0 conn-name:peer connection:Connected
+drbd exists device name:r0 volume:0 minor:0 disk:UpToDate
+drbd exists peer-device name:r0 conn-name:peer volume:0 replication:Established peer-disk:UpToDate
+"""
 
 
 @pytest.fixture
@@ -36,10 +40,8 @@ def target(tmp_path):
     shell = FakeShell()
     shell.answer("")
     shell.answer("^crm_mon", VIEW)
-    shell.answer("boot_id", REPLICA.format("Secondary/Primary"), on=ONE.name)
-    shell.answer(
-        "boot_id", REPLICA.format("Primary/Secondary") + "qemu guest=Mail.2019", on=TWO.name
-    )
+    shell.answer("boot_id", REPLICA.format("Secondary"), on=ONE.name)
+    shell.answer("boot_id", REPLICA.format("Primary") + "qemu guest=Mail.2019", on=TWO.name)
     return FakeTarget(PLAN, tmp_path, shell)
 
 

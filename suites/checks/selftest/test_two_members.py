@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.changes.change import load_change
-from quorate.cluster.votes import total_votes
+from quorate.cluster.snapshot import parse_membership
 from quorate.errors import InputError
 from quorate.judge import limits
 from quorate.judge.derived_limits import limits_of, too_low
@@ -104,5 +104,5 @@ def test_the_broken_cluster_fails_for_its_reason():
 
 
 def test_the_vote_of_the_device_is_counted():
-    assert total_votes(CAPTURED.with_name("quorumtool-qdevice.txt").read_text()) == 3
-    assert total_votes("") == 0
+    assert parse_membership(CAPTURED.with_name("quorumtool-qdevice.txt").read_text()).votes == 3
+    assert parse_membership("").votes == 0

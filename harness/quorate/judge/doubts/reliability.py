@@ -44,7 +44,8 @@ def _unaware(record: Record, victim: str, back_s: float) -> Iterator[Doubt]:
 
     Corosync reports it, and so does the storage.
     """
-    nodes, data = {*record.opened.nodes}, {*record.opened.data_nodes}
+    shared = (volume.nodes for volume in record.topology.volumes.values() if victim in volume.nodes)
+    nodes, data = {*record.opened.nodes}, {node for nodes in shared for node in nodes}
     joined = {line.node for line in memberships(record) if line.at_s > back_s}
     connected = {event.node for event in record.of(ReplicaChange) if event.at_s > back_s}
     silent = [(JOURNALS.name, node) for node in sorted(nodes - joined - {victim})]

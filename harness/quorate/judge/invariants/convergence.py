@@ -173,7 +173,9 @@ def _of_resources(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
 
 
 def _of_replicas(record: Record, survey: NodeSurvey) -> Iterator[Finding]:
-    for guest in record.topology.disks:
+    for guest in (
+        name for name, disk in record.topology.disks.items() if survey.node in disk.nodes
+    ):
         if (replica := survey.status.replicas.get(guest)) is None:
             yield ending.no_replica(guest, node=survey.node)
         elif not storage_of(record.topology).is_healthy(replica):

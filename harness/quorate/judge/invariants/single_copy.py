@@ -23,7 +23,7 @@ from quorate.record.rules import safety
 from quorate.record.rules.rule import Rule
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import exclusive, promoted, storage_of
-from quorate.storage.kind import CONNECTED, OWN, PEER
+from quorate.storage.kind import CONNECTED, OWN
 
 SURVEY_S = 20.0
 """Longest time from a node's state to the survey that reports it: the deadline of a survey."""
@@ -78,8 +78,10 @@ def _unguarded(record: Record, guest: str, life: Life) -> Iterator[Stretch]:
     """Yield the periods in which a replica neither reached its peer nor held its writes."""
     guards: dict[str, bool] = {CONNECTED: True}
     since_s = inf
+    peers = {"", *(node.partition(".")[0] for node in record.topology.disks[guest].nodes)}
     for change in (e for e in record.of(ReplicaChange) if (e.guest, life_of(e)) == (guest, life)):
-        guards |= storage_of(record.topology).guards(change)
+        if change.peer.partition(".")[0] in peers:  # a tiebreaker gets no writes
+            guards |= storage_of(record.topology).guards(change)
         if not any(guards.values()):
             since_s = min(since_s, change.at_s)
         elif since_s < inf:
@@ -129,7 +131,7 @@ def _by_peer(record: Record, guest: str) -> Iterator[Finding]:
     for change in (change for change in record.of(ReplicaChange) if change.guest == guest):
         writers = known.setdefault(life_of(change), {})
         writers |= storage_of(record.topology).writers(change)
-        if writers == {OWN: True, PEER: True}:
+        if writers.get(OWN) and sum(writers.values()) > 1:
             yield safety.primary_by_peer(guest, change.at_s, node=change.node)
             return
 

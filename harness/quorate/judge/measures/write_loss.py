@@ -176,7 +176,7 @@ def _stale(preserved: Iterable[Write], before: int) -> Iterator[int]:
 
 GOOD = {OWN: True, PEER: True}
 """Both disks of a replica set are up to date, as one node reports them."""
-Disks = dict[str, bool]
+Disks = dict[str, bool | None]
 
 
 def redundant_again(record: Record, guest: str) -> timedelta | None:
@@ -191,22 +191,21 @@ def redundant_again(record: Record, guest: str) -> timedelta | None:
         return None
     if not any(e.guest == guest for e in record.of(ReplicaChange)) and record.of(PowerChange):
         return None
-    known: dict[Life, Disks] = {life_of(sample): dict(GOOD) for sample in samples}
+    disk = record.topology.disks.get(guest)
+    lives = (life_of(sample) for sample in samples if not disk or sample.node in disk.nodes)
+    known: dict[Life, Disks] = {life: dict(GOOD) for life in lives}
     good_since_s: float | None = record.settled_s
     for event in record.events:
         if isinstance(event, ReplicaChange) and event.guest == guest:
-            _enter(storage_of(record.topology).disks(event), known.setdefault(life_of(event), {}))
+            known.setdefault(life_of(event), {}).update(storage_of(record.topology).disks(event))
         elif isinstance(event, PowerChange) and event.change in POWER_LOST:
             known = {life: disks for life, disks in known.items() if life.node != event.node}
         good_s = event.at_s if good_since_s is None else good_since_s
-        good_since_s = good_s if GOOD in known.values() else None
+        good_since_s = good_s if any(map(_all_good, known.values())) else None
     until_s = record.observed_until_s if good_since_s is None else good_since_s
     return timedelta(seconds=max(0.0, until_s - max(record.lifts_s)))
 
 
-def _enter(reported: dict[str, bool | None], known: Disks) -> None:
-    """Enter what a node reports about one of both disks."""
-    for side, good in reported.items():
-        known.pop(side, None)
-        if good is not None:
-            known[side] = good
+def _all_good(disks: Disks) -> bool:
+    """Return whether a node knows its own disk and a peer's, and no disk that is not good."""
+    return {side.split()[0] for side in disks} == {*GOOD} and all(disks.values())

@@ -99,6 +99,10 @@ class ReplicaChange(Event):
     what: str
     """The part of the replica set that has changed."""
     states: dict[str, str]
+    peer: str = ""
+    """The peer that it is about, if the storage names its peers."""
+    volume: str = ""
+    """The number of the volume that it is about, unless that is the first."""
 
 
 class DomainChange(Event):

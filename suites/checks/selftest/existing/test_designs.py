@@ -23,7 +23,7 @@ def rewrite(nodes, file, pattern, new):
     nodes.edit(file, old[0], old.expand(new))
 
 
-def test_drbd_9_is_awaited_after_a_fault_and_its_roles_are_not_tested(connect, nodes, monkeypatch):
+def test_drbd_9_is_awaited_after_a_fault_and_observed(connect, nodes, monkeypatch):
     nodes.edit("drbd-version", "8.4.11", "9.2.12")
     target = connect()
     guard_of(target).wait_until_healed()
@@ -32,8 +32,11 @@ def test_drbd_9_is_awaited_after_a_fault_and_its_roles_are_not_tested(connect, n
     with pytest.raises(Timeout, match="peer-disk:Inconsistent"):
         guard_of(target).wait_until_healed()
 
-    whole = of_plan().topology
-    storage = {key: getattr(target.topology, key) for key in ("storage", "unseen_storage")}
+    assert (target.topology.storage, target.topology.unseen_storage) == ("drbd", "")
+
+
+def test_a_storage_that_was_not_observed_is_not_tested():
+    whole, storage = of_plan().topology, {"storage": "none", "unseen_storage": "DRBD 9"}
     judged = judge(
         of_plan(topology=whole.model_copy(update=storage), unoffered=("icmp_probe", "consoles"))
     )

@@ -1,0 +1,52 @@
+"""What is true of any sound cluster, in the lab or not. Each check yields what is wrong."""
+
+from collections.abc import Iterator, Mapping
+
+from quorate.record.status import Membership, Pacemaker, Replica
+from quorate.storage import drbd
+
+
+def members(node: str, view: Pacemaker) -> Iterator[str]:
+    """All nodes are online. One that only votes may be in standby."""
+    if not view.quorate:
+        yield f"Pacemaker on {node} does not run, or has no quorum"
+    if view.maintenance:
+        yield "the cluster is in maintenance mode"
+    active = sum(not member.standby for member in view.members.values())
+    for name, member in view.members.items():
+        if not member.well:
+            yield f"{name} is {'unclean' if member.unclean else 'offline'}"
+        elif member.maintenance or (member.standby and active < 2):
+            yield f"{name} is in {'maintenance' if member.maintenance else 'standby'}"
+
+
+def votes(node: str, membership: Membership) -> Iterator[str]:
+    """All votes are there, also that of a quorum device."""
+    if not membership.expected_votes:
+        yield f"Corosync on {node} does not answer"
+    elif membership.votes < membership.expected_votes:
+        yield f"{node} sees {membership.votes} of {membership.expected_votes} votes"
+
+
+def links(node: str, membership: Membership) -> Iterator[str]:
+    """Each link of Corosync is connected."""
+    if not membership.links:
+        yield f"Corosync on {node} does not answer"
+    for link in (link for link in membership.links if not link.connected):
+        yield f"link {link.number} of {node} is down"
+
+
+def replicas(node: str, resources: Mapping[str, Replica]) -> Iterator[str]:
+    """Each DRBD resource is connected and up to date."""
+    for name, replica in resources.items():
+        if not drbd.is_healthy(replica):
+            states = f"{replica.connection} disk:{replica.disk} peer-disk:{replica.peer_disk}"
+            yield f"DRBD {name} on {node} has connection:{states}"
+
+
+def failures(view: Pacemaker) -> Iterator[str]:
+    """No action has failed, and Pacemaker manages each resource."""
+    yield from (f"failed: {failure}" for failure in view.failures)
+    for resource in view.resources:
+        if resource.failed or resource.blocked or not resource.managed:
+            yield f"{resource.name} is failed, blocked or unmanaged"
