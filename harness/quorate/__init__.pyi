@@ -37,6 +37,7 @@ from quorate.faults.hanging_node import (
     KernelCrash as KernelCrash,
     RealTimeLoad as RealTimeLoad,
 )
+from quorate.faults.impact import Impact as Impact
 from quorate.faults.inject import Injector as Injector
 from quorate.faults.links import (
     CarrierLoss as CarrierLoss,
@@ -94,6 +95,7 @@ from quorate.judge.limits import (
 )
 from quorate.lab_time import sleep as sleep
 from quorate.observe.guest_client import GuestClient as GuestClient
+from quorate.outcome import Outcome as Outcome
 from quorate.plan.plan import (
     GuestPlan as GuestPlan,
     NodePlan as NodePlan,

@@ -7,21 +7,13 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.needs("shared disk", "watchdog"
 
 
 @pytest.mark.returns
-def test_guest_moves_when_its_node_loses_the_disk(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_moves_when_its_node_loses_the_disk(cluster, guest, outcome):
     """Given a guest with its volume on the shared disk,
     when its node loses that disk,
     then the node resets itself and is fenced, the other data node runs the guest in time, no
     acknowledged write is lost, the other guest is not disturbed, and the node returns.
     """
-    victim = cluster.host_of(guest)
-    probe.require(objectives.lost_disk.hit)
-    bystander.require(objectives.unaffected)
-
-    with inject(LostSharedDisk(victim)):
-        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
-        probe.wait_until_answered()
+    outcome.verify(LostSharedDisk(cluster.host_of(guest)))
 
 
 @pytest.mark.power

@@ -8,21 +8,13 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.minutes, pytest.mark.exhaustion
 
 
 @pytest.mark.needs("ping rule")
-def test_guest_moves_when_the_connection_table_of_its_node_is_full(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_moves_when_the_connection_table_of_its_node_is_full(cluster, guest, outcome):
     """Given a guest on a data node with a firewall that tracks connections,
     when the table of connections there is full,
     then the node stays in the cluster, but cannot ping any more, so the other data node runs the
     guest in time, no write is lost, nobody is fenced, and the other guest is not disturbed.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.lan_loss.hit)
-    bystander.require(objectives.planned_move.bystander)
-
-    with inject(FullConnectionTable(host)):
-        cluster.wait_until(runs_on(guest, cluster.peer_of(host)))
-        probe.wait_until_answered()
+    with outcome.reached(FullConnectionTable(cluster.host_of(guest))):
         cluster.holds(nobody_fenced_but())
 
 

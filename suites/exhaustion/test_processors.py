@@ -1,7 +1,7 @@
 """All processors of a node are busy: the cluster's programs must still get their share."""
 
 import pytest
-from quorate import RealTimeLoad, Stress, fenced, nobody_fenced_but, runs_on
+from quorate import RealTimeLoad, Stress, nobody_fenced_but, runs_on
 from quorate.suites.exhaustion.roles import ROLES
 from quorate.suites.monitors import reacted
 
@@ -35,7 +35,7 @@ def test_nothing_moves_when_the_processors_of_a_node_are_busy(
 
 
 def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(
-    cluster, guest, probe, bystander, inject, objectives
+    cluster, guest, outcome
 ):
     """Given a guest on a data node,
     when a program with the highest real-time priority takes all CPUs there, so that Corosync
@@ -43,27 +43,16 @@ def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
     """
-    victim = cluster.host_of(guest)
-    probe.require(objectives.starved_node.hit)
-    bystander.require(objectives.starved_node.bystander)
-
-    with inject(RealTimeLoad(victim)):
-        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
-        probe.wait_until_answered()
+    outcome.verify(RealTimeLoad(cluster.host_of(guest)))
 
 
 @pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_a_real_time_program_takes_the_processors_of_the_arbitrator(
-    cluster, clients, inject, objectives
+    cluster, outcome
 ):
     """Given a guest on each data node,
     when a program with the highest real-time priority takes all CPUs of the arbitrator, so
     that Corosync gets none,
     then the data nodes stay quorate and fence it, and no guest moves or is disturbed.
     """
-    for client in clients.values():
-        client.require(objectives.unaffected)
-
-    with inject(RealTimeLoad(cluster.arbitrator)):
-        cluster.wait_until(fenced(cluster.arbitrator))
-        cluster.holds(nobody_fenced_but(cluster.arbitrator))
+    outcome.verify(RealTimeLoad(cluster.arbitrator))

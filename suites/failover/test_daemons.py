@@ -6,7 +6,6 @@ import pytest
 from quorate import (
     KilledProcess,
     StoppedProcess,
-    fenced,
     nobody_fenced_but,
     nothing_failed,
     runs_on,
@@ -126,21 +125,13 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
 
 
 @pytest.mark.parametrize("program", ENDS_CONTROLLER)
-def test_guest_recovers_when_the_controller_of_its_node_ends(
-    cluster, guest, probe, bystander, inject, objectives, program
-):
+def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, outcome, program):
     """Given a guest on one data node,
     when a daemon is killed there without which Pacemaker's controller ends,
     then the guest keeps serving, or its node is fenced and it fails over in time, no write is
     lost, and the other guest is not disturbed.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.lost_daemon.hit)
-    bystander.require(objectives.lost_daemon.bystander)
-
-    with inject(KilledProcess(host, program)):
-        cluster.holds(nobody_fenced_but(host))
-        probe.wait_until_answered()
+    outcome.verify(KilledProcess(cluster.host_of(guest), program))
 
 
 @pytest.mark.parametrize("program", [*RECOVERS, *ENDS_CONTROLLER, "pacemaker-attrd"])
@@ -164,18 +155,10 @@ def test_guest_recovers_when_a_daemon_stands_still(
 
 
 @pytest.mark.parametrize("act", [KilledProcess, StoppedProcess], ids=["killed", "stopped"])
-def test_guest_moves_when_corosync_of_its_node_is_lost(
-    cluster, guest, probe, bystander, inject, objectives, act
-):
+def test_guest_moves_when_corosync_of_its_node_is_lost(cluster, guest, outcome, act):
     """Given a guest on one data node,
     when Corosync crashes or hangs there,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
     """
-    victim = cluster.host_of(guest)
-    probe.require(objectives.power_cut.hit)
-    bystander.require(objectives.power_cut.bystander)
-
-    with inject(act(victim, "corosync")):
-        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
-        probe.wait_until_answered()
+    outcome.verify(act(cluster.host_of(guest), "corosync"))

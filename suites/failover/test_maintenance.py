@@ -39,9 +39,7 @@ def test_guest_that_dies_in_maintenance_mode_starts_when_it_ends(
 
 
 @pytest.mark.quick
-def test_guest_leaves_when_a_person_stops_pacemaker_on_its_node(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_leaves_when_a_person_stops_pacemaker_on_its_node(cluster, guest, outcome):
     """Given a guest on a data node,
     when the administrator stops Pacemaker there, the first step of any maintenance, and later
     starts it,
@@ -49,11 +47,5 @@ def test_guest_leaves_when_a_person_stops_pacemaker_on_its_node(
     no acknowledged write is lost, the other guest is not disturbed, nobody is fenced, and the node
     joins again.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.planned_move.hit)
-    bystander.require(objectives.planned_move.bystander)
-
-    with inject(StoppedService(host, "pacemaker")):
-        cluster.wait_until(runs_on(guest, cluster.peer_of(host)) & nobody_fenced_but())
-        probe.wait_until_answered()
+    outcome.verify(StoppedService(cluster.host_of(guest), "pacemaker"))
     cluster.wait_until(online(cluster.nodes) & nobody_fenced_but())

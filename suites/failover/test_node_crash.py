@@ -25,39 +25,23 @@ JOINS = "corosync-cmapctl runtime.members | grep join_count"
 
 
 @pytest.mark.parametrize("how", ["panic", "reset"])
-def test_guest_moves_when_the_kernel_of_its_node_crashes(
-    cluster, guest, probe, bystander, inject, objectives, how
-):
+def test_guest_moves_when_the_kernel_of_its_node_crashes(cluster, guest, outcome, how):
     """Given a guest on one data node,
     when the kernel of that node panics and hangs, or resets the machine,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
     """
-    victim = cluster.host_of(guest)
-    probe.require(objectives.power_cut.hit)
-    bystander.require(objectives.power_cut.bystander)
-
-    with inject(KernelCrash(victim, how)):
-        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
-        probe.wait_until_answered()
+    outcome.verify(KernelCrash(cluster.host_of(guest), how))
 
 
 @pytest.mark.needs("outside fencing")  # the freeze stops the watchdog too, see docs/findings.md
-def test_guest_moves_when_its_node_freezes_for_longer_than_the_token(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_moves_when_its_node_freezes_for_longer_than_the_token(cluster, guest, outcome):
     """Given a guest on one data node,
     when all CPUs of that node hang,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
     other guest is not disturbed.
     """
-    victim = cluster.host_of(guest)
-    probe.require(objectives.power_cut.hit)
-    bystander.require(objectives.power_cut.bystander)
-
-    with inject(FrozenNode(victim)):
-        cluster.wait_until(fenced(victim) & runs_on(guest, cluster.peer_of(victim)))
-        probe.wait_until_answered()
+    outcome.verify(FrozenNode(cluster.host_of(guest)))
 
 
 def test_nothing_moves_when_a_node_freezes_for_three_seconds(

@@ -6,21 +6,13 @@ from quorate import Shutdown, nobody_fenced_but, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
 
 
-def test_guest_moves_first_when_its_node_is_shut_down(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_moves_first_when_its_node_is_shut_down(cluster, guest, outcome):
     """Given a guest on a data node,
     when the administrator shuts that node down,
     then the guest stops in order and serves on the other data node in time, no acknowledged write
     is lost, the other guest is not disturbed, and nobody is fenced.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.planned_move.hit)
-    bystander.require(objectives.planned_move.bystander)
-
-    with inject(Shutdown(host)):
-        cluster.wait_until(runs_on(guest, cluster.peer_of(host)) & nobody_fenced_but())
-        probe.wait_until_answered()
+    outcome.verify(Shutdown(cluster.host_of(guest)))
 
 
 @pytest.mark.needs("arbitrator")

@@ -24,21 +24,13 @@ LOSSES: dict[str, Callable[[NodePlan], Fault]] = {
 
 @pytest.mark.parametrize("loss", LOSSES.values(), ids=LOSSES)
 @pytest.mark.returns
-def test_guest_moves_when_its_node_loses_the_lan(
-    cluster, guest, probe, bystander, inject, objectives, loss
-):
+def test_guest_moves_when_its_node_loses_the_lan(cluster, guest, outcome, loss):
     """Given a guest that clients reach over the lan, and Corosync's ring 0 on another network,
     when the guest's node loses its carrier on the lan, or packets in one direction or in both,
     then its ping to the target fails, Pacemaker moves the guest to the other data node in time,
     nobody is fenced, the other guest is not disturbed, and nothing fails back.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.lan_loss.hit)
-    bystander.require(objectives.lan_loss.bystander)
-
-    with inject(loss(host)):
-        cluster.wait_until(runs_on(guest, cluster.peer_of(host)) & nobody_fenced_but())
-        probe.wait_until_answered()
+    outcome.verify(loss(cluster.host_of(guest)))
 
 
 def test_guests_stay_when_both_data_nodes_lose_the_lan(cluster, clients, inject):

@@ -1,7 +1,7 @@
 """One Corosync ring is lost: the other one carries the membership, and nothing else happens."""
 
 import pytest
-from quorate import DroppedTraffic, links_up, nobody_fenced_but
+from quorate import DroppedTraffic, links_up
 
 pytestmark = [pytest.mark.network, pytest.mark.needs("second ring")]
 
@@ -10,18 +10,13 @@ WAYS = {"all packets": "both", "incoming packets": "in", "outgoing packets": "ou
 
 @pytest.mark.parametrize("network", ["backplane", "lan"])
 @pytest.mark.parametrize("way", WAYS.values(), ids=WAYS)
-def test_nothing_happens_when_a_data_node_loses_packets_of_one_ring(
-    cluster, clients, inject, objectives, network, way
-):
+def test_nothing_happens_when_a_data_node_loses_packets_of_one_ring(cluster, outcome, network, way):
     """Given two Corosync rings, each on a network of its own,
     when a data node loses all packets of one ring, in both directions or in one,
     then nobody is fenced, no guest moves or is disturbed, and both rings are connected at the end.
     """
     node = cluster.data_nodes[0]
     ports = tuple(ring.port for ring in cluster.topology.rings if ring.network == network)
-    for client in clients.values():
-        client.require(objectives.unaffected)
 
-    with inject(DroppedTraffic(node, (network,), way, ports=ports)):
-        cluster.holds(nobody_fenced_but())
+    outcome.verify(DroppedTraffic(node, (network,), way, ports=ports))
     cluster.wait_until(links_up(cluster.topology))

@@ -3,30 +3,23 @@
 from datetime import timedelta
 
 import pytest
-from quorate import DroppedTraffic, PowerOff, every, fenced, runs_on, stopped_on
+from quorate import DroppedTraffic, PowerOff, every, fenced, stopped_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 
 
 @pytest.mark.common
 @pytest.mark.needs("arbitrator")
-def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(cluster, guest, outcome):
     """Given a guest whose clients use the same networks as the cluster,
     when its node drops the packets of both Corosync rings and of the replication,
     then the node acknowledges no write that its peer does not have, it is fenced, the other data
     node runs the guest in time, and no acknowledged write is lost.
     """
-    host = cluster.host_of(guest)
     rings = [ring.port for ring in cluster.topology.rings]
-    replication = [one.port for one in cluster.topology.volumes.values()]
-    probe.require(objectives.isolation.hit)
-    bystander.require(objectives.isolation.bystander)
+    replication = [volume.port for volume in cluster.topology.volumes.values()]
 
-    with inject(DroppedTraffic(host, ports=(*rings, *replication))):
-        cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
-        probe.wait_until_answered()
+    outcome.verify(DroppedTraffic(cluster.host_of(guest), ports=(*rings, *replication)))
 
 
 @pytest.mark.minutes

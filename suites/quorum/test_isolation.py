@@ -1,14 +1,14 @@
 """One node is isolated from the others: only the majority may run guests."""
 
 import pytest
-from quorate import CarrierLoss, fenced, nobody_fenced_but, runs_on
+from quorate import CarrierLoss, nobody_fenced_but
 
 pytestmark = pytest.mark.network
 
 
 @pytest.mark.needs("third vote")
 def test_majority_runs_the_guest_of_a_node_that_loses_both_rings(
-    cluster, guest, probe, bystander, inject, objectives
+    cluster, guest, bystander, outcome
 ):
     """Given three nodes with a vote each, connected by two rings,
     when a data node loses its carrier on both,
@@ -20,26 +20,17 @@ def test_majority_runs_the_guest_of_a_node_that_loses_both_rings(
          arbitrator
     """
     isolated = cluster.host_of(guest)
-    probe.require(objectives.isolation.hit)
-    bystander.require(objectives.isolation.bystander)
 
-    with inject(CarrierLoss(isolated)):
-        cluster.wait_until(fenced(isolated) & runs_on(guest, cluster.peer_of(isolated)))
-        probe.wait_until_answered()
+    with outcome.reached(CarrierLoss(isolated)):
         bystander.wait_until_answered()
         cluster.holds(nobody_fenced_but(isolated))
 
 
 @pytest.mark.common
 @pytest.mark.needs("arbitrator")
-def test_nothing_moves_when_the_arbitrator_loses_both_rings(cluster, clients, inject, objectives):
+def test_nothing_moves_when_the_arbitrator_loses_both_rings(cluster, outcome):
     """Given a guest on each data node,
     when the arbitrator loses its carrier on both rings,
     then the data nodes stay quorate and fence it, and no guest moves or is disturbed.
     """
-    for client in clients.values():
-        client.require(objectives.unaffected)
-
-    with inject(CarrierLoss(cluster.arbitrator)):
-        cluster.wait_until(fenced(cluster.arbitrator))
-        cluster.holds(nobody_fenced_but(cluster.arbitrator))
+    outcome.verify(CarrierLoss(cluster.arbitrator))

@@ -1,7 +1,7 @@
 """The arbitrator and a data node lose power, together or one after the other."""
 
 import pytest
-from quorate import PowerOff, fenced, runs_on, settled, stopped_on
+from quorate import PowerOff, fenced, settled, stopped_on
 from quorate.suites.quorum.held_writes import LOST, expect_failed_stop
 
 pytestmark = [
@@ -35,20 +35,11 @@ def test_last_node_runs_nothing_without_quorum(cluster, guest, inject):
             cluster.holds(stopped_on(guest, last), throughout=LOST)
 
 
-def test_guest_fails_over_when_the_arbitrator_has_returned(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_fails_over_when_the_arbitrator_has_returned(cluster, guest, outcome):
     """Given an arbitrator that lost power and has returned,
     when the host of a guest loses power,
     then the guest fails over as usual.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.power_cut.hit)
-    bystander.require(objectives.power_cut.bystander)
-
-    with inject(PowerOff(cluster.arbitrator)):
-        cluster.wait_until(fenced(cluster.arbitrator))
+    outcome.verify(PowerOff(cluster.arbitrator), limits=False)
     cluster.wait_until(settled(cluster.plan))
-    with inject(PowerOff(host)):
-        cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
-        probe.wait_until_answered()
+    outcome.verify(PowerOff(cluster.host_of(guest)))

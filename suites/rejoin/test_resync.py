@@ -54,18 +54,14 @@ def test_guest_stays_down_when_the_source_of_a_resync_is_shut_down(
 
 
 @pytest.mark.common
-def test_guest_stays_when_the_target_of_a_resync_loses_power(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_stays_when_the_target_of_a_resync_loses_power(cluster, guest, outcome, inject):
     """Given a replica that is being resynchronised from the host of its guest,
     when the node of that replica loses power at 40 % of it,
     then the guest stays where it is, the other guest fails over to it in time, and the replica is
     resynchronised when its node is back.
     """
-    host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
-    probe.require(objectives.power_cut.bystander)
-    bystander.require(objectives.power_cut.hit)
+    host = cluster.host_of(guest)
+    peer = cluster.peer_of(host, guest)
 
-    with inject(SlowResync(peer, guest, percent=40)), inject(PowerOff(peer)):
-        cluster.wait_until(fenced(peer) & runs_on(guest, host))
-        bystander.wait_until_answered()
+    with inject(SlowResync(peer, guest, percent=40)), outcome.reached(PowerOff(peer)):
+        cluster.wait_until(runs_on(guest, host))

@@ -13,7 +13,6 @@ from quorate import (
     NodePlan,
     PowerOff,
     Shutdown,
-    runs_on,
 )
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.returns, pytest.mark.power]
@@ -38,18 +37,12 @@ IN_ORDER = ("shutdown", "failed disk")
 @pytest.mark.parametrize(
     "how", [pytest.param(how, marks=pytest.mark.needs(*NEEDS.get(how, []))) for how in LOSSES]
 )
-def test_node_returns_after_a(cluster, guest, probe, bystander, inject, objectives, how):
+def test_node_returns_after_a(cluster, guest, outcome, objectives, how):
     """Given a node that lost its guest to the other data node, by a power cut, an isolation, a
     crash, a freeze, a shutdown or a failed disk,
     when the cause is gone,
     then the node joins without help, its replicas are resynchronised in time, both copies of each
     disk are equal, and the guest does not fail back.
     """
-    host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
-    of = objectives.planned_move if how in IN_ORDER else objectives.power_cut
-    probe.require(of.hit)
-    bystander.require(of.bystander)
-
-    with inject(LOSSES[how](host, guest)):
-        cluster.wait_until(runs_on(guest, peer))
-        probe.wait_until_answered()
+    limits = objectives.planned_move if how in IN_ORDER else objectives.power_cut
+    outcome.verify(LOSSES[how](cluster.host_of(guest), guest), limits=limits)

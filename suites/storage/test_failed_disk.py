@@ -8,21 +8,13 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.storage, pytest.mark.needs("drb
 
 
 @pytest.mark.common
-def test_guest_moves_when_the_disk_of_its_primary_fails(
-    cluster, guest, probe, bystander, inject, objectives
-):
+def test_guest_moves_when_the_disk_of_its_primary_fails(cluster, guest, outcome):
     """Given a guest with a replica on each data node,
     when the disk under its primary fails all I/O,
     then DRBD detaches from it, Pacemaker moves the guest to the node with the other replica in
     time, no acknowledged write is lost, and nobody is fenced.
     """
-    host = cluster.host_of(guest)
-    probe.require(objectives.planned_move.hit)
-    bystander.require(objectives.planned_move.bystander)
-
-    with inject(FailedReplica(host, guest)):
-        cluster.wait_until(runs_on(guest, cluster.peer_of(host)) & nobody_fenced_but())
-        probe.wait_until_answered()
+    outcome.verify(FailedReplica(cluster.host_of(guest), guest))
 
 
 @pytest.mark.returns

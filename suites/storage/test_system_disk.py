@@ -6,7 +6,7 @@ It needs nodes with a RAID1: pytest suites/storage --profile raid1
 from typing import Literal
 
 import pytest
-from quorate import FailedSystemDisk, nobody_fenced_but
+from quorate import FailedSystemDisk
 
 pytestmark = pytest.mark.storage
 
@@ -22,15 +22,11 @@ def raid1(plan):
 
 @pytest.mark.parametrize(("number", "disk"), list(enumerate(DISKS)), ids=DISKS)
 def test_nothing_moves_when_a_data_node_loses_one_of_its_system_disks(
-    cluster, clients, inject, objectives, number, disk
+    cluster, outcome, number, disk
 ):
     """Given nodes with their operating system on a RAID1 of two disks,
     when one of the disks fails,
     then no guest moves or is disturbed, nobody is fenced, and the arrays are clean again when the
     disk is put back.
     """
-    for client in clients.values():
-        client.require(objectives.unaffected)
-
-    with inject(FailedSystemDisk(cluster.data_nodes[number], disk)):
-        cluster.holds(nobody_fenced_but())
+    outcome.verify(FailedSystemDisk(cluster.data_nodes[number], disk))

@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from datetime import timedelta
 from functools import partial
+from typing import Protocol
 
 from quorate import lab_time
 from quorate.cluster.asking import some_member, victims_so_far
@@ -45,6 +46,15 @@ observers watch for the reaction until the cluster has settled, which is at leas
 
 class Broken(ClusterError):
     """A condition that had to hold did not. The message has the last snapshot."""
+
+
+class Client(Protocol):
+    """The client of a guest."""
+
+    guest: Guest
+
+    def wait_until_answered(self, *, within: timedelta | None = None) -> None:
+        """Wait until the guest answers a request that is sent from now on."""
 
 
 class Cluster(Expectations):
@@ -222,6 +232,10 @@ class Cluster(Expectations):
         )
         self.timeline.note(ConditionMet(sentence=condition.sentence))
         return seen
+
+    def wait_until_answered(self, client: Client) -> None:
+        """Wait until a guest answers its client, as long as a test may wait on this cluster."""
+        client.wait_until_answered()
 
     def wait_for_pacemaker(self, *, within: timedelta) -> None:
         """Wait until Pacemaker has nothing left to do, not even what it has yet to begin.

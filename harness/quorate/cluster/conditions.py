@@ -70,8 +70,10 @@ def not_rebooted(before: ClusterStatus) -> Condition:
     )
 
 
-def runs_on(guest: Guest, node: Node) -> Condition:
+def runs_on(guest: Guest, node: Node, *others: Node) -> Condition:
     """The guest's QEMU process is on that node, and Pacemaker reports the guest there.
+
+    With `others`, one of them will do as well.
 
     Example:
         cluster.wait_until(runs_on(guest, survivor))
@@ -92,8 +94,9 @@ def runs_on(guest: Guest, node: Node) -> Condition:
         Condition(f"{node} has a process of {guest}", lambda s: guest.name in _guests(s, node)),
         Condition(f"Pacemaker reports {guest} on {node}", reported, unknown=forgotten),
     )
-    awaits = (Awaited(guest.name, (node.name,)),)
-    return replace(every(f"{guest} runs on {node}", parts), awaits=awaits)
+    here = every(f"{guest} runs on {node}", parts)
+    awaits = (Awaited(guest.name, tuple(map(str, (node, *others)))),)
+    return replace(here | runs_on(guest, *others) if others else here, awaits=awaits)
 
 
 def stopped_on(guest: Guest, node: Node) -> Condition:

@@ -7,8 +7,10 @@ from typing import Any, Literal
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault, of_moving
+from quorate.faults.impact import GUESTS_MOVE, HARMLESS, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Name
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -56,6 +58,7 @@ class StalledReplica(ReplicaFault):
     _: KW_ONLY
     kind: Literal["stalled_replica"] = "stalled_replica"
 
+    IMPACT = Impact("stalled_disk", guests="wait", outdates=True)
     NAME = "stalled disk of $guest's replica on $node"
     INJECT = SUSPEND
     BITES = f'[ "$({STATE})" = Suspended ]'
@@ -87,6 +90,7 @@ class FailedReplica(ReplicaFault):
     volume_group: Name = "vg_guests"
     kind: Literal["failed_replica"] = "failed_replica"
 
+    IMPACT = GUESTS_MOVE
     NAME = "failed disk of $guest's replica on $node"
     INJECT = f"""
 {KEEP}
@@ -148,6 +152,9 @@ test -e {KEPT} || exit 0
     def words(self, plan: Plan) -> dict[str, Any]:
         table = TABLES[self.how]
         return {**super().words(plan), "table": table, "target": table.partition(" ")[0]}
+
+    def impact(self, topology: Topology) -> Impact | None:
+        return HARMLESS if self.how == "slow" else None
 
 
 def device_of(volume_group: str, guest: Guest) -> str:

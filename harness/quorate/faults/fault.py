@@ -9,9 +9,11 @@ from pydantic import JsonValue, TypeAdapter
 from pydantic.dataclasses import dataclass
 
 from quorate.cluster.asking import some_member
+from quorate.faults.impact import Impact
 from quorate.plan.features import require_features
 from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Node
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -93,6 +95,8 @@ class ShellFault:
     BITES = ""
     GONE = ""
     LIFT = ""
+    IMPACT: ClassVar[Impact | None] = None
+    """What must follow it. None if only a test can say that."""
 
     needs = Needs()
     features: ClassVar[tuple[str, ...]] = ()
@@ -125,6 +129,10 @@ class ShellFault:
     def effects(self, plan: Plan) -> Effects:
         severe = self.disturbs_guests or self.fencing_allowed
         return Effects(leave=tuple(node.name for node in self.victims if severe))
+
+    def impact(self, topology: Topology) -> Impact | None:
+        """Return `IMPACT`. Override this where it depends on the fields or on the cluster."""
+        return self.IMPACT
 
     def check_fit(self, plan: Plan) -> None:
         """Raise Unsupported if the cluster lacks a feature, or what one of the words names."""

@@ -9,9 +9,11 @@ from pydantic.dataclasses import dataclass
 
 from quorate.errors import Invalid
 from quorate.faults.fault import NodeFault
+from quorate.faults.impact import Impact
 from quorate.faults.process import KILLED, MARK
 from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Node
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.target.target import Target
@@ -79,6 +81,10 @@ class KilledGuest(GuestFault):
         cleanup = f"crm_resource --cleanup --resource {self.guest.resource} --node {self.node}"
         target.shell.check(self.elsewhere(target), cleanup)
 
+    def impact(self, topology: Topology) -> Impact | None:
+        """A user's `migration-threshold` may move it."""
+        return Impact("guest_crash", guests="stay" if topology.from_templates else "may leave")
+
 
 @dataclass(frozen=True)
 class PausedGuest(GuestFault):
@@ -114,6 +120,7 @@ class PanickedGuest(GuestFault):
     _: KW_ONLY
     kind: Literal["panicked_guest"] = "panicked_guest"
 
+    IMPACT = Impact("guest_crash")
     NAME = "kernel panic of $guest on $node"
     INJECT = f"""
 setsid {VIRSH} event $domain reboot --timeout 60 > {RESETS} 2>&1 < /dev/null &

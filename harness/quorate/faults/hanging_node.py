@@ -1,7 +1,7 @@
 """Faults after which a node hangs until it is fenced, or boots by itself."""
 
 from collections.abc import Iterable
-from dataclasses import KW_ONLY
+from dataclasses import KW_ONLY, replace
 from datetime import timedelta
 from typing import Any, Literal
 
@@ -15,6 +15,7 @@ from quorate.faults.fault import (
     run_when_reachable,
     succeeds,
 )
+from quorate.faults.impact import NODE_LOST
 from quorate.faults.process import refused_promotion
 from quorate.faults.stress import BUSY
 from quorate.plan.plan import Plan
@@ -82,6 +83,7 @@ class KernelCrash(HangingNode):
     _: KW_ONLY
     kind: Literal["kernel_crash"] = "kernel_crash"
 
+    IMPACT = NODE_LOST
     NAME = "kernel $how of $node"
     INJECT = f"""touch {BOOT_MARK} && echo 1 > /proc/sys/kernel/sysrq || exit
 nohup sh -c 'sleep 0.5; echo $key > /proc/sysrq-trigger' > /dev/null 2>&1 &
@@ -112,6 +114,7 @@ class RealTimeLoad(HangingNode):
     _: KW_ONLY
     kind: Literal["real_time_load"] = "real_time_load"
 
+    IMPACT = replace(NODE_LOST, limits="starved_node")
     NAME = "real-time load of $node"
     INJECT = (
         f"touch {BOOT_MARK} && systemd-run --quiet --collect "

@@ -1,7 +1,7 @@
 """Faults of a node's links: without a carrier, or slow."""
 
-from collections.abc import Collection, Iterable
-from dataclasses import KW_ONLY
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import KW_ONLY, replace
 from typing import Annotated, Any, Literal
 
 from pydantic import Field
@@ -9,6 +9,7 @@ from pydantic.dataclasses import dataclass
 
 from quorate.errors import Unsupported
 from quorate.faults.fault import NodeFault
+from quorate.faults.impact import HARMLESS, LAN_LOST, NODE_LOST, Impact
 from quorate.plan.plan import RINGS, Plan
 from quorate.plan.references import Network, Node
 from quorate.plan.topology import Topology
@@ -44,6 +45,9 @@ class CarrierLoss(NodeFault):
 
     def effects(self, plan: Plan) -> Effects:
         return of_links(plan.topology, self.victims, self.networks)
+
+    def impact(self, topology: Topology) -> Impact | None:
+        return impact_of_cut(topology, self.victims, self.networks)
 
     def inject(self, target: Target) -> None:
         self._set(target, up=False)
@@ -142,6 +146,24 @@ def neighbour(topology: Topology, node: Node, network: str) -> str:
     for address in filter(None, (topology.gateways.get(network), *others)):
         return str(address)
     raise Unsupported(f"this needs a neighbour of {node} on {network}")
+
+
+def impact_of_cut(
+    topology: Topology, ends: Sequence[Node], networks: Collection[str], ports: Collection[int] = ()
+) -> Impact | None:
+    """Return what must follow a cut between two nodes, or between one and all others."""
+    loses_lan = "lan" in networks and not ports and not ends[1:]
+    if of_links(topology, ends, networks, ports).leave:
+        if len(topology.nodes) == 2 and not (topology.qdevices and loses_lan):
+            return Impact("isolation", "one is fenced", "may leave", nodes=(*topology.nodes,))
+        return None if ends[1:] else replace(NODE_LOST, limits="isolation")
+    if loses_lan:
+        return LAN_LOST if topology.ping_rule and topology.replication != "lan" else None
+    guests = topology.guests.values() if topology.replication in networks else ()
+    cut = [g for g in guests if g.volume and (not ports or g.port in ports)]
+    if only := tuple(g.name for g in cut if all(end.name in g.nodes for end in ends)):
+        return Impact("replication_loss", guests="wait", outdates=True, only=only)
+    return None if "mgmt" in networks else HARMLESS  # there, it hinders a later fencing
 
 
 def of_links(

@@ -2,7 +2,7 @@
 
 import shlex
 from collections.abc import Iterable
-from dataclasses import KW_ONLY
+from dataclasses import KW_ONLY, replace
 from typing import Annotated, Any, Literal
 
 from lxml import etree
@@ -10,8 +10,10 @@ from pydantic import Field
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault, ShellFault, of_moving, run_when_reachable, succeeds
+from quorate.faults.impact import GUESTS_MOVE, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import AbsolutePath, Guest, Node
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -82,6 +84,9 @@ class Move(ShellFault):
     def effects(self, plan: Plan) -> Effects:
         return of_moving(self.guest, plan)
 
+    def impact(self, topology: Topology) -> Impact | None:
+        return replace(GUESTS_MOVE, destination=self.destination.name)
+
     def words(self, plan: Plan) -> dict[str, Any]:
         """A twin may have constraints of earlier moves, which `--clear` removes too."""
         resource = _moved(self.guest, plan)
@@ -120,6 +125,7 @@ class Standby(NodeFault):
     _: KW_ONLY
     kind: Literal["standby"] = "standby"
 
+    IMPACT = GUESTS_MOVE
     NAME = "standby of $node"
     INJECT = f"{STANDBY} --update on"
     BITES = f"{STANDBY} --query --default off | grep -q value=on"

@@ -8,9 +8,11 @@ from pydantic import Field
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
-from quorate.faults.links import card_of, neighbour, of_links
+from quorate.faults.impact import LAN_LOST, Impact
+from quorate.faults.links import card_of, impact_of_cut, neighbour, of_links
 from quorate.plan.plan import RINGS, Plan
 from quorate.plan.references import Network, Node
+from quorate.plan.topology import Topology
 from quorate.record.events.effects import Effects
 
 TABLE = "netdev quorate"
@@ -75,6 +77,11 @@ class DroppedTraffic(NodeFault):
     def effects(self, plan: Plan) -> Effects:
         return of_links(plan.topology, self.may_be_fenced, self.networks, self.ports)
 
+    def impact(self, topology: Topology) -> Impact | None:
+        if self.percent < 100:
+            return Impact("lossy_link", guests="wait")
+        return impact_of_cut(topology, self.may_be_fenced, self.networks, self.ports)
+
     def words(self, plan: Plan) -> dict[str, Any]:
         return {"rules": "\n".join(self._rules()), "stimulus": self._stimulus(plan)}
 
@@ -121,6 +128,7 @@ class LostPingTarget(NodeFault):
     _: KW_ONLY
     kind: Literal["lost_ping_target"] = "lost_ping_target"
 
+    IMPACT = LAN_LOST
     NAME = "ping target lost on $node"
     INJECT = f"""nft -f - <<'end'
 add table {TABLE}
@@ -193,3 +201,6 @@ cat nf_conntrack_buckets > nf_conntrack_max"""
             "connections": connections,
             "card": card_of(self.node, "mgmt"),
         }
+
+    def impact(self, topology: Topology) -> Impact | None:
+        return LAN_LOST if topology.ping_rule else None

@@ -8,6 +8,7 @@ from typing import Literal
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import BOOT_MARK, BOOTED, NodeFault
+from quorate.faults.impact import NODE_LEAVES, NODE_LOST
 from quorate.plan.plan import Plan
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
@@ -31,6 +32,7 @@ class PowerOff(NodeFault):
     _: KW_ONLY
     kind: Literal["power_off"] = "power_off"
 
+    IMPACT = NODE_LOST
     NAME = "power cut of $node"
 
     needs = Needs({Capability.POWER})
@@ -69,6 +71,7 @@ class FrozenNode(NodeFault):
     _: KW_ONLY
     kind: Literal["frozen_node"] = "frozen_node"
 
+    IMPACT = NODE_LOST
     NAME = "freeze of $node"
     needs = Needs({Capability.POWER, Capability.HOST})
     fencing_allowed = True
@@ -104,6 +107,7 @@ class Shutdown(NodeFault):
     _: KW_ONLY
     kind: Literal["shutdown"] = "shutdown"
 
+    IMPACT = NODE_LEAVES
     NAME = "shutdown of $node"
     INJECT = "systemctl --no-block poweroff"
     BITES = "systemctl list-jobs --no-legend poweroff.target | grep -q ."
@@ -149,6 +153,7 @@ class Fencing(NodeFault):
     _: KW_ONLY
     kind: Literal["fencing"] = "fencing"
 
+    IMPACT = NODE_LOST
     NAME = "fencing of $node by a person"
     BITES = GONE = LIFT = BOOTED
 

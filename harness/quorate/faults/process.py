@@ -8,8 +8,10 @@ from typing import Any, Literal
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
+from quorate.faults.impact import GUESTS_MOVE, NODE_LEAVES, NODE_LOST, Impact
 from quorate.plan.plan import Plan, Role
 from quorate.plan.references import Name, Node
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -61,6 +63,11 @@ class ProcessFault(NodeFault):
 
     def effects(self, plan: Plan) -> Effects:
         return Effects(leave=() if self.program == "libvirtd" else (self.node.name,))
+
+    def impact(self, topology: Topology) -> Impact | None:
+        if self.program == "corosync":
+            return NODE_LOST
+        return Impact("lost_daemon", member="may be fenced", guests="may leave")
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
         """What the other programs report, and a promotion that fails if the node is fenced."""
@@ -185,6 +192,9 @@ class StoppedService(ServiceFault):
     BITES = "! systemctl is-active --quiet $service"
     GONE = "systemctl is-active --quiet $service"
     LIFT = f"systemctl start {UNITS}"
+
+    def impact(self, topology: Topology) -> Impact | None:
+        return {"corosync": NODE_LEAVES, "pacemaker": GUESTS_MOVE}.get(self.service)
 
 
 def pattern_of(program: str) -> str:

@@ -11,6 +11,7 @@ from pydantic.dataclasses import dataclass
 
 from quorate.faults.block_device import drbd
 from quorate.faults.fault import NodeFault, run_when_reachable, succeeds
+from quorate.faults.impact import Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Node
 from quorate.record.events import ExpectedError
@@ -56,6 +57,7 @@ class SlowResync(NodeFault):
     _: KW_ONLY
     kind: Literal["slow_resync"] = "slow_resync"
 
+    IMPACT = Impact(outdates=True)
     INJECT = f"""
 touch {SLOWED} && drbdadm invalidate $volume || exit
 copied() {{

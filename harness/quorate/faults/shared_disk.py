@@ -1,13 +1,15 @@
 """Faults of a shared disk."""
 
 from collections.abc import Iterable
-from dataclasses import KW_ONLY
+from dataclasses import KW_ONLY, replace
 from typing import Literal
 
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
+from quorate.faults.impact import NODE_LOST, Impact
 from quorate.plan.plan import Plan
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
@@ -55,6 +57,9 @@ rm {KEPT}"""
     def effects(self, plan: Plan) -> Effects:
         resets = plan.topology.fencing.watchdog_s
         return Effects(leave=(self.node.name,), power="may be cut" if resets else "kept")
+
+    def impact(self, topology: Topology) -> Impact | None:
+        return replace(NODE_LOST, limits="lost_disk") if topology.fencing.watchdog_s else None
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         yield self.logs(UNREADABLE, "SBD cannot read its slot")

@@ -8,6 +8,7 @@ from typing import Any, Literal
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
+from quorate.faults.impact import HARMLESS, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import AbsolutePath, Name
 from quorate.record.events import ExpectedError
@@ -24,6 +25,7 @@ LEGS = {"first": "/dev/vda", "second": "/dev/disk/by-id/virtio-system2-part"}
 class FullDisk(NodeFault):
     """What full file systems have in common. One that cannot be asked is full as before."""
 
+    IMPACT = Impact("full_disk", member="may be fenced", guests="may leave")
     ends_with_boot = False
     fencing_allowed = True
     bites_in_silence = True
@@ -108,6 +110,7 @@ class FullVolumeGroup(NodeFault):
     _: KW_ONLY
     kind: Literal["full_volume_group"] = "full_volume_group"
 
+    IMPACT = HARMLESS
     NAME = "volume group $group full on $node"
     INJECT = "lvcreate --quiet --name quorate_fill --extents 100%FREE $group"
     BITES = '[ "$(vgs --noheadings --options vg_free_count $group | tr -d " ")" = 0 ]'
@@ -134,6 +137,7 @@ class FailedSystemDisk(NodeFault):
     _: KW_ONLY
     kind: Literal["failed_system_disk"] = "failed_system_disk"
 
+    IMPACT = HARMLESS
     NAME = "$disk system disk of $node failed"
     INJECT = """
 set -e

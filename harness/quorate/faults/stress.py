@@ -7,7 +7,9 @@ from typing import Any, Literal
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import EXPIRY, NodeFault
+from quorate.faults.impact import HARMLESS, Impact
 from quorate.plan.plan import Plan
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.expected_lines import Alarm
 
@@ -176,6 +178,9 @@ class Stress(LoadFault):
     def _load(self) -> Load:
         return LOADS[self.resource]
 
+    def impact(self, topology: Topology) -> Impact | None:
+        return Impact("guest_crash") if self.resource == "protected_memory" else HARMLESS
+
 
 @dataclass(frozen=True)
 class Pressure(LoadFault):
@@ -194,6 +199,8 @@ class Pressure(LoadFault):
     level: int
     _: KW_ONLY
     kind: Literal["pressure"] = "pressure"
+
+    IMPACT = HARMLESS
 
     @property
     def name(self) -> str:

@@ -153,6 +153,11 @@ class Topology(StrictModel):
         """Return whether these members can have quorum, with `two_node` or the device's vote."""
         return self._has_quorum({*names, *self.qdevices}, two_node=self.quorum.two_node)
 
+    def keeps_quorum_without(self, lost: Collection[str]) -> bool:
+        """Return whether the other machines go on when these are lost."""
+        left = self.machines.keys() - lost
+        return self.ignores_quorum or self._has_quorum(left, two_node=self.quorum.two_node)
+
     def _has_quorum(self, names: Collection[str], *, two_node: bool) -> bool:
         votes = sum(node.votes for name, node in self.machines.items() if name in names)
         expected = sum(node.votes for node in self.machines.values())

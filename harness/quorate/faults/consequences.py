@@ -1,0 +1,101 @@
+"""What must follow a fault: who is fenced, which limits hold, and where each guest may end."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Literal, NamedTuple
+
+from quorate.errors import Unsupported
+from quorate.faults.fault import Fault
+from quorate.faults.impact import Impact
+from quorate.plan.elements import Guest
+from quorate.plan.topology import Topology
+from quorate.storage.catalogue import storage_of
+
+
+class Fate(NamedTuple):
+    """What becomes of one guest."""
+
+    part: Literal["hit", "bystander", "unaffected"]
+    nodes: tuple[str, ...]
+    """Where it may end. None of them, if the design cannot keep it running."""
+
+
+@dataclass(frozen=True)
+class Consequences:
+    """What must follow a fault."""
+
+    impact: Impact
+    lost: frozenset[str]
+    """The machines that have no vote any more, also by earlier faults."""
+    quorate: bool
+    """Whether the others may act. If not, they fence nobody."""
+    guests: dict[str, Fate]
+
+
+def consequences(
+    topology: Topology, hosts: Mapping[str, str], fault: Fault, beside: Sequence[Fault] = ()
+) -> Consequences:
+    """Return them. `hosts` has the node of each running guest, `beside` the faults in place.
+
+    Raises:
+        Unsupported: a fault does not say what must follow it.
+    """
+    impacts = [impact_of(each, topology) for each in (*beside, fault)]
+    lost = frozenset(n for i in impacts if i.member in ("leaves", "fenced") for n in i.nodes)
+    quorate = topology.keeps_quorum_without(lost)
+    fates = {
+        name: _fate(topology, guest, hosts.get(name, ""), impacts) if quorate else Fate("hit", ())
+        for name, guest in topology.guests.items()
+    }
+    return Consequences(impacts[-1], lost, quorate, fates)
+
+
+def impact_of(fault: Fault, topology: Topology) -> Impact:
+    """Return a fault's impact, with its nodes and guests.
+
+    Raises:
+        Unsupported: it has none.
+    """
+    impact: Impact | None = fault.impact(topology) if hasattr(fault, "impact") else None
+    if impact is None:
+        raise Unsupported(f"{fault.name} has no IMPACT; use `inject`, and say what must follow")
+    guest = getattr(fault, "guest", None)
+    return replace(
+        impact,
+        nodes=impact.nodes or tuple(node.name for node in fault.victims),
+        only=impact.only or ((guest.name,) if guest else tuple(topology.guests)),
+    )
+
+
+def _fate(topology: Topology, guest: Guest, host: str, impacts: Sequence[Impact]) -> Fate:
+    impact, is_near = impacts[-1], bool({*impacts[-1].nodes} & {*guest.nodes})
+    if not host:
+        return Fate("hit", ())
+    if guest.name not in impact.only:
+        if host in impact.nodes and _may_follow(topology, guest, impact):
+            return Fate("hit", guest.nodes)
+    elif host in impact.nodes and impact.guests in ("leave", "may leave"):
+        return Fate("hit", _refuges(guest, host, impacts))
+    elif host in impact.nodes or (
+        is_near and impact.guests == "wait" and storage_of(topology).replicates
+    ):
+        return Fate("hit", (host,))
+    return Fate("bystander" if is_near else "unaffected", (host,))
+
+
+def _may_follow(topology: Topology, guest: Guest, impact: Impact) -> bool:
+    """A guest moves with another one on its volume. A user's constraints may tie any two."""
+    shares = any(topology.guests[name].volume == guest.volume for name in impact.only)
+    return impact.guests == "leave" and (shares or not topology.from_templates)
+
+
+def _refuges(guest: Guest, host: str, impacts: Sequence[Impact]) -> tuple[str, ...]:
+    """Return the nodes that can run a guest while all these faults are in place."""
+    nodes = {*guest.nodes}
+    for impact in (impact for impact in impacts if guest.name in impact.only):
+        if impact.outdates and {*impact.nodes} & {*guest.nodes}:
+            nodes &= {host}
+        if impact.guests == "leave" and not impact.destination:
+            nodes -= {*impact.nodes}
+    destination = impacts[-1].destination
+    return (destination,) if destination in nodes else tuple(sorted(nodes))

@@ -1,0 +1,126 @@
+"""Injects a fault, and holds the cluster to what must follow it."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from functools import reduce
+from operator import and_, or_
+
+from quorate.cluster.cluster import Cluster
+from quorate.cluster.conditions import Condition, fenced, nobody_fenced_but, runs_on, stopped_on
+from quorate.cluster.status import ClusterStatus
+from quorate.faults.consequences import Consequences, consequences
+from quorate.faults.fault import Fault
+from quorate.faults.inject import Injector
+from quorate.judge.limits import CLASSES, FaultObjectives, Objectives
+from quorate.observe.guest_client import GuestClient
+
+
+class Outcome:
+    """What must follow a fault in this cluster. The fixture `outcome` is one.
+
+    Example:
+        outcome.verify(PowerOff(cluster.host_of(guest)))
+    """
+
+    def __init__(
+        self,
+        cluster: Cluster,
+        clients: Mapping[str, GuestClient],
+        inject: Injector,
+        objectives: Objectives,
+    ) -> None:
+        self._cluster, self._clients = cluster, clients
+        self._inject, self._objectives = inject, objectives
+        self._in_place: list[Fault] = []
+
+    def verify(self, fault: Fault, *, limits: FaultObjectives | bool = True) -> None:
+        """Inject the fault, wait for what must follow, and revert it. See `reached`."""
+        with self.reached(fault, limits=limits):
+            pass
+
+    @contextmanager
+    def reached(
+        self, fault: Fault, *, limits: FaultObjectives | bool = True
+    ) -> Iterator[Consequences]:
+        """Inject the fault, wait for what must follow, run the body, and revert the fault.
+
+        The fault's limits hold for the whole test. `limits` are others, or False for none. A
+        further fault in the body meets a cluster that still has this one.
+
+        Example:
+            with outcome.reached(CarrierLoss(host)):
+                cluster.holds(nobody_fenced_but(host))
+        """
+        before, topology = self._cluster.status(), self._cluster.topology
+        hosts = {guest: node for guest in topology.guests for node in before.running(guest)}
+        expected = consequences(topology, hosts, fault, self._in_place)
+        if limits:
+            self._require(
+                expected, self._class(expected.impact.limits) if limits is True else limits
+            )
+        for name in () if expected.quorate else _to_fence(expected, before):
+            why = "nobody can confirm its loss without quorum"
+            self._cluster.allow_fencing(topology.nodes[name], why, when="quorum returns")
+        self._in_place.append(fault)
+        try:
+            with self._inject(fault):
+                self._wait(expected, before)
+                yield expected
+        finally:
+            self._in_place.remove(fault)
+
+    def _class(self, name: str) -> FaultObjectives:
+        objectives = self._objectives
+        if not name:
+            return FaultObjectives(objectives.unaffected, objectives.unaffected)
+        return getattr(objectives, name) if name in CLASSES else objectives.own[name]
+
+    def _require(self, expected: Consequences, limits: FaultObjectives) -> None:
+        parts = {**vars(limits), "unaffected": self._objectives.unaffected}
+        for name, fate in expected.guests.items():
+            if fate.nodes:
+                self._clients[name].require(parts[fate.part])
+
+    def _wait(self, expected: Consequences, before: ClusterStatus) -> None:
+        """Unless a guest has to move, only time shows that the cluster does nothing wrong."""
+        cluster, nodes = self._cluster, self._cluster.topology.nodes
+        hit = {name: f.nodes for name, f in expected.guests.items() if f.part == "hit" and f.nodes}
+        placed = [runs_on(cluster.topology.guests[g], *(nodes[n] for n in hit[g])) for g in hit]
+        calm, *down = self._lasting(expected, before)
+        due = [*self._fencings(expected, before), *placed]
+        if expected.impact.member in ("stays", "leaves"):
+            due.append(calm)
+        if due:
+            cluster.wait_until(reduce(and_, due))
+        if down or all({*before.running(guest)} & {*hit[guest]} for guest in hit):
+            cluster.holds(reduce(and_, down, calm))
+        for guest in hit:
+            cluster.wait_until_answered(self._clients[guest])
+
+    def _fencings(self, expected: Consequences, before: ClusterStatus) -> list[Condition]:
+        earlier = [
+            fencing.target for fencing in before.view.fencings if fencing.status == "success"
+        ]
+        each = [
+            fenced(self._cluster.topology.nodes[name], times=1 + earlier.count(name))
+            for name in _to_fence(expected, before)
+            if expected.quorate
+        ]
+        return [reduce(or_, each)] if each and expected.impact.member == "one is fenced" else each
+
+    def _lasting(self, expected: Consequences, before: ClusterStatus) -> Iterator[Condition]:
+        """Yield that no other node is fenced, and that no guest starts which must stay down."""
+        topology, impact = self._cluster.topology, expected.impact
+        allowed = {fencing.target for fencing in before.view.fencings}
+        allowed |= set() if impact.member in ("stays", "leaves") else {*impact.nodes}
+        yield nobody_fenced_but(*(node for name, node in topology.nodes.items() if name in allowed))
+        for name in (name for name, fate in expected.guests.items() if not fate.nodes):
+            for node in topology.nodes_of(topology.guests[name]):
+                if node.name not in (*expected.lost, *before.running(name)):
+                    yield stopped_on(topology.guests[name], node)
+
+
+def _to_fence(expected: Consequences, before: ClusterStatus) -> list[str]:
+    """A quorum device is no member, so nobody fences it."""
+    is_fenced = expected.impact.member in ("fenced", "one is fenced")
+    return [name for name in expected.impact.nodes if is_fenced and name in before.nodes]
