@@ -6,7 +6,7 @@ import pytest
 from quorate import GuestStress, MemoryNeed, Standby, every, nobody_fenced_but, runs_on, stopped_on
 from quorate.suites.monitors import reacted
 
-pytestmark = pytest.mark.capacity
+pytestmark = [pytest.mark.capacity, pytest.mark.needs("two hosts")]
 
 
 def require_planned_move(cluster, clients, objectives, survivor):

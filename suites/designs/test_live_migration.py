@@ -44,6 +44,7 @@ def test_guest_is_moved_without_a_reboot(cluster, guest, probe, bystander, injec
 
 
 @pytest.mark.returns
+@pytest.mark.needs("one peer")
 def test_standby_moves_the_guest_without_a_reboot(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -30,5 +30,5 @@ def test_hung_node_is_reset_by_its_watchdog(cluster, guest, probe, bystander, in
     with inject(KernelCrash(victim, "panic")):
         cluster.wait_until(fenced(victim))
         assert cluster.watchdog_fired(victim), f"{victim} counts as fenced, but no watchdog fired"
-        cluster.wait_until(runs_on(guest, cluster.peer_of(victim)))
+        cluster.wait_until(runs_on(guest, *cluster.peers_of(victim, guest)))
         probe.wait_until_answered()

@@ -83,5 +83,5 @@ def test_power_cut_soon_after_a_freeze_is_noticed_in_time(
     sleep(token_s)  # until the next token, so that these are two faults
     cluster.holds(nobody_fenced_but() & runs_on(guest, host), throughout=timedelta())
     with inject(PowerOff(host)):
-        cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
+        cluster.wait_until(fenced(host) & runs_on(guest, *cluster.peers_of(host, guest)))
         probe.wait_until_answered()

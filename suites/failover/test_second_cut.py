@@ -9,6 +9,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.power]
 @pytest.mark.parametrize(
     "moment", [pytest.param("promoted", marks=pytest.mark.needs("drbd", "one primary")), "started"]
 )
+@pytest.mark.needs("one peer")
 def test_no_write_is_lost_when_the_survivor_loses_power_in_the_middle_of_a_failover(
     cluster, guest, clients, inject, moment
 ):

@@ -10,6 +10,7 @@ PROBES_S = 30
 
 
 @pytest.mark.returns
+@pytest.mark.needs("one peer")
 def test_guest_moves_when_corosync_is_restarted_on_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):

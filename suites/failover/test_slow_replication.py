@@ -31,5 +31,5 @@ def test_no_write_is_lost_when_a_node_with_slow_replication_loses_power(
     with inject(SlowTraffic(host, ("backplane",), delay_ms=delay_ms(cluster.timings))):
         probe.wait_until_answered()
         with inject(PowerOff(host)):
-            cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
+            cluster.wait_until(fenced(host) & runs_on(guest, *cluster.peers_of(host, guest)))
             probe.wait_until_answered()

@@ -51,7 +51,7 @@ def test_guest_waits_for_a_slow_fence_device(
 
     with inject(FaultyFenceAgent(others, how, delay_s=delay_s)), inject(PowerOff(host)):
         cluster.holds(not_fenced(host), throughout=timedelta(seconds=delay_s))
-        cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
+        cluster.wait_until(fenced(host) & runs_on(guest, *cluster.peers_of(host, guest)))
         probe.wait_until_answered()
 
 
@@ -108,6 +108,7 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         probe.wait_until_answered()
 
 
+@pytest.mark.needs("one peer")
 def test_fencing_is_tried_again_until_the_device_accepts_it(
     cluster, guest, probe, bystander, inject, objectives
 ):
@@ -131,6 +132,7 @@ def test_fencing_is_tried_again_until_the_device_accepts_it(
 
 
 @pytest.mark.returns
+@pytest.mark.needs("one peer")
 def test_fenced_node_that_returns_before_the_confirmation_joins(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -32,7 +32,7 @@ def test_host_is_fenced_by_the_node_that_reaches_the_device(
     unreachable = DroppedTraffic(node, ("mgmt",), "out", ports=(PORT,))
 
     with inject(unreachable), inject(PowerOff(host)):
-        cluster.wait_until(fenced(host) & runs_on(guest, cluster.peer_of(host)))
+        cluster.wait_until(fenced(host) & runs_on(guest, *cluster.peers_of(host, guest)))
         probe.wait_until_answered()
 
 
@@ -51,6 +51,7 @@ def expect_failed_start(cluster):
     )
 
 
+@pytest.mark.needs("one peer")
 def test_guest_stays_down_until_the_fence_device_can_be_reached(cluster, guest, probe, inject):
     """Given a fence device that no other node can reach,
     when the host of a guest loses power,

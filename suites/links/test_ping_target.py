@@ -1,5 +1,7 @@
 """The ping target is lost: a lost target must not stop the service."""
 
+from contextlib import ExitStack
+
 import pytest
 from quorate import LostPingTarget, every, nobody_fenced_but, runs_on
 from quorate.suites.links.ping_rule import time_to_act, wait_until_noticed
@@ -13,7 +15,7 @@ def test_guests_stay_when_all_nodes_lose_the_ping_target(cluster, clients, injec
     then no guest moves or is disturbed (from the field: a dampening shorter than the monitor's
     interval).
     """
-    first, second = cluster.data_nodes
+    first, *others = cluster.data_nodes
     guests = cluster.guests
     stay = every("no guest moves", [runs_on(guest, cluster.host_of(guest)) for guest in guests])
     for client in clients.values():
@@ -22,5 +24,7 @@ def test_guests_stay_when_all_nodes_lose_the_ping_target(cluster, clients, injec
     # Monitors that were started together run together, and would hide a missing dampening.
     with inject(LostPingTarget(first)):
         wait_until_noticed(cluster, first)
-        with inject(LostPingTarget(second)):
+        with ExitStack() as lost:
+            for node in others:
+                lost.enter_context(inject(LostPingTarget(node)))
             cluster.holds(stay & nobody_fenced_but(), throughout=time_to_act(cluster))

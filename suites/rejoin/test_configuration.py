@@ -15,6 +15,7 @@ WHY = "both sides refuse to connect with different settings"
 
 
 @pytest.mark.needs("templates")
+@pytest.mark.needs("one peer")
 def test_node_with_other_settings_of_corosync_stays_out(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -95,9 +95,9 @@ def test_guest_runs_under_kvm_on_its_preferred_node(as_installed, guest):
 
 
 def test_guest_has_its_own_volume_and_replica(as_installed, guest):
-    """Each guest has its own logical volume on each data node."""
+    """Each guest has its own logical volume on each node with a replica."""
     as_installed.needs("drbd", "own volume")
-    for node in as_installed.data_nodes:
+    for node in as_installed.topology.nodes_of(guest.disk):
         query = f"lvs --reportformat json {VOLUME_GROUP}/{guest.volume}"
         output = as_installed.run(node, query)
         (volume,) = json.loads(output)["report"][0]["lv"]

@@ -194,14 +194,18 @@ class Cluster(Expectations):
         return (node.name, WATCHDOG) in ((e.node, e.change) for e in self.timeline.of(PowerChange))
 
     def peer_of(self, node: Node, guest: Guest | None = None) -> Node:
-        """Return the other data node. Of three, one on which the guest may run.
+        """Return the other data node; of three, the first of `peers_of`."""
+        return self.peers_of(node, guest)[0]
+
+    def peers_of(self, node: Node, guest: Guest | None = None) -> tuple[Node, ...]:
+        """Return the other nodes on which a guest may run.
 
         Without `guest`, it is about a guest that prefers the node.
         """
         at_home = (other for other in self.guests if other.prefers == node.name)
         guest = guest or next(at_home, None)
         nodes = self.topology.nodes_of(guest) if guest else self.topology.data_nodes
-        return next(other for other in nodes if other.name != node.name)
+        return tuple(other for other in nodes if other.name != node.name)
 
     def wait_until(
         self, condition: Condition, *, within: timedelta | None = None, every: timedelta = POLL

@@ -11,6 +11,12 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
     "third vote": ("a third vote", lambda t: len(t.machines) > 2),
     "two nodes": ("two nodes without a third vote", lambda t: len(t.machines) == 2),
     "two members": ("exactly two nodes with Pacemaker", lambda t: len(t.nodes) == 2),
+    "two hosts": ("exactly two data nodes", lambda t: len(t.data_nodes) == 2),
+    "three hosts": ("three data nodes", lambda t: len(t.data_nodes) == 3),
+    "one peer": (
+        "only one other node for each guest",
+        lambda t: all(len(guest.nodes) == 2 for guest in t.guests.values()),
+    ),
     "second ring": ("a second Corosync ring", lambda t: t.rings[1:]),
     "backplane": (
         "a ring and the replication apart from the clients' network",

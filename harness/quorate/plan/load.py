@@ -57,6 +57,8 @@ def load(
     profiles = [*profiles]
     if {"two-nodes", "qdevice"} <= {*profiles}:
         raise InputError("--profile qdevice: two-nodes has no third vote; write one of them")
+    if "three-hosts" in profiles and {"two-nodes", "qdevice"} & {*profiles}:
+        raise InputError("--profile three-hosts: two-nodes and qdevice have two hosts; write one")
     overlays: list[tuple[str, Overlay]] = [
         *((str(path), content(path, Plan)) for path in map(profile_file, profiles)),
         *(changes or {}).items(),

@@ -14,6 +14,7 @@ KVM, TCG = Acceleration
 PLANS = [
     *((file.stem, KVM) for file in sorted(PROFILES.glob("*.yml"))),
     ("debian-13", TCG),
+    ("three-hosts shared-disk", KVM),
     ("two-nodes shared-disk", KVM),
     ("corosync.token_ms=10000 corosync.token_coefficient_ms=650 drbd.ping_int_s=10", KVM),
     ("guests.shop.prefers=alpha ping.enabled=false", KVM),
