@@ -11,11 +11,11 @@ from quorate.cluster.condition import Awaited
 from quorate.cluster.conditions import idle
 from quorate.cluster.status import ClusterStatus
 from quorate.judge.recovery import NO_DEVICE, NOWHERE
-from quorate.judge.scheduling import NoAnswer, may_fence, may_start
 from quorate.plan.elements import Guest
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Timeline
+from quorate.site.scheduling import NoAnswer, may_fence, may_start
 from quorate.storage.catalogue import storage_of
 from quorate.target.target import Target
 
@@ -124,10 +124,10 @@ class Outlook:
             yield from (NO_DEVICE.format(node=n) for n in unclean if not may_fence(cib(), n))
         elif all(self._lasts(failure, _failures) for failure in view.failures):
             active = {resource.name for resource in view.resources if resource.nodes}
-            both = all(node.name in status.reachable for node in target.topology.data_nodes)
             for guest in (
                 one for one in map(self._guest, self._awaits) if one.resource not in active
             ):
+                both = sum(node in status.reachable for node in guest.nodes) > 1
                 if not may_start(
                     cib(), guest, partial(scheduler.schedule, target), may_resync=both
                 ):

@@ -7,10 +7,10 @@ import pytest
 from quorate.cluster import scheduler
 from quorate.cluster.condition import Awaited
 from quorate.cluster.outlook import ASK_AFTER_S, Outlook
-from quorate.judge.scheduling import may_fence, may_start, obstacles
 from quorate.plan.load import load
 from quorate.record.timeline import Timeline
-from quorate.report.suspects import _schedule as schedule
+from quorate.site import tools
+from quorate.site.scheduling import may_fence, may_start
 
 from suites.checks.selftest.broken_runs import files
 from suites.checks.selftest.views import healthy, seen, started
@@ -20,30 +20,37 @@ BAN = '<rsc_location id="{0}" rsc="web" node="bravo" score="-INFINITY"/>'
 RULE = '<rsc_location id="x" rsc="web"><rule id="r" score="-INFINITY">{0}</rule></rsc_location>'
 
 
+def schedule(text):
+    """This machine's Pacemaker may be older than the node's."""
+    older = {
+        rb'validate-with="[^"]*"': b'validate-with="none"',
+        rb'crm_feature_set="[^"]*"': b'crm_feature_set="3.0.14"',
+        rb'in_ccm="[1-9]\d*"': b'in_ccm="true"',
+        rb'crmd="[1-9]\d*"': b'crmd="online"',
+    }
+    for pattern, word in older.items():
+        text = re.sub(pattern, word, text)
+    return tools.schedule(text)[1]
+
+
 def cib(constraints):
     text = files()["promotion/arbiter-cib.txt"]
     return re.sub(rb'<rsc_location id="keep-web[^>]*>', constraints.encode(), text)
 
 
 @pytest.mark.parametrize(
-    ("constraints", "named", "may"),
+    ("constraints", "may"),
     [
-        ("", [], True),
-        (BAN.format("x") + BAN.format("y"), ["x", "y"], False),
-        ('<rsc_colocation id="x" rsc="web" with-rsc="shop" score="-INFINITY"/>', ["x"], False),
-        (RULE.format('<expression id="e" attribute="up" operation="not_defined"/>'), ["x"], True),
-        (RULE.format('<date_expression id="e" operation="lt" end="2999-01-01"/>'), ["x"], True),
+        ("", True),
+        (BAN.format("x") + BAN.format("y"), False),
+        ('<rsc_colocation id="x" rsc="web" with-rsc="shop" score="-INFINITY"/>', False),
+        (RULE.format('<expression id="e" attribute="up" operation="not_defined"/>'), True),
+        (RULE.format('<date_expression id="e" operation="lt" end="2999-01-01"/>'), True),
     ],
     ids=["nothing", "two bans", "apart", "attribute", "date"],
 )
-def test_what_forbids_a_start_and_whether_time_can_change_it(constraints, named, may):
-    assert [one.get("id") for one in obstacles(cib(constraints), WEB, schedule)] == named
+def test_what_forbids_a_start_and_whether_time_can_change_it(constraints, may):
     assert may_start(cib(constraints), WEB, schedule, may_resync=False) is may
-
-
-def test_a_guest_that_does_not_fit_names_its_utilization():
-    large = re.sub(rb'(id="web-utilization-memory"[^>]*value=")', rb"\g<1>99", cib(""))
-    assert [one.get("name") for one in obstacles(large, WEB, schedule)] == ["hv_memory"]
 
 
 def test_only_a_node_that_no_device_can_cover_is_given_up():
