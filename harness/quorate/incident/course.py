@@ -75,7 +75,8 @@ def _end(evidence: Evidence, begun: Fact, until_s: float) -> tuple[Fact, Result]
     for kind in (Kind.JOINED, Kind.BOOTED) if begun.resource else ():
         again = evidence.first(kind, begun.at_s + SLACK_S, until_s, node=begun.node)
         until_s = again.at_s if again else until_s
-    for from_s in (begun.at_s, begun.at_s - SLACK_S):
+    is_remote = begun.resource and begun.line.node != begun.node
+    for from_s in (begun.at_s, begun.at_s - (SLACK_S if is_remote else 0)):
         ends = filter(None, (evidence.first(kind, from_s, until_s, **same) for kind in (good, bad)))
         if end := min(ends, key=lambda fact: fact.at_s, default=None):
             return end, "ok" if end.kind is good else "failed"

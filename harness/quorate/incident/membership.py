@@ -36,7 +36,7 @@ def why_lost(evidence: Evidence, loss: Fact) -> Chain:
     """Return the chain of a node that has left."""
     node, at_s = loss.node, loss.at_s
     from_s = _since_s(evidence, node, at_s, DETECTION_S)
-    for find in (_fault, _failure, _shutdown, _pause, _misfire, _split):
+    for find in (_fault, _failure, _shutdown, pause, _misfire, _split, _quick_return):
         if cause := find(evidence, loss, from_s):
             break
     else:
@@ -95,15 +95,15 @@ def _shutdown(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
     return shutdown_of(evidence, loss.node, loss.at_s)
 
 
-def _pause(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
-    """Corosync reports a pause when it is over."""
+def pause(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
+    """Return the pause of Corosync that led to a loss. It is logged when it is over."""
     token = evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S) or loss
-    for pause in evidence.all(Kind.PAUSED, max(from_s, token.at_s - SLACK_S)):
-        length_s = int(pause.detail[:12]) / 1000
-        if pause.at_s - length_s <= loss.at_s and pause.node in (loss.node, loss.line.node):
-            text = f"Corosync on {pause.node} got no CPU for {length_s:.1f} s"
-            fix = f"Find out what froze {pause.node} (snapshot, swap, load), or raise the `token`."
-            return logged(text, pause.line, fix)
+    for fact in evidence.all(Kind.PAUSED, max(from_s, token.at_s - SLACK_S)):
+        length_s = int(fact.detail[:12]) / 1000
+        if fact.at_s - length_s <= loss.at_s and fact.node in (loss.node, loss.line.node):
+            text = f"Corosync on {fact.node} got no CPU for {length_s:.1f} s"
+            fix = f"Find out what froze {fact.node} (snapshot, swap, load), or raise the `token`."
+            return logged(text, fact.line, fix)
     return Chain()
 
 
@@ -134,13 +134,29 @@ def _split(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
     return split.because(words.quoted(evidence, down[0].line)) if down else split
 
 
+def _quick_return(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
+    """It fell silent, and is back before a fencing or a boot could be over."""
+    node, witness = loss.node, loss.line.node
+    back = evidence.first(Kind.MERGED, loss.at_s, loss.at_s + 10, node=witness)
+    token = evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S, node=witness)
+    if not (back and token) or any(
+        evidence.before(kind, back.at_s, DETECTION_S, node=node)
+        for kind in (Kind.BOOTED, Kind.FENCED)
+    ):
+        return Chain()
+    text = f"it was cut off or frozen, and answered again after {back.at_s - token.at_s:.0f} s"
+    return logged(
+        text, back.line, f"Check the network and the load of {node}, or raise the `token`."
+    )
+
+
 def _silence(evidence: Evidence, loss: Fact) -> Chain:
     """A log that just ends does not tell a power cut from a crash, or from lines never synced."""
     node = loss.node
     if complaint := _sbd(evidence, node, loss.at_s):
         return complaint
-    if not evidence.lines(node):
-        return not_found(f"the journal of {node}")
+    if not evidence.lines(node, until_s=loss.at_s):
+        return not_found(f"the journal of {node} from before that")
     return not_found(
         f"the event log of the BMC or hypervisor of {node}: its own log gives no reason, as after "
         "a power cut, a reset or a hang"
@@ -161,7 +177,7 @@ def why_no_quorum(evidence: Evidence, at_s: float, node: str) -> Chain:
         return effect.because(cause)
     lines = evidence.lines(node, last.at_s - DETECTION_S, last.at_s + SLACK_S)
     device = (line for line in lines if line.program == "corosync-qdevice" and line.is_complaint)
-    if line := words.most_telling(device):
+    if line := words.most_telling([*device]):
         return effect.because(words.quoted(evidence, line, "Check the quorum device."))
     if lost:
         return replace(effect.because(why_lost(evidence, [*lost.values()][-1])), intended=False)

@@ -32,7 +32,12 @@ class Kind(Enum):
     FENCED = auto()
     NOT_FENCED = auto()
     DEVICE_FAILED = auto()
+    AGENT_ERROR = auto()
     NO_DEVICE = auto()
+    SURVIVED = auto()
+    DROPPED = auto()
+    """Corosync has lost a node, of which it knows only the id."""
+    MERGED = auto()
     LOST = auto()
     JOINED = auto()
     SHUTDOWN = auto()
@@ -100,6 +105,7 @@ OF_STACK = {
         ),
         r"Action \d+ \((?!\S+_monitor_0\)){resource}_{action}_\d+\) on {node} failed",
         r"{resource}_{action}_\d+(?::\d+ -|\[\d+\]) (?P<detail>timed out after \w+)",
+        r"{resource} (?P<action>start|stop|promote|demote) \(call .*\) exited with status [1-9]",
     ),
     Kind.FAILED_EARLIER: (
         r"Unexpected result \({detail}\) was recorded for {action} of {resource} on {node}",
@@ -154,6 +160,10 @@ OF_STACK = {
             r"'?{resource}'? (?!returned[^:]*: 0|returned 0)(?P<detail>(?:returned|could not).*)"
         ),
     ),
+    Kind.AGENT_ERROR: (r"(?P<resource>fence_\w+)\[\d+\] [a-z :]+\[ .*?ERROR: *{detail} \]",),
+    Kind.SURVIVED: (r"We were allegedly just fenced",),
+    Kind.DROPPED: (r"\[TOTEM *\] Failed to receive the leave message. failed: (?P<detail>\d+)",),
+    Kind.MERGED: (r"\[TOTEM *\] A new membership .* joined: ",),
     Kind.NO_DEVICE: (r"Resource start-up disabled since no",),
     Kind.LOST: (r"Node {node} state is now lost", r"Stonith/shutdown of node {node} was not exp"),
     Kind.JOINED: (r"Node {node} state is now member",),
@@ -192,6 +202,7 @@ SIGNS = (
     *(b"ration 'off'", b"Result of ", b"but got '", b"Unexpected result", b"Processing failed"),
     *(b"Setting fail-count", b"Actions: ", b" * Stop ", b" * Move ", b" * Recover ", b"uorum lost"),
     *(b"lack of quorum", b"Split-Brain", b"processor failed", b"Rebooting system", b"Respawning"),
+    *(b"warning: fence_", b"allegedly", b"leave message"),
     *(b"start-up disabled", b"timed out after", b"corosync.service: M", b"pacemaker.service: M"),
 )
 """Each incident has a line with one of these. To find them is far quicker than to parse a log."""

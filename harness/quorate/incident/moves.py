@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from quorate.incident.beginning import changed_attribute
 from quorate.incident.chain import Chain, configured, logged, not_found
 from quorate.incident.evidence import Evidence
 from quorate.incident.membership import shutdown_of
@@ -46,7 +47,9 @@ def why_moved(evidence: Evidence, move: Fact) -> Chain:
     try:
         cause = _attraction(evidence, move, site, is_back=verb != "moved")
     except NoAnswer:
-        return effect.because(not_found(INPUTS)) if joined and left else Chain()
+        change = changed_attribute(evidence, move)
+        is_unordered = change.resource != "standby" if change else joined and left
+        return effect.because(not_found(INPUTS)) if is_unordered else Chain()
     return effect.because(cause) if cause and not cause.intended else Chain()
 
 

@@ -129,7 +129,7 @@ def _words(evidence: Evidence, failure: Fact) -> Line | None:
         lines = [line for line in lines if line.at_s < failure.at_s - 1]  # then it is killed
         lines += [stall.line for stall in stalls if "I/O error" not in stall.line.text]
     new = (line for line in lines if line.text not in usual and line.text not in failure.detail)
-    return words.most_telling(new)
+    return words.most_telling([*new])
 
 
 def _earlier(evidence: Evidence, failure: Fact, *, has_words: bool) -> Fact | None:

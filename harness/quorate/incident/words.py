@@ -8,7 +8,7 @@ from textwrap import shorten
 
 from quorate.incident.chain import Chain, logged
 from quorate.incident.evidence import Evidence
-from quorate.incident.line import ERROR, INFO, STACK, WARNING, Line
+from quorate.incident.line import ERROR, INFO, STACK, TROUBLE, WARNING, Line
 from quorate.incident.messages import Fact
 
 OUTPUT = re.compile(
@@ -36,6 +36,7 @@ BELOW = {
 VAGUE = {"res", "rsc", "resource", "service", "server", "cluster", "systemd", "system", "the"}
 VISITORS = ("sshd", "sudo", "audit", "quorate", "pcs", "CRON")
 """Programs that log what others have typed."""
+AGENT = "the agent"
 LONGEST = 300
 
 
@@ -48,7 +49,7 @@ def quoted(evidence: Evidence, line: Line, fix: str = "") -> Chain:
 def safe(evidence: Evidence, line: Line, text: str | None = None) -> str:
     """Return a line or a part of it without secrets. All that is quoted goes through here."""
     text = evidence.inputs.hide(line.text if text is None else text, evidence.site_at(line.at_s))
-    return shorten(text, LONGEST, placeholder=" ...").rstrip(".")
+    return shorten(re.sub("#01[12]", " ", text), LONGEST, placeholder=" ...").rstrip(".")
 
 
 def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> list[Line]:
@@ -75,12 +76,19 @@ def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> l
     return found
 
 
-def most_telling(lines: Iterable[Line]) -> Line | None:
+def most_telling(lines: Sequence[Line]) -> Line | None:
     """Return the first line that gives a reason, from as deep in the stack as possible."""
+    stated = {line.text for line in lines if line.program == AGENT and line.level == ERROR}
+    has_error = any(
+        "(" in line.program and TROUBLE.search(line.text.lower()) and line.text not in stated
+        for line in lines
+        if line.level <= ERROR
+    )
 
-    def rank(line: Line) -> tuple[bool, bool, bool, bool, float]:
-        is_vague, is_warning = not REASON.search(line.text), line.level == WARNING
-        return is_warning, is_vague, not line.is_complaint, line.program != "kernel", line.at_s
+    def rank(line: Line) -> tuple[bool, bool, bool, float]:
+        """An agent that logs its error may print others that do not matter."""
+        is_stray = line.level == WARNING or (has_error and line.program == AGENT)
+        return is_stray, not REASON.search(line.text), line.program != "kernel", line.at_s
 
     return min(lines, key=rank, default=None)
 
@@ -90,7 +98,7 @@ def _printed(lines: Iterable[Line], source: str) -> Iterator[Line]:
         found = line.program.startswith(STACK) and OUTPUT.match(line.text)
         for text in found["text"].split("\\n") if found and re.match(source, found["of"]) else ():
             level = ERROR if "exit-reason" in text else WARNING if "warn" in text.lower() else INFO
-            printed = line._replace(program="the agent", level=level, text=text)
+            printed = line._replace(program=AGENT, level=level, text=text)
             if printed.is_complaint and (text := NOISE.sub("", text).strip()):
                 yield printed._replace(text=text)
 

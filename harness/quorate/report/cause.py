@@ -2,20 +2,21 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.course import outcomes
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.fencing import fencing_is_off, why_late
-from quorate.incident.incidents import chains
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
 from quorate.incident.mistakes import mistake
 from quorate.incident.placement import why_down
 from quorate.incident.scheduler import needed_by
+from quorate.incident.symptoms import chains
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery
@@ -30,6 +31,13 @@ class Inquiry:
 
     record: Record
     evidence: Evidence
+
+    def corrected(self, at: Recovery) -> Recovery:
+        """Return the step by Pacemaker's word: a group may be up only in part."""
+        resource = self.record.topology.guests[at.guest].resource
+        found = outcomes(self.evidence, self.record.settled_s, self.record.end_s)
+        is_down = any(outcome.is_down and outcome.resource == resource for outcome in found)
+        return replace(at, step="start") if at.step == "answer" and is_down else at
 
     def of_outage(self, at: Recovery) -> Chain:
         """Return why a guest never came back."""

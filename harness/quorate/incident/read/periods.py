@@ -43,7 +43,7 @@ class Periods:
             clock = Clock(short(line.node), log.style)
             self.clocks.note(clock, line)
             fact = understood(line)
-            if not fact or fact.kind in (Kind.SUCCEEDED, Kind.TRANSITION):
+            if not fact or fact.kind in (Kind.SUCCEEDED, Kind.TRANSITION, Kind.MERGED):
                 continue
             if fact.kind is Kind.FAILED_EARLIER and not line.text.startswith("Setting"):
                 if hash(line.text) in self._repeated:

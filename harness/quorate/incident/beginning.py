@@ -1,0 +1,41 @@
+"""What happened first in an incident. It need not be a cause: a move only shows a bad stop."""
+
+from collections.abc import Sequence
+
+from quorate.incident import words
+from quorate.incident.chain import Link
+from quorate.incident.course import Step
+from quorate.incident.evidence import Evidence
+from quorate.incident.messages import Fact, Kind
+from quorate.site.secrets import shown
+
+DAMPEN_S = 15.0
+"""From the change of an attribute to the scheduler's reaction."""
+
+
+def changed_attribute(evidence: Evidence, plan: Fact) -> Fact | None:
+    """Return what an agent has just reported about the node that a resource leaves."""
+    changes = evidence.all(Kind.ATTRIBUTE, plan.at_s - DAMPEN_S, plan.at_s + 0.5, node=plan.node)
+    return next((fact for fact in changes[::-1] if not fact.resource.startswith("master-")), None)
+
+
+def beginning(evidence: Evidence, link: Link, steps: Sequence[Step]) -> Link:
+    """Return the earliest link of the chains, or what started the step in which it came."""
+    at_s = link.at_s or 0
+    step = next((step for step in steps if step.from_s < at_s), None)
+    if step and step.what == "detection":
+        signs = (
+            evidence.first(kind, step.from_s, at_s) for kind in (Kind.LINK_DOWN, Kind.TOKEN_LOST)
+        )
+        return next((words.quoted(evidence, sign.line).links[0] for sign in signs if sign), link)
+    if step:
+        plan = evidence.before(Kind.PLANNED, step.from_s, 600, resource=step.subject)
+    else:
+        plan = evidence.first(Kind.PLANNED, at_s, at_s)
+    if not plan or plan.at_s > at_s or (not step and plan.line.place != link.place):
+        return link
+    if change := changed_attribute(evidence, plan):
+        text = f"{change.resource} of {change.node} became {shown(change.resource, change.detail)}"
+        return Link(text, change.line.place, change.at_s)
+    text = f"the scheduler decided to {plan.action.lower()} {plan.resource}"
+    return Link(text, plan.line.place, plan.at_s)
