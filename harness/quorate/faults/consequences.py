@@ -42,7 +42,8 @@ def consequences(
     """
     impacts = [impact_of(each, topology) for each in (*beside, fault)]
     lost = frozenset(n for i in impacts if i.member in ("leaves", "fenced") for n in i.nodes)
-    quorate = topology.keeps_quorum_without(lost)
+    earlier_loss = lost - {*impacts[-1].nodes}  # votes that survive no loss at all are a mistake
+    quorate = not earlier_loss or topology.keeps_quorum_without(lost)
     fates = {
         name: _fate(topology, guest, hosts.get(name, ""), impacts) if quorate else Fate("hit", ())
         for name, guest in topology.guests.items()

@@ -15,7 +15,8 @@ Waits = Iterator[tuple[str, tuple[float, ...]]]
 
 def waits(timers: Timers) -> Waits:
     """Yield the key of each limit that depends on timers, and its waits in seconds."""
-    fencing = timers.membership_s, timers.fence_delay_s, timers.after_fencing_s
+    membership = timers.token_s + timers.consensus_s, timers.vote_s
+    fencing = *membership, timers.fence_delay_s, timers.after_fencing_s
     starts_s = timers.further_starts_s
     before = {
         "fence_retry": (timers.fence_delay_s, timers.slow_fencing_s),
@@ -24,7 +25,7 @@ def waits(timers: Timers) -> Waits:
     for fault in FENCED:
         yield from _down(fault, *before.get(fault, ()), *fencing, starts_s)
         yield f"{fault}.bystander.writes.longest_s", (*before.get(fault, ()), *fencing)
-        yield f"{fault}.hit.phases.membership_s", (timers.membership_s,)
+        yield f"{fault}.hit.phases.membership_s", membership
         yield f"{fault}.hit.phases.fenced_s", (timers.fence_delay_s,)
         yield f"{fault}.hit.phases.promoted_s", (timers.late_disconnect_s, starts_s)
         yield f"{fault}.hit.phases.started_s", (starts_s,)

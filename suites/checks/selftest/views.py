@@ -36,8 +36,8 @@ def _status(plan, name):
     at_home = [g.name for g in plan.guests.values() if g.prefers == name]
     good = Replica("Secondary", "UpToDate", "Connected", "UpToDate")
     sides = {g: replace(good, role="Primary") if g in at_home else good for g in plan.guests}
-    data = name != plan.arbitrator.name
-    return NodeStatus(f"boot of {name}", sides if data else {}, tuple(at_home))
+    here = {guest: side for guest, side in sides.items() if name in plan.guests[guest].nodes}
+    return NodeStatus(f"boot of {name}", here, tuple(at_home))
 
 
 def changed(status, name, **changes):

@@ -69,3 +69,9 @@ def test_the_topology_says_what_becomes_of_each_guest(profiles, schedule, expect
 def test_nothing_is_promised_beside_a_fault_without_an_impact():
     with pytest.raises(Unsupported, match="has no IMPACT"):
         after("", "paused alpha, off bravo")
+
+
+def test_wrong_votes_do_not_excuse_a_missing_failover():
+    topology = load(settings=["nodes.arbiter=null"]).topology
+    found = consequences(topology, {"web": "alpha"}, q.PowerOff(topology.nodes["alpha"]))
+    assert found.guests["web"] == ("hit", ("bravo",))

@@ -97,3 +97,8 @@ def test_a_broken_cluster_waits_for_a_share_of_the_plans_time(plan):
 def test_the_profile_gives_an_emulated_lab_the_timers_of_hardware(plan):
     assert plan.timers(TCG) is TCG
     assert load(profiles=["hardware-timers"]).timers(TCG) is KVM
+
+
+def test_a_shorter_token_takes_nothing_from_the_wait_for_a_quorum_device():
+    short = load(profiles=["qdevice"], settings=["corosync.token_ms=1000"]).topology.timers
+    assert limits_of(KVM, short)["power_cut"]["hit"]["reads"]["longest_s"] == 24 + 9.8
