@@ -54,6 +54,10 @@ forecast: tools ## hold the forecast of `quorate check` against ten faults on th
 existing: ready ## accept a lab with two nodes through SSH and its fence devices alone
 	$(BIN)/pytest suites/checks/existing -m slow -s --plan=suites/checks/existing/plan.yml $(ARGS)
 
+testbed: tools ## accept sound and broken clusters that pcs has set up in containers (root, no lab)
+	@flock --close Makefile sh harness/quorate/host/install.sh suites/checks/testbed/packages.txt
+	$(BIN)/pytest suites/checks/testbed -m slow -v $(ARGS)
+
 servers: ready ## each service's client against its real server on loopback (root, no lab)
 	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
 
@@ -132,4 +136,4 @@ check-host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help check check-host servers docs failover tools test lint prove night kills existing forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help check check-host servers docs failover tools test lint prove night kills existing testbed forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

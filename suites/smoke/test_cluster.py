@@ -27,7 +27,9 @@ def test_all_links_are_connected(as_installed):
 
 
 def test_each_node_can_be_fenced(as_installed):
-    """STONITH is on, and each node has a fence device that another one may use, or a watchdog."""
+    """STONITH is on, and each node has a fence device that another one may use, or a watchdog.
+    In an existing cluster, each device answers, and none reports that its node is off.
+    """
     expect_nothing(as_installed.unfenced())
 
 

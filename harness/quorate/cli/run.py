@@ -18,6 +18,7 @@ MODULES = (
     "change_commands",
     "console_command",
     "fault_commands",
+    "inventory_command",
     "lab_commands",
     "night_commands",
     "project_commands",

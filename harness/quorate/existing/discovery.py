@@ -26,18 +26,31 @@ def read_site(shell: Shell, nodes: Iterable[Node]) -> Site:
         LabError: a node does not answer, or has no CIB.
         InputError: an address leads to another node.
     """
+    names, site = _read(shell, nodes)
+    for name, found in names.items():
+        if short(found) != short(name):
+            raise InputError(f"nodes.{name}: that address leads to {found}; correct the inventory")
+    return site
+
+
+def read_node(shell: Shell, node: Node) -> tuple[str, Site]:
+    """Return a node's name in Pacemaker, and what its files say. Raises LabError."""
+    names, site = _read(shell, [node])
+    return names[node.name], site
+
+
+def _read(shell: Shell, nodes: Iterable[Node]) -> tuple[dict[str, str], Site]:
     command = f"{NAME}; sh -c {shlex.quote(collect.SCRIPT.read_text())}"
-    files, shared = Files("the cluster"), list[str]()
+    files, shared, names = Files("the cluster"), list[str](), {}
     for name, output in shell.each(nodes, lambda node: shell.check(node, command)).items():
         try:
             _, found = collect.unpack(name, output, shared)
         except LabError:
             raise LabError(f"{name}: has no CIB; name only nodes that run Pacemaker") from None
-        if short(own := output.partition("\0")[0].strip()) != short(name):
-            raise InputError(f"nodes.{name}: that address leads to {own}; correct the inventory")
+        names[name] = output.partition("\0")[0].strip()
         for path, text in found.items():
             files.read(f"{name}/{path}", BytesIO(text.encode()))
-    return Site(files)
+    return names, Site(files)
 
 
 def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) -> Topology:

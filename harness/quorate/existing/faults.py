@@ -1,25 +1,32 @@
-"""The five faults that an inventory can allow. A timer on a node can run the `LIFT` of each."""
+"""The faults that an inventory can allow. A timer on a node can run the `LIFT` of each."""
 
 from collections.abc import Iterable
 from dataclasses import KW_ONLY
+from datetime import timedelta
 from string import Template
 from typing import Any, Literal, NamedTuple
 
 from pydantic import IPvAnyAddress
 from pydantic.dataclasses import dataclass
 
-from quorate.errors import LabError
+from quorate.errors import ClusterError, LabError
+from quorate.existing.presence import lost
+from quorate.existing.rejoin import bring_back
 from quorate.existing.target import ExistingCluster
 from quorate.faults import operations, power, process
 from quorate.faults.fault import BOOT_MARK, BOOTED, NodeFault, ShellFault, succeeds
+from quorate.faults.impact import NODE_LEAVES, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import Name, Node
+from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
 from quorate.target.target import Target
+from quorate.waiting import observations, wait_until
 
 TABLE = "inet quorate_cut"
-START = "systemctl --no-block start corosync pacemaker"
+SWITCHING = timedelta(seconds=20)
+"""A device may confirm an order before it has acted."""
 
 
 class Commands(NamedTuple):
@@ -32,7 +39,7 @@ class Commands(NamedTuple):
 
 
 class Allowable(ShellFault):
-    """What the five add to a fault of the lab."""
+    """What they add to a fault of the lab."""
 
     ALLOWED_AS = ""
     """Its name in an inventory."""
@@ -41,13 +48,42 @@ class Allowable(ShellFault):
     UNREADY = ""
     """What it means if it fails."""
 
+    LEAVES = ""
+    """What stays if it is not reverted, beside nodes that are off or outside the cluster."""
+    IN_CIB = False
+    """Whether any member can run its commands. The victim may be fenced after a failed stop."""
+
+    @property
+    def needs_proved_devices(self) -> bool:
+        """Whether two nodes could fence after it, if a device hits the wrong one."""
+        return False
+
     def commands(self, target: ExistingCluster) -> Commands:
         """Return its commands for this cluster."""
-        words, texts = self.words(target.plan), (self.READY, self.INJECT, self.LIFT)
-        return Commands(self.victims[0], *(Template(one).safe_substitute(words) for one in texts))
+        node, texts = self.victims[0], (self.READY, self.INJECT, self.LIFT)
+        words = {**self.words(target.plan), "start": target.before[node.name].start}
+        return Commands(node, *(Template(text).safe_substitute(words) for text in texts))
 
-    def place(self, plan: Plan) -> Node:
-        return self.victims[0]
+    def reverting_nodes(self, target: ExistingCluster) -> list[Node]:
+        """Return the nodes of which each can revert it."""
+        if not self.IN_CIB:
+            return [self.commands(target).node]
+        return sorted(target.topology.nodes.values(), key=lambda node: node in self.victims)
+
+    def place(self, plan: Plan) -> Node | None:
+        return None if self.IN_CIB else self.victims[0]
+
+    def lift(self, target: Target) -> None:
+        """Remove what it leaves at once. If no node can do that, the lost ones come back first."""
+        assert isinstance(target, ExistingCluster)
+        nodes, command = self.reverting_nodes(target), self.commands(target).revert
+
+        def revert() -> bool:
+            return any(succeeds(target, node, command) for node in nodes)
+
+        if not (self.LEAVES and revert()):
+            bring_back(target)
+            wait_until(f"the {self.name} is reverted", revert)
 
 
 @dataclass(frozen=True)
@@ -59,6 +95,7 @@ class Move(Allowable, operations.Move):
     """The group that it is in, which is moved as a whole."""
 
     ALLOWED_AS = "move"
+    LEAVES, IN_CIB = "the constraint of the move", True
     READY = "! cibadmin --query --scope constraints | grep -Eq 'id=\"cli-(prefer|ban)-'"
     UNREADY = "an earlier move has left a constraint; remove it with `crm_resource --clear`"
 
@@ -79,12 +116,40 @@ class Standby(Allowable, operations.Standby):
     """The value that the attribute has before and afterwards. crmsh leaves `off` there."""
 
     ALLOWED_AS = "standby"
-    LIFT = "crm_attribute --node $node --name standby $undo"
-    GONE = "crm_attribute --node $node --name standby --query --default off | grep -qv value=on"
+    LEAVES, IN_CIB = "the standby", True
 
     def words(self, plan: Plan) -> dict[str, Any]:
         undo = f"--update {self.stated}" if self.stated else "--delete"
         return {**super().words(plan), "undo": undo}
+
+
+@dataclass(frozen=True)
+class Fence(Allowable, NodeFault):
+    """Pacemaker on a node is stopped in order. `fence_proof.py` then has the node fenced."""
+
+    _: KW_ONLY
+    kind: Literal["fence_proof"] = "fence_proof"
+
+    ALLOWED_AS = "fence"
+    IMPACT = NODE_LEAVES
+    NAME = "stop and fencing of $node"
+    INJECT = f"touch {BOOT_MARK} && systemctl --no-block stop pacemaker"
+    BITES = f"{BOOTED} || ! systemctl --quiet is-active pacemaker"
+    GONE = "systemctl --quiet is-active pacemaker"
+    LIFT = f"rm -f {BOOT_MARK}; $start"
+
+    fencing_allowed = True
+    bites_in_silence = True
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=(self.node.name,), fencing="by hand")
+
+    def order(self, target: ExistingCluster) -> str:
+        """Return the command for another node, with the cluster's own action and timeout."""
+        options = target.site.options
+        action = "fence" if options["stonith-action"].is_("off", "poweroff") else "reboot"
+        timeout_s = options["stonith-timeout"].seconds(60)
+        return f"stonith_admin --{action} {self.node} --timeout {timeout_s:.0f}"
 
 
 @dataclass(frozen=True)
@@ -95,7 +160,7 @@ class KilledCorosync(Allowable, process.KilledProcess):
 
     ALLOWED_AS = "kill-corosync"
     BITES = f"! test -e {process.MARK} || {{ {process.KILLED}; }}"
-    LIFT = f"rm -f {process.MARK}; {START}"
+    LIFT = f"rm -f {process.MARK}; $start"
 
 
 @dataclass(frozen=True)
@@ -111,9 +176,10 @@ class CutLink(Allowable, NodeFault):
     kind: Literal["cut_link"] = "cut_link"
 
     ALLOWED_AS = "cut-link"
+    LEAVES = "the rules that cut the link"
     NAME = "cut of link $link of $node"
     READY = "nft --check -f - <<'end'\n$rules\nend"
-    UNREADY = "nft is missing or refuses the rules; install nftables"
+    UNREADY = "nft refuses the rules; `--dry-run` prints them"
     INJECT = f"touch {BOOT_MARK} && nft -f - <<'end'\n$rules\nend"
     BITES = f"{BOOTED} || nft list table {TABLE} | grep -Eq 'packets [1-9]'"
     GONE = f"! nft list table {TABLE}"
@@ -124,6 +190,17 @@ class CutLink(Allowable, NodeFault):
     @property
     def may_be_fenced(self) -> tuple[Node, ...]:
         return self.parted
+
+    @property
+    def needs_proved_devices(self) -> bool:
+        return bool(self.parted)
+
+    def impact(self, topology: Topology) -> Impact:
+        if not self.parted:
+            return Impact("replication_loss", guests="wait", nodes=tuple(topology.nodes))
+        if self.parted[1:]:
+            return Impact("isolation", "one is fenced", "may leave", nodes=tuple(topology.nodes))
+        return Impact("isolation", "fenced", "leave")
 
     def effects(self, plan: Plan) -> Effects:
         if self.parted:
@@ -157,14 +234,27 @@ class PowerCut(Allowable, power.PowerOff):
         switches = command(name, "status"), command(name, "off"), command(name, "on")
         return Commands(target.power.operator(name), *switches)
 
+    @property
+    def needs_proved_devices(self) -> bool:
+        return True
+
     def inject(self, target: Target) -> None:
-        super().inject(target)
-        target.shell.forget(self.node)
+        assert isinstance(target, ExistingCluster)
+        try:
+            super().inject(target)
+        except LabError as error:  # Pacemaker may have switched it on before the agent looked
+            require_loss(target, self.node, str(error))
+        else:
+            require_loss(target, self.node)
+
+    def lift(self, target: Target) -> None:
+        assert isinstance(target, ExistingCluster)
+        bring_back(target)
 
     def bites(self, target: Target) -> bool:
         """The node is silent or has booted anew. The device is left to Pacemaker meanwhile."""
         assert isinstance(target, ExistingCluster)
-        booted = f"! grep -q {target.health[self.node.name].boot} /proc/sys/kernel/random/boot_id"
+        booted = f"! grep -q {target.before[self.node.name].boot} /proc/sys/kernel/random/boot_id"
         return succeeds(target, self.node, booted, silent=True)
 
     def gone(self, target: Target) -> bool:
@@ -174,4 +264,17 @@ class PowerCut(Allowable, power.PowerOff):
             return False
 
 
-FAULTS = (Move, Standby, KilledCorosync, CutLink, PowerCut)
+FAULTS = (Move, Standby, Fence, CutLink, KilledCorosync, PowerCut)
+
+
+def require_loss(target: ExistingCluster, node: Node, refusal: str = "") -> None:
+    """Raise ClusterError unless a device has just hit that node, and no other."""
+    within, every = timedelta() if refusal else SWITCHING, timedelta(seconds=1)
+    for present in observations(target.look, within=within, every=every):
+        if hit := lost(target.before, present):
+            break
+    if hit != [node.name]:
+        order = f"{target.power.named(node.name)} was to switch {node} off"
+        result = f"{' and '.join(hit)} lost the power" if hit else "it kept running"
+        fix = refusal if refusal and not hit else "check the address and the plug of each device"
+        raise ClusterError(target.give_up(f"{order}, but {result}: {fix}", present))

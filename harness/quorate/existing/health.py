@@ -64,9 +64,9 @@ def degraded(site: Site, nodes: Iterable[Health]) -> list[str]:
     return [*dict.fromkeys(line for lines in found for line in lines)]
 
 
-def unhealed(nodes: Iterable[Health]) -> str:
+def unhealed(nodes: Iterable[Health]) -> list[str]:
     """Return the votes, links and replicas that are missing. They return after a fault."""
-    return "; ".join(line for one in nodes for line in one.problems("votes", "links", "replicas"))
+    return [line for one in nodes for line in one.problems("votes", "links", "replicas")]
 
 
 def resources(report: Health, site: Site) -> Iterator[str]:

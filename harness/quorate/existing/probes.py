@@ -6,6 +6,7 @@ import ssl
 import subprocess
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import aclosing, suppress
+from datetime import timedelta
 from functools import cache
 
 import httpx
@@ -18,7 +19,8 @@ from quorate.services.client import ServiceClient
 from quorate.services.connection import RefusedError, raise_if_ours
 from quorate.services.http import PATIENCE
 from quorate.services.service import Readable
-from quorate.target.inventory import Probed
+from quorate.target.inventory import Inventory, Probed
+from quorate.waiting import wait_until
 
 PLAIN = ("http", "https", "tcp", "ping")
 UNTRUSTED = "its certificate is not trusted for that name; give its CA in SSL_CERT_FILE"
@@ -104,6 +106,22 @@ def silent(services: Mapping[str, Probed]) -> list[str]:
         return found
 
     return asyncio.run(ask())
+
+
+def wait_until_answered(inventory: Inventory) -> None:
+    """Wait for services that have just been started. Raises Timeout."""
+    within = timedelta(seconds=inventory.restart_s)
+    wait_until("each service answers", lambda: not silent(inventory.services), within=within)
+
+
+def warnings(services: Mapping[str, Probed]) -> Iterator[str]:
+    """Yield each probe that may do harm."""
+    for name, service in services.items():
+        if service.url.port == 22:
+            why = (
+                "after probes of port 22, sshd may drop this machine's logins (PerSourcePenalties)"
+            )
+            yield f"services.{name}.probe: {why}; write another port, or ping://{service.host}"
 
 
 def _client(service: Probed) -> ServiceClient | None:

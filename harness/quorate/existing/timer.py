@@ -66,3 +66,28 @@ class NodeTimer:
     def _send(self, command: str) -> None:
         with suppress(Unreachable):  # the timer then runs out, and a revert is safe to repeat
             self._shell.run(self._node, command.format(folder=self._folder))
+
+
+class NodeTimers:
+    """One on each node that can revert a fault, because a timer ends with a fencing of its node."""
+
+    def __init__(self, shell: Shell, nodes: list[Node], revert: str, *, after_s: float) -> None:
+        self._timers = [NodeTimer(shell, node, revert, after_s=after_s) for node in nodes]
+        self.command = self._timers[0].command
+        self.is_cancelled = False
+
+    def arm(self) -> None:
+        """See `NodeTimer.arm`."""
+        for timer in self._timers:
+            timer.arm()
+
+    def release(self) -> None:
+        """See `NodeTimer.release`."""
+        for timer in self._timers:
+            timer.release()
+
+    def cancel(self) -> None:
+        """See `NodeTimer.cancel`."""
+        self.is_cancelled = True
+        for timer in self._timers:
+            timer.cancel()

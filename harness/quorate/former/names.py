@@ -25,6 +25,7 @@ MOVED = {
         "expect_killed_load": "former.suites.expect_killed_load",
         "expect_refused_promotion": "former.suites.expect_refused_promotion",
     },
+    "target.own_cluster": {"OwnCluster": "existing.target.OwnCluster"},
     "target.target": {"Process": "target.target.Job"},
 }
 """Names that a module had, and their new places. The module itself may be gone."""

@@ -1,5 +1,6 @@
 """A run with `--inventory`. Its fixtures take the place of the lab's."""
 
+import signal
 from collections.abc import Generator, Iterator
 
 import pytest
@@ -7,13 +8,15 @@ from ruamel.yaml import YAML
 
 from quorate import lab_time
 from quorate.cluster.cluster import Cluster
-from quorate.errors import Exit, InputError, LabError, Unsupported
-from quorate.existing import probes
-from quorate.existing.faults import Allowable
+from quorate.errors import ClusterError, Exit, InputError, LabError, Unsupported
+from quorate.existing import probes, restore
+from quorate.existing.coverage import WHOLE
+from quorate.existing.faults import Allowable, Fence
 from quorate.existing.guard import Guard
 from quorate.existing.observers import observers_of
-from quorate.existing.scenarios import aimed
-from quorate.existing.target import ExistingCluster
+from quorate.existing.scenarios import aimed, cut
+from quorate.existing.target import ExistingCluster, OwnCluster
+from quorate.existing.waits import WatchedCluster
 from quorate.faults.inject import Injector
 from quorate.judge import limits
 from quorate.observe.observation import Observers
@@ -23,13 +26,14 @@ from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import PLAN, plan_of, settings
 from quorate.pytest_plugin.stash import RUN
+from quorate.record.timeline import Timeline
 from quorate.runs.run_folder import milestones
 from quorate.target.inventory import load_inventory
-from quorate.target.own_cluster import OwnCluster
 from quorate.target.target import Target
 from quorate.trial import Trial
 
 CLUSTER = pytest.StashKey[OwnCluster]()
+GUARD = pytest.StashKey[Guard]()
 MARK = "allowed_as"
 
 
@@ -54,6 +58,8 @@ def _cluster(config: pytest.Config) -> OwnCluster:
     options, plan = settings(config), plan_of(config)
     assert options.inventory
     inventory = load_inventory(options.inventory)
+    for line in probes.warnings(inventory.services):
+        reporter.say(f"warning: {line}")
     if inventory.is_of(plan):
         return OwnCluster(plan, inventory, options.state.folder)
     accel = Acceleration.KVM
@@ -72,24 +78,60 @@ def _is_dry(config: pytest.Config) -> bool:
     return bool(config.getoption(destination("dry-run")))
 
 
+@pytest.hookimpl(trylast=True)
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Make a test for each link of Corosync."""
-    if "link" in metafunc.fixturenames and metafunc.definition.get_closest_marker(MARK):
-        cluster = metafunc.config.stash[CLUSTER]
-        nodes = cluster.health.values() if isinstance(cluster, ExistingCluster) else ()
-        links = sorted({link for node in nodes for link in node.addresses})
+    """Make a test for each link of Corosync, and a move for each further node."""
+    cluster, mark = metafunc.config.stash[CLUSTER], metafunc.definition.get_closest_marker(MARK)
+    if mark and "link" in metafunc.fixturenames:
+        links = cluster.link_ids if isinstance(cluster, ExistingCluster) else []
         metafunc.parametrize("link", links or [0], ids="link{}".format)
+    if mark and "nth_move" in metafunc.fixturenames:
+        later = range(2, len(cluster.topology.nodes))
+        moves = [pytest.param(number, id=f"move{number}") for number in later]
+        metafunc.parametrize("nth_move", [pytest.param(1, id=pytest.HIDDEN_PARAM), *moves])
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Leave out the moves for which a service has no node."""
+
+    def is_spare(item: pytest.Item) -> bool:
+        given = item.callspec.params if hasattr(item, "callspec") else {}
+        nodes = getattr(given.get("guest"), "nodes", ())
+        return bool(given.get("nth_move", 1) >= max(2, len(nodes)))
+
+    items[:] = [item for item in items if not is_spare(item)]
 
 
 @pytest.hookimpl(wrapper=True, trylast=True)
 def pytest_runtest_makereport(
-    item: pytest.Item,
+    item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     """In a run that injects faults, the first test that fails or is invalid is the last one."""
-    report = yield
+    report, fixtures = (yield), getattr(item, "funcargs", None) or {}
     if report.failed and _given_name(item.config) and not _is_dry(item.config):
         item.session.shouldfail = "the first failure ends the run on an existing cluster"
+    if report.passed and call.when == "call" and "inject" in fixtures:
+        item.config.stash[GUARD].passed(fixtures["cluster"])
+    if item.config.get_verbosity() <= 0:  # the terminal has shown them
+        report.sections = [part for part in report.sections if "Captured log" not in part[0]]
+    if call.excinfo and call.excinfo.errisinstance((ClusterError, LabError)):
+        report.longrepr = call.excinfo.getrepr(style="value", chain=False)
     return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_unconfigure(config: pytest.Config) -> Generator[None, None, None]:
+    """Give the page, and then the last lines, the state of the cluster and what was left out."""
+    if (guard := config.stash.get(GUARD, None)) is None:
+        return (yield)
+    state, left_out = guard.state(), "; ".join(guard.coverage.left_out())
+    milestones.facts |= {"state_at_end": restore.in_words(state), "not_covered": left_out}
+    try:
+        return (yield)
+    finally:
+        for line in (*state, f"Not tested: {left_out}." if left_out else WHOLE):
+            reporter.say(line)
 
 
 @pytest.fixture(scope="session")
@@ -102,7 +144,31 @@ def own_cluster(pytestconfig: pytest.Config) -> OwnCluster:
     milestones.facts["existing"] = (
         cluster.topology.name if isinstance(cluster, ExistingCluster) else ""
     )
+    if isinstance(cluster, ExistingCluster):
+        pytestconfig.stash[GUARD] = _guard(cluster, pytestconfig)
     return cluster
+
+
+def _guard(target: ExistingCluster, config: pytest.Config) -> Guard:
+    """Make the guard of the run, and say at once which allowed faults it will leave out."""
+    folder = config.stash.get(RUN, None)
+    guard = Guard(target, name=_given_name(config), dry_run=_is_dry(config), folder=folder)
+    for name in (name for name in target.inventory.allow if name in target.lacks):
+        reporter.say(f"no {name}: {target.lacks[name]}")
+    for link in target.link_ids if "cut-link" in target.inventory.allow else ():
+        try:
+            guard.require_harmless(cut(target, target.topology.data_nodes[0], link))
+        except Unsupported as refusal:
+            reporter.say(str(refusal))
+    handler = signal.signal(signal.SIGTERM, signal.default_int_handler)
+    reporter.shows_waits = True
+
+    def end() -> None:
+        signal.signal(signal.SIGTERM, handler)
+        reporter.shows_waits = False
+
+    config.add_cleanup(end)
+    return guard
 
 
 @pytest.fixture
@@ -113,7 +179,7 @@ def fault_guard(living_cluster: Target, request: pytest.FixtureRequest) -> Itera
         raise Unsupported("the test is for the lab; suites/smoke is for an existing cluster")
     if not isinstance(living_cluster, ExistingCluster):
         raise Unsupported("the inventory allows no fault; add `services` and `allow`")
-    guard = Guard(living_cluster, name=_given_name(config), dry_run=_is_dry(config))
+    guard = config.stash[GUARD]
     guard.require_allowed(*mark.args)
     if not _is_dry(config):
         guard.require_confirmed()
@@ -131,12 +197,23 @@ def allowed_fault(
 ) -> Allowable:
     """The fault that the test's mark names, aimed at the guest. A dry run prints it, and ends."""
     [name] = request.node.get_closest_marker(MARK).args
-    fault = aimed(name, own_cluster, guest, request.node.callspec.params.get("link", 0))
+    given = request.node.callspec.params
+
+    def aim() -> Allowable:
+        if name == Fence.ALLOWED_AS:
+            return Fence(given["node"])
+        unvisited = fault_guard.coverage.unvisited(guest)
+        return aimed(name, own_cluster, guest, given.get("link", 0), unvisited)
+
+    fault_guard.require_harmless(fault := aim())
     for line in fault_guard.describe(fault) if _is_dry(request.config) else ():
         reporter.say(line)
     fault_guard.require_ready(fault)
     fault_guard.require_confirmed()
-    return fault
+    for proof in (proofs := fault_guard.unproved(fault)):
+        reporter.say(f"{name} needs fence devices that are proved in this run")
+        fault_guard.prove_unobserved(proof)
+    return aim() if proofs else fault  # they have moved the services
 
 
 @pytest.fixture
@@ -145,6 +222,12 @@ def restored(fault_guard: Guard, living_cluster: Target, request: pytest.Fixture
     del fault_guard
     request.getfixturevalue("allowed_fault")
     return living_cluster
+
+
+@pytest.fixture
+def cluster(restored: ExistingCluster, timeline: Timeline) -> Cluster:
+    """The cluster, with waits that end when Pacemaker can do nothing more."""
+    return WatchedCluster(restored, timeline)
 
 
 @pytest.fixture
@@ -158,8 +241,8 @@ def inject(cluster: Cluster, trial: Trial, fault_guard: Guard) -> Iterator[Injec
     """Injects an allowed fault, after its timer runs on a node."""
     ready, expiry = trial.before_fault, fault_guard.arm
     injector = Injector(cluster.target, cluster.timeline, ready=ready, expiry=expiry)
-    yield injector
-    injector.close()
+    with fault_guard.cleaning_up(injector):
+        yield injector
 
 
 @pytest.fixture

@@ -83,6 +83,11 @@ class Overview:
         return min([whole, *self.verdicts.values()], key=WORST.index)
 
     @property
+    def covers_part(self) -> bool:
+        """Whether each run has left out a node, a service or a fault of an existing cluster."""
+        return all(run.facts.get("not_covered") for run in self.runs)
+
+    @property
     def worst_outages(self) -> list[tuple[Entry, Longest]]:
         """The longest outage that misses its limit, and the longest of all, in valid results."""
         found = [(entry, outage) for entry in self.valid for outage in entry.outages]

@@ -27,10 +27,13 @@ from quorate.plan.strict_yaml import StrictModel, read
 HOST = r"^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$"
 """An address or a host name. The pattern excludes what SSH would read as an option or a user."""
 Host = Annotated[str, Field(pattern=HOST)]
+USER = r"^\w[\w.@-]{0,63}$"
 NAME = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}"
 """Of a node or a resource. A shell does not interpret it."""
-FaultName = Literal["move", "standby", "kill-corosync", "cut-link", "power-cut"]
+FaultName = Literal["move", "standby", "fence", "cut-link", "kill-corosync", "power-cut"]
 FAULTS: tuple[str, ...] = get_args(FaultName)
+Allowed = Literal[FaultName, "double-fencing", "split-brain"]
+"""A fault, or a harm that it may do."""
 PROBES = "http://HOST/PATH, tcp://HOST:PORT, ping://HOST, or a service as dns://HOST"
 REVERT_AFTER_S = 60
 RESTART_S = 120
@@ -57,11 +60,13 @@ class _File(StrictModel):
     nodes: dict[str, Host] = Field(
         min_length=1, max_length=32, description="an address or host name for each node"
     )
-    user: str = Field(default="", pattern=r"^\w[\w.@-]{0,63}$", description="a user's name")
+    user: str = Field(default="", pattern=USER, description="a user's name")
     key: str = Field(default="", min_length=1, description="the path of a private SSH key")
     ssh_config: str = Field(default="", min_length=1, description="the path of an ssh_config")
     services: dict[str, Probed] = Field(default={}, description="a probe for each resource id")
-    allow: list[FaultName] = Field(default=[], description=f"some of [{', '.join(FAULTS)}]")
+    allow: list[Allowed] = Field(
+        default=[], description=f"some of [{', '.join(get_args(Allowed))}]"
+    )
     restart_s: int = Field(default=RESTART_S, ge=0, le=900, description="whole seconds up to 900")
     revert_after_s: int = Field(
         default=REVERT_AFTER_S, ge=30, le=3600, description="whole seconds from 30 to 3600"

@@ -110,6 +110,7 @@ class UserSsh(BaseShell):
         self._folder = folder
         self._key_copy = _private_copy(inventory.key) if inventory.is_former else None
         self._connections: dict[str, _Connection] = {}
+        self._without_root: set[str] = set()
         self._locks = {name: threading.Lock() for name in inventory.addresses}
         self._sockets = tempfile.mkdtemp(prefix="quorate-")  # a socket's path has 107 bytes
         self.close = weakref.finalize(self, _close, self._connections, self._sockets)
@@ -120,6 +121,13 @@ class UserSsh(BaseShell):
         options = {"-F": given.ssh_config, "-i": given.key, "-l": given.user}
         words = [str(word) for pair in options.items() if pair[1] for word in pair]
         return ["ssh", *words, given.addresses[node]]
+
+    def typed(self, node: str, command: str) -> str:
+        """Return what the user types on this machine to run a command as root on a node."""
+        login = [*self.login(node), *(["sudo"] if node in self._without_root else [])]
+        if shlex.join(command.split()) == command:
+            return shlex.join(["ssh", "-n", *login[1:], *command.split()])
+        return f"printf %s {shlex.quote(command)} | {shlex.join(login)} bash"  # for any login shell
 
     def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
         """See `SshShell.run`."""
@@ -211,12 +219,14 @@ class UserSsh(BaseShell):
         master = Session([*shared, "-M", *options, *self.login(node)[1:], LOGIN])
         try:
             master.skip_greeting(2 * CONNECT_DEADLINE)
-            shell = BASH if master.line(CONNECT_DEADLINE) == "0" else f"sudo -n {BASH}"
+            if master.line(CONNECT_DEADLINE) != "0":
+                self._without_root.add(node)
         except (TimeoutError, EOFError):
             said = master.close()
             advice = (text for sign, text in ADVICE.items() if sign in said)
             why = next(advice, f"does not answer ({_last_line(said)})")
             raise Unreachable(f"{node}: {why}; try `{shlex.join(self.login(node))}`") from None
+        shell = f"sudo -n {BASH}" if node in self._without_root else BASH
         # Without its master, ssh would connect by itself.
         return _Connection(master, [*shared, "-F/dev/null", "-oProxyCommand=false", "node", shell])
 

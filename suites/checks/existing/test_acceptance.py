@@ -44,10 +44,12 @@ def test_dry_run_changes_nothing(cluster, accept):
 
 
 def test_three_faults_and_a_page(cluster, accept):
-    """Smoke tests, a move, a cut link and a power cut pass. The page says what was not tested."""
-    page = passed_run(cluster, accept, "test_cluster.py or be_moved or link0 or power_cut", 3)
+    """Smoke tests, a move, each fencing, a cut link and a power cut pass."""
+    tests = "test_cluster.py or be_moved or fence_device or link0 or power_cut"
+    page = passed_run(cluster, accept, tests, 5)
 
-    assert "not tested" in page.lower()
+    assert "Left out: the faults standby, kill-corosync." in page
+    assert "The cluster is as found" in page
     assert all(node.name in page for node in cluster.nodes)
 
 

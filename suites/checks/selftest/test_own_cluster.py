@@ -3,9 +3,9 @@
 from datetime import timedelta
 
 import pytest
+from quorate.existing.target import OwnCluster
 from quorate.plan.plan import Acceleration
 from quorate.target.inventory import Inventory, load_inventory
-from quorate.target.own_cluster import OwnCluster
 from quorate.target.target import Capability, Target, Unsupported, require
 
 NODES = """
@@ -65,8 +65,8 @@ def test_no_node_is_known_to_be_off(cluster):
 @pytest.mark.parametrize(
     ("text", "kept"),
     [
-        (b'<nvpair id="a" name="password" value="hunter2"/>', b'value="[secret]"'),
-        (b'<nvpair name="SNMP_Secret" id="b" value="hunter2"/>', b'value="[secret]"'),
+        (b'<nvpair id="a" name="password" value="hunter2"/>', b'value="****"'),
+        (b'<nvpair name="SNMP_Secret" id="b" value="hunter2"/>', b'value="****"'),
         (b'<nvpair name="ipaddr" value="192.0.2.9"/>', b'value="192.0.2.9"'),
         (b'<nvpair name="passive" value="yes"/>', b'value="yes"'),
     ],

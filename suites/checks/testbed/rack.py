@@ -19,7 +19,9 @@ NET = "10.88.0"
 """Server N has the address 1N, and its BMC 2N. The second network is 10.88.1."""
 BMC_PASSWORD = "Xk4-testbed-bmc"
 SERVERS = (1, 2, 3)
-FIRMWARE_S = 5
+DELAYS = {"firmware_s": 5, "switching_s": 1}
+"""Files that a test may change: the time before a boot, and that from an order to the loss of
+power. Without the second, two nodes could not fence each other."""
 NAMESPACES = ("--net", "--mount", "--pid", "--cgroup")
 PRELUDE = """set -eu
 pcs() { ssh pcmk-1 pcs "${@@Q}"; }
@@ -85,7 +87,8 @@ class Rack:
         (self.folder / "pid").write_text(str(psutil.Process(pid).children()[0].pid))
         on = (number for number in SERVERS if (self.folder / f"node{number}/on").exists())
         self.sh('await "$@"', *(f"pcmk-{number}" for number in on))
-        (self.folder / "firmware_s").write_text(str(FIRMWARE_S))
+        for name, seconds in DELAYS.items():
+            (self.folder / name).write_text(str(seconds))
         (self.folder / "power.log").write_text("")
 
     def stop(self) -> None:

@@ -12,8 +12,6 @@ from threading import Lock, Timer
 
 from pyghmi.ipmi.bmc import Bmc
 
-SWITCHING_S = 1
-"""From the order to the loss of power. Without it, two nodes could not fence each other."""
 NOT_IN_THIS_STATE = 0xD5
 """IPMI's answer to a power cycle of a server that is off."""
 BOOT = Path(__file__).with_name("boot.sh")
@@ -42,7 +40,7 @@ class Server(Bmc):
 
     def power_off(self) -> None:
         if self.get_power_state() == "on":
-            Timer(SWITCHING_S, self._cut).start()
+            Timer(float(Path("switching_s").read_text()), self._cut).start()
 
     def power_cycle(self) -> int:
         if self.get_power_state() == "off":

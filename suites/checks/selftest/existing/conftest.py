@@ -29,6 +29,7 @@ def nodes(daemons, tmp_path, monkeypatch):
     monkeypatch.setattr("quorate.site.collect.SCRIPT", tmp_path / "collect.sh")
     monkeypatch.setattr("quorate.cluster.snapshot.SURVEY", "\ncat survey-$NODE")
     monkeypatch.setattr("quorate.existing.probes.PATIENCE", 30)
+    monkeypatch.setattr("quorate.existing.fence_power.PAUSES_S", [0])
     for module in ("timer", "guard"):
         monkeypatch.setattr(f"quorate.existing.{module}.FOLDER", str(tmp_path))
     return daemons

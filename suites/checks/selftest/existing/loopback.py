@@ -12,17 +12,19 @@ from quorate.waiting import wait_until
 
 CAPTURED = Path(__file__).parent.parent / "captured"
 NODES = ("alpha", "bravo", "arbiter")
-CHANGING = ("crm_attribute", "systemctl", "nft", "pgrep", "stonith_admin")
+CHANGING = ("crm_attribute", "nft", "pgrep", "stonith_admin")
 PROGRAMS = {
     **dict.fromkeys(CHANGING, 'echo "$NODE ${0##*/} $*" >> calls'),
     **dict.fromkeys(("crm_mon", "corosync-quorumtool", "corosync-cfgtool"), 'cat "${0##*/}"'),
     **dict.fromkeys(("drbdsetup", "cibadmin", "id"), 'cat "${0##*/}"'),
     **dict.fromkeys(("virsh", "journalctl", "dmesg", "drbdadm", "tar", "dmsetup"), ""),
+    "systemctl": '[ $1 = is-active ] && cat units-$NODE || echo "$NODE systemctl $*" >> calls',
+    "crmadmin": "cat crmadmin",
     "head": "cat drbd-version",
     "crm_node": "echo $NODE",
     "crm_resource": '[ "$3" = -g ] && echo "its $4" || echo "$NODE crm_resource $*" >> calls',
-    "fence_virt": 'echo "$NODE fence_virt" $(cat) >> calls; exit $(cat power)',
-    "sudo": 'echo "$*" >> sudo.log; ! grep . sudo-says >&2 && shift && exec "$@"',
+    "fence_virt": 'echo "$NODE fence_virt" $(cat) >> calls; cat agent-says; exit $(cat power)',
+    "sudo": 'echo "$*" >> sudo.log; ! grep . sudo-says >&2 && exec ${1#-n} "${@:2}"',
     "systemd-run": 'shift 4; setsid --fork "$@" < /dev/null > /dev/null 2>&1',
 }
 SSHD = """\
@@ -53,7 +55,7 @@ class Loopback:
         self.top, self.state, self.ports, self.daemons = top, top / "state", {}, []
         (top / "bin").mkdir()
         for name, script in PROGRAMS.items():
-            (top / "bin" / name).write_text(f"#!/bin/sh\n{script}\n")
+            (top / "bin" / name).write_text(f"#!/bin/bash\n{script}\n")
             (top / "bin" / name).chmod(0o755)
         for key in ("host", "key"):
             subprocess.run(["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", top / key], check=True)
@@ -81,8 +83,10 @@ class Loopback:
             "drbd-version": "version: 8.4.11\n",
             "id": "1000\n",
             "power": "0",
-            **dict.fromkeys(("calls", "sudo-says", "cibadmin"), ""),
+            **dict.fromkeys(("calls", "sudo-says", "agent-says", "cibadmin"), ""),
             **{f"survey-{node}": captured(f"survey-settled-{node}.txt") for node in NODES},
+            **{f"units-{node}": "active\nactive\ninactive\nactive\ninactive\n" for node in NODES},
+            "crmadmin": "Controller on alpha in state S_IDLE: ok\n",
             "collect.sh": "cat collected",
             "collected": collected(),
             "known_hosts": "".join(f"[127.0.0.1]:{port} {host_key}" for _, port in ports),

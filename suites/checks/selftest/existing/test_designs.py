@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 from quorate.cluster.node_state import NodeState
-from quorate.errors import InputError, LabError, Unsupported
+from quorate.errors import InputError, Unsupported
 from quorate.existing import faults
 from quorate.existing.observers import of_the_cluster
 from quorate.existing.scenarios import aimed
@@ -73,23 +73,17 @@ def test_only_the_cut_of_the_only_link_may_fence_and_none_parts_two_primaries(co
     assert fault_of("cut-link", target).may_be_fenced == (target.topology.nodes["alpha"],)
     nodes.edit("collected", '"promoted-max" value="1"', '"promoted-max" value="2"')
     target.refresh()
-    with pytest.raises(Unsupported, match="link 0 carries DRBD with two primaries"):
-        fault_of("cut-link", target)
+    with pytest.raises(Unsupported, match="Link 0 carries DRBD with two primaries"):
+        guard_of(target).require_harmless(fault_of("cut-link", target))
 
 
-def test_a_node_that_stays_off_is_switched_on_and_started(connect, nodes, monkeypatch):
-    monkeypatch.setattr("quorate.existing.guard.succeeds", lambda *_: False)
-    monkeypatch.setattr("quorate.existing.fence_power.PAUSES_S", [0])
-    off = r'\g<0><nvpair name="stonith-action" value="off"/>'
-    rewrite(nodes, "collected", "<cluster_property_set.*?>", off)
-    target = connect()
-    guard_of(target).bring_back(target.topology.nodes["alpha"])
-    assert nodes.changes[0].startswith("bravo fence_virt action=on plug=alpha")
-    assert nodes.changes[1:] == [f"alpha {faults.START}"]
-    nodes.edit("power", "0", "1")
-    with pytest.raises(LabError, match="alpha was not switched on; try on bravo"):
-        target.power.power_on("alpha")
-    assert nodes.changes[2:] == [nodes.changes[0]] * 2
+def test_drbd_without_fencing_is_cut_only_if_just_that_is_allowed(connect, nodes):
+    nodes.edit("collected", "resource-and-stonith", "dont-care")
+    target = connect(allow=["cut-link", "double-fencing"])
+    fault = fault_of("cut-link", target)
+    with pytest.raises(Unsupported, match=r"split brain\..*drbd-does-not-fence.*Fix: "):
+        guard_of(target).arm(target, fault)
+    guard_of(connect(allow=["cut-link", "split-brain"])).require_harmless(fault)
 
 
 def test_a_nodes_own_files_and_rules_are_no_findings():

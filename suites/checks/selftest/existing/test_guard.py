@@ -1,11 +1,13 @@
 """What is read from an existing cluster, which faults reach it, and which are refused."""
 
 import json
+from datetime import timedelta
 
 import pytest
-from quorate.errors import InputError, LabError, Unsupported
+from quorate.errors import ClusterError, InputError, LabError, Unsupported
 from quorate.existing import faults, health
 from quorate.existing.guard import Guard, Refused
+from quorate.existing.requirements import lacks
 from quorate.existing.scenarios import aimed
 from quorate.faults.inject import Injector
 from quorate.faults.operations import Standby
@@ -81,6 +83,29 @@ def test_no_fault_without_fencing_though_it_was_on_at_first(connect, nodes, old,
         guard.require_sound()
 
 
+def test_each_device_is_asked_and_its_message_has_no_password(connect, nodes):
+    nodes.edit("collected", 'name="key_file"', 'name="password"')
+    target = connect()
+    nodes.edit("power", "0", "2")
+    with pytest.raises(Refused, match=r"fence-alpha at \S+ reports that alpha is off"):
+        guard_of(target).require_sound()
+    nodes.edit("power", "2", "1")
+    (nodes.state / "agent-says").write_text(
+        "2026-01-05 10:00:00,123 ERROR: its password is wrong\n"
+    )
+    assert "gives bravo no status of alpha (**** is wrong)" in next(target.power.defects())
+    assert nodes.changes == []
+
+
+def test_what_a_node_lacks_is_named_with_its_version():
+    fit = "Pacemaker 2.0.4\nbash 5.2.37(1)-release\n/usr/sbin/nft\n/usr/bin/systemd-run\n"
+    assert lacks("alpha", fit) == {}
+    assert [*lacks("alpha", fit.replace("/usr/sbin/nft", ""))] == ["cut-link"]
+    assert "alpha has bash 4.4" in lacks("alpha", fit.replace("5.2", "4.4"))["move"]
+    with pytest.raises(LabError, match=r"alpha has Pacemaker 1\.1\.23, and the tests need 2\.0\.4"):
+        lacks("alpha", fit.replace("2.0.4", "1.1.23-1.el7"))
+
+
 def test_no_fault_while_a_service_is_down(connect):
     target = connect(services={"web": {"probe": f"tcp://127.0.0.1:{free_port()}"}})
     with pytest.raises(Refused, match="degraded cluster: web does not answer"):
@@ -107,18 +132,28 @@ def test_only_an_allowed_and_confirmed_fault_passes_an_injector(connect, nodes):
     assert nodes.changes == []
 
 
-def test_the_way_to_power_on_is_printed_and_timed_before_a_cut(connect, nodes, terminal):
+def test_the_way_to_power_on_is_written_and_timed_before_a_cut(
+    connect, nodes, terminal, monkeypatch
+):
     target = connect()
     guard, fault = guard_of(target), fault_of("power-cut", target)
+    with pytest.raises(Unsupported, match="before alpha was fenced alone"):
+        guard.arm(target, fault)
+    guard.coverage.fenced.update(target.topology.nodes)
     timer = guard.arm(target, fault)
     [script] = nodes.state.glob("quorate-revert-*/script")
-    assert target.power.command("alpha", "on") in terminal.getvalue()
+    assert "restore.sh" in terminal.getvalue()
+    assert "action=on plug=alpha" in (nodes.state / "restore.sh").read_text()
     assert target.power.command("alpha", "on") in script.read_text()
     with pytest.raises(Unsupported, match="only one fault"):
         guard.arm(target, fault)
     with pytest.raises(Refused, match="a fault of another run is in place"):
         guard_of(target).require_sound()
-    fault.inject(target)
+    monkeypatch.setattr(faults, "SWITCHING", timedelta())
+    with pytest.raises(
+        ClusterError, match="fence-alpha was to switch alpha off, but it kept running"
+    ):
+        fault.inject(target)
     timer.cancel()
     given = "action=off plug=alpha ipaddr=its ipaddr key_file=its key_file"
     assert nodes.changes == [f"bravo fence_virt {given}"]

@@ -27,19 +27,21 @@ def run(pytester, nodes, allowing):
 
 def test_a_dry_run_passes_the_smoke_tests_and_prints_each_command(run, nodes, pytester):
     result = run("smoke", "--dry-run", NAMED)
-    result.assert_outcomes(passed=8, skipped=6)
+    result.assert_outcomes(passed=8, skipped=9)
     commands = ("--move --node bravo", "--update on", "kill -KILL", "counter drop", "action=off")
-    for text in (*commands, *(f"{name}: " for name in FAULTS), "If alpha stays off", "systemd-run"):
+    for text in (*commands, *(f"{name}: " for name in FAULTS), "--reboot arbiter", "systemd-run"):
         assert text in result.stdout.str()
     page = (pytester.path / "reports/latest/report.html").read_text()
     assert "an existing cluster named quorate" in page
+    assert "but not all of it was tested" in page
+    assert "the fencing of arbiter by fence-arbiter; web on bravo" in page
     assert "reference plan" not in page
     assert nodes.changes == []
 
 
 def test_faults_need_both_the_list_and_the_name(run, nodes):
     result = run("smoke/test_faults.py", allow=["move"])
-    result.assert_outcomes(skipped=6)
+    result.assert_outcomes(skipped=9)
     result.stdout.fnmatch_lines_random(["*need --cluster-name*", "*power-cut is not allowed*"])
     assert nodes.changes == []
 

@@ -1,0 +1,62 @@
+"""What a run has seen of a cluster: which nodes were fenced, and where each service has run."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from quorate.existing.target import ExistingCluster, top_of
+from quorate.plan.elements import Guest
+from quorate.record.status import Pacemaker
+from quorate.site import fencing
+from quorate.target.inventory import FAULTS
+
+WHOLE = "Each node was fenced, and each service has run on each node that may run it."
+
+
+class Coverage:
+    """It counts only what was seen in a sound cluster, or at the end of a test that passed."""
+
+    def __init__(self, target: ExistingCluster) -> None:
+        self._target = target
+        self.fenced: set[str] = set()
+        self.passed: set[str] = set()
+        """The faults, by their names in an inventory."""
+        self.refused: set[str] = set()
+        """The same. One link may be cut, and another one not."""
+        self._hosts = defaultdict[str, set[str]](set)
+
+    def note(self, view: Pacemaker) -> None:
+        """Note a view of a moment in which each service answers."""
+        for resource in view.resources:
+            self._hosts[resource.name].update(resource.nodes)
+        new = (each for each in view.fencings if each not in self._target.earlier_fencings)
+        self.fenced.update(f.target for f in new if f.status == "success" and f.action != "on")
+
+    def unvisited(self, guest: Guest) -> list[str]:
+        """Return the nodes that may run a service, and have not."""
+        visited = self._hosts[guest.resource]
+        return [node for node in guest.nodes if node not in visited]
+
+    def left_out(self) -> Iterator[str]:
+        """Yield what a pass does not cover."""
+        target = self._target
+        for node, how in fencing.of_each(target.site).items():
+            if node not in self.fenced:
+                yield f"the fencing of {node} by {target.power.named(node)}"
+            elif how.levels[1:]:
+                yield f"all but one of the ways to fence {node} ({target.power.named(node)})"
+        for guest in target.topology.guests.values():
+            if nodes := self.unvisited(guest):
+                yield f"{guest} on {' and '.join(nodes)}"
+        if unnamed := self._unnamed():
+            yield f"{', '.join(unnamed)} (not in the inventory)"
+        if faults := [name for name in FAULTS if name not in self.passed - self.refused]:
+            yield f"the fault{'s' if faults[1:] else ''} {', '.join(faults)}"
+
+    def _unnamed(self) -> list[str]:
+        """Return what fails over, and is tied to no service of the inventory."""
+        site, leaders = self._target.site, self._target.site.constraints.firm_colocations.leaders
+        named = {guest.resource for guest in self._target.topology.guests.values()}
+        needed = named | {end.id for name in named for end in leaders(name)}
+        running = (each for each in self._target.failing_over if not each.is_stopped)
+        alone = (each.id for each in running if named.isdisjoint(e.id for e in leaders(each.id)))
+        return [*dict.fromkeys(top_of(site.cib.resources[n]) for n in alone if n not in needed)]

@@ -1,0 +1,51 @@
+"""Why a fault is left out: it can do harm that no revert takes back."""
+
+from collections.abc import Iterator
+
+from quorate.existing.faults import Allowable, CutLink, Fence
+from quorate.existing.target import ExistingCluster
+from quorate.site.rules import drbd, fence_devices, handlers, quorum
+from quorate.site.rules.rule import Rule
+
+DOUBLE_FENCING = (
+    fence_devices.fence_race,
+    quorum.quorum_ignored,
+    quorum.two_nodes_do_not_wait,
+    quorum.two_node_with_third_vote,
+)
+SPLIT_BRAIN = (drbd.drbd_does_not_fence, drbd.two_primaries_go_on, handlers.fence_handler_missing)
+
+
+def hazards(target: ExistingCluster, fault: Allowable) -> Iterator[str]:
+    """Yield each one that the inventory does not allow, with its fix."""
+    if isinstance(fault, Fence) and not target.power.reboots(fault.node.name):
+        yield f"no device reboots {fault.node}; kill-corosync tests a watchdog"
+    if isinstance(fault, CutLink):  # after the other faults, only one side can act
+        for risk, why in _of_cut(target, fault):
+            if risk not in target.inventory.allow:
+                harm = f"it can end in a {risk.replace('-', ' ')}"
+                yield f"{harm}. {why} To take that risk, add {risk} to `allow`"
+
+
+def _of_cut(target: ExistingCluster, cut: CutLink) -> Iterator[tuple[str, str]]:
+    if cut.parted:
+        yield from (("double-fencing", why) for why in _broken(target, DOUBLE_FENCING))
+    if cut.parted or _may_carry_drbd(target, cut.link):
+        yield from (("split-brain", why) for why in _broken(target, SPLIT_BRAIN))
+    has_two_primaries = any(each.meta["promoted-max"].number > 1 for each in target.site.replicas)
+    if has_two_primaries and _may_carry_drbd(target, cut.link):
+        why = f"Link {cut.link} carries DRBD with two primaries; test that in `quorate twin`."
+        yield "split-brain", why
+
+
+def _broken(target: ExistingCluster, rules: tuple[Rule, ...]) -> Iterator[str]:
+    for rule in rules:
+        if remarks := rule.remarks(target.site):
+            found = ", ".join(dict.fromkeys(text for _, text in remarks))
+            yield f"{rule.title.rstrip('.')} ({rule.name}: {found}). Fix: {rule.instead}"
+
+
+def _may_carry_drbd(target: ExistingCluster, link: int) -> bool:
+    """A link that corosync.conf does not explain may be DRBD's."""
+    topology = target.topology
+    return all(ring.network == topology.replication for ring in topology.rings[link : link + 1])

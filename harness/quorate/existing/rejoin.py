@@ -1,0 +1,111 @@
+"""Does for lost nodes what a cluster leaves to its administrator: power on, start the units."""
+
+from collections.abc import Iterator
+from datetime import timedelta
+from math import inf
+
+from quorate import lab_time
+from quorate.errors import ClusterError, first_line
+from quorate.existing.presence import Present, best_view
+from quorate.existing.target import ExistingCluster
+from quorate.faults.fault import succeeds
+from quorate.progress import reporter
+from quorate.waiting import wait_for
+
+EVERY = timedelta(seconds=2)
+YIELD_S = 30
+"""For so long a fencing in progress is left alone. The devices are asked no more often."""
+JOIN_S = 120
+"""From the start of a node's units until it is a member."""
+NO_NODE = "no node answers"
+
+
+def bring_back(target: ExistingCluster, *, steady_s: float = 0) -> None:
+    """Wait until each node has been a member for `steady_s`, with the units that it had.
+
+    Raises:
+        ClusterError: they do not come back. Later calls then raise it at once.
+    """
+    if target.baseline.broken:
+        raise ClusterError(target.baseline.broken)
+    rejoin = _Rejoin(target)
+    try:
+        wait_for(
+            "each node is back in the cluster",
+            rejoin.advance,
+            lambda missing: not missing and rejoin.unchanged_s >= steady_s,
+            within=target.timings.rejoin_patience,
+            every=EVERY,
+            impossible=rejoin.impossible,
+            lacking=lambda missing: missing,
+        )
+    except ClusterError as error:
+        target.baseline.distrust(first_line(error).partition("; last seen")[0])
+        raise
+
+
+class _Rejoin:
+    def __init__(self, target: ExistingCluster) -> None:
+        self._target = target
+        self._present: Present = {}
+        self._missing: list[str] = []
+        self._changed_s, self._switched_s = lab_time.now_s(), -inf
+        self._started: set[tuple[str, str]] = set()
+        """Each node and boot in which the units were started."""
+
+    @property
+    def unchanged_s(self) -> float:
+        return lab_time.now_s() - self._changed_s
+
+    def advance(self) -> list[str]:
+        """Take the next step, and return what is missing."""
+        self._present = self._target.look()
+        if (missing := [*self._lacks()]) != self._missing:
+            self._missing, self._changed_s = missing, lab_time.now_s()
+        if self._is_fencing and self.unchanged_s < YIELD_S:
+            return missing
+        if self._all_answer:  # a node that starts alone may fence the others
+            self._start_units()
+        elif self._present and lab_time.now_s() - self._switched_s >= YIELD_S:
+            for line in self._target.power.switch_all_on(self._present):
+                reporter.say(line)
+            self._switched_s = lab_time.now_s()
+        return missing
+
+    def impossible(self, missing: list[str]) -> str | None:
+        if not self._present:
+            return NO_NODE
+        if missing and self._all_answer and self.unchanged_s > JOIN_S:
+            return f"nothing has changed for {JOIN_S} s; see `journalctl -b -u corosync` there"
+        return None
+
+    @property
+    def _all_answer(self) -> bool:
+        return self._present.keys() == self._target.before.keys()
+
+    @property
+    def _is_fencing(self) -> bool:
+        return any(fencing.status == "pending" for fencing in best_view(self._present).fencings)
+
+    def _stopped_units(self, name: str) -> list[str]:
+        running = self._present[name].units
+        return [unit for unit in self._target.before[name].units if unit not in running]
+
+    def _lacks(self) -> Iterator[str]:
+        members = best_view(self._present).members
+        pending = {f.target for f in best_view(self._present).fencings if f.status == "pending"}
+        for name in self._target.before:
+            if name not in self._present:
+                yield f"{name} answers over SSH"
+            elif stopped := self._stopped_units(name):
+                yield f"{name} runs {' and '.join(stopped)}"
+            elif name in pending or not (name in members and members[name].well):
+                yield f"{name} is online"
+
+    def _start_units(self) -> None:
+        target = self._target
+        for name, now in self._present.items():
+            is_due = self._stopped_units(name) and (name, now.boot) not in self._started
+            if is_due and succeeds(target, target.topology.nodes[name], target.before[name].start):
+                self._started.add((name, now.boot))
+                reporter.say(f"{name}: started {', '.join(self._stopped_units(name))}")

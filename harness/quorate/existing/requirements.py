@@ -1,0 +1,37 @@
+"""What Quorate needs of a node. It is checked at the first login."""
+
+import re
+from collections.abc import Iterable
+
+from quorate.errors import LabError
+from quorate.plan.elements import Node
+from quorate.target.inventory import FAULTS
+from quorate.target.target import Shell
+
+QUERY = 'crm_mon --version; echo "bash $BASH_VERSION"; type -P nft systemd-run'
+PACEMAKER = (2, 0, 4)
+"""It brought `crm_mon --include`."""
+
+
+def check(shell: Shell, nodes: Iterable[Node]) -> dict[str, str]:
+    """Return why a fault cannot be tested, by its name in an inventory.
+
+    Raises:
+        LabError: a node does not answer, or its Pacemaker is too old to be read.
+    """
+    answers = shell.each(nodes, lambda node: shell.run(node, QUERY).stdout)
+    return {fault: why for pair in answers.items() for fault, why in lacks(*pair).items()}
+
+
+def lacks(node: str, answer: str) -> dict[str, str]:
+    """Return what `check` does, for one node's answer."""
+    pacemaker = re.search(r"^Pacemaker (\d+)\.(\d+)\.(\d+)", answer, re.MULTILINE)
+    if pacemaker and tuple(map(int, pacemaker.groups())) < PACEMAKER:
+        needed = ".".join(map(str, PACEMAKER))
+        way_out = "`quorate collect` and `quorate check` also read older ones"
+        raise LabError(f"{node} has {pacemaker[0]}, and the tests need {needed}; {way_out}")
+    if bash := re.search(r"^bash [1-4]\.\d+", answer, re.MULTILINE):
+        return dict.fromkeys(FAULTS, f"{node} has {bash[0]}; the observers need bash 5")
+    if "/systemd-run\n" not in answer:
+        return dict.fromkeys(FAULTS, f"{node} has no systemd, which the timer of a revert needs")
+    return {} if "/nft\n" in answer else {"cut-link": f"{node} has no nft; install nftables"}

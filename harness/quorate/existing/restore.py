@@ -1,0 +1,146 @@
+"""How a cluster differs from what a run found, and the commands that restore it.
+
+The lines are a script for Quorate's machine: what differs is a comment.
+"""
+
+import os
+import shlex
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from quorate.cluster import node_state
+from quorate.errors import Unsupported
+from quorate.existing.faults import Allowable
+from quorate.existing.presence import Present, best_view
+from quorate.existing.target import ExistingCluster
+from quorate.files import write_text
+from quorate.record.status import Pacemaker
+from quorate.target.shell import ShellError
+
+FILE = "restore.sh"
+AS_FOUND = "The cluster is as found"
+WAIT = "crm_resource --wait --timeout=10min"
+
+
+class Restore:
+    """Remembers the cluster as it is before its first fault."""
+
+    def __init__(self, target: ExistingCluster, folder: Path) -> None:
+        self._target, self.file = target, folder / FILE
+        self.command = f"sh {shlex.quote(str(self.file))}"
+        self._found, self._nodes = target.before, [*target.before]
+        self._configuration = self._read_configuration(self._found)
+
+    def prepare(self, fault: Allowable) -> None:
+        """Write what brings the cluster back from any moment of a fault. Each can fence a node."""
+        self._write(
+            [
+                f"# Run this if Quorate was killed during the {fault.name}. It is safe to repeat.",
+                *self._revert(fault, self._nodes),
+                *self._power_on(self._nodes, self._nodes),
+                *self._start(self._nodes, silent=self._nodes),
+            ]
+        )
+
+    def report(self, unreverted: Allowable | None) -> list[str]:
+        """Ask the cluster. Return what differs with its commands, and keep that in the file."""
+        present = self._target.look()
+        view, answering = best_view(present), [*present] or self._nodes
+        broken = [
+            *(self._revert(unreverted, answering) if unreverted else ()),
+            *self._of_nodes(present),
+            *self._of_configuration(present),
+            *(f"# Failed: {failure}" for failure in view.failures),
+        ]
+        before, now = map(self._target.places, (best_view(self._found), view))
+        away = {name: node for name, node in before.items() if view.dc and now.get(name) != node}
+        lines = [
+            *broken,
+            *(f"# {name} {_place(now.get(name))}; it ran on {away[name]}." for name in away),
+            *self._put_back(away, view, answering),
+        ]
+        if not lines:
+            self.file.unlink(missing_ok=True)
+            return [f"{AS_FOUND}."]
+        self._write(lines)
+        head = f"{AS_FOUND}, but for where services run. To move them back"
+        if broken or away.keys() - now.keys():
+            head = "The cluster is NOT as found. To restore it"
+        return [f"{head}, type `{self.command}`.", *(f"  {x}" for x in lines)]
+
+    def _of_nodes(self, present: Present) -> Iterator[str]:
+        silent = [name for name in self._nodes if name not in present]
+        yield from (f"# {name} does not answer." for name in silent)
+        yield from self._power_on(silent, present)
+        members, stopped = best_view(present).members, []
+        for name, now in present.items():
+            if units := [unit for unit in self._found[name].units if unit not in now.units]:
+                stopped.append(name)
+                yield f"# {name} does not run {', '.join(units)}."
+            elif not (name in members and members[name].well):
+                yield f"# {name} is no member; see `journalctl -b -u corosync -u pacemaker` there."
+        yield from self._start([*silent, *stopped], silent=silent)
+        if not (silent or stopped):
+            yield from (f"# {line}." for line in self._target.unhealed())
+
+    def _of_configuration(self, present: Present) -> Iterator[str]:
+        before, now = self._configuration, self._read_configuration(present)
+        if not (before and now):
+            yield "# The CIB could not be compared."
+        elif differing := sorted({name for name, _ in before.items() ^ now.items()}):
+            yield f"# These ids of the CIB differ: {', '.join(differing)}."
+
+    def _read_configuration(self, present: Present) -> dict[str, str]:
+        for name in (name for name, node in present.items() if node.view.dc):
+            with suppress(ShellError, node_state.Unreadable):  # another node may tell
+                cib = self._target.shell.check(
+                    self._target.topology.nodes[name], "cibadmin --query"
+                )
+                return node_state.parse_configuration(cib)
+        return {}
+
+    def _put_back(self, away: dict[str, str], view: Pacemaker, nodes: list[str]) -> Iterator[str]:
+        """The move comes first. After a cleanup alone, Pacemaker may try the bad node again."""
+        options = [shlex.join(["--resource", name, "--node", away[name]]) for name in away]
+        commands = [f"crm_resource --move {words}" for words in options]
+        commands += ["crm_resource --cleanup"] if view.failures else []
+        commands += [WAIT, *(f"crm_resource --clear {words}" for words in options)] if away else []
+        yield from (self._target.shell.typed(view.dc or nodes[0], line) for line in commands)
+
+    def _revert(self, fault: Allowable, nodes: list[str]) -> Iterator[str]:
+        if fault.LEAVES:
+            node, _, _, revert = fault.commands(self._target)
+            places = nodes if fault.IN_CIB else [node.name]
+            yield f"# Remove {fault.LEAVES}."
+            yield " || ".join(self._target.shell.typed(name, revert) for name in places)
+
+    def _power_on(self, names: list[str], answering: Collection[str]) -> Iterator[str]:
+        power = self._target.power
+        for name in names:
+            yield f"# If {name} stays off, switch it on at its button, or at {power.located(name)}."
+            with suppress(Unsupported):  # then only that way is left
+                operator = power.operator(name, answering).name
+                yield self._target.shell.typed(operator, power.command(name, "on"))
+
+    def _start(self, names: list[str], *, silent: list[str]) -> Iterator[str]:
+        shell = self._target.shell
+        if silent:
+            yield "# Wait for each boot. A node that starts alone may fence the others."
+        yield from (f"until {shell.typed(name, 'true')}; do sleep 5; done" for name in silent)
+        yield from (shell.typed(name, self._found[name].start) for name in names)
+
+    def _write(self, lines: list[str]) -> None:
+        write_text(self.file, "".join(f"{line}\n" for line in lines))
+        with self.file.open() as written:
+            os.fsync(written.fileno())
+
+
+def in_words(report: list[str]) -> str:
+    """Return a report without its commands."""
+    differences = (line.removeprefix("  # ") for line in report if line.startswith("  # "))
+    return " ".join([report[0], *differences])
+
+
+def _place(node: str | None) -> str:
+    return f"runs on {node}" if node else "is down"

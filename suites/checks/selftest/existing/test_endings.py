@@ -1,0 +1,86 @@
+"""When a wait ends, how nodes come back, and what the end of a run says."""
+
+import subprocess
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from quorate import runs_on
+from quorate.errors import ClusterError
+from quorate.existing import rejoin
+from quorate.existing.coverage import Coverage
+from quorate.existing.presence import best_view
+from quorate.existing.restore import Restore
+from quorate.existing.waits import Standstill, WatchedCluster
+from quorate.record.status import Fencing
+from quorate.record.timeline import Timeline
+
+from suites.checks.selftest.existing.test_guard import fault_of
+from suites.checks.selftest.node_answers import CIB
+
+START = "alpha systemctl --no-block start corosync corosync-qdevice pacemaker"
+
+
+def test_a_wait_ends_when_the_dc_is_idle_or_no_node_answers(connect, nodes, monkeypatch):
+    monkeypatch.setattr("quorate.existing.waits.QUIET_S", 0)
+    target = connect()
+    moved = runs_on(target.topology.guests["web"], target.topology.nodes["bravo"])
+    why = Standstill(target, Timeline(), moved, 0).impossible
+    status = WatchedCluster(target, Timeline()).status()
+    failed = replace(status, view=replace(status.view, failures=("fs_start_0 on bravo: error",)))
+
+    assert why(status) is None  # a monitor of DRBD may yet allow a promotion
+    assert why(failed) == "Pacemaker plans nothing more (failed: fs_start_0 on bravo: error)"
+    nodes.edit("crmadmin", "S_IDLE", "S_TRANSITION_ENGINE")
+    assert why(failed) is None
+    assert why(replace(status, nodes=dict.fromkeys(status.nodes))) == "no node answers"
+
+
+def test_a_node_is_switched_on_and_gets_the_units_that_it_had(connect, nodes, monkeypatch):
+    target = connect()
+    others = {name: node for name, node in target.before.items() if name != "alpha"}
+    booted = others | {"alpha": target.before["alpha"]._replace(boot="new", units=())}
+    monkeypatch.setattr(target, "look", iter([others, booted, booted, target.before, {}]).__next__)
+    monkeypatch.setattr(rejoin, "EVERY", timedelta())
+    nodes.edit("power", "0", "2")
+
+    rejoin.bring_back(target)
+
+    assert nodes.changes[0].startswith("bravo fence_virt action=on plug=alpha")
+    assert [call for call in nodes.changes if "systemctl" in call] == [START]
+    for _ in range(2):
+        with pytest.raises(ClusterError, match="no node answers"):
+            rejoin.bring_back(target)
+
+
+def test_the_end_says_what_differs_and_its_commands_run(connect, nodes, tmp_path):
+    (nodes.state / "cibadmin").write_text(CIB)
+    target = connect()
+    restore = Restore(target, tmp_path)
+    assert restore.report(None) == ["The cluster is as found."]
+
+    nodes.edit("units-alpha", "active", "failed")
+    nodes.edit("cibadmin", "<constraints>", '<constraints><rsc_location id="cli-prefer-web"/>')
+    head, *lines = restore.report(fault_of("move", target))
+
+    assert "NOT as found" in head
+    assert "  # These ids of the CIB differ: cli-prefer-web." in lines
+    subprocess.run(restore.command, shell=True, check=True)
+    assert nodes.changes == ["alpha crm_resource --resource web --clear", START]
+
+
+def test_only_what_was_seen_in_this_run_is_covered(connect):
+    target = connect()
+    earlier, now = (Fencing(node, "reboot", "success", "") for node in ("alpha", "bravo"))
+    target.earlier_fencings = frozenset([earlier])
+    fencings = earlier, now, Fencing("arbiter", "reboot", "failed", "")
+    coverage = Coverage(target)
+
+    coverage.note(replace(best_view(target.before), fencings=fencings))
+
+    assert [*coverage.left_out()][:-1] == [
+        "the fencing of alpha by fence-alpha",
+        "the fencing of arbiter by fence-arbiter",
+        "web on bravo",
+        "shop (not in the inventory)",
+    ]
