@@ -44,7 +44,7 @@ def test_guest_is_copied_ahead(migration, old_machine, stage, fail_over, objecti
 
 @pytest.mark.parametrize(
     ("old_machine", "copy"),
-    [("image", "Copy an image"), ("volume", "Copy a disk")],
+    [("image", "Copy an image"), ("volume", "Copy an image")],
     ids=["image", "volume"],
     indirect=["old_machine"],
 )

@@ -1,0 +1,132 @@
+"""Live migration with the disks, into the cluster and out of it."""
+
+import signal
+import subprocess
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+from xml.etree.ElementTree import SubElement, tostring
+
+from quorate_migrate import pacemaker
+from quorate_migrate.definition import Disk, Vm
+from quorate_migrate.hosts import HERE, Failure, Host, Refusal, fields, quorate_disk
+
+
+def live(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -> None:
+    """Migrate a running VM to this node."""
+    if _has_arrived(vm, host, HERE, targets):
+        if not dry_run and vm in host.virsh("list", "--all", "--name").splitlines():
+            Vm(host, vm).disable_autostart()
+        return
+    guest = Vm(host, vm)
+    disks = _plan(guest, targets, HERE)
+    for disk in disks:
+        quorate_disk("check", host.place(disk.path), disk.format, disk.target)
+    if not dry_run:
+        _migrate(guest, disks, HERE, address)
+
+
+def back(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -> None:
+    """Migrate a running VM from this node to a host outside the cluster."""
+    if _has_arrived(vm, HERE, host, targets):
+        return
+    guest = Vm(HERE, vm)
+    disks = _plan(guest, targets, host)
+    resource = pacemaker.resource(vm)
+    new = [disk for disk in disks if not host.succeeds("test", "-e", disk.target)]
+    for disk in disks:
+        folder = Path(disk.target).parent
+        if disk not in new:
+            quorate_disk("check", disk.path, disk.format, host.place(disk.target))
+        elif folder.is_relative_to("/dev") or not host.succeeds("test", "-d", str(folder)):
+            raise Refusal(f"{host} has no {disk.target}; make the volume or its folder first")
+    if dry_run:
+        return
+    for disk in new:
+        make = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
+        host.run("sh", "-c", make, "-", str(_size(guest, disk)), disk.target)
+    try:
+        pacemaker.begin_maintenance(vm)
+        _migrate(guest, disks, host, address or host.name.rpartition("@")[2])
+    finally:
+        if HERE.runs(vm):
+            pacemaker.restore_maintenance(resource)
+
+
+def _has_arrived(vm: str, origin: Host, destination: Host, targets: list[str]) -> bool:
+    if not destination.runs(vm):
+        return False
+    if origin.runs(vm):
+        raise Refusal(f"both hosts run a VM {vm}; wait for its migration to end, or rename one")
+    if any(disk.path != disk.target for disk in Vm(destination, vm).disks(targets, destination)):
+        raise Refusal(f"{vm} runs on {destination}, from other disks; see `virsh domblklist`")
+    print(f"{vm} runs on {destination} already")
+    return True
+
+
+def _plan(guest: Vm, targets: list[str], destination: Host) -> list[Disk]:
+    disks = guest.disks(targets, destination)
+    guest.show(disks, destination)
+    if not guest.running:
+        raise Refusal(f"{guest.name} does not run on {guest.host}; start it, or copy its disks")
+    if guest.read_only:
+        name = guest.read_only[0]
+        raise Refusal(f"{name} would be another file on {destination}; eject or detach it")
+    return disks
+
+
+def _size(guest: Vm, disk: Disk) -> int:
+    return int(fields(guest.virsh("domblkinfo", disk.name))["Capacity"])
+
+
+def _point_to_target(disk: Disk, size: int, destination: Host) -> None:
+    """Edit the definition: libvirt writes to whatever path stands there."""
+    is_device = destination.succeeds("test", "-b", disk.target)
+    measure = ("blockdev", "--getsize64") if is_device else ("stat", "-L", "-c", "%s")
+    for old in (*disk.xml.findall("source"), *disk.xml.findall("backingStore")):
+        disk.xml.remove(old)
+    disk.xml.set("type", "block" if is_device else "file")
+    for driver in disk.xml.findall("driver"):
+        driver.attrib.update(type="raw", cache="none")
+        driver.attrib.pop("discard_no_unref", None)
+        driver[:] = [child for child in driver if child.tag != "metadata_cache"]
+    source = SubElement(disk.xml, "source", {"dev" if is_device else "file": disk.target})
+    if int(destination.run(*measure, disk.target)) > size:
+        # QEMU mirrors only between disks of the same size.
+        slices = SubElement(source, "slices")
+        SubElement(slices, "slice", type="storage", offset="0", size=str(size))
+
+
+def _migrate(guest: Vm, disks: list[Disk], destination: Host, address: str) -> None:
+    for disk in disks:
+        _point_to_target(disk, _size(guest, disk), destination)
+    command = ["virsh", "--connect", guest.host.uri, "migrate", "--live", "--verbose"]
+    command += ["--copy-storage-all", "--migrate-disks", ",".join(disk.name for disk in disks)]
+    command += ["--domain", guest.name, "--desturi", destination.uri]
+    if address:
+        command += ["--migrateuri", f"tcp://[{address}]" if ":" in address else f"tcp://{address}"]
+    with NamedTemporaryFile(buffering=0) as file:
+        file.write(tostring(guest.xml))
+        if destination != HERE:
+            command += ["--persistent", "--persistent-xml", file.name]
+        migrated = _run_to_its_end([*command, "--xml", file.name])
+    if migrated:
+        guest.disable_autostart()
+        print(f"{guest.name} runs on {destination}")
+        return
+    if destination.runs(guest.name) or not guest.host.runs(guest.name):
+        raise Failure("the migration broke off; see `virsh list` on both hosts before you go on")
+    # The targets were empty. Half a copy must neither boot nor block the next try.
+    destination.run("wipefs", "--all", "--force", *(disk.target for disk in disks))
+    raise Failure(f"{guest.name} still runs on {guest.host}; you can repeat the command")
+
+
+def _run_to_its_end(command: list[str]) -> bool:
+    """On an interrupt, let virsh abort the migration. Ctrl-C must not end its ssh before that."""
+    interrupt = signal.signal(signal.SIGINT, signal.SIG_IGN)
+    with subprocess.Popen(command) as virsh:
+        signal.signal(signal.SIGINT, interrupt)
+        try:
+            virsh.wait()
+        except KeyboardInterrupt:
+            virsh.send_signal(signal.SIGINT)
+    return virsh.wait() == 0
