@@ -1,6 +1,7 @@
 """The script of docs/migration.md, on files. suites/migration runs it on devices and over SSH."""
 
 import os
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -12,6 +13,7 @@ MIB = 2**20
 DATA = b"a" * MIB + bytes(MIB) + b"c" * MIB
 OLD = b"x" * 4 * MIB
 SOURCE, TARGET = Path("old disk"), Path("new disk")
+CUT = "qemu-img convert -O {} 'old disk' image; truncate -s -{} image"
 OVERLAY = """qemu-img create -f qcow2 -F raw -b "$PWD/old disk" overlay
 qemu-io -c 'write -z 0 1M' -c 'write -P 98 1M 1M' overlay"""
 
@@ -43,11 +45,11 @@ def refusal(*words):
     return done.stderr
 
 
-@pytest.mark.parametrize("form", ["raw", "qcow2", "vmdk"])
+@pytest.mark.parametrize("form", ["raw", "qcow2", "qcow2 -c", "vmdk", "vdi"])
 def test_a_copy_has_the_data_and_the_holes_of_its_source(form):
     shell(f"qemu-img convert -O {form} 'old disk' image")
     before = Path("image").read_bytes()
-    assert disk("copy", "image", form, TARGET).returncode == 0
+    assert disk("copy", "image", form.split()[0], TARGET).returncode == 0
     assert TARGET.read_bytes() == DATA + OLD[len(DATA) :]
     assert Path("image").read_bytes() == before
 
@@ -62,6 +64,13 @@ def test_a_copy_has_the_data_and_the_holes_of_its_source(form):
         ("qemu-img create -f qcow2 image 1M", "image", "raw", "give qcow2"),
         ("ln -s 'new disk' link", "link", "raw", "the source itself"),
         ("", SOURCE, "qcow2", "is no qcow2 image"),
+        ("qemu-img create -f vdi image 1M", "image", "raw", "give vdi"),
+        ("qemu-img create -f vmdk image 1M", "image", "raw", "give vmdk"),
+        ("gzip < 'old disk' > image", "image", "raw", "unpack it"),
+        (CUT.format("qcow2", "1M"), "image", "qcow2", "cut short"),
+        (CUT.format("qcow2", "512"), "image", "qcow2", "cut short"),
+        (CUT.format("vdi", "512"), "image", "vdi", "cut short"),
+        (OVERLAY, "overlay", "qcow2", "needs a backing file"),
         ("", "missing", "raw", "no disk and no file"),
     ],
 )
@@ -89,11 +98,60 @@ def test_catch_up_adds_the_overlay_once_and_leaves_the_source():
     assert "no untouched copy" in refusal("catch-up", "overlay", TARGET)
 
 
-def test_catch_up_refuses_a_copy_that_was_written_to():
+@pytest.mark.parametrize("file", [SOURCE, TARGET])
+def test_catch_up_refuses_a_disk_that_was_written_to(file):
     shell(OVERLAY)
     assert disk("copy", SOURCE.absolute(), "raw", TARGET).returncode == 0
-    TARGET.write_bytes(OLD)
+    file.write_bytes(OLD)
     assert "no untouched copy" in refusal("catch-up", "overlay", TARGET)
+
+
+def disturbed(step, then, *words):
+    """Run the script with a qemu-img that does something more after one step."""
+    real = shutil.which("qemu-img")
+    Path("qemu-img").write_text(f'#!/bin/sh\n{real} "$@" || exit\n[ $1 != {step} ] || {then}')
+    Path("qemu-img").chmod(0o755)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PATH", str(Path.cwd()), prepend=":")
+        return disk(*words)
+
+
+@pytest.mark.parametrize("form", ["raw", "qcow2"])
+def test_a_copy_that_differs_fails(form):
+    shell(f"qemu-img convert -O {form} 'old disk' image")
+    done = disturbed("convert", "echo z 1<> 'new disk'", "copy", "image", form, TARGET)
+    assert done.returncode == 1
+    assert "differs from image" in done.stderr
+
+
+def test_a_killed_copy_and_a_killed_catch_up_can_be_repeated():
+    shell(f"mke2fs -F 'old disk'; {OVERLAY}; qemu-img convert overlay expected")
+    for step, *words in (("convert", "copy", SOURCE, "raw"), ("commit", "catch-up", "overlay")):
+        assert disturbed(step, "kill -9 $PPID", *words, TARGET).returncode == -9
+        assert disk(*words, TARGET).returncode == 0
+    assert TARGET.read_bytes().startswith(Path("expected").read_bytes())
+
+
+def test_a_dry_run_writes_nothing():
+    assert disk("--dry-run", "copy", SOURCE, "raw", TARGET).returncode == 0
+    assert TARGET.read_bytes() == OLD
+
+
+@pytest.mark.parametrize(
+    ("line", "reason"),
+    [
+        ("UUID=12-34 /boot/efi vfat", "UEFI"),
+        ("/dev/sda1 /boot ext4", "a separate /boot"),
+        ("/dev/nvme1n1p1 /srv xfs", "/dev/nvme1n1p1 has no name"),
+        ("/dev/nvme0n1p1 /srv xfs", "/dev/sda has no name"),
+        ("/dev/disk/by-id/ata-X-part3 /srv xfs", "has no name"),
+        ("/dev/md0 /srv xfs", "/dev/md0 has no name"),
+    ],
+)
+def test_adapt_refuses_a_system_that_would_not_boot(line, reason):
+    shell("mkdir -p etc/initramfs-tools boot")
+    Path("etc/fstab").write_text(f"/dev/sda2 / ext4\n{line}\n")
+    assert reason in refusal("adapt", ".")
 
 
 def test_adapt_refuses_a_folder_that_is_no_debian():

@@ -20,7 +20,7 @@ def live(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -
     guest = Vm(host, vm)
     disks = _plan(guest, targets, HERE)
     for disk in disks:
-        quorate_disk("check", host.place(disk.path), disk.format, disk.target)
+        quorate_disk("require-empty", disk.target, str(_size(guest, disk)))
     if not dry_run:
         _migrate(guest, disks, HERE, address)
 
@@ -36,7 +36,7 @@ def back(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -
     for disk in disks:
         folder = Path(disk.target).parent
         if disk not in new:
-            quorate_disk("check", disk.path, disk.format, host.place(disk.target))
+            quorate_disk("require-empty", host.place(disk.target), str(_size(guest, disk)))
         elif folder.is_relative_to("/dev") or not host.succeeds("test", "-d", str(folder)):
             raise Refusal(f"{host} has no {disk.target}; make the volume or its folder first")
     if dry_run:

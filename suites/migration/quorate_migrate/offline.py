@@ -53,8 +53,8 @@ def stop(host: Host, vm: str, dry_run: bool) -> None:
         return
     guest.disable_autostart()
     if guest.running:
-        print(f"Waiting for {vm} to shut down", flush=True)
         guest.virsh("shutdown")
+        print(f"Waiting for {vm} to shut down", flush=True)
         if not host.succeeds("timeout", str(SHUTDOWN_S), "sh", "-c", UNTIL_OFF, "-", vm):
             raise Failure(f"{vm} did not shut down in {SHUTDOWN_S} s; do it inside, and repeat")
 

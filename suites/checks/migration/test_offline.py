@@ -1,0 +1,96 @@
+"""The ways with a reboot between two real libvirtd, by the commands of the manual."""
+
+import pytest
+
+from suites.checks.migration.two_hosts import DATA, DIRT, IMAGES, WRITTEN, disk
+
+pytestmark = pytest.mark.slow
+
+
+def test_copy_ahead_can_be_repeated(hosts):
+    """Also after wipefs."""
+    hosts.start()
+    hosts.follow("Copy ahead")
+    hosts.write()
+    hosts.follow("wipefs -a $TARGET", "Copy ahead", "Copy ahead")
+    assert "shut it down" in hosts.refusal("Catch up")
+    hosts.power_off()
+
+    hosts.follow("Shut down", "Catch up", "Catch up")
+
+    assert hosts.content() == WRITTEN
+    assert (hosts.old / "web").read_bytes() == DATA
+    assert not hosts.starts_at_boot()
+
+
+@pytest.mark.parametrize("way", ["copy", "copy-ahead"])
+def test_one_command_stops_and_copies_two_disks(hosts, way):
+    """The second target is checked before anything happens to the first."""
+    (hosts.old / "my data").write_bytes(WRITTEN)
+    small, second = hosts.device(DIRT[:4096]), hosts.device(DIRT)
+    hosts.start(disk() + disk("my data", name="vdb"))
+    command = f"quorate-migrate {way} --shut-down old web vda=$TARGET vdb="
+    assert "too small" in hosts.refusal(command + small)
+
+    hosts.follow(f"""set -o pipefail; {command}{second} | while read -r line; do
+        [[ $line != Waiting* ]] || ssh old virsh destroy web; done""")
+
+    assert (hosts.content(), hosts.content(second)) == (DATA, WRITTEN)
+
+
+def test_a_qcow2_is_refused_before_the_snapshot(hosts):
+    """A later copy of the image would lack the writes since."""
+    hosts.run("old", "qemu-img convert -O qcow2 $SOURCE $SOURCE.q; mv $SOURCE.q $SOURCE")
+    hosts.start(disk(form="qcow2"))
+    assert "qcow2" in hosts.refusal("Copy ahead")
+
+
+def test_a_copy_is_of_the_current_disk(hosts):
+    """The VM has written to an overlay that the administrator forgot."""
+    hosts.start()
+    hosts.run("old", "virsh snapshot-create-as web --disk-only --no-metadata")
+    hosts.write()
+    hosts.power_off()
+
+    assert "newer data" in hosts.refusal("Copy a disk")
+    hosts.follow("Copy an image")
+
+    assert hosts.content() == WRITTEN
+
+
+def test_a_running_or_saved_vm_is_not_copied(hosts):
+    """Some of its data is only in its memory."""
+    hosts.start()
+    assert "shut it down" in hosts.refusal("Copy an image")
+    hosts.run("old", "virsh managedsave web")
+    assert "is saved" in hosts.refusal("Copy an image")
+
+
+def test_backing_files_come_from_the_old_host(hosts):
+    """The node has another file of that name."""
+    (hosts.node / "web").write_bytes(DIRT)
+    hosts.run("old", f"qemu-img create -f qcow2 -F raw -b $SOURCE '{IMAGES}/my middle'")
+    hosts.run("old", f"qemu-io -c 'write -P 119 1M 1M' '{IMAGES}/my middle'")
+    hosts.run("old", f"qemu-img create -f qcow2 -F qcow2 -b 'my middle' {IMAGES}/top")
+    hosts.variables |= {"SOURCE": f"{IMAGES}/top", "FORMAT": "qcow2"}
+    hosts.define(disk("top", "qcow2"))
+
+    hosts.follow("Copy an image")
+
+    assert hosts.content() == WRITTEN
+    assert not hosts.starts_at_boot()
+
+
+def test_a_path_may_have_spaces(hosts):
+    """The page quotes its variables."""
+    (hosts.old / "web").rename(hosts.old / "my web")
+    hosts.variables["SOURCE"] = f"{IMAGES}/my web"
+    hosts.follow("Copy a disk")
+    assert hosts.content() == DATA
+
+
+def test_uefi_is_refused(hosts):
+    """No step copies its variables."""
+    loader = f"<loader readonly='yes' type='pflash'>{IMAGES}/code</loader>"
+    hosts.define(firmware=f"{loader}<nvram>{IMAGES}/variables</nvram>")
+    assert "NVRAM" in hosts.refusal("Copy an image")
