@@ -61,6 +61,9 @@ testbed: tools ## accept sound and broken clusters that pcs has set up in contai
 servers: ready ## each service's client against its real server on loopback (root, no lab)
 	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
 
+migration: tools ## each way of migration between two real libvirtd (root, no lab)
+	$(BIN)/pytest suites/checks/migration -m slow $(ARGS)
+
 docs: ready ## build the manual as a site with search, in build/docs; a dead link fails
 	@$(PIP) --no-build-isolation --editable '.[docs]'
 	$(BIN)/mkdocs build
@@ -136,4 +139,4 @@ check-host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help check check-host servers docs failover tools test lint prove night kills existing testbed forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help check check-host servers migration docs failover tools test lint prove night kills existing testbed forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host

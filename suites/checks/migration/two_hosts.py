@@ -38,8 +38,13 @@ class Hosts:
         self.variables = {
             "PATH": f"{folder}/bin:{manual.SCRIPT.parent}:{os.environ['PATH']}",
             "CIB_file": str(self.cib),
-            **{"VM": "web", "OLD": "old", "PEER": "old", "HERE": "node"},
-            **{"SOURCE": f"{IMAGES}/web", "FORMAT": "raw", "TMPDIR": "/run"},
+            "VM": "web",
+            "OLD": "old",
+            "PEER": "old",
+            "HERE": "node",
+            "SOURCE": f"{IMAGES}/web",
+            "FORMAT": "raw",
+            "TMPDIR": "/run",
         }
 
     def prepare(self):

@@ -46,8 +46,12 @@ def xen(vm: str, target: str, peers: list[Host], dry_run: bool) -> None:
         quorate_disk("adapt", str(root))
         for name, file in files.items():
             HERE.run("sh", "-c", 'chroot "$1" cat "$2" > "$3" && sync', "-", str(root), name, file)
+    _send([*files.values()], peers)
+
+
+def _send(files: list[str], peers: list[Host]) -> None:
     for peer in peers:
-        if subprocess.call(["scp", "--", *files.values(), peer.place(KERNELS)]):
+        if subprocess.call(["scp", "--", *files, peer.place(KERNELS)]):
             raise Failure(f"{peer} did not get the kernel; repeat the command")
         peer.run("sync")
 
