@@ -78,6 +78,9 @@ def _mistake(model: Model, raw: Raw, path: Path, error: ErrorDetails) -> str:
         return f"unknown key, {instead}"
     _, expected = _lookup(model, path)
     found = "missing" if error["type"] == "missing" else f"found {shown(error['input'])}"
+    wants_plain = error["type"] in ("int_type", "float_type", "bool_type")
+    if wants_plain and re.fullmatch(r"'(-?\d+(\.\d+)?|true|false)'", repr(error["input"])):
+        return f"{found}, write {expected}, without quotes"
     return f"{found}, write {expected}"
 
 

@@ -122,6 +122,9 @@ def parse(text: str) -> object:
         why = f"has the character #x{error.character:04x}, save the file as text in UTF-8"
         raise NotPlain(f"line {line}: {why}") from None
     except MarkedYAMLError as error:
+        if fence := re.search(r"^(```|~~~)", text, re.MULTILINE):
+            line = text.count("\n", 0, fence.start()) + 1
+            raise NotPlain(f"line {line}: a code fence, remove the lines with {fence[1]}") from None
         raise NotPlain(_explain(error)) from None
 
 

@@ -22,7 +22,6 @@ ROWS = {
     "a blank less": ("a:\n  b: 1\n c: 2\n", "line 3: a blank or a quote too many or too few"),
     "a dash more": ("a: x\t- y\n", "line 1: a dash too many, write `- value` in a line of its"),
     "a comma only": ("a: ,\n", "line 1: a value or a closing bracket is missing"),
-    "a code fence": ("```yaml\na: 1\n```\n", "line 1: a text may not begin like this"),
     "another mistake": ("a: |x\n", "line 1: no YAML, expected chomping or indentation"),
     "a tab before a key": ("nodes:\n\talpha: 1\n", "line 2: begins with a tab, write spaces"),
     "a NUL": ("a: 1\nnodes: 1\0\n", "line 2: has the character #x0000, save the file as text"),
@@ -49,6 +48,8 @@ ROWS = {
     "an octal number": ("guest_disk_mib: 0o1\n", "guest_disk_mib: found 1, write MiB from 256"),
     "sixty seconds": ("guest_disk_mib: 21:20\n", "guest_disk_mib: found '21:20', write MiB"),
     "not a number": ("guest_disk_mib: .nan\n", "guest_disk_mib: found nan, write MiB"),
+    "quotes around a number": ('guest_disk_mib: "512"\n', ", without quotes"),
+    "a code fence": ("```yaml\nversion: 1\n```\n", "a code fence, remove the lines with ```"),
     "a text for a number": ("guest_disk_mib: '512'\n", "guest_disk_mib: found '512', write MiB"),
     "no value": ("guest_disk_mib:\n", "guest_disk_mib: found no value, write MiB"),
 }
