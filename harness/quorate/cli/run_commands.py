@@ -20,7 +20,7 @@ from quorate.runs.junit import durations, summary
 from quorate.runs.results import by_name, results
 from quorate.runs.run_folder import advice, check_run, runs
 from quorate.runs.store import as_stored, changes, judged_anew, judged_tests, other_version
-from quorate.runs.test_file import read_selection
+from quorate.runs.test_file import missing_shards, read_selection
 
 WIDTH = 200
 """Columns of the table of tests, whose names are long."""
@@ -77,11 +77,11 @@ def report(joined: Annotated[list[Path] | None, _RUNS] = None, page: Page = None
         if lines := [*leading(result.judged, result.folder), *reasons(result.judged)]:
             write(f"\n{result.test}{f' in {result.run}' if len(by_run) > 1 else ''}", *lines)
     times = [time for run in by_run.values() for time in durations(run)]
-    write(
-        "", count(found), *(f"not tested: {name} has no verdict" for name in empty), *summary(times)
-    )
+    missing = missing_shards(by_run.values())
+    untested = (f"not tested: {name} has no verdict" for name in (*empty, *missing))
+    write("", count(found), *untested, *summary(times))
     if page:
-        write_report(by_run, page)
+        write_report(by_run, page, missing)
         write(f"report: {page}")
 
 

@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import isnan
 from pathlib import Path
 
@@ -62,7 +62,7 @@ class Overview:
         InputError: a file of a run is damaged.
     """
 
-    def __init__(self, runs: Mapping[str, Path]) -> None:
+    def __init__(self, runs: Mapping[str, Path], missing: Sequence[str] = ()) -> None:
         found = results(runs)
         ordered = sorted(found, key=lambda r: (r.ran_again, WORST.index(r.judged.verdict)))
         self.runs = [Run(*run) for run in runs.items()]
@@ -73,7 +73,8 @@ class Overview:
         self.counts = Counter(self.verdicts.values())
         self.unfinished = self._without_result(_selected)
         self.empty = [name for name in runs if all(one.run != name for one in found)]
-        self.left_out = self._without_result(_left_out)
+        self.empty += missing
+        self.left_out = self._without_result(lambda run: _left_out(run, missing))
 
     @property
     def verdict(self) -> Verdict:
@@ -199,14 +200,17 @@ def _selected(run: Run) -> Reasons:
     return ((test, "the run ended before its result") for test in tests)
 
 
-def _left_out(run: Run) -> Reasons:
+def _left_out(run: Run, missing: Sequence[str]) -> Reasons:
     options = {
         "-m": run.selection.mark,
         "-k": run.selection.keyword,
-        "--shard": run.selection.shard,
+        "--shard": "" if missing else run.selection.shard,
     }
     given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
-    yield from ((test, f"left out by {given or 'an option'}") for test in run.selection.left_out)
+    reasons = [f"in the missing {' or '.join(missing)}"] if missing and run.selection.shard else []
+    if given or not reasons:
+        reasons.append(f"left out by {given or 'an option'}")
+    yield from ((test, ", or ".join(reasons)) for test in run.selection.left_out)
     known = {test.id: test for test in run.selection.selected}
     for test, why in run.skipped.items():
         yield known.get(test, About(id=test)), f"skipped: {why}"

@@ -1,6 +1,6 @@
 """The pages about runs."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from quorate.report.drawing import draw_levels
@@ -13,14 +13,14 @@ from quorate.report.verdicts import describe, reasons, spread
 FILTERS = (describe, draw_levels, parts, promise_of, reasons, sentence, spread)
 
 
-def write_report(runs: Mapping[str, Path], page: Path) -> None:
-    """Write the page of one or more stored runs, given by their names.
+def write_report(runs: Mapping[str, Path], page: Path, missing: Sequence[str] = ()) -> None:
+    """Write the page of one or more stored runs, given by their names. `missing` never began.
 
     Raises:
         InputError: a file of a run is damaged.
         LabError: the page cannot be written.
     """
-    write_page("report", page, all=Overview(runs))
+    write_page("report", page, all=Overview(runs, missing))
 
 
 def write_page(template: str, page: Path, **values: object) -> None:

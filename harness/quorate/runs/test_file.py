@@ -5,7 +5,7 @@ were to run, and those that were left out.
 """
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import TypeVar
 
@@ -84,6 +84,14 @@ def read_selection(run: Path) -> Selection | None:
         return Selection.model_validate_json((run / SELECTION).read_bytes())
     except (OSError, ValidationError):
         return None
+
+
+def missing_shards(runs: Iterable[Path]) -> list[str]:
+    """Return the shards that the numbers of these runs call for, and that are not among them."""
+    given = {selection.shard for run in runs if (selection := read_selection(run))}
+    counts = sorted({int(count) for count in re.findall(r"/(\d{1,3})\b", " ".join(given))})
+    shards = (f"{number + 1}/{count}" for count in counts for number in range(count))
+    return [f"shard {shard}" for shard in shards if shard not in given]
 
 
 def by_current_ids(results: Mapping[str, Value], current: Collection[str]) -> dict[str, Value]:

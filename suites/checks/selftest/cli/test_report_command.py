@@ -7,6 +7,7 @@ from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge_file, unjudged
 from quorate.runs.results import by_name
 from quorate.runs.store import write_verdict
+from quorate.runs.test_file import About, Selection, write_selection
 
 from suites.checks.selftest.verdicts import store_record
 
@@ -141,6 +142,15 @@ def test_a_shard_without_a_verdict_is_not_tested(quorate, tmp_path):
     done = quorate("report", good, empty, "--page", page)
     assert (done.code, "not tested: two has no verdict" in done.out) == (0, True)
     assert "Incomplete: no result of two" in page.read_text()
+
+
+def test_a_shard_that_left_no_folder_is_not_tested(quorate, tmp_path):
+    page, shards = tmp_path / "a.html", [pytest_results(tmp_path / name, "") for name in "124"]
+    for run in shards:
+        write_selection(run, Selection(shard=f"{run.name}/4", left_out=[About(id="a.py::test_b")]))
+    assert "not tested: shard 3/4 has no verdict" in quorate("report", *shards, "--page", page).out
+    assert "Incomplete: no result of shard 3/4" in page.read_text()
+    assert "1 test: in the missing shard 3/4" in page.read_text()
 
 
 def test_without_a_run_it_takes_the_latest(quorate, tmp_path, monkeypatch):
