@@ -7,6 +7,7 @@ failed import.
 import importlib.util
 import os
 import shutil
+import subprocess
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
@@ -53,11 +54,21 @@ def packages(listed: str) -> Requirement:
     lines = [line.split() for line in listed.splitlines()]
     needed = [words for words in lines if len(words) == 2 and not words[0].startswith("#")]
     own = () if users_plugin() is None else (PLUGIN,)
-    missing = " ".join(name for proof, name in needed if name not in own and not _present(proof))
+    missing = [name for proof, name in needed if name not in own and not _present(proof)]
     if not missing:
         return Requirement("host packages", Verdict.OK, f"all {len(needed)} are there")
-    detail = f"missing: {missing}; run `apt-get install {missing}`"
+    other_way = _vagrant_without_apt() if {"vagrant", PLUGIN} & {*missing} else ""
+    from_apt = " ".join(name for name in missing if not (other_way and "vagrant" in name))
+    steps = [f"missing: {' '.join(missing)}", from_apt and f"run `apt-get install {from_apt}`"]
+    detail = "; ".join(filter(None, (*steps, other_way)))
     return Requirement("host packages", Verdict.LACKING, detail)
+
+
+def _vagrant_without_apt() -> str:
+    """Return how to get Vagrant or its plugin, as install.sh says it; "" if apt has both."""
+    command = ["sh", str(Path(__file__).with_name("install.sh")), "--vagrant"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    return done.stderr.strip().removeprefix("quorate: ")
 
 
 def modules(names: Iterable[str]) -> Requirement:

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs the Debian packages of packages.txt, or of the list that is named, whose proof is missing.
-# Prints nothing if none is missing.
+# Prints nothing if none is missing. With --vagrant, it only says if apt cannot supply Vagrant.
 set -eu
 
 case ${1:-} in
@@ -8,6 +8,7 @@ case ${1:-} in
     *) list=$(dirname "$0")/${1:-packages.txt} ;;
 esac
 vagrant_home=${VAGRANT_HOME:-${HOME:-/root}/.vagrant.d}
+callers_home=$(getent passwd "${SUDO_USER:-}" | cut -d: -f6)/.vagrant.d
 log=/var/log/quorate-host-packages.log
 policy=/usr/sbin/policy-rc.d
 PATH=$PATH:/usr/sbin:/sbin # some commands of the packages are here, outside a user's PATH
@@ -24,7 +25,7 @@ missing() {
     while read -r proof package; do
         case $proof in '' | '#'*) continue ;; esac
         # The user may have it from `vagrant plugin install`.
-        grep -qs "\"$package\":" "$vagrant_home/plugins.json" && continue
+        grep -qs "\"$package\":" "$vagrant_home/plugins.json" "$callers_home/plugins.json" && continue
         present "$proof" || printf ' %s' "$package"
     done <"$list"
 }
@@ -59,7 +60,6 @@ apt() {
 
 # Ubuntu 24.04 has no Vagrant, and Debian's plugin works only with Debian's Vagrant.
 check_vagrant() {
-    case $packages in *vagrant*) ;; *) return ;; esac
     plugin='type: sudo apt-get install gcc make libvirt-dev && vagrant plugin install vagrant-libvirt'
     [ ! -d /opt/vagrant ] || fail "your Vagrant lacks its plugin for libvirt; $plugin"
     apt --simulate install vagrant vagrant-libvirt ||
@@ -78,6 +78,11 @@ disable_new_units() {
     systemctl disable $new >>"$log" 2>&1 || fail "cannot disable" $new "(see $log)"
 }
 
+if [ "${1:-}" = --vagrant ]; then
+    log=/dev/null
+    check_vagrant
+    exit
+fi
 packages=$(missing)
 [ -n "$packages" ] || exit 0
 command -v apt-get >/dev/null || fail "not a Debian machine, and missing:$packages"
@@ -87,7 +92,7 @@ echo "quorate: installing$packages (log: $log)"
 : >"$log"
 forbid_services
 apt update || fail "apt-get update failed: does the package mirror answer? See $log"
-check_vagrant
+case $packages in *vagrant*) check_vagrant ;; esac
 enabled_before=$(enabled)
 status=0
 # Unquoted, because it is a list of names.

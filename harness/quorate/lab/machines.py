@@ -3,11 +3,13 @@
 import hashlib
 import json
 import os
+import re
 import shutil
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from textwrap import shorten
 from typing import IO
 
 import psutil
@@ -29,6 +31,8 @@ VAGRANTFILE = Path(__file__).with_name("Vagrantfile")
 BOX, BOX_VERSION = "quorate-node", "1.0.0"
 BOX_GIB = 4
 BOOT_TIMEOUT_S = 600
+NOISE = re.compile(r"^(\[fog\]|\S+: warning: |\s+from /).*|\x1b\[[\d;]*m", re.MULTILINE)
+"""Warnings of libraries, Ruby's backtrace and colours, which surround an error of Vagrant."""
 UNUSED_BY_ARBITRATOR = (
     "libvirtd.service",
     "libvirtd.socket",
@@ -80,6 +84,7 @@ class Machines:
         self.state = state
         self.plan = plan
         self._values = state.folder / "values.json"
+        self._log = state.folder / "vagrant.log"
         self._env = {
             **os.environ,
             "QUORATE_PLAN": str(state.plan),
@@ -105,7 +110,7 @@ class Machines:
         """Make and boot all machines, until each answers over SSH.
 
         Raises:
-            LabError: Vagrant failed. The message has its last line of output.
+            LabError: Vagrant failed. The message has its error, or else its last line of output.
         """
         lines: list[str] = []
         try:
@@ -114,7 +119,9 @@ class Machines:
                 log.debug("vagrant: %s", line.rstrip())
         except subprocess.CalledProcessError:
             last = next((line for line in reversed(lines) if line), "no output")
-            raise LabError(f"vagrant up failed ({last}); see the run's log") from None
+            error = self._log.read_text(errors="replace") if self._log.exists() else ""
+            why = shorten(NOISE.sub("", error), 500, placeholder=" …") or last
+            raise LabError(f"vagrant up failed ({why}); see {self._log}") from None
         finally:
             _kill_vagrant()
 
@@ -123,7 +130,7 @@ class Machines:
 
     @contextmanager
     def _errors(self) -> Iterator[IO[str]]:
-        with (self.state.folder / "vagrant.log").open("a") as file:
+        with self._log.open("w") as file:
             yield file
 
     def _remove_old_machines(self) -> None:

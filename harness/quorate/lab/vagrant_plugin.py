@@ -10,8 +10,12 @@ PACKAGED = Path("/usr/share/rubygems-integration/all/specifications")
 
 def users_plugin() -> object | None:
     """Return the plugin's entry in the user's `plugins.json`, or None."""
+    return _plugin_in(_home())
+
+
+def _plugin_in(home: Path) -> object | None:
     try:
-        entry: object = json.loads((_home() / "plugins.json").read_text())["installed"][PLUGIN]
+        entry: object = json.loads((home / "plugins.json").read_text())["installed"][PLUGIN]
     except (OSError, ValueError, LookupError, TypeError):
         return None
     return entry
@@ -30,4 +34,8 @@ def lend_plugin(home: Path) -> None:
 
 
 def _home() -> Path:
-    return Path(os.environ.get("VAGRANT_HOME") or Path.home() / ".vagrant.d").absolute()
+    """Return the Vagrant home that has the plugin. Under sudo, it may be that of the caller."""
+    home = Path(os.environ.get("VAGRANT_HOME") or Path.home() / ".vagrant.d").absolute()
+    if _plugin_in(home) is None and (user := os.environ.get("SUDO_USER")):
+        return Path(os.path.expanduser(f"~{user}"), ".vagrant.d")  # noqa: PTH111  it raises no error
+    return home

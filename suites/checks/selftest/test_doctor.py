@@ -30,6 +30,15 @@ def test_a_missing_package_is_named_with_the_line_that_brings_it(tmp_path):
     assert found.detail == "missing: file x; run `apt-get install file x`"
 
 
+def test_vagrant_is_not_sought_in_an_apt_that_lacks_it(tmp_path, monkeypatch):
+    """As on Ubuntu 24.04."""
+    (tmp_path / "apt-get").symlink_to("/bin/false")
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    detail = checks.packages("no-such-x x\nno-such-y vagrant").detail
+    assert "`apt-get install x`" in detail
+    assert "vagrant plugin install vagrant-libvirt" in detail
+
+
 def test_packages_that_are_all_there_are_counted():
     """The comment above them is not one."""
     assert checks.packages("# two words\nsh dash\n/bin/sh dash\n").detail == "all 2 are there"

@@ -7,6 +7,7 @@ from quorate.paths import PACKAGE
 
 PROGRAMS = {
     "id": "echo 0",
+    "getent": 'echo "$2:x:1:1::$PWD/$2:"',
     "apt-get": """case $* in
         *update*) ;;
         *--simulate*) [ ! -e ubuntu ] ;;
@@ -28,7 +29,7 @@ def install(tmp_path):
 
     def run(package):
         (tmp_path / "list").write_text(f"{tmp_path}/proof {package}\n")
-        env = {"PATH": f"{tmp_path}:/usr/bin:/bin", "HOME": str(tmp_path)}
+        env = {"PATH": f"{tmp_path}:/usr/bin:/bin", "HOME": str(tmp_path), "SUDO_USER": "ops"}
         command = ["sh", "install.sh", "./list"]
         return subprocess.run(
             command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False
@@ -59,8 +60,9 @@ def test_without_a_package_of_vagrant_one_line_says_how_to_get_it(install, tmp_p
     assert install("fence-virtd").returncode == 0
 
 
-def test_a_plugin_of_the_user_is_not_installed_again(install, tmp_path):
-    (tmp_path / ".vagrant.d").mkdir()
-    (tmp_path / ".vagrant.d" / "plugins.json").write_text('{"installed":{"vagrant-libvirt":{}}}')
+@pytest.mark.parametrize("home", [".vagrant.d", "ops/.vagrant.d"])
+def test_a_plugin_of_the_user_is_not_installed_again(install, tmp_path, home):
+    (tmp_path / home).mkdir(parents=True)
+    (tmp_path / home / "plugins.json").write_text('{"installed":{"vagrant-libvirt":{}}}')
     done = install("vagrant-libvirt")
     assert (done.returncode, done.stdout) == (0, "")

@@ -144,7 +144,16 @@ def test_vagrants_last_word_is_told(made, monkeypatch):
     monkeypatch.setattr(FakeVagrant, "fails", True)
     with pytest.raises(LabError) as failed:
         made.up()
-    assert str(failed.value) == "vagrant up failed (plan.json values.json); see the run's log"
+    assert str(failed.value).startswith("vagrant up failed (plan.json values.json); see /")
+
+
+def test_vagrants_error_is_shown_and_its_log_is_named(made, monkeypatch, tmp_path):
+    error = "[fog][WARNING] Unrecognized arguments\nThe provider 'libvirt'\nwas not found."
+    (tmp_path / "vagrant").write_text(f'#!/bin/sh\necho "{error}" >&2; exit 1')
+    (tmp_path / "vagrant").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    with pytest.raises(LabError, match=r"\(The provider 'libvirt' was not found.\).*/vagrant.log"):
+        made.up()
 
 
 def test_an_interrupted_vagrant_is_ended_and_nothing_else(made, monkeypatch, tmp_path):

@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+from types import SimpleNamespace
 
 import pytest
 from quorate.lab import this_machine, vagrant_plugin
@@ -75,6 +76,15 @@ def test_of_the_users_plugins_the_lab_gets_only_that_for_libvirt(state, tmp_path
     lent = json.loads((state.folder / "plugins.json").read_text())["installed"]
     assert lent == {"vagrant-libvirt": plugins["vagrant-libvirt"]}
     assert (state.folder / "gems").readlink() == tmp_path / "gems"
+
+
+def test_under_sudo_the_plugin_is_found_in_the_callers_home(tmp_path, monkeypatch):
+    (tmp_path / ".vagrant.d").mkdir()
+    (tmp_path / ".vagrant.d/plugins.json").write_text('{"installed": {"vagrant-libvirt": 1}}')
+    monkeypatch.setenv("HOME", str(tmp_path / "root"))
+    monkeypatch.setenv("SUDO_USER", "ops")
+    monkeypatch.setattr("pwd.getpwnam", {"ops": SimpleNamespace(pw_dir=str(tmp_path))}.get)
+    assert vagrant_plugin.users_plugin() == 1
 
 
 def test_debians_keys_are_named_where_apt_lacks_them(tmp_path, monkeypatch):
