@@ -17,36 +17,36 @@ def live(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -
         if not dry_run and vm in host.virsh("list", "--all", "--name").splitlines():
             Vm(host, vm).disable_autostart()
         return
-    guest = Vm(host, vm)
-    disks = _plan(guest, targets, HERE)
+    domain = Vm(host, vm)
+    disks = _plan(domain, targets, HERE)
     for disk in disks:
-        quorate_disk("require-empty", disk.target, str(_size(guest, disk)))
+        quorate_disk("require-empty", disk.target, str(_size(domain, disk)))
     if not dry_run:
-        _migrate(guest, disks, HERE, address)
+        _migrate(domain, disks, HERE, address)
 
 
 def back(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -> None:
     """Migrate a running VM from this node to a host outside the cluster."""
     if _has_arrived(vm, HERE, host, targets):
         return
-    guest = Vm(HERE, vm)
-    disks = _plan(guest, targets, host)
+    domain = Vm(HERE, vm)
+    disks = _plan(domain, targets, host)
     resource = pacemaker.resource(vm)
     new = [disk for disk in disks if not host.succeeds("test", "-e", disk.target)]
     for disk in disks:
         folder = Path(disk.target).parent
         if disk not in new:
-            quorate_disk("require-empty", host.place(disk.target), str(_size(guest, disk)))
+            quorate_disk("require-empty", host.place(disk.target), str(_size(domain, disk)))
         elif folder.is_relative_to("/dev") or not host.succeeds("test", "-d", str(folder)):
             raise Refusal(f"{host} has no {disk.target}; make the volume or its folder first")
     if dry_run:
         return
     for disk in new:
         make = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
-        host.run("sh", "-c", make, "-", str(_size(guest, disk)), disk.target)
+        host.run("sh", "-c", make, "-", str(_size(domain, disk)), disk.target)
     try:
         pacemaker.begin_maintenance(vm)
-        _migrate(guest, disks, host, address or host.name.rpartition("@")[2])
+        _migrate(domain, disks, host, address or host.name.rpartition("@")[2])
     finally:
         if HERE.runs(vm):
             pacemaker.restore_maintenance(resource)
@@ -63,19 +63,19 @@ def _has_arrived(vm: str, origin: Host, destination: Host, targets: list[str]) -
     return True
 
 
-def _plan(guest: Vm, targets: list[str], destination: Host) -> list[Disk]:
-    disks = guest.disks(targets, destination)
-    guest.show(disks, destination)
-    if not guest.running:
-        raise Refusal(f"{guest.name} does not run on {guest.host}; start it, or copy its disks")
-    if guest.read_only:
-        name = guest.read_only[0]
+def _plan(domain: Vm, targets: list[str], destination: Host) -> list[Disk]:
+    disks = domain.disks(targets, destination)
+    domain.show(disks, destination)
+    if not domain.running:
+        raise Refusal(f"{domain.name} does not run on {domain.host}; start it, or copy its disks")
+    if domain.read_only:
+        name = domain.read_only[0]
         raise Refusal(f"{name} would be another file on {destination}; eject or detach it")
     return disks
 
 
-def _size(guest: Vm, disk: Disk) -> int:
-    return int(fields(guest.virsh("domblkinfo", disk.name))["Capacity"])
+def _size(domain: Vm, disk: Disk) -> int:
+    return int(fields(domain.virsh("domblkinfo", disk.name))["Capacity"])
 
 
 def _point_to_target(disk: Disk, size: int, destination: Host) -> None:
@@ -96,28 +96,28 @@ def _point_to_target(disk: Disk, size: int, destination: Host) -> None:
         SubElement(slices, "slice", type="storage", offset="0", size=str(size))
 
 
-def _migrate(guest: Vm, disks: list[Disk], destination: Host, address: str) -> None:
+def _migrate(domain: Vm, disks: list[Disk], destination: Host, address: str) -> None:
     for disk in disks:
-        _point_to_target(disk, _size(guest, disk), destination)
-    command = ["virsh", "--connect", guest.host.uri, "migrate", "--live", "--verbose"]
+        _point_to_target(disk, _size(domain, disk), destination)
+    command = ["virsh", "--connect", domain.host.uri, "migrate", "--live", "--verbose"]
     command += ["--copy-storage-all", "--migrate-disks", ",".join(disk.name for disk in disks)]
-    command += ["--domain", guest.name, "--desturi", destination.uri]
+    command += ["--domain", domain.name, "--desturi", destination.uri]
     if address:
         command += ["--migrateuri", f"tcp://[{address}]" if ":" in address else f"tcp://{address}"]
     with NamedTemporaryFile(buffering=0) as file:
-        file.write(tostring(guest.xml))
+        file.write(tostring(domain.xml))
         if destination != HERE:
             command += ["--persistent", "--persistent-xml", file.name]
         migrated = _run_to_its_end([*command, "--xml", file.name])
     if migrated:
-        guest.disable_autostart()
-        print(f"{guest.name} runs on {destination}")
+        domain.disable_autostart()
+        print(f"{domain.name} runs on {destination}")
         return
-    if destination.runs(guest.name) or not guest.host.runs(guest.name):
+    if destination.runs(domain.name) or not domain.host.runs(domain.name):
         raise Failure("the migration broke off; see `virsh list` on both hosts before you go on")
     # The targets were empty. Half a copy must neither boot nor block the next try.
     destination.run("wipefs", "--all", "--force", *(disk.target for disk in disks))
-    raise Failure(f"{guest.name} still runs on {guest.host}; you can repeat the command")
+    raise Failure(f"{domain.name} still runs on {domain.host}; you can repeat the command")
 
 
 def _run_to_its_end(command: list[str]) -> bool:
