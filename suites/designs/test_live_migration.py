@@ -26,6 +26,7 @@ def _migrates(guest):
 
 
 @pytest.mark.returns
+@pytest.mark.needs("free move")
 def test_guest_is_moved_without_a_reboot(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest with allow-migrate,
     when the administrator moves it to the other data node and then clears the constraint,

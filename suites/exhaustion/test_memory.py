@@ -6,6 +6,7 @@ from quorate import Stress, nobody_fenced_but, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.exhaustion]
 
 
+@pytest.mark.needs("vm", "restart in place")
 def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -88,6 +88,10 @@ def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, 
         "the fencer monitored",
         "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
         subject=rf"(fail-count-)?({'|'.join(cluster.topology.fencing.devices)}).+",
+        strict=any(
+            resource.name in cluster.topology.fencing.devices and host.name in resource.nodes
+            for resource in cluster.last_seen.view.resources
+        ),
     )
 
     with inject(act(host, "pacemaker-fenced")):

@@ -6,6 +6,7 @@ from quorate import KilledGuest, PanickedGuest, nobody_fenced_but, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.process]
 
 
+@pytest.mark.needs("restart in place")
 def test_guest_is_started_again_when_its_qemu_is_killed(
     cluster, guest, probe, bystander, inject, objectives
 ):

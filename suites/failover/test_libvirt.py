@@ -12,7 +12,7 @@ from quorate import (
 )
 from quorate.suites.monitors import reacted
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.process]
+pytestmark = [pytest.mark.one_guest, pytest.mark.process, pytest.mark.needs("plain libvirt")]
 
 FAULTS = {"restarted": RestartedService, "killed": KilledProcess, "stopped": StoppedService}
 STOP_FAILED = r"^VirtualDomain\S*: ERROR: (forced stop failed|.* has no state during stop)"
@@ -33,6 +33,7 @@ def test_guests_keep_serving_when_libvirt_is_gone(cluster, guest, clients, injec
         cluster.holds(runs_on(guest, host) & nobody_fenced_but(), throughout=noticed)
 
 
+@pytest.mark.needs("restart in place")
 def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest on a data node, whose monitor asks libvirt,
     when libvirt's daemon there hangs until the monitor has timed out,
@@ -65,7 +66,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     probe.wait_until_answered()
 
 
-@pytest.mark.needs("cold move")
+@pytest.mark.needs("cold move", "free move")
 def test_guest_moves_though_libvirt_is_gone(cluster, guest, probe, bystander, inject, objectives):
     """Given a data node on which libvirt's daemon is stopped,
     when the administrator moves a guest away from it,

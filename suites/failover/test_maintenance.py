@@ -17,6 +17,7 @@ from quorate.suites.monitors import reacted
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
 
 
+@pytest.mark.needs("vm", "restart in place")
 def test_guest_that_dies_in_maintenance_mode_starts_when_it_ends(
     cluster, guest, probe, bystander, inject, objectives
 ):

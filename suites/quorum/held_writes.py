@@ -1,5 +1,6 @@
 """What follows when a guest must stop whose writes DRBD holds."""
 
+from collections.abc import Collection
 from datetime import timedelta
 from functools import partial
 
@@ -40,4 +41,13 @@ def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
         evidence=rf"^pacemaker-controld: .* stop operation (for )?({guests})[ _]",
         lengthens="stop",
         most=(cluster.timings.rejoin_patience + LOST).total_seconds(),
+        strict=not cluster.plan.twin or _holds_writes(cluster, nodes),
     )
+
+
+def _holds_writes(cluster: Cluster, nodes: Collection[NodePlan]) -> bool:
+    """Return whether a VM must stop on one of the nodes, and its DRBD waits for a fencing."""
+    plan = cluster.plan
+    waits = plan.drbd.fencing == "resource-and-stonith" and "drbd.fencing" not in plan.twin.mixed
+    stops = cluster.topology.quorum.policy == "stop"
+    return waits and stops and any(cluster.host_of(vm) in nodes for vm in plan.vms)

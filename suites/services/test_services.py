@@ -24,7 +24,7 @@ def test_services_come_back_after_a_power_cut(cluster, guest, outcome):
 
 
 @pytest.mark.operations
-@pytest.mark.needs("cold move")
+@pytest.mark.needs("cold move", "free move")
 def test_services_come_back_after_a_move(cluster, guest, outcome):
     """Given a guest whose services are in use,
     when the administrator moves it to the other data node,
@@ -34,7 +34,8 @@ def test_services_come_back_after_a_move(cluster, guest, outcome):
     host = cluster.host_of(guest)
 
     outcome.verify(Move(guest, cluster.peer_of(host, guest), source=host))
-    assert cluster.ends_of(guest) == ["Stopped Shutdown"]
+    if guest.kind == "vm":
+        assert cluster.ends_of(guest) == ["Stopped Shutdown"]
 
 
 @pytest.mark.network

@@ -87,6 +87,7 @@ def test_nodes_offer_real_kvm(as_installed):
 
 def test_guest_runs_under_kvm_on_its_preferred_node(as_installed, guest):
     """The guest runs on its preferred node, in a domain of type kvm."""
+    as_installed.needs("vm")
     node = as_installed.host_of(guest)
     if not as_installed.plan.twin:  # its constraints may leave the node to chance
         assert node.name == (guest.prefers or node.name)

@@ -43,6 +43,11 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
     "second guest": ("a second guest", lambda t: len(t.guests) > 1),
     "cold move": ("a move by stop and start", lambda t: not any(g.live for g in t.guests.values())),
     "live migration": ("live migration", lambda t: any(g.live for g in t.guests.values())),
+    "free move": ("guests without a constraint of an earlier move", lambda t: t.guests),
+    "orderly stop": ("VMs that are shut down, without force_stop", lambda t: t.by_domain),
+    "plain libvirt": ("VMs, and a libvirtd that is no resource", lambda t: t.by_domain),
+    "restart in place": ("a restart on the same node after a failure", lambda t: t.guests),
+    "verify-alg": ("DRBD with verify-alg", lambda t: t.storage == "drbd"),
     "templates": ("the configuration of Quorate's templates", lambda t: t.from_templates),
 }
 """By name: the words for it, and whether a cluster has it."""
@@ -56,7 +61,7 @@ def has(topology: Topology, feature: str) -> bool:
     """
     if feature not in FEATURES:
         raise InputError(f"needs {feature!r}: unknown, write some of {', '.join(FEATURES)}")
-    return bool(FEATURES[feature][1](topology))
+    return feature not in topology.lacks and bool(FEATURES[feature][1](topology))
 
 
 def require_features(topology: Topology, features: Iterable[str], who: str = "the test") -> None:

@@ -21,7 +21,7 @@ from quorate.plan.parts import KINDS, inherited, without_removed, wrong_names
 from quorate.plan.plain_yaml import DEEPEST, NotPlain, parse
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import checked, content
-from quorate.plan.twin import located, plan_file, without_effect
+from quorate.plan.twin import evened, located, plan_file, without_effect
 
 DEFAULT_PLAN = FIXTURES / "lab.yml"
 PROFILES = FIXTURES / "profiles"
@@ -82,6 +82,7 @@ def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] =
     names = ", ".join(name for name, _ in overlays)
     source = f"{file} with {names}" if names else file
     plan = checked(raw, Plan, source=source)
+    plan.twin.as_read.update(evened(plan.twin, [overlay for _, overlay in overlays]))
     idle = [one for _, part in overlays if plan.twin for one in without_effect(plan.twin, part)]
     if findings := idle or inconsistencies(plan):
         raise InputError(f"{source}: {first_of(findings)}")

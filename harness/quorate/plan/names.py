@@ -61,7 +61,7 @@ def _refused_by_stack(plan: Plan) -> Iterator[str]:
     for name in plan.volumes if "lvm" in plan.stack else ():
         if word := LVM_WORDS.search(name):
             yield f"volumes.{name}: LVM refuses a name with {word[0]}; write another one"
-    if "resources" in plan.stack:
+    if "resources" in plan.stack and not plan.twin:
         yield from _refused_ids(plan)
 
 
@@ -123,7 +123,7 @@ def _problem(plan: Plan, kind: str, name: str) -> str | None:
     pattern, allowed = NAMES[kind]
     if not re.fullmatch(pattern, name):
         return f"write a name of letters, digits, {allowed} characters at most"
-    makes_ids = "resources" in plan.stack
+    makes_ids = "resources" in plan.stack and not plan.twin
     if makes_ids and kind == "nodes" and name[0].isdigit():
         return "Pacemaker refuses an id that begins with a digit; write another name"
     in_ids = name.startswith(RESERVED_PREFIXES) or name.endswith(RESERVED_SUFFIXES)

@@ -203,6 +203,7 @@ class Plan(StrictModel):
             storage=self.storage,
             volumes={**self.volumes},
             guests={**self.guests},
+            lacks=tuple(self.twin.lacks),
             from_templates={"membership", "resources"} <= {*self.stack} and not self.twin,
         )
 

@@ -84,6 +84,8 @@ class Topology(StrictModel):
     volumes: dict[Id, Volume] = Field(default={})
     guests: dict[Annotated[str, Field(pattern=r"^[^.]+$")], Guest] = Field(default={})
     """The workloads. A name has no dot, because `web.file` is a service of `web`."""
+    lacks: Annotated[tuple[str, ...], LAX] = ()
+    """The features that its configuration rules out, though it has the parts for them."""
     from_templates: bool = False
     """Whether the configuration is that of Quorate's templates, and not a user's own."""
 

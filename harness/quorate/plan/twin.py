@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any, Literal
 
@@ -82,6 +82,10 @@ class Twin(StrictModel):
     pages: dict[str, Page] = Field(default={}, description="pages by service")
     as_read: dict[str, bool | int | str] = Field(default={}, description="values by key")
     """The settings of the plan that came from the files. One that differs overrides them."""
+    mixed: list[str] = Field(default=[], description="keys of as_read")
+    """The settings for which some resource has another value than `as_read`."""
+    lacks: list[str] = Field(default=[], description="names of features, as in the mark needs")
+    """What some tests need, and the configuration rules out."""
     sbd_pacemaker: bool = Field(default=False, description="true or false")
     """SBD_PACEMAKER: whether a node with quorum outlives the loss of SBD's disk."""
     sbd_delay_start: bool = Field(default=True, description="true or false")
@@ -140,6 +144,16 @@ def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
         raise InputError(f"{error.filename}: {error.strerror}; type `quorate twin` again") from None
     digest = hashlib.sha256(files).hexdigest()[:16]
     return plan | {"twin": twin | {"folder": str(folder), "digest": digest}}
+
+
+def evened(twin: Twin, overlays: Sequence[Raw]) -> dict[str, str]:
+    """Return `as_read` for each mixed setting that an overlay states. Any value then overrides."""
+    return {key: "mixed" for key in twin.mixed if any(_states(part, key) for part in overlays)}
+
+
+def _states(overlay: Raw, key: str) -> bool:
+    name, _, rest = key.partition(".")
+    return name in overlay and (not rest or _states(overlay[name], rest))
 
 
 def without_effect(twin: Twin, overlay: Raw) -> Iterator[str]:

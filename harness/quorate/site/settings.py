@@ -3,7 +3,7 @@
 The tables say where the files have each key, and its default there.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from math import ceil
 from typing import Any, get_args
 
@@ -71,6 +71,12 @@ def settings_of(site: Site) -> dict[str, Setting]:
     """Return them within the bounds of a plan."""
     reference = load()
     return {key: _fitted(reference, key, value) for key, value in stated_in(site).items()}
+
+
+def mixed_in(site: Site, settings: Mapping[str, Setting]) -> list[str]:
+    """Return the keys for which some resource has another value than in `settings_of`."""
+    stated = (*_options(site), *_operations(site))
+    return [*dict.fromkeys(key for key, value in stated if value != settings[key])]
 
 
 def resources_of(site: Site, kind: str) -> list[Resource]:

@@ -17,7 +17,7 @@ from quorate.site.check import check_site, secrets_of
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
 from quorate.site.scheduler_input import set_option
-from quorate.site.settings import settings_of
+from quorate.site.settings import mixed_in, settings_of
 from quorate.site.simulation import present
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
@@ -26,6 +26,7 @@ from quorate.site.twin.corosync import corosync_of
 from quorate.site.twin.differences import certain_failures, note_differences
 from quorate.site.twin.disks import note_unused_replicas
 from quorate.site.twin.drbd import drbd_of
+from quorate.site.twin.features import lacking
 from quorate.site.twin.machines import machines_of, most_vms
 from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes
@@ -128,7 +129,7 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
     if not all(vm.id in present(twin).running for vm in vms):
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
         twin = read_back(files | sbd)
-    topology = topology_of(twin, {})
+    topology, settings = topology_of(twin, {}), settings_of(twin)
     objectives = {"kvm": timed_limits(Acceleration.KVM, topology.timers)}
     checked = check_site(_as_installed(twin, plan, vms), forecast=True)
     note_differences(check_site(site, forecast=True), checked, notes)
@@ -139,7 +140,9 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
         "disks": {vm.name: vm.disk.model_dump(exclude_defaults=True) for vm in vms},
         "ping_attribute": topology.ping_attribute,
         "tie_breaker": topology.quorum.tie_breaker,
-        "as_read": settings_of(twin),
+        "as_read": settings,
+        "mixed": mixed_in(twin, settings),
+        "lacks": lacking(site, vms),
     }
     for part in (_placement(twin, vms), _facts(twin), _timings(plan, objectives)):
         raw = merge(raw, part)

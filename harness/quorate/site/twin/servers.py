@@ -75,6 +75,5 @@ def _database(workload: Workload) -> Agent:
         "psql": f"{SERVERS}/postgresql.bin/psql",
         "pgdata": workload.disk.pgdata(workload.name),
         "config": f"{SERVERS}/{workload.name}/postgresql.conf",
-        "pghost": f"/run/postgresql-{workload.name}",
         "socketdir": f"/run/postgresql-{workload.name}",
     }
