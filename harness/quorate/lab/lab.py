@@ -137,7 +137,7 @@ class Lab:
         """
         images = (self.node_image.folder.name, self.guest_image.folder.name)
         machines = (definition_digest(), this_machine.digest())
-        return "-".join((self.plan.digest, *images, *machines, self.accel, stack))
+        return "-".join((self.plan.build_digest, *images, *machines, self.accel, stack))
 
     def boot(self, *, keep: bool) -> None:
         """Build and boot the machines in a new capsule, until every node answers over SSH."""

@@ -321,3 +321,9 @@ class Plan(StrictModel):
     def digest(self) -> str:
         """Hash of the whole plan."""
         return hashlib.sha256(self.model_dump_json().encode()).hexdigest()[:16]
+
+    @property
+    def build_digest(self) -> str:
+        """Hash of what a checkpoint depends on. Only the judge reads `calculation_ms`."""
+        built = self.model_dump_json(exclude={"timings": {"__all__": {"calculation_ms"}}})
+        return hashlib.sha256(built.encode()).hexdigest()[:16]

@@ -68,3 +68,10 @@ def test_an_older_plan_still_sets_the_rate_of_a_resync():
         plan = load(settings=["drbd.resync_rate_mib=7"])
     assert plan.drbd.c_min_rate_mib == 7
     assert Plan.model_validate_json(plan.model_dump_json()) == plan
+
+
+def test_speed_that_the_judge_expects_needs_no_new_cluster():
+    settings = ([], ["timings.kvm.calculation_ms=2"], ["timings.kvm.drbd_timeout_ds=70"])
+    usual, slower, other = (load(settings=changed).build_digest for changed in settings)
+
+    assert usual == slower != other

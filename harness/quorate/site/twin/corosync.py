@@ -55,7 +55,7 @@ def section(name: str, lines: Iterable[str]) -> list[str]:
 def assumes_two_node(site: Site) -> bool:
     """Return whether the files leave open how one of two nodes keeps the quorum.
 
-    Also if Pacemaker ignores the quorum: the lab's fence-peer script waits for it.
+    Also if Pacemaker ignores the quorum: tests wait for a quorate survivor.
     """
     return len(site.nodes) == 2 and not site.corosync.quorum
 

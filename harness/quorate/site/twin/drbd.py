@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from quorate.plan.elements import Volume
 from quorate.plan.plan import Plan
-from quorate.site import replication, versions
+from quorate.site import replication, versions, wrappers
 from quorate.site.read.drbd import Drbd, Options
 from quorate.site.site import Site
 from quorate.site.twin.corosync import section
@@ -30,7 +30,7 @@ OPTIONS = {
 SECTION = {name: within for within, names in OPTIONS.items() for name in names.split()}
 PLACES = "device disk meta-disk flexible-meta-disk address node-id host hosts"
 UNFIT = "shared-secret cram-hmac-alg cpu-mask size resync-after after become-primary-on"
-WRAPPER, SCRIPTS = "/usr/local/sbin/fence-peer", "/usr/lib/drbd"
+SCRIPTS = "/usr/lib/drbd"
 ARGUMENT = re.compile(r" (?:-t|--(?:dc-)?timeout|--net-hickup-time)[ =]\d+\b| --suicide[a-z-]+")
 ENDING = re.compile(r"\s*(?:;|&&|\|\|)\s*(?:exit \d{1,3}|true|false)\s*;?\s*$")
 """It changes the exit status, by which DRBD decides whether the peer is fenced."""
@@ -56,7 +56,7 @@ def _path(link: Options) -> str:
 def _resource(site: Site, volume: Volume, plan: Plan, notes: Notes) -> list[str]:
     if own := site.drbd_of(site.cib.resources[volume.resource]):
         link = [*replication.links(site, own), own][0]
-        options = dict((*_options(own, link, notes), *_handlers(link, notes)))
+        options = dict((*_options(own, link, notes), *_handlers(site, link, notes)))
         is_old = own.section["syncer"] or own.common["syncer"]
         if is_old or () < versions.pacemaker(site) < (1, 1, 10):
             for name in (name for name in OF_8_3 if name not in options):
@@ -99,7 +99,7 @@ def _options(own: Drbd, link: Options, notes: Notes) -> Iterator[tuple[str, str]
             notes.left_out.add("Options that DRBD 8.4 lacks", name)
 
 
-def _handlers(link: Options, notes: Notes) -> Iterator[tuple[str, str]]:
+def _handlers(site: Site, link: Options, notes: Notes) -> Iterator[tuple[str, str]]:
     """Yield only programs that the lab's nodes have from Debian or from Quorate."""
     command, path = link.handler.value, _path(link)
     program, ending = path.rpartition("/")[2], "".join(ENDING.findall(command))
@@ -110,8 +110,8 @@ def _handlers(link: Options, notes: Notes) -> Iterator[tuple[str, str]]:
         yield "fence-peer", f'"{SCRIPTS}/{program}{arguments}{ending}"'
     elif command:
         notes.replaced.add("The script of `quorate fence-peer`, for the fence-peer of", link.name)
-        yield "fence-peer", f'"{WRAPPER}{ending}"'
-        if not (unfences or path == WRAPPER or "crm-fence-peer" in command):
+        yield "fence-peer", f'"{wrappers.PATH}{ending}"'
+        if not (unfences or wrappers.is_called(site, link) or "crm-fence-peer" in command):
             notes.replaced.add("crm-unfence-peer.sh is added to lift that script's ban", link.name)
             unfences = True
     if command != path + arguments + ending:

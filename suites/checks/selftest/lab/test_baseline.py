@@ -60,7 +60,7 @@ def test_a_checkpoint_is_named_after_all_that_made_it(lab, tmp_path):
     lab.open()
     first = lab.digest(STACK)
     machines = f"{definition_digest()}-{this_machine.digest()}"
-    assert first == f"{lab.plan.digest}-node-1-guest-1-{machines}-tcg-stack"
+    assert first == f"{lab.plan.build_digest}-node-1-guest-1-{machines}-tcg-stack"
     changes: list[tuple[str, object]] = [
         ("plan", lab.plan.model_copy(update={"release": "bookworm"})),
         ("node_image", Image(tmp_path / "node-2")),
