@@ -39,7 +39,7 @@ def results_of(
 ) -> Iterator[Measured]:
     """Yield the results of an objective.
 
-    With `slow`, a write may be slow on a slow machine.
+    With `slow`, a request may be slow on a slow machine.
     """
     match objective:
         case OutageObjective():
@@ -86,7 +86,11 @@ def _of_outages(
 
     if objective.service == "reads":
         results = [
-            against(promises.reads, one, reads(record, one) if read_samples(record, one) else None)
+            against(
+                promises.reads,
+                one,
+                reads(record, one, slow=slow) if read_samples(record, one) else None,
+            )
             for one in read_subjects(record, guest)
         ]
         yield from results

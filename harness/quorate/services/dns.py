@@ -1,13 +1,18 @@
 """DNS: Knot answers queries, and syncs a dynamic update (RFC 2136) to its journal."""
 
+import select
+import socket
 from datetime import timedelta
 from uuid import uuid4
 
 from dns import exception, message, query, rcode, update, zone
 
+from quorate import lab_time
 from quorate.services.guest_service import GREETING, GuestService, expect
 
 ZONE = "quorate.test."
+RESEND = timedelta(seconds=0.1)
+"""With 30 % loss each way, 15 attempts in a row fail for one request in 24,000."""
 CONFIGURATION = f"""\
 server:
     listen: 0.0.0.0@53
@@ -51,7 +56,8 @@ class Dns(GuestService):
     setup = "chown -R knot: /var/lib/knot"
     start = START
     errors = (exception.DNSException, EOFError)
-    timeout = timedelta(seconds=2)  # nothing repeats a lost UDP packet before that
+    timeout = timedelta(seconds=2)
+    port = 53
     keeps_order = False
 
     def read(self) -> None:
@@ -68,11 +74,22 @@ class Dns(GuestService):
     def read_all(self) -> list[str]:
         """Transfer the zone."""
         copy = zone.Zone(ZONE)
-        query.inbound_xfr(self.address, copy, timeout=self.timeout_s)
+        query.inbound_xfr(self.address, copy, port=self.port, timeout=self.timeout_s)
         records = copy.iterate_rdatas("TXT")
         return [str(text).strip('"') for name, _, text in records if str(name) != "greeting"]
 
     def _ask(self, request: message.Message) -> message.Message:
-        reply = query.udp(request, self.address, timeout=self.timeout_s)
-        expect(rcode.to_text(reply.rcode()), "NOERROR")
-        return reply
+        """Send it until an answer comes. An update that arrives twice adds its record once."""
+        family, kind, _, _, server = socket.getaddrinfo(
+            self.address, self.port, type=socket.SOCK_DGRAM
+        )[0]
+        with socket.socket(family, kind) as udp:
+            udp.connect(server)
+            for _ in range(round(self.timeout_s / lab_time.machine_s(RESEND))):
+                udp.send(request.to_wire())
+                if select.select([udp], [], [], lab_time.machine_s(RESEND))[0]:
+                    reply = message.from_wire(udp.recv(65535))
+                    if request.is_response(reply):  # else it is a late one to an earlier request
+                        expect(rcode.to_text(reply.rcode()), "NOERROR")
+                        return reply
+        raise TimeoutError

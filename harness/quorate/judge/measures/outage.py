@@ -17,6 +17,8 @@ from quorate.record.timeline import Record, once
 SLOW_WRITE = timedelta(seconds=1.5)
 """A write that takes longer is an outage even if it is acknowledged. A write takes 0.05 to 0.3 s in
 emulation, and clients of these stores give up after 2 s."""
+SLOW_READ = timedelta(seconds=1.5)
+"""The same for a read of a service. Its client sends no other one meanwhile, which could fail."""
 
 
 class Sample(NamedTuple):
@@ -73,9 +75,15 @@ def read_samples(record: Record, subject: str) -> list[Sample]:
 
 
 @once
-def reads(record: Record, guest: str) -> list[Outage]:
-    """Return the outages of a guest's page, or of another of the `read_subjects`."""
-    return _of(record, read_samples(record, guest))
+def reads(record: Record, guest: str, *, slow: bool = False) -> list[Outage]:
+    """Return the outages of a guest's page, or of another of the `read_subjects`.
+
+    With `slow`, a read of a service may take longer on a slow machine.
+    """
+    slowest = timedelta.max
+    if guest in record.opened.services:
+        slowest = SLOW_READ * (allowance(record) if slow else 1)
+    return _of(record, read_samples(record, guest), slowest=slowest)
 
 
 @once

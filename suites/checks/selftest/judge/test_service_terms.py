@@ -12,7 +12,7 @@ from suites.checks.selftest.doctored import at, changed, honest
 SERVICE = "shop.file"
 
 
-def record_of(*, content=tuple, out=(), unasked=(), **terms):
+def record_of(*, content=tuple, out=(), unasked=(), slow=None, **terms):
     """`out` and `unasked` are seconds after the fault with a failed read, and with none."""
 
     def change(event):
@@ -24,7 +24,12 @@ def record_of(*, content=tuple, out=(), unasked=(), **terms):
 
     seconds = range(int(honest().settled_s - at(0)), int(honest().observed_until_s - at(0)))
     reads = [
-        ServiceRead(at_s=at(s), ended_s=at(s), service=SERVICE, problem="no" if s in out else None)
+        ServiceRead(
+            at_s=at(s),
+            ended_s=at(s + (slow or {}).get(s, 0)),
+            service=SERVICE,
+            problem="no" if s in out else None,
+        )
         for s in seconds
         if s not in unasked
     ]
@@ -36,6 +41,12 @@ def test_the_outage_of_one_service_fails_though_its_guest_answers():
     assert [(one.rule, one.subject) for one in judged.broken] == [("limit.reads", SERVICE)]
     assert [outage.length_s for outage in judged.reads[SERVICE].outages] == [21]
     assert (judged.verdict, judged.reads["shop"].outages) == ("fail", ())
+
+
+@pytest.mark.parametrize(("took_s", "verdict"), [(1.4, "pass"), (2.6, "fail"), (3.5, "fail")])
+def test_a_slow_read_is_an_outage(took_s, verdict):
+    record = record_of(slow={20: took_s}, unasked=range(21, 21 + int(took_s)))
+    assert judge(record).verdict == verdict
 
 
 @pytest.mark.parametrize(("pause_s", "verdict"), [(5, "pass"), (20, "invalid")])
