@@ -45,12 +45,19 @@ def _figures(judged: Judgement) -> Iterator[str]:
         limit = f" (limit {worst.limit_s:g} s)" if worst.limit_s else ""
         yield f"outage {worst.length_s:.1f} s{limit}"
     else:
-        yield "no outage"
+        yield "no outage" if judged.reads or judged.writes else "outage not measured"
     if damaged_stores(judged):
         yield "writes lost"
+    elif unread_stores(judged):
+        yield "writes not checked"
+    elif judged.losses:
+        yield "no write lost"
+        untested = (finding.subject for finding in judged.untested)
+        yield from (f"{what} not tested" for what in untested if what.startswith("writes to "))
     else:
-        yield "writes not checked" if unread_stores(judged) else "no write lost"
-    if judged.gaps:
-        yield "known gap"
+        yield "writes not tested"
+    if count := [*judged.invariants.values()].count("not tested"):
+        yield f"{count} of {len(judged.invariants)} invariants not tested"
+    yield from (f"known gap ({why})" for why in dict.fromkeys(gap.why for gap in judged.gaps))
     if count := len(judged.new_lines):
         yield f"{count} new in the log"

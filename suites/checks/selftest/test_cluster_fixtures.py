@@ -87,7 +87,7 @@ def test_a_cluster_that_keeps_its_promises_passes(run, tmp_path):
     result = run(BODY.format("pass"))
     result.assert_outcomes(passed=1)
     assert verdict(tmp_path) == ("pass", [])
-    result.stdout.fnmatch_lines(["*verdicts*", "PASS *, no write lost"])
+    result.stdout.fnmatch_lines(["*verdicts*", "PASS *, no write lost*"])
 
 
 @pytest.mark.parametrize(
