@@ -7,16 +7,19 @@ and those of a failover if it caused one. Each rule states what can explain it.
 
 from collections.abc import Iterator, Sequence
 from functools import partial
-from itertools import pairwise
 from math import inf
 
 from quorate.judge import objectives
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.invariants.catalogue import violations
 from quorate.judge.known_gaps import gap_s, needs_journals
+from quorate.judge.measures.failed_actions import refused_starts, timeouts_s
 from quorate.judge.recovery import is_dead_end
+from quorate.record.boots import AGENT
+from quorate.record.effects import effects_of
 from quorate.record.events import ClusterView, FaultStep, HostLoad
 from quorate.record.finding import Doubt, Finding, Witness
+from quorate.record.observers import SHUTDOWN_S
 from quorate.record.power import Stretch, losses_of_power
 from quorate.record.rules.catalogue import RULES, explained_by
 from quorate.record.rules.rule import By
@@ -41,12 +44,14 @@ def forbids_pass(doubt: Doubt) -> bool:
 
     Load does not forbid it: a cluster that had too little time and kept its promises has kept them.
     """
-    return not doubt.is_of("load")
+    return not doubt.is_of("load", "unsteady")
 
 
 def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether one of the doubts can explain what was found."""
     if any(doubt.is_of("damaged") for doubt in doubts) or _unseen(finding, doubts):
+        return True
+    if finding.is_of("I3.early", "I3.unconfirmed") and _stop_unseen(record, finding, doubts):
         return True
     blind = (part for doubt in doubts for part in doubt.blinds)
     if needs_journals(record, finding) and any(part.startswith("journals") for part in blind):
@@ -61,6 +66,16 @@ def _unseen(finding: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether no witness of the finding can be relied on."""
     found = bool(finding.witnesses)
     return found and all(any(_blinds(d, w, finding) for d in doubts) for w in finding.witnesses)
+
+
+def _stop_unseen(record: Record, takeover: Finding, doubts: Sequence[Doubt]) -> bool:
+    """Return whether the old node's agent was blind when that node went off, maybe in order."""
+    node, at_s = str(takeover.facts.get("lost")), takeover.from_s or inf
+    if any(node in f.victims and effects_of(record, f).power == "cut" for f in record.faults):
+        return False
+    offs_s = [loss.from_s for loss in losses_of_power(record, node) if loss.from_s <= at_s]
+    holes = (_period(doubt) for doubt in doubts if f"{AGENT} {node}" in doubt.blinds)
+    return any(hole.from_s <= s <= hole.until_s + SHUTDOWN_S for hole in holes for s in offs_s[-1:])
 
 
 def _blinds(doubt: Doubt, witness: Witness, finding: Finding) -> bool:
@@ -88,7 +103,11 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
 def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
     """Return whether a disturbance at the time of the finding can be its cause."""
     by = explained_by(finding)
-    if is_dead_end(record, finding) and not _failed_over(record, doubt):
+    if _is_refused_start(record, finding):
+        return False
+    # Lack of time stops no guest by itself. Something must time out first.
+    needs_timeout = is_dead_end(record, finding) or finding.is_of("I11.stopped")
+    if needs_timeout and not _failed_over(record, doubt):
         return False
     if By.LOAD not in by:
         return By.FAILOVER in by and _was_forced(record, finding)
@@ -99,6 +118,13 @@ def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
         case "lasted":
             return finding.excess_s <= _delay_s(record, doubt, finding)
     return True
+
+
+def _is_refused_start(record: Record, finding: Finding) -> bool:
+    """Return whether it is a start that failed in time, or a wait that was given up for one."""
+    refused, reason = refused_starts(record), str(finding.facts.get("reason"))
+    barred = (f"{resource} may not run on {node}," for resource, node in refused.values())
+    return finding.subject in refused or any(words in reason for words in barred)
 
 
 def _disturbs(doubt: Doubt, finding: Finding) -> bool:
@@ -123,6 +149,8 @@ def _excused_s(record: Record, missed: Finding, doubts: Sequence[Doubt], period:
     outage = missed.model_copy(update=period._asdict())
     if any(_causes(record, doubt, outage) for doubt in doubts if doubt.is_of("lab", "fault")):
         return period.length_s
+    if any(_period(doubt).has(period.until_s) for doubt in doubts if doubt.is_of("unsteady")):
+        return period.length_s
     loads = [d for d in doubts if _disturbs(d, outage) and not d.is_of("load.slow")]
     slow = [*too_slow(record, [outage])]
     excused_s += Stretch(period.from_s - AFTER_S, period.until_s).covered_s(map(_period, loads))
@@ -137,11 +165,10 @@ def _after_s(record: Record, doubt: Doubt) -> float:
 
 
 def _failed_over(record: Record, doubt: Doubt) -> bool:
-    """Return whether a node or a guest that no fault hit was lost then, or an action failed."""
-    lost = (f for f in violations(record) if f.is_of("I6", "I11.stopped", "I13.left", "I13.quorum"))
+    """Return whether a node that no fault hit was lost then, or an action failed."""
+    lost = (f for f in violations(record) if f.is_of("I6", "I13"))
     signs_s = [finding.from_s for finding in lost if finding.from_s is not None]
-    for before, now in pairwise(record.of(ClusterView)):
-        signs_s += [now.at_s] if {*now.view.failures} - {*before.view.failures} else []
+    signs_s += timeouts_s(record)
     from_s, until_s = _period(doubt)
     return any(from_s <= at_s <= until_s + AFTER_S for at_s in signs_s)
 

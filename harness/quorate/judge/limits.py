@@ -157,7 +157,7 @@ class Objectives:
     short_freeze: FaultObjectives
     """A node hangs for less time than Corosync waits."""
     replication_loss: FaultObjectives
-    """DRBD's link is lost."""
+    """The replication link is lost."""
     fence_retry: FaultObjectives
     """A node is lost, and its fencing is slow or fails at first."""
     lan_loss: FaultObjectives
@@ -173,7 +173,7 @@ class Objectives:
     lost_daemon: FaultObjectives
     """A daemon of the cluster ends or hangs."""
     stalled_disk: FaultObjectives
-    """The disk under DRBD's secondary hangs."""
+    """The disk under the secondary replica hangs."""
     lost_disk: FaultObjectives = field(default_factory=partial(_shipped, "lost_disk"))
     """A node loses the shared disk."""
     live_migration: FaultObjectives = field(default_factory=partial(_shipped, "live_migration"))

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from quorate.judge.invariants.catalogue import CATALOGUE, invariants_of
+from quorate.judge.invariants.catalogue import CATALOGUE, coverage, invariants_of
+from quorate.judge.measures.snapshots import agents_see
 from quorate.judge.measures.write_loss import stores_of, stores_read
 from quorate.judge.results import Timed
 from quorate.record.boots import AGENT
@@ -53,7 +54,7 @@ def _unobserved(record: Record) -> Iterator[str]:
     for name, guest in record.topology.guests.items():
         if not _takes_writes(record, name):
             yield f"writes to {name}"
-        if not guest.is_visible:
+        if guest.kind != "vm" and not agents_see(record, name):
             yield f"where {name} ran, apart from what Pacemaker says"
 
 
@@ -67,9 +68,7 @@ def is_measurable(record: Record, objective: Timed | LossObjective) -> bool:
             return True
         case PhaseObjective():
             exists = objective.ends_with != "promoted" or guest in exclusive(topology)
-            return (
-                exists and topology.guests[guest].is_visible and record.offers(AGENT, JOURNALS.name)
-            )
+            return exists and agents_see(record, guest) and record.offers(JOURNALS.name)
         case RedundancyObjective():
             return guest in replicated(topology) and record.offers(AGENT)
     return _takes_writes(record, guest)
@@ -84,7 +83,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     """Return by number whether an invariant held. See `Judgement.invariants`."""
     offered: dict[str, list[bool]] = {one.number: [] for one in CATALOGUE}
     for one in invariants_of(record):
-        offered.setdefault(one.number, []).append(record.offers(*one.needs))
+        offered.setdefault(one.number, []).extend(coverage(record, one))
     offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
     for number in OF_STORAGE if record.topology.unseen_storage else ():
         offered[number].append(False)
@@ -96,8 +95,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
 
 def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
     if not offered:
-        seen = all(guest.is_visible for guest in record.topology.guests.values())
-        return "does not apply" if seen else "not tested"
+        return "does not apply"
     stores = {*record.opened.stores}
     unread = number == "I5" and (not stores or stores - {*stores_read(record)})
     if unread or not any(offered) or (number in AFTER_RETURN and not record.of(Recovered)):

@@ -115,11 +115,6 @@ class Guest(Named):
     _disk: Volume | None = PrivateAttr(None)
 
     @property
-    def is_visible(self) -> bool:
-        """Whether a node can see that it runs there, without asking Pacemaker."""
-        return self.kind == "vm" or bool(self.signs)
-
-    @property
     def disk(self) -> Volume:
         """Its volume. A test that asks for that of a guest without one is skipped."""
         if self._disk is None:

@@ -55,6 +55,8 @@ class Period(Enum):
     AT_GUEST_STOP = auto()
     AFTER_CHANGE = auto()
     """After a change of power or membership."""
+    BEFORE_RESET = auto()
+    """Just before the node that logs it is reset or loses its power."""
 
 
 @dataclass(frozen=True)

@@ -22,3 +22,7 @@ class Invariant:
     """The observers without which it is not tested."""
     applies: Callable[[Topology], object] = lambda _: True
     """Whether a cluster has what it is about."""
+    follows_guests: bool = False
+    """Whether it is tested only for the guests that the agents see."""
+    otherwise: Callable[[Record], Iterator[Finding]] | None = None
+    """Yields the breaches that other witnesses saw, where it is not tested in full."""

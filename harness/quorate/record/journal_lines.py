@@ -1,4 +1,4 @@
-"""Journal lines that the judge understands: of Corosync 3.1 and Pacemaker 2.1, as in Debian."""
+"""Journal lines that the judge understands: of Corosync 3, and of Pacemaker 2.0 to 3.0."""
 
 import re
 from collections.abc import Iterator
@@ -15,24 +15,21 @@ LINK = re.compile(
 )
 """For a link that comes up, knet logs two lines. The first one was seen missing."""
 NOT_SCHEDULED = re.compile(r"main process was not scheduled .*for (?P<ms>[\d.]+) ms")
-CONFIRMED = re.compile(
-    r"Operation '(?P<action>reboot|off)' targeting (?P<node>\S+) by (?P<by>\S+) .*: OK"
-)
-REQUESTED = re.compile(r"Requesting peer fencing \((?:reboot|off)\) targeting (?P<node>\S+)")
+FENCING = r"Operation '?(?P<action>reboot|off)'? (?:targeting|of) (?P<node>\S+) "
+"""Up to 2.0.2, Pacemaker logs `reboot of alpha by bravo`; up to 2.0.5, `targeting alpha on`."""
+CONFIRMED = re.compile(rf"{FENCING}(?:by|on) (?P<by>\S+) .*: OK")
+REQUESTED = re.compile(r"Requesting peer fencing \((?:reboot|off)\) (?:targeting|of) (?P<node>\S+)")
 STARTS = re.compile(r"Requesting local execution of start operation for (?P<resource>\S+) on ")
 STOPS = re.compile(
     r"(?:(?:Requesting local execution of|Result of) stop operation for "
     r"|Initiating stop operation )(?P<resource>\S+?)(?::\d+)?(?:_stop_0)? (?:locally )?"
-    r"on (?P<node>[^\s:]+)(?P<done>: (?i:ok))?"
+    r"on (?P<node>[^\s:]+)(?P<done>: (?i:ok|0 \(ok))?"
 )
 TOKEN_LOST = re.compile(r"\[TOTEM \] A processor failed, forming new configuration")
 REQUESTER = re.compile(r" for (?P<program>[^\s@]+?)(\.\d+)?@\S+: ")
 JOINED = re.compile(r"State transition S_PENDING -> ")
 """The controller has joined the cluster: it is the DC, or the DC has accepted it."""
-REFUSED = re.compile(
-    r"Operation '(?:reboot|off)' targeting (?P<node>\S+) .*: "
-    r"(?!OK|Result arrived too late)(?P<why>.+)"
-)
+REFUSED = re.compile(rf"{FENCING}.*: (?!OK|Result arrived too late)(?P<why>.+)")
 """A late answer says nothing: the fencing may have succeeded."""
 
 

@@ -130,12 +130,20 @@ SPLIT = re.compile(r"(?:drbd (?P<guest>[^/ :]+)\S* )?.*Split-Brain detected but 
 _KERNEL = r"^(?:block )?drbd.*"
 _HANDLER = r"crm-(un)?fence-peer\.sh"
 _REFUSED = "Refusing to be Primary while peer is not outdated"
+_AFTER_FAILED_DISK = (
+    r"(Neg(RS)?DReply|meta data update failed|md_sync_page_io.* failed|Disk broke down"
+    r"|Can not write resync data)"
+)
 ALARMS = (
     (Alarm.SPLIT_BRAIN, "kernel", rf"{_KERNEL}(Split-Brain detected|Unrelated data, aborting)"),
     (Alarm.OUT_OF_SYNC, "kernel", rf"{_KERNEL}Online verify found \d+ 4k block"),
     (Alarm.OUT_OF_SYNC, "kernel", rf"{_KERNEL}Digest (integrity check FAILED|mismatch)"),
     (Alarm.IO_ERROR, "kernel", rf"{_KERNEL}(IO (?i:error|failed)|(disk|pdsk)\( \w+ -> Failed )"),
-    (Alarm.KERNEL_BUG, "kernel", rf"{_KERNEL}(ASSERT|LOGIC BUG)"),
+    (Alarm.IO_ERROR, "kernel", rf"{_KERNEL}{_AFTER_FAILED_DISK}"),
+    (Alarm.OUT_OF_SYNC, "kernel", rf"{_KERNEL}(Concurrent (\w+ )?writes? detected|Out of sync: )"),
+    (Alarm.OUT_OF_SYNC, "kernel", rf"{_KERNEL}(BAD! |Can only (attach|connect) to data with)"),
+    (Alarm.SPLIT_BRAIN, "kernel", rf"{_KERNEL}(I shall become Sync\w+, but|but both are primary)"),
+    (Alarm.KERNEL_BUG, "kernel", rf"{_KERNEL}(ASSERT|(?i:logic) BUG)"),
     (Alarm.FAILED_AGENT, "kernel", rf"{_KERNEL}State change failed: {_REFUSED}"),
     (Alarm.FAILED_HANDLER, "kernel", rf"{_KERNEL}fence-peer helper broken"),
     # Its fence scripts call nothing worse than a warning, and log all with priority info.
@@ -166,6 +174,11 @@ _LEAVING = (
 )
 _IN_FAULT = (Period.IN_FAULT,)
 EXPECTED = (
+    Expected(
+        rf"^kernel: {_DEVICE}: .*{_AFTER_FAILED_DISK}",
+        "DRBD adds this to its report of a failed disk, which is judged by itself",
+        beside=r"^kernel: .*(Local IO failed|pdsk\( \w+ -> Failed )",
+    ),
     Expected(
         r"^kernel: drbd \S+: error receiving \w+, e: -5 l: \d+!$",
         "DRBD 8.4 drops an unacknowledged write that was being received when the peer was lost",

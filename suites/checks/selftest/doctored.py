@@ -7,10 +7,21 @@ All times are in seconds after the fault. alpha, the host of `web`, lost its pow
 import lzma
 from collections.abc import Callable
 from functools import cache
+from math import inf
 from pathlib import Path
 
+from quorate.judge.verdict import judge
 from quorate.record.boots import lives
-from quorate.record.events import EVENT, Event, IcmpSample, NodeSample, Qemu, Read, Write
+from quorate.record.events import (
+    EVENT,
+    Event,
+    IcmpSample,
+    JournalLine,
+    NodeSample,
+    Qemu,
+    Read,
+    Write,
+)
 from quorate.record.timeline import Record
 
 CAPTURED = Path(__file__).parent / "captured" / "power-cut-of-a-host.jsonl.xz"
@@ -113,3 +124,36 @@ def running(node, guests, since_s, until_s, *, boot=None, primary=None):
         )
         for number in range(count)
     ]
+
+
+def named(name):
+    """Return another captured record."""
+    return captured(CAPTURED.with_name(f"{name}.jsonl.xz"))
+
+
+def edited(record, kind, update, since_s=-inf, until_s=inf, **fields):
+    """Return any record with `update(event)` laid over some events. With None they are removed."""
+    fault_s = record.faults[0].at_s
+
+    def change(event):
+        chosen = isinstance(event, kind) and since_s <= event.at_s - fault_s < until_s
+        if chosen and all(getattr(event, key) == value for key, value in fields.items()):
+            return update and event.model_copy(update=update(event))
+        return event
+
+    return Record(filter(None, map(change, record.events)))
+
+
+def logging(record, node, after_s, who, *texts, priority=3):
+    """Return any record with more lines in a node's journal."""
+    at_s = record.faults[0].at_s + after_s
+    last = [line for line in record.of(JournalLine) if line.node == node and line.at_s <= at_s][-1]
+    fields = {"at_s": at_s, "who": who, "priority": priority}
+    return Record([*record.events, *(last.model_copy(update=fields | {"text": t}) for t in texts)])
+
+
+def outcome(record):
+    """Return the verdict, and the rules of what was broken or else of the doubts."""
+    judged = judge(record)
+    reasons = judged.broken if judged.verdict == "fail" else judged.doubts
+    return judged.verdict, {reason.rule for reason in reasons if not reason.is_of("load")}

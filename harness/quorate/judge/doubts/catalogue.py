@@ -8,6 +8,7 @@ from quorate.judge.doubts.damage import damage
 from quorate.judge.doubts.evidence import (
     final_state,
     lab_failures,
+    outages_before_fault,
     state_unasked,
     stores_unread,
     unended,
@@ -26,7 +27,7 @@ from quorate.record.timeline import Record
 Check = Callable[[Record], Iterator[Doubt]]
 OBSERVED: Sequence[Check] = (
     *(unended, suspensions, faults_unproved, late_faults, holes, unreliable),
-    *(writes_at_stake, final_state, contradictions, unsure_order),
+    *(writes_at_stake, final_state, contradictions, unsure_order, outages_before_fault),
 )
 """Checks of a test that has begun."""
 ENDED_WELL: Sequence[Check] = (unmeasured, state_unasked, stores_unread)

@@ -9,8 +9,9 @@ from quorate.judge.invariants.error_lines import error_lines
 from quorate.judge.invariants.fencing import in_history
 from quorate.judge.measures.effects import TOKENS, intended
 from quorate.judge.measures.migration import ARRIVED, INCOMING, arrived, old_host
-from quorate.judge.measures.outage import read_samples
-from quorate.judge.measures.spans import processes
+from quorate.judge.measures.outage import read_samples, reads
+from quorate.judge.measures.snapshots import agents_see
+from quorate.judge.measures.spans import GuestProcess, processes, waiting
 from quorate.judge.measures.states import views
 from quorate.record.boots import AGENT, lives_of
 from quorate.record.effects import effects_of
@@ -18,9 +19,11 @@ from quorate.record.events import (
     ConsoleLine,
     DomainChange,
     FaultStep,
+    GuestLoad,
     JournalLine,
     JournalRead,
     NodeSample,
+    Read,
     Recovered,
     ReplicaChange,
 )
@@ -35,6 +38,10 @@ APART_S = 2.0
 """Two witnesses report the same event within this time."""
 UNSYNCED_S = 5.0
 """A node that loses its power loses the lines of at most this time from its journal."""
+PAUSED_S = 0.1
+"""The virtual CPU of a paused guest runs for no longer, to hand over its state."""
+RESTORED = ("Started Restored", "Started Snapshot")
+"""libvirt's events for a guest that goes on from its saved memory."""
 Missed = Iterator[tuple[str, str]]
 """What a witness has missed, and who saw it."""
 Check = Callable[[Record, str], Missed]
@@ -55,8 +62,10 @@ def contradictions(record: Record) -> Iterator[Doubt]:
             for what, other in [*check(record, node)][:1]:
                 found = unseen.unconfirmed(node, what=what, seen_by=other, missed_by=witness)
                 yield found.blinding(f"{witness} {node}")
-    of_guests: dict[str, Check] = {AGENT: _agents, "consoles": _consoles}
-    for guest in (name for name, guest in record.topology.guests.items() if guest.is_visible):
+    for guest in record.topology.guests:
+        of_guests: dict[str, Check] = {"its clients": _clients}
+        if agents_see(record, guest):
+            of_guests |= {AGENT: _agents, "consoles": _consoles, "libvirt": _paused}
         for witness, check in _offered(record, of_guests):
             for what, other in [*check(record, guest)][:1]:
                 yield unseen.unconfirmed(guest, what=what, seen_by=other, missed_by=witness)
@@ -120,7 +129,8 @@ def _of_the_cluster(record: Record, node: str) -> Missed:
 
 
 def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str) -> Missed:
-    if _spared(record, node) and not any(e.node == node for e in record.of(kind)):
+    is_silent = record.offers(AGENT) and not any(e.node == node for e in record.of(kind))
+    if is_silent and _spared(record, node):
         vms = record.topology.by_domain.values()
         guests = vms if kind is DomainChange else exclusive(record.topology)
         moved = (guest for guest in guests if node in _new_hosts(record, guest))
@@ -152,6 +162,40 @@ def _agents(record: Record, guest: str) -> Missed:
         said = {node for one in last.view.resources if one.name == own for node in one.nodes}
         for node in sorted(said - hosts(last.at_s, APART_S)):
             yield f"it runs on {node} at the end", "Pacemaker"
+
+
+def _clients(record: Record, guest: str) -> Missed:
+    """A probe that notices neither the loss of the guest nor its new boot asks something else."""
+    answers = [read for read in record.of(Read) if read.guest == guest and read.answered_s]
+    for process in processes(record, guest) if answers else ():
+        for lost_s, _ in losses_of_power(record, process.node):
+            was_hit = process.ended_s == lost_s and len(_hosts(record, guest, lost_s, 0)) == 1
+            noticed = any(outage.ended_s > lost_s for outage in reads(record, guest))
+            if was_hit and not noticed and answers[-1].at_s > lost_s + APART_S:
+                yield f"it lost its power with {process.node}", "power_log"
+    for old, new in pairwise(processes(record, guest) if agents_see(record, guest) else ()):
+        before = {read.boot for read in answers if read.at_s < old.spans[-1].last_s - APART_S}
+        after = {read.boot for read in answers if read.at_s > new.started_s + APART_S}
+        if (before & after) - {""} and _has_booted(record, guest, old, new):
+            yield f"it booted anew on {new.node}", AGENT
+
+
+def _has_booted(record: Record, guest: str, old: GuestProcess, new: GuestProcess) -> bool:
+    """Return whether the new process has replaced the old one without its memory."""
+    restored = any(e.guest == guest and e.detail in RESTORED for e in record.of(DomainChange))
+    went_on = restored or arrived(record, guest, new.started_s) or old.alive_at(new.started_s)
+    return not went_on and _watched(record, guest, new.started_s)
+
+
+def _paused(record: Record, guest: str) -> Missed:
+    """libvirt's word alone makes a second process harmless. It may report a resume late."""
+    for span in waiting(record, guest):
+        late_s = APART_S if arrived(record, guest, span.last_s) else 0.0
+        paused, process = Stretch(span.first_s, span.last_s - late_s), (*span.life, span.what)
+        loads = (e for e in record.of(GuestLoad) if (e.node, e.boot, str(e.pid)) == process)
+        ran_s = [load.ran_s for load in loads if paused.has(load.at_s)]
+        if ran_s and ran_s[-1] - ran_s[0] > PAUSED_S:
+            yield f"its CPU ran on {span.node} in a live migration", AGENT
 
 
 def _hosts(record: Record, guest: str, at_s: float, more_s: float) -> set[str]:

@@ -3,6 +3,8 @@
 from collections.abc import Iterable, Iterator
 from statistics import median
 
+from quorate.judge.measures.effects import effects
+from quorate.judge.measures.outage import read_subjects, reads, writes
 from quorate.judge.measures.write_loss import (
     acknowledgements,
     rate_hz,
@@ -22,7 +24,7 @@ from quorate.record.events import (
     Traces,
 )
 from quorate.record.finding import Doubt
-from quorate.record.observers import COPIES, FINAL_STATE, terms_of
+from quorate.record.observers import COPIES, FINAL_STATE, HOST_LOAD, terms_of
 from quorate.record.rules import disturbed, unseen
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import replicated
@@ -35,6 +37,8 @@ LATEST_WRITE_S = 2.0
 anyway. There is one in each second."""
 IDLE_S = 4.0
 """The same before a later fault. Under a fault, a writer rests for up to 3 s after a slow write."""
+STEADY_S = 5.0
+"""A store that has acknowledged writes for this long after its failover has got over a fault."""
 SLOWEST_S = 1.5
 """Longest median time from a write to its acknowledgement, which needs a sync of both nodes' disks.
 It is 0.05 to 0.3 s in emulation on a fast host. A client of these stores gives up after 2 s."""
@@ -51,6 +55,20 @@ def unended(record: Record) -> Iterator[Doubt]:
     """Yield if the record does not tell how the test ended."""
     if not record.ended_well and not record.of(Failure):
         yield unseen.end()
+
+
+def outages_before_fault(record: Record) -> Iterator[Doubt]:
+    """Yield each service that had outages before any fault, where no load is measured.
+
+    This machine or its network can be their cause as well as the cluster.
+    """
+    if record.offers(HOST_LOAD.name) or not record.faults:
+        return
+    services = [(subject, reads(record, subject)) for subject in read_subjects(record)]
+    for subject, outages in services + [(s, writes(record, s)) for s in record.opened.stores]:
+        if early := [o for o in outages if o.over and o.ended_s <= record.faults[0].at_s]:
+            lost_s = sum(outage.length.total_seconds() for outage in early)
+            yield disturbed.unsteady(subject, (early[0].began_s, early[-1].ended_s), lost_s)
 
 
 def writes_at_stake(record: Record) -> Iterator[Doubt]:
@@ -89,11 +107,25 @@ def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
 
 
 def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
-    """Yield if a store that worked got no write before a later fault. It may be out by then."""
+    """Yield if no write was at stake at a later fault, unless an earlier one had the store out."""
     before = [write.acknowledged_s for write in writes_to(record, store) if write.at_s <= fault_s]
+    last_s = max(filter(None, before), default=fault_s)
     idle_s = IDLE_S * terms_of(record, store).patience
-    if before and before[-1] is not None and (age_s := fault_s - before[-1]) > idle_s:
-        yield unseen.old_write(store, value=age_s, limit=idle_s)
+    if fault_s - last_s > idle_s and (before[-1] or not _is_out(record, store, last_s, fault_s)):
+        yield unseen.old_write(store, value=fault_s - last_s, limit=idle_s)
+
+
+def _is_out(record: Record, store: str, since_s: float, until_s: float) -> bool:
+    """Return whether a fault of a data node explains an outage: the store had not got over it."""
+    ends_s = [o.ended_s for o in writes(record, store) if o.length.total_seconds() > IDLE_S]
+    return any(
+        fault.at_s < until_s
+        and since_s <= effects(record, fault).until_s
+        and not any(fault.at_s < end_s < since_s - STEADY_S for end_s in ends_s)
+        for fault in record.faults
+        if fault.may_be_fenced or fault.disturbs_guests
+        if not {*fault.victims}.isdisjoint(record.opened.data_nodes)
+    )
 
 
 def final_state(record: Record) -> Iterator[Doubt]:

@@ -6,6 +6,7 @@ self-test keeps it in step.
 
 from collections.abc import Iterable, Iterator
 
+from quorate.judge.invariants import by_snapshots
 from quorate.judge.invariants.convergence import (
     configuration_restored,
     copies_equal,
@@ -35,8 +36,8 @@ from quorate.judge.invariants.single_copy import (
     never_two_primaries,
     never_two_writers,
 )
+from quorate.judge.measures.snapshots import agents_see
 from quorate.judge.measures.write_loss import Losses, guest_of, losses, stores_read
-from quorate.plan.topology import Topology
 from quorate.record.boots import AGENT
 from quorate.record.events import LossObjective
 from quorate.record.finding import Finding
@@ -49,10 +50,6 @@ from quorate.storage.catalogue import exclusive, promoted, replicated, storage_o
 JOURNAL, STATE = (JOURNALS.name,), (FINAL_STATE.name,)
 INSIDE, BOTH = (AGENT,), (AGENT, JOURNALS.name)
 """Observers that invariants need."""
-
-
-def _sees_guests(topology: Topology) -> bool:
-    return any(guest.is_visible for guest in topology.guests.values())
 
 
 def every_write_is_there(record: Record) -> Iterator[Finding]:
@@ -72,8 +69,22 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
 
 
 CATALOGUE: tuple[Invariant, ...] = (
-    Invariant("I1", "no guest runs twice", guest_never_twice, INSIDE, _sees_guests),
-    Invariant("I2", "no volume has two primaries", never_two_primaries, INSIDE, exclusive),
+    Invariant(
+        "I1",
+        "no guest runs twice",
+        guest_never_twice,
+        INSIDE,
+        follows_guests=True,
+        otherwise=by_snapshots.guest_twice,
+    ),
+    Invariant(
+        "I2",
+        "no volume has two primaries",
+        never_two_primaries,
+        INSIDE,
+        exclusive,
+        otherwise=by_snapshots.two_primaries,
+    ),
     Invariant(
         "I2",
         "two intended primaries never both accept writes while disconnected",
@@ -86,7 +97,8 @@ CATALOGUE: tuple[Invariant, ...] = (
         "no guest is taken over before the fencing is confirmed",
         nothing_before_fencing,
         BOTH,
-        lambda t: _sees_guests(t) or exclusive(t),
+        follows_guests=True,
+        otherwise=by_snapshots.unfenced_takeover,
     ),
     Invariant(
         "I3", "each confirmation of a fencing is true", fencing_is_true, (*JOURNAL, POWER_LOG.name)
@@ -96,7 +108,9 @@ CATALOGUE: tuple[Invariant, ...] = (
         "only a quorate node runs guests",
         only_with_quorum,
         BOTH,
-        lambda t: _sees_guests(t) and not t.ignores_quorum,
+        lambda t: not t.ignores_quorum,
+        follows_guests=True,
+        otherwise=only_with_quorum,
     ),
     Invariant(
         "I5",
@@ -109,6 +123,7 @@ CATALOGUE: tuple[Invariant, ...] = (
         "only the intended nodes lose power, each once",
         only_intended_nodes_lose_power,
         JOURNAL,
+        otherwise=only_intended_nodes_lose_power,
     ),
     Invariant("I7", "the configuration is as at the beginning", configuration_restored, STATE),
     Invariant("I7", "members and resources are as at the beginning", view_restored),
@@ -124,13 +139,20 @@ CATALOGUE: tuple[Invariant, ...] = (
         "I7", "both copies of each disk are equal", copies_equal, (*STATE, COPIES), replicated
     ),
     Invariant("I8", "nothing is left behind", nothing_left_behind, STATE),
-    Invariant("I9", "no journal or console holds an alarm", nothing_unexpected, JOURNAL),
+    Invariant(
+        "I9",
+        "no journal or console holds an alarm",
+        nothing_unexpected,
+        JOURNAL,
+        otherwise=nothing_unexpected,
+    ),
     Invariant(
         "I10",
         "a guest runs only where its replica is primary",
         only_on_its_primary,
         INSIDE,
         lambda t: t.by_domain and promoted(t),
+        otherwise=by_snapshots.guest_on_secondary,
     ),
     Invariant(
         "I10", "no guest is started before the promotion", only_after_promotion, BOTH, promoted
@@ -146,11 +168,23 @@ CATALOGUE: tuple[Invariant, ...] = (
         "no fault disturbs a guest that it does not hit",
         bystanders_undisturbed,
         INSIDE,
-        _sees_guests,
+        follows_guests=True,
+        otherwise=bystanders_undisturbed,
     ),
-    Invariant("I12", "no guest fails back by itself", no_failback, INSIDE, _sees_guests),
     Invariant(
-        "I13", "no member, quorum or token is lost without a cause", only_with_cause, JOURNAL
+        "I12",
+        "no guest fails back by itself",
+        no_failback,
+        INSIDE,
+        follows_guests=True,
+        otherwise=no_failback,
+    ),
+    Invariant(
+        "I13",
+        "no member, quorum or token is lost without a cause",
+        only_with_cause,
+        JOURNAL,
+        otherwise=by_snapshots.member_lost,
     ),
 )
 """All invariants, in the order of their numbers."""
@@ -176,7 +210,20 @@ def checked(record: Record) -> list[Invariant]:
     return [one for one in invariants_of(record) if record.offers(*one.needs)]
 
 
+def coverage(record: Record, invariant: Invariant) -> list[bool]:
+    """Return whether it is tested: for each guest if it follows them, else as a whole."""
+    offered = record.offers(*invariant.needs)
+    guests = record.opened.guests if invariant.follows_guests else ()
+    return [offered and agents_see(record, guest) for guest in guests] or [offered]
+
+
 @once
 def violations(record: Record) -> list[Finding]:
     """Return all breaches in a record, in the order of the catalogue."""
-    return [found for invariant in checked(record) for found in invariant.check(record)]
+    checks = []
+    for invariant in invariants_of(record):
+        if record.offers(*invariant.needs):
+            checks.append(invariant.check)
+        if invariant.otherwise and not all(coverage(record, invariant)):
+            checks.append(invariant.otherwise)
+    return [found for check in dict.fromkeys(checks) for found in check(record)]

@@ -8,10 +8,11 @@ from itertools import islice, takewhile
 
 from quorate.judge.invariants.alarms import ALARMS, DAEMON, ON_CONSOLES
 from quorate.record.boots import clock_uncertainty_s, life_of
-from quorate.record.events import ConsoleLine, DomainChange, JournalLine
+from quorate.record.events import ConsoleLine, DomainChange, JournalLine, ReplicaChange
 from quorate.record.expected_lines import ERROR_WORDS, Alarm
+from quorate.record.observers import JOURNALS
 from quorate.record.timeline import Record, once
-from quorate.storage.catalogue import STORAGES
+from quorate.storage.catalogue import STORAGES, storage_of
 
 CRITICAL, ERROR = 2, 3
 """LOG_CRIT and LOG_ERR of syslog(3). A smaller number is more severe."""
@@ -58,7 +59,12 @@ def key_of(who: str, text: str) -> str:
 @once
 def error_lines(record: Record) -> Sequence[ErrorLine]:
     """Return all error lines: of journals by severity or text, of consoles by text."""
-    return (*_of_journals(record), *_of_consoles(record), *_of_libvirt(record))
+    return (
+        *_of_journals(record),
+        *_of_consoles(record),
+        *_of_libvirt(record),
+        *_of_storage(record),
+    )
 
 
 def _of_journals(record: Record) -> Iterator[ErrorLine]:
@@ -91,6 +97,16 @@ def _of_libvirt(record: Record) -> Iterator[ErrorLine]:
             text = f"{change.guest}: {change.event}: {change.detail}"
             words = "libvirt", text, f"libvirt: {text}"
             yield ErrorLine(change.at_s, *life_of(change), *words, alarm=Alarm.IO_ERROR)
+
+
+def _of_storage(record: Record) -> Iterator[ErrorLine]:
+    """Without journals, the storage's events still show a split brain."""
+    storage = storage_of(record.topology)
+    for change in () if record.offers(JOURNALS.name) else record.of(ReplicaChange):
+        if storage.alarm_of(change) is Alarm.SPLIT_BRAIN:
+            text = f"{change.guest}: split brain"
+            words = storage.name, text, f"{storage.name}: {text}"
+            yield ErrorLine(change.at_s, *life_of(change), *words, alarm=Alarm.SPLIT_BRAIN)
 
 
 @cache

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 
 from quorate.judge.measures.effects import intended
-from quorate.judge.measures.migration import arrived
-from quorate.judge.measures.spans import Span, parts_running, primary, surely_overlap, waiting
+from quorate.judge.measures.handover import handed_over
+from quorate.judge.measures.spans import Span, parts_running, primary, surely_overlap
 from quorate.judge.measures.states import views
 from quorate.record.boots import (
     Life,
@@ -55,7 +55,7 @@ def nothing_before_fencing(record: Record) -> Iterator[Finding]:
         reported: set[tuple[str, str, Life]] = set()
         for how, spans in parts:
             for takeover, held in _takeovers(signs, holders, spans):
-                if _handed_over(record, guest, takeover, held):
+                if handed_over(record, guest, takeover, held):
                     continue
                 early = _too_early(record, guest, how, takeover, held)
                 if early and (how, takeover.node, held.life) not in reported:
@@ -89,7 +89,7 @@ def only_intended_nodes_lose_power(record: Record) -> Iterator[Finding]:
     boot ids, then the journals, then Pacemaker's fencing history. An attempt that failed counts for
     a node that no fault may cost its power.
     """
-    for node in record.opened.nodes:
+    for node in (*record.opened.nodes, *record.topology.qdevices):
         for check in (_lost_power, _booted, _fenced, _attempted, _without_reason):
             if found := next(check(record, node), None):
                 yield found
@@ -158,13 +158,6 @@ def _takeovers(
         lost = (held.cut or silent) and _not_over(signs, held, takeover, off_s)
         if lost or surely_overlap(held, takeover, off_s) is not None:
             yield takeover, held
-
-
-def _handed_over(record: Record, guest: str, takeover: Span, held: Span) -> bool:
-    """Return whether a live migration paused the one, and then resumed the other."""
-    paused = any((s.life, s.first_s) == (held.life, held.last_s) for s in waiting(record, guest))
-    in_order = held.last_s <= takeover.first_s + held.uncertainty_s + takeover.uncertainty_s
-    return paused and in_order and arrived(record, guest, takeover.first_s)
 
 
 def _not_over(signs: Signs, held: Span, takeover: Span, off_s: float) -> bool:

@@ -1,5 +1,6 @@
 """The error lines that a healthy cluster logs in any test, each with its reason."""
 
+from quorate.judge.invariants.alarms import AFTER_FAILED_REQUEST, FAILED_REQUEST
 from quorate.record.expected_lines import Expected, Period
 from quorate.storage.catalogue import STORAGES
 
@@ -10,7 +11,7 @@ _EARLY = (
 EXPECTED = (
     *(line for storage in STORAGES.values() for line in storage.expected),
     Expected(
-        r"^corosync: +\[TOTEM \] A processor failed, forming new configuration: token timed out",
+        r"^corosync: +\[TOTEM \] A processor failed, forming new configuration",
         "Corosync 3.1 logs this when it forms a membership without a node that lost the token",
         (Period.IN_PLACE, Period.AFTER_CHANGE),
     ),
@@ -85,7 +86,12 @@ EXPECTED = (
     Expected(
         r"^sbd: .*\bRebooting system: (reboot|off)$",
         "SBD logs this as an emergency when it fences its node; I6 judges the reset itself",
-        (Period.IN_FAULT,),
+        (Period.BEFORE_RESET,),
+    ),
+    Expected(
+        rf"^kernel: (?!.*{FAILED_REQUEST}).*({AFTER_FAILED_REQUEST})",
+        "a file system adds this to an I/O error, which is judged by itself",
+        beside=rf"^kernel: .*{FAILED_REQUEST}",
     ),
     Expected(
         r"^sshd(-session)?: (error: kex_exchange_identification|fatal: Timeout before auth)",

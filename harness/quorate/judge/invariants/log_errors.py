@@ -23,6 +23,8 @@ LONGEST = 200
 """Longest text shown, in characters. libvirt quotes whole command lines."""
 BESIDE_S = 5.0
 """Longest time between two lines about one event. A handler ended 0.3 s after its last line."""
+PROBED = re.compile(r"error(,| on) dev (sd|nvme|mmcblk)\w+, .*(\(READ\)|page read)")
+"""A failed read of a drive. An empty card reader or a passive path of a SAN has one at boot."""
 AS_AT_FIRST = "the kernel also logged this when the healthy node first booted and started its guest"
 
 
@@ -88,9 +90,10 @@ def _declares(expected: ExpectedError, record: Record, line: ErrorLine) -> bool:
 
 
 def _as_at_first_boot(record: Record, line: ErrorLine) -> bool:
-    """Return whether the kernel repeats what it says about this CPU at each boot or guest start."""
+    """Return whether the kernel repeats what it says of the hardware at a boot or guest start."""
     if line.alarm and not line.text.startswith("WARNING: CPU:"):
-        return False
+        before = any(e.node == line.machine and line.text in e.errors for e in record.of(FirstBoot))
+        return before and bool(PROBED.search(line.text)) and at_boot(record, line)
     same = key_of(line.who, line.text) in _of_first_boots(record)
     return same and (at_boot(record, line) or (not line.alarm and at_guest_start(record, line)))
 

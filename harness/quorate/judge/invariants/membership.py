@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from quorate.judge.measures.effects import at_risk, effects
+from quorate.judge.measures.effects import active, at_risk, effects
 from quorate.record.boots import Life, booted_in_test, life_of
 from quorate.record.effects import effects_of
 from quorate.record.events import FaultInjecting, JournalLine
@@ -60,8 +60,19 @@ def _lost_quorum(record: Record) -> Iterator[Finding]:
     for line, has in quorum_changes(record):
         if not has and _observed(record, line):
             safe = [one.node for one in _members(record, line) if not _has_cause(record, one)]
-            if line.node in safe and record.topology.is_majority(safe):
+            if line.node in safe and _must_have_quorum(record, line, safe):
                 yield conduct.lost_quorum(line.node, line.at_s)
+
+
+def _must_have_quorum(record: Record, line: JournalLine, members: list[str]) -> bool:
+    """Count `two_node`, and the vote of a quorum device unless a fault may have taken it away."""
+    topology, faults = record.topology, [f for f in record.faults if f.at_s <= line.at_s]
+    for device in topology.qdevices:
+        is_hit = any(device in (*f.victims, *f.may_be_fenced) for f in faults)
+        is_cut_off = any(f.may_be_fenced == (line.node,) for f in active(record, line.at_s))
+        if is_hit or is_cut_off or any(s.from_s <= line.at_s for s in off(record, device)):
+            return topology.is_majority(members)
+    return topology.may_be_quorate(members)
 
 
 def _lost_token(record: Record) -> Iterator[Finding]:
@@ -128,8 +139,18 @@ def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
     """
     if {left.node, left.line.node}.isdisjoint(effects_of(record, fault).leave):
         return False
+    if left.node == left.line.node and _has_won(record, fault, left.line):
+        return False
     period, lifted_s = at_risk(record, fault), record.lifted_s(fault)
     booted_s = [s.until_s for s in losses_of_power(record, left.node) if s.from_s >= fault.at_s]
     over = lifted_s is not None and booted_s and max(lifted_s, booted_s[0]) < left.since_s
     late_s = JUST_BEFORE_S if period == effects(record, fault) else 0.0
     return period.from_s <= left.line.at_s <= period.until_s + late_s and not over
+
+
+def _has_won(record: Record, fault: FaultInjecting, line: JournalLine) -> bool:
+    """Return whether the fault parted the only two members, and this one fenced the other."""
+    since = Stretch(fault.at_s, line.at_s)
+    fenced = {node for confirmed, node in confirmations(record) if since.has(confirmed.at_s)}
+    nodes = {*record.opened.nodes}
+    return len(nodes) == 2 and {*fault.may_be_fenced} == nodes and fenced == nodes - {line.node}

@@ -3,10 +3,11 @@
 from collections.abc import Callable, Mapping
 
 from quorate.judge.invariants.error_lines import ErrorLine
-from quorate.record.boots import Life, booted_in_test, first_signs
+from quorate.record.boots import AGENT, Life, booted_in_test, first_signs
 from quorate.record.events import DomainChange, NodeSample, PowerChange
 from quorate.record.expected_lines import Period
-from quorate.record.journal_lines import memberships
+from quorate.record.journal_lines import memberships, stops
+from quorate.record.power import losses_of_power
 from quorate.record.timeline import Record
 
 Within = Callable[[Record, ErrorLine], bool]
@@ -21,6 +22,8 @@ AFTER_START_S = 60.0
 AFTER_STOP_S = 5.0
 """An agent that asked for a guest's state reported it 0.3 s after the guest had stopped."""
 AFTER_CHANGE_S = 60.0
+RESET_S = 10.0
+"""Time that a node takes to reset itself, beside the timeout of its watchdog."""
 
 
 def in_place(record: Record, line: ErrorLine) -> bool:
@@ -62,6 +65,9 @@ def at_guest_start(record: Record, line: ErrorLine) -> bool:
 def at_guest_stop(record: Record, line: ErrorLine) -> bool:
     """Within 5 s after libvirt reported on that node that a guest has stopped."""
     latest_s = line.at_s + line.uncertainty_s
+    if not record.offers(AGENT):  # nobody hears libvirt, but Pacemaker reports the stop afterwards
+        done_s = (stop.at_s for stop, _, done in stops(record, line.machine) if done)
+        return any(0 <= at_s - line.at_s <= AFTER_STOP_S for at_s in done_s)
     return any(
         change.node == line.machine
         and change.detail.startswith("Stopped")
@@ -81,6 +87,13 @@ def after_change(record: Record, line: ErrorLine) -> bool:
     return any(change.at_s <= latest_s <= change.at_s + AFTER_CHANGE_S for change in changes)
 
 
+def before_reset(record: Record, line: ErrorLine) -> bool:
+    """Just before the line's own node lost its power, or was reset."""
+    latest_s = line.at_s + line.uncertainty_s + RESET_S + record.topology.fencing.watchdog_s
+    losses = losses_of_power(record, line.machine)
+    return any(s.from_s <= latest_s and line.at_s - line.uncertainty_s <= s.until_s for s in losses)
+
+
 def _since_fault(record: Record, line: ErrorLine, *, lasting_s: float) -> bool:
     """From the first fault until `lasting_s` after the last lift, or to the end without a lift."""
     faults, off_s = record.faults, line.uncertainty_s
@@ -98,4 +111,5 @@ PERIODS: Mapping[Period, Within] = {
     Period.AT_GUEST_START: at_guest_start,
     Period.AT_GUEST_STOP: at_guest_stop,
     Period.AFTER_CHANGE: after_change,
+    Period.BEFORE_RESET: before_reset,
 }

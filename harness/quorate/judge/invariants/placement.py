@@ -5,6 +5,7 @@ from itertools import pairwise
 
 from quorate.judge.measures.migration import old_host
 from quorate.judge.measures.spans import GuestProcess, awake, processes
+from quorate.judge.measures.states import views
 from quorate.record.boots import (
     AGENT,
     Life,
@@ -15,12 +16,21 @@ from quorate.record.boots import (
 )
 from quorate.record.events import JournalLine, NodeSample, NodeSurvey
 from quorate.record.finding import Finding
-from quorate.record.journal_lines import members_of, memberships, quorum_changes, starts
+from quorate.record.journal_lines import (
+    corosync_starts,
+    members_of,
+    memberships,
+    quorum_changes,
+    starts,
+)
+from quorate.record.observers import JOURNALS
 from quorate.record.power import Stretch
 from quorate.record.rules import conduct, safety
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import promoted
 
+VOTE_S = 30.0
+"""A new membership waits this long for the quorum device (`sync_timeout`, corosync-qdevice(8))."""
 NEXT_SAMPLE_S = 2.0
 """An agent reports each second. A later sample may show what came after a start."""
 
@@ -112,9 +122,29 @@ def _quorum(record: Record, life: Life) -> list[tuple[float, bool]]:
     own = [(line.at_s, has) for line, has in quorum_changes(record) if life_of(line) == life]
     for line in memberships(record):
         members = members_of(record, line)
-        if line.node != life.node and record.topology.is_majority(members):
+        if line.node != life.node and (
+            record.topology.is_majority(members) or _outvotes(record, line, life)
+        ):
             own.append((line.at_s, life.node in members))
+    for event in () if record.offers(JOURNALS.name) else views(record):
+        online = [node for node, member in event.view.members.items() if member.online]
+        if event.view.quorate and not record.topology.quorum.two_node:
+            own.append((event.at_s, life.node in online))
     return sorted(own)
+
+
+def _outvotes(record: Record, line: JournalLine, lost: Life) -> bool:
+    """Return whether a membership has the device's vote, while a lost node's Corosync is mute.
+
+    Only a node that has had quorum since the test began counts: Corosync logs only its changes.
+    """
+    life, near = life_of(line), Stretch(line.at_s - VOTE_S, line.at_s + VOTE_S)
+    breaks = [*corosync_starts(record), *(e for e, has in quorum_changes(record) if not has)]
+    return (
+        bool(record.topology.qdevices)
+        and not any(life_of(e) == life and e.at_s <= near.until_s for e in breaks)
+        and not any(life_of(e) == lost and near.has(e.at_s) for e in memberships(record))
+    )
 
 
 def _breach(

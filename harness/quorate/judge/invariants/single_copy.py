@@ -51,7 +51,7 @@ def never_two_primaries(record: Record) -> Iterator[Finding]:
         spans = [piece for span in primary(record, guest) for piece in awake(record, span)]
         yield from _on_two_nodes(safety.primary_on_two, guest, spans)
         yield from _surveyed(
-            record, safety.primary_by_survey, guest, spans, partial(_is_primary, guest)
+            record, safety.primary_by_survey, guest, spans, partial(is_primary, guest)
         )
         yield from _by_peer(record, guest)
 
@@ -162,6 +162,7 @@ def _runs(record: Record, guest: str, survey: NodeSurvey) -> bool:
     )
 
 
-def _is_primary(guest: str, survey: NodeSurvey) -> bool:
+def is_primary(guest: str, survey: NodeSurvey) -> bool:
+    """Return whether the node's answer shows its replica as primary."""
     replicas = survey.status.replicas
     return guest in replicas and replicas[guest].writable

@@ -51,12 +51,29 @@ def intended(
     periods = [
         (at_risk if by_journals else effects)(record, fault)
         for fault in record.faults
-        if node in fault.may_be_fenced and effects_of(record, fault).fencing in askers
+        if node in fault.may_be_fenced
+        and effects_of(record, fault).fencing in askers
+        and not _is_lost_last(record, fault, node)
     ]
     for allowed in (e for e in record.of(FencingAllowed) if e.node == node):
         limited = allowed.when and by_journals
         periods.append(_occasion(record, allowed) if limited else Stretch(allowed.at_s, inf))
     return sorted(periods)
+
+
+def _is_lost_last(record: Record, fault: FaultInjecting, node: str) -> bool:
+    """Return whether a fault lets either side be fenced, and the node was lost after all others."""
+    lost, sides = _lost(record, fault), {*fault.may_be_fenced}
+    is_split = len(sides) > 1 and not sides <= {*fault.victims}
+    return is_split and {*lost} == sides and lost[-1] == node
+
+
+def _lost(record: Record, fault: FaultInjecting) -> list[str]:
+    """Return those of its `may_be_fenced` that were fenced or lost their power, in that order."""
+    period, nodes = effects(record, fault), fault.may_be_fenced
+    losses = [(loss.from_s, node) for node in nodes for loss in losses_of_power(record, node)]
+    losses += [(line.at_s, node) for line, node in confirmations(record) if node in nodes]
+    return [*dict.fromkeys(node for at_s, node in sorted(losses) if period.has(at_s))]
 
 
 def _occasion(record: Record, allowed: FencingAllowed) -> Stretch:
@@ -82,11 +99,8 @@ def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
 
     Of two nodes that do not hear each other, the cluster may keep either one.
     """
-    from_s, until_s = effects(record, fault)
-    fenced = {node for line, node in confirmations(record) if from_s <= line.at_s <= until_s}
-    if fenced.intersection(fault.victims):
-        return ()
-    return tuple(node for node in fault.may_be_fenced if node in fenced)
+    lost = _lost(record, fault)
+    return () if {*lost} & {*fault.victims} else tuple(lost)
 
 
 def can_disturb(record: Record, fault: FaultInjecting, guest: str) -> bool:

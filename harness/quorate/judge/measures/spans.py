@@ -12,6 +12,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from quorate.judge.measures.migration import executing
+from quorate.judge.measures.snapshots import Streak, agents_see, placements
 from quorate.record.boots import (
     AGENT,
     Life,
@@ -148,6 +149,8 @@ def _existing(record: Record, guest: str) -> list[list[Span]]:
 @once
 def processes(record: Record, guest: str) -> list[GuestProcess]:
     """Return all processes of a guest, in the order of their starts."""
+    if not agents_see(record, guest):
+        return [_by_snapshots(record, streak) for streak in placements(record, guest)]
     spans: dict[tuple[Life, str], list[Span]] = {}
     for span in running(record, guest):
         spans.setdefault((span.life, span.what), []).append(span)
@@ -201,6 +204,14 @@ def awake(record: Record, span: Span) -> list[Span]:
             begin_s = halt.until_s
     rest = [replace(span, first_s=begin_s)] if begin_s < span.last_s else []
     return [*pieces, *rest] or [span]
+
+
+def _by_snapshots(record: Record, streak: Streak) -> GuestProcess:
+    span = Span(streak.life, streak.seen_s[0], streak.certain_until_s, 0.0)
+    ends_s = streak.gone_s, power_loss_s(record, span.node, span.first_s)
+    return GuestProcess(
+        span.life, "", span.first_s, [span], min(filter(None, ends_s), default=None)
+    )
 
 
 def _executing(record: Record, guest: str, spans: Sequence[Span]) -> Iterator[Span]:

@@ -50,6 +50,12 @@ def slow(f: Finding) -> str:
     return f"this machine was {slower}: run the test with a lower clock_rate"
 
 
+@doubt("unsteady")
+def unsteady(f: Finding) -> str:
+    before = f"{f.subject} did not answer for {f.value:.1f} s before any fault"
+    return f"{before}: check the load of the nodes and of this machine, and the network between"
+
+
 corosync = doubt("load.corosync")(says("{subject}: Corosync was not scheduled for {value:.1f} s"))
 suspended = doubt("suspended")(says("{subject} was suspended for {length_s:.1f} s by no fault"))
 no_fault = doubt("fault.none")(says("no fault was injected"))

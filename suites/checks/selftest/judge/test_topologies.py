@@ -16,6 +16,7 @@ EVENTS = {
     "host_load": (e.HostLoad,),
     "consoles": (e.ConsoleLine,),
     "power_log": (e.PowerChange, e.PowerState),
+    "journals": (e.JournalLine, e.JournalRead),
     "copies": (e.CopiesCompared,),
     "icmp_probe": (e.IcmpSample,),
     "write_workload": (e.Write, e.StoreRead),
@@ -115,7 +116,7 @@ def test_a_failover_without_storage_passes_and_has_no_promotion():
 def test_what_a_target_cannot_offer_is_not_tested(stored, observers):
     judged = passed(lacking(*observers, record=stored()))
     assert "alarms on the consoles (I9)" in map(sentence, judged.untested)
-    states = {2: ["held"] * 2, 4: ["held in part", "held"], 7: ["not tested"] * 2}
+    states = {2: ["held"] * 2, 4: ["held in part", "held"], 8: ["not tested"] * 2}
     assert [judged.invariants["I3"], judged.invariants["I5"]] == states[len(observers)]
 
 

@@ -1,0 +1,97 @@
+"""Breaches that the snapshots show. Each witness counts, also on a target that lacks the others."""
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+from itertools import combinations, pairwise
+
+from quorate.judge.invariants.fencing import LATE_S, in_history
+from quorate.judge.invariants.single_copy import is_primary
+from quorate.judge.measures.effects import intended
+from quorate.judge.measures.snapshots import Streak, agents_see, placements, surveyed
+from quorate.judge.measures.spans import processes
+from quorate.judge.measures.states import views
+from quorate.record.effects import effects_of
+from quorate.record.events import NodeSurvey
+from quorate.record.finding import Finding
+from quorate.record.journal_lines import confirmations
+from quorate.record.observers import JOURNALS
+from quorate.record.power import Stretch, losses_of_power
+from quorate.record.rules import conduct, safety
+from quorate.record.timeline import Record
+from quorate.storage.catalogue import exclusive, promoted
+
+
+def guest_twice(record: Record) -> Iterator[Finding]:
+    """I1: snapshots in a row show a guest on two nodes, outside a live migration."""
+    for guest in (name for name in record.opened.guests if not agents_see(record, name)):
+        for nodes, period in _on_two_nodes(placements(record, guest)):
+            if not _may_migrate(record, guest, period):
+                yield safety.ran_on_two(guest, period, period.length_s, nodes=nodes)
+
+
+def two_primaries(record: Record) -> Iterator[Finding]:
+    """I2: snapshots in a row show two primaries."""
+    for guest in exclusive(record.topology):
+        for nodes, period in _on_two_nodes(surveyed(record, partial(is_primary, guest))):
+            yield safety.primary_on_two(guest, period, period.length_s, nodes=nodes)
+
+
+def unfenced_takeover(record: Record) -> Iterator[Finding]:
+    """I3: a guest runs elsewhere after a power cut, and no journal or history has a fencing."""
+    cuts = [fault for fault in record.faults if effects_of(record, fault).power == "cut"]
+    for guest in record.opened.guests:
+        if agents_see(record, guest) and record.offers(JOURNALS.name):
+            continue
+        for old, new in pairwise(processes(record, guest)):
+            ran = Stretch(old.started_s, old.ended_s or new.started_s)
+            is_lost = any(old.node in cut.victims and ran.has(cut.at_s) for cut in cuts)
+            if is_lost and new.node != old.node and _is_unfenced(record, old.node, new.started_s):
+                yield safety.unconfirmed(
+                    guest, new.started_s, how="started", node=new.node, lost=old.node
+                )
+
+
+def guest_on_secondary(record: Record) -> Iterator[Finding]:
+    """I10: snapshots in a row show a VM on a node whose replica is not primary."""
+    for guest in promoted(record.topology):
+        for streak in surveyed(record, partial(_is_on_secondary, guest)):
+            if len(streak.seen_s) > 1:
+                yield conduct.on_secondary(guest, streak.seen_s[0], node=streak.life.node)
+
+
+def member_lost(record: Record) -> Iterator[Finding]:
+    """I13: Pacemaker shows a node offline that had its power, and that no fault hit."""
+    hit = {node for f in record.faults for node in (*f.victims, *effects_of(record, f).leave)}
+    for node in record.opened.nodes:
+        if node in hit or intended(record, node) or losses_of_power(record, node):
+            continue
+        for event in views(record):
+            member = event.view.members.get(node)
+            if event.at_s >= record.settled_s and member and not member.online:
+                yield conduct.left(node, event.at_s)
+                break
+
+
+def _on_two_nodes(streaks: Sequence[Streak]) -> Iterator[tuple[list[str], Stretch]]:
+    for first, second in combinations(streaks, 2):
+        if second.seen_s[0] < min(first.certain_until_s, second.certain_until_s):
+            period = Stretch(second.seen_s[0], min(first.seen_s[-1], second.seen_s[-1]))
+            yield sorted((first.life.node, second.life.node)), period
+
+
+def _may_migrate(record: Record, guest: str, period: Stretch) -> bool:
+    known = record.topology.guests[guest]
+    resources = (r for e in views(record) if period.has(e.at_s) for r in e.view.resources)
+    busy = [resource.busy for resource in resources if resource.name == known.resource]
+    return known.live and (not busy or any(busy))
+
+
+def _is_unfenced(record: Record, node: str, moment_s: float) -> bool:
+    asked_later = any(event.at_s > moment_s + LATE_S for event in views(record))
+    confirmed = any(target == node for _, target in confirmations(record))
+    return asked_later and not confirmed and in_history(record, node, "success") <= 0
+
+
+def _is_on_secondary(guest: str, survey: NodeSurvey) -> bool:
+    status = survey.status
+    return guest in status.guests and guest in status.replicas and not is_primary(guest, survey)

@@ -1,0 +1,32 @@
+"""Whether a node gave a guest up in order, so that the takeover needed no fencing."""
+
+from quorate.judge.measures.migration import arrived
+from quorate.judge.measures.spans import Span, waiting
+from quorate.record.boots import lives
+from quorate.record.journal_lines import stops
+from quorate.record.power import Stretch
+from quorate.record.timeline import Record
+
+
+def handed_over(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+    """Return whether the guest had left its old node, though the agent there still saw it."""
+    return any(check(record, guest, takeover, held) for check in (_migrated, _stopped))
+
+
+def _migrated(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+    """Return whether a live migration paused the one, and then resumed the other."""
+    paused = any((s.life, s.first_s) == (held.life, held.last_s) for s in waiting(record, guest))
+    in_order = held.last_s <= takeover.first_s + held.uncertainty_s + takeover.uncertainty_s
+    return paused and in_order and arrived(record, guest, takeover.first_s)
+
+
+def _stopped(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+    """Return whether the old node logged the guest's stop after its agent's last report."""
+    unseen = Stretch(lives(record)[held.life][-1], takeover.first_s)
+    known = record.topology.guests.get(guest)
+    done = {
+        name
+        for line, name, is_done in stops(record, held.node)
+        if is_done and unseen.has(line.at_s)
+    }
+    return known is not None and not done.isdisjoint(known.resources)

@@ -1,0 +1,67 @@
+"""The rules about power and quorum hold with `two_node` and with a quorum device, too."""
+
+import pytest
+from quorate.judge.invariants.catalogue import violations
+from quorate.judge.invariants.placement import only_with_quorum
+from quorate.record import events as e
+from quorate.record.events.effects import Effects
+from quorate.record.power import losses_of_power
+from quorate.record.timeline import Record
+
+from suites.checks.selftest.doctored import edited, logging, named, outcome
+
+SPLITS = pytest.mark.parametrize("name", ["split-qdevice", "split-two-nodes"])
+"""In both, alpha fences bravo."""
+QUORUM = "[QUORUM] This node is within the {}primary component"
+
+
+def of_bravo_alone(record):
+    fields = {
+        "victims": ("bravo",),
+        "may_be_fenced": ("bravo",),
+        "effects": Effects(leave=("bravo",)),
+    }
+    return edited(record, e.FaultInjecting, lambda _: fields)
+
+
+def alpha_without_quorum(record):
+    lost = logging(record, "alpha", 50, "corosync", QUORUM.format("non-"), priority=5)
+    return logging(lost, "alpha", 75, "corosync", QUORUM.format(""), priority=5)
+
+
+def losing_power(record, node, at_s):
+    changes = (
+        e.PowerChange(at_s=at_s + s, node=node, change=change)
+        for s, change in enumerate(["stopped", "started"])
+    )
+    return Record([*record.events, *changes])
+
+
+@SPLITS
+@pytest.mark.parametrize("fault", [of_bravo_alone, lambda split: split], ids=["loss", "split"])
+def test_the_survivor_keeps_its_quorum(name, fault):
+    record = edited(fault(named(name)), e.HostLoad, lambda _: {"strangers": 0.0, "neighbours": 0.0})
+    assert outcome(alpha_without_quorum(record)) == ("fail", {"I13.quorum"})
+
+
+def test_a_lost_quorum_device_explains_that_but_needs_a_cause_itself():
+    record = named("split-qdevice")
+    [device] = record.topology.qdevices
+    record = losing_power(alpha_without_quorum(record), device, record.faults[0].at_s + 40)
+    assert [(found.rule, found.subject) for found in violations(record)] == [("I6.power", device)]
+
+
+@SPLITS
+def test_a_split_allows_the_fencing_of_either_node_but_not_of_both(name):
+    record = named(name)
+    back_s = losses_of_power(record, "bravo")[0].until_s
+    found = violations(losing_power(record, "alpha", back_s + 30))
+    assert ("I6.power", "alpha") in [(finding.rule, finding.subject) for finding in found]
+
+
+def test_a_node_with_a_dead_corosync_has_no_quorum_if_its_peer_has_the_vote_of_the_device():
+    record = edited(named("split-qdevice"), e.JournalLine, None, 0, 60, node="bravo")
+    record = edited(record, e.Opened, lambda _: {"quorum_stop_s": 0.5})
+    assert [(found.rule, found.subject) for found in only_with_quorum(record)] == [
+        ("I4.stayed", "shop")
+    ]
