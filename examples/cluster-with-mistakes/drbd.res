@@ -13,7 +13,7 @@ resource mail {
         ping-int 2;
     }
     handlers {
-        fence-peer "/usr/lib/drbd/crm-fence-peer.sh";
+        fence-peer "/usr/local/sbin/fence-peer";  # from `quorate fence-peer`
         after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";
         split-brain "/usr/lib/drbd/notify-split-brain.sh root";
     }

@@ -5,6 +5,7 @@ from quorate.site.check import check, clusters
 from quorate.site.read.crm_text import statements
 
 EXAMPLE = CHECKOUT / "examples" / "cluster"
+WRAPPER = '/usr/local/sbin/fence-peer";  # from `quorate fence-peer`'
 THIRD = (
     "crm.txt | | node 3: third\\nlocation no-disk disks -inf: third",
     "corosync.conf | two_node: 1 |",
@@ -74,6 +75,8 @@ def edited(folder, *edits):
 
 def _texts(edits):
     texts = {file.name: file.read_text() for file in EXAMPLE.iterdir()}
+    # Most clusters call DRBD's own script, so the edits begin with that.
+    texts["drbd.res"] = texts["drbd.res"].replace(WRAPPER, '/usr/lib/drbd/crm-fence-peer.sh";')
     for edit in (one for name in edits for one in BASES.get(name.strip(), [name])):
         name, old, new = (part.strip().replace("\\n", "\n") for part in edit.split("|"))
         text, new = texts.get(name, ""), texts[new[1:]] if new.startswith("@") else new

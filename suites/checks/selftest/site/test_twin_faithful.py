@@ -2,17 +2,22 @@
 
 import re
 from functools import cache
+from pathlib import Path
 
 import pytest
 from quorate.build.component import load_stack
 from quorate.cluster.node_state import parse_node_state
 from quorate.faults.operations import Maintenance, Move, Standby
+from quorate.judge import limits
 from quorate.plan.features import has
 from quorate.plan.load import load
-from quorate.site.twin import overrides
+from quorate.site.check import clusters
+from quorate.site.twin import make, overrides
 
+from suites.checks.selftest.site.example import EXAMPLE
 from suites.checks.selftest.site.twins import reported, succeeds, twin_of
 
+FORMER = Path(__file__).with_name("twin-0.3.0")
 SECOND_DRBD = (
     "crm.txt | | primitive logs ocf:linbit:drbd drbd_resource=logs",
     "crm.txt | | clone all-logs logs meta promotable=true notify=true",
@@ -156,3 +161,18 @@ def test_revert_restores_the_users_settings(twin, tmp_path):
         steps = ("INJECT", "GONE", "LIFT", "LIFT", "GONE")
         assert [step for step in steps if not succeeds(fault, step, plan, cib)] == ["GONE"]
         assert elements() == before
+
+
+def test_example_runs_on_the_current_release_without_a_certain_failure():
+    made = make.make(*clusters([EXAMPLE]))
+
+    assert (made.plan["release"], made.failures) == ("trixie", [])
+
+
+def test_folder_of_version_0_3_0_opens_with_its_limits():
+    plan = load(FORMER)
+
+    assert [component.name for component in load_stack(plan.stack)][-2:] == ["guests", "resources"]
+    assert "processor" in plan.stack
+    assert overrides.drbd(plan) == (FORMER / "drbd.res").read_text()
+    assert limits.load("kvm", FORMER / "objectives.yml").power_cut.hit.limits.reads.longest_s == 39
