@@ -79,9 +79,9 @@ def _of_guest(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]
 
 
 def _places(record: Record, spans: Iterable[Span]) -> Iterator[Bar]:
+    sides = dict(zip(record.opened.data_nodes, ("upper", "lower"), strict=False))
     for span in spans:
-        side = "upper" if span.node in record.opened.data_nodes[:1] else "lower"
-        yield Bar(span.first_s, span.last_s, span.node, side)
+        yield Bar(span.first_s, span.last_s, span.node, sides.get(span.node, "middle"))
 
 
 def _outages(outages: Iterable[Outage]) -> list[Bar]:

@@ -136,8 +136,8 @@ def test_a_node_that_did_not_answer_is_not_asked_for_its_view(cluster, lab):
 def test_a_node_that_goes_silent_in_between_has_no_view(cluster, lab, monkeypatch):
     survey = snapshot._survey
 
-    def last_word(target, timeline, node):
-        said = survey(target, timeline, node)
+    def last_word(target, timeline, query, node):
+        said = survey(target, timeline, query, node)
         lab.shell.silent.add(node.name)
         return said
 
