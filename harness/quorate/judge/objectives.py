@@ -8,7 +8,7 @@ from quorate.judge.measures.slowness import AROUND_S, MOST, slowness
 from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.results import Excused, Measured, Timed, counted, result_of_losses, results_of
 from quorate.judge.untested import is_measurable
-from quorate.plan.timers import CONSENSUS
+from quorate.plan.corosync import CONSENSUS
 from quorate.record.events import (
     LossObjective,
     OutageObjective,

@@ -8,6 +8,7 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, PrivateAttr
 
+from quorate.plan.corosync import CONSENSUS
 from quorate.plan.elements import LAX, Guest, Node, Role as Role, StorageKind, attach
 from quorate.plan.features import require_features
 from quorate.plan.lab_elements import (
@@ -33,7 +34,7 @@ from quorate.plan.settings import (
     Timings,
 )
 from quorate.plan.strict_yaml import StrictModel
-from quorate.plan.timers import CONSENSUS, QDEVICE_TIMEOUT_S, Timers, most_on_a_node
+from quorate.plan.timers import QDEVICE_TIMEOUT_S, Timers, most_on_a_node
 from quorate.plan.topology import Quorum, Ring, Stonith, Topology
 from quorate.plan.twin import FORMER_PREFIX, Disk, Twin
 

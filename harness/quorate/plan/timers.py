@@ -6,8 +6,6 @@ from math import ceil
 
 from quorate.plan.strict_yaml import StrictModel
 
-CONSENSUS = 1.2
-"""Corosync's consensus timeout as a multiple of the token (corosync.conf(5))."""
 SBD_PATIENCE_S = 4
 """SBD feeds the watchdog for this long after its last good read: its I/O timeout and one loop."""
 HANDLER_POLL_S = 5.6

@@ -5,6 +5,7 @@ from typing import Annotated
 
 from pydantic import Field
 
+from quorate.plan.corosync import has_quorum
 from quorate.plan.elements import (
     LAX,
     FenceDevice,
@@ -36,11 +37,6 @@ class Quorum(StrictModel):
     tie_breaker: str = ""
     """With `auto_tie_breaker`, the member whose half has quorum."""
     policy: str = "stop"
-
-
-def has_quorum(votes: int, expected: int, *, wins_tie: bool = False) -> bool:
-    """Return whether a partition has quorum. `two_node` or `auto_tie_breaker` let it win a tie."""
-    return 2 * votes > expected or (wins_tie and 2 * votes == expected)
 
 
 class Stonith(StrictModel):

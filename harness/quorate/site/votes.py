@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from quorate.plan.topology import has_quorum
+from quorate.plan.corosync import has_quorum
 from quorate.site.names import node_named
 from quorate.site.networks import listed
 from quorate.site.read.corosync import addresses, name_of

@@ -2,7 +2,7 @@
 
 import re
 
-from quorate.plan.timers import CONSENSUS
+from quorate.plan.corosync import CONSENSUS
 from quorate.site.read.sections import Directive
 
 
