@@ -1,6 +1,10 @@
 """Exceptions and exit statuses, by the cause of an error: the input, the lab or the cluster."""
 
+import sys
 from enum import IntEnum
+
+AS_ROOT = f"type the same with `sudo -E` before it, and {sys.prefix}/bin/quorate for `quorate`"
+"""sudo has a PATH of its own, without the folders of pipx and of a virtual environment."""
 
 
 class Exit(IntEnum):

@@ -9,7 +9,7 @@ from importlib import import_module
 import typer
 
 from quorate.cli.options import app
-from quorate.errors import Exit, InputError, LabError, one_line
+from quorate.errors import AS_ROOT, Exit, InputError, LabError, one_line
 
 MODULES = (
     "site_commands",
@@ -76,7 +76,9 @@ def _explain(error: Exception) -> Exit:
             return _print_error(Exit.LAB, f"the Python library {name} is missing; {way_out}")
         case OSError():
             file = f"{error.filename}: " if error.filename else ""
-            return _print_error(Exit.LAB, f"{file}{error.strerror or error}")
+            is_denied = isinstance(error, PermissionError)
+            way_out = f"; use a folder of your own, or {AS_ROOT}" if is_denied else ""
+            return _print_error(Exit.LAB, f"{file}{error.strerror or error}{way_out}")
     traceback.print_exception(error)
     return Exit.LAB  # Python would exit with 1, which means a broken promise
 

@@ -12,12 +12,12 @@ from quorate.errors import Exit, InputError
 from quorate.former.judge import plain
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State, labs
-from quorate.report.ending import leading
+from quorate.report.ending import brief, leading, new_lines
 from quorate.report.joined import count, join_tables
 from quorate.report.page import write_report
 from quorate.report.verdicts import describe, reasons
 from quorate.runs.junit import durations, summary
-from quorate.runs.results import by_name, results
+from quorate.runs.results import WORST, Result, by_name, results
 from quorate.runs.run_folder import advice, check_run, runs
 from quorate.runs.store import as_stored, changes, judged_anew, judged_tests, other_version
 from quorate.runs.test_file import missing_shards, read_selection
@@ -25,6 +25,7 @@ from quorate.runs.test_file import missing_shards, read_selection
 WIDTH = 200
 """Columns of the table of tests, whose names are long."""
 _PLAIN = typer.Option("--plain-verdicts", help="Print the JSON of version 0.1.0, with sentences.")
+_TABLE = typer.Option("--table", help="Show a wide table with durations, and all findings.")
 _RUNS = typer.Argument(metavar="RUN", help="Folders of runs.", show_default="reports/latest")
 
 
@@ -57,8 +58,12 @@ def judge_again(
 
 
 @app.command()
-def report(joined: Annotated[list[Path] | None, _RUNS] = None, page: Page = None) -> None:
-    """Show the tests of one or more runs as a table, and why each did not pass.
+def report(
+    joined: Annotated[list[Path] | None, _RUNS] = None,
+    page: Page = None,
+    table: Annotated[bool, _TABLE] = False,
+) -> None:
+    """Show the tests of one or more runs with their outages, and why each did not pass.
 
     Use it for suites that ran one after the other. --page joins their reports to one page. A test
     that failed in one run and passed in another one has failed.
@@ -72,17 +77,30 @@ def report(joined: Annotated[list[Path] | None, _RUNS] = None, page: Page = None
     for run in empty.values():
         if not (read_selection(run) or (by_run.keys() - empty.keys() and not any(runs(run)))):
             raise InputError(f"{run}: no verdict in it; {advice(run)}")
-    Console(width=WIDTH).print(join_tables(found))
-    for result in found:
-        if lines := [*leading(result.judged, result.folder), *reasons(result.judged)]:
-            write(f"\n{result.test}{f' in {result.run}' if len(by_run) > 1 else ''}", *lines)
-    times = [time for run in by_run.values() for time in durations(run)]
+    (_show_table if table else _show_lines)(found, several=len(by_run) > 1)
+    times = [time for run in by_run.values() for time in durations(run)] if table else []
     missing = missing_shards(by_run.values())
     untested = (f"not tested: {name} has no verdict" for name in (*empty, *missing))
     write("", count(found), *untested, *summary(times))
     if page:
         write_report(by_run, page, missing)
         write(f"report: {page}")
+
+
+def _show_lines(found: list[Result], *, several: bool) -> None:
+    """Print the lines with which a run ends."""
+    for result in sorted(found, key=lambda result: -WORST.index(result.judged.verdict)):
+        name = result.test + f" in {result.run}" * several + " (ran again)" * result.ran_again
+        write("\n".join(brief(name, result.judged, result.folder)))
+    for line in new_lines(result.judged for result in found):
+        write(line)
+
+
+def _show_table(found: list[Result], *, several: bool) -> None:
+    Console(width=WIDTH).print(join_tables(found))
+    for result in found:
+        if lines := [*leading(result.judged, result.folder), *reasons(result.judged)]:
+            write(f"\n{result.test}{f' in {result.run}' if several else ''}", *lines)
 
 
 @app.command(name="list")

@@ -12,7 +12,7 @@ from importlib import metadata
 from pathlib import Path
 
 from quorate.command import run
-from quorate.errors import LabError
+from quorate.errors import AS_ROOT, LabError
 from quorate.host.checks import Requirement
 from quorate.host.doctor import HOST_PACKAGES
 from quorate.lab import choices, this_machine
@@ -52,7 +52,7 @@ def bug_report(state: State, findings: Iterable[Requirement], run_log: Path) -> 
         "kernel log": [*filter(OF_THE_LAB.search, _output("dmesg"))][-LINES:],
     }
     if state.folder.is_dir() and not os.access(state.folder, os.R_OK | os.X_OK):
-        sections["logs"] = ["only root can read them: type the same with `sudo -E` before it"]
+        sections["logs"] = [f"only root can read them: {AS_ROOT}"]
     else:
         sections |= {str(file): _end_of(file, state) for file in (*_lab_files(state), run_log)}
     parts = (_hidden("\n".join([f"== {title}", *lines])) for title, lines in sections.items())

@@ -16,7 +16,7 @@ from pathlib import Path
 import psutil
 
 from quorate.command import run
-from quorate.errors import InputError, LabError
+from quorate.errors import AS_ROOT, InputError, LabError
 from quorate.lab.vagrant_plugin import PLUGIN, users_plugin
 from quorate.plan.load import check_memory, load
 
@@ -43,9 +43,7 @@ def rights() -> Requirement:
     if os.geteuid() == 0:
         return Requirement("rights", Verdict.OK, "root")
     if shutil.which("sudo"):
-        return Requirement(
-            "rights", Verdict.OK, "not root; type commands with `sudo -E` before them"
-        )
+        return Requirement("rights", Verdict.OK, f"not root; for a lab, {AS_ROOT}")
     return Requirement("rights", Verdict.LACKING, "a lab needs root, and there is no sudo")
 
 

@@ -18,7 +18,7 @@ from pathlib import Path
 import psutil
 from pydantic import BaseModel, Field
 
-from quorate.errors import LabError
+from quorate.errors import AS_ROOT, LabError
 from quorate.lab.state import State
 from quorate.paths import SOURCE
 from quorate.progress import log
@@ -261,9 +261,7 @@ def require_root() -> None:
         LabError: it is not root.
     """
     if os.geteuid():
-        raise LabError(
-            "a lab needs root for its namespaces; type the same with `sudo -E` before it"
-        )
+        raise LabError(f"a lab needs root for its namespaces; {AS_ROOT}")
 
 
 def _move_to(namespace: int) -> None:

@@ -141,6 +141,10 @@ def read_text(file: Path) -> str:
         if status.st_size > 4 * LARGEST_KIB * 1024:  # UTF-32 has four bytes for a character
             raise NotPlain(f"larger than {LARGEST_KIB} KiB, write less")
         return _decode(file.read_bytes())
+    except IsADirectoryError:
+        raise NotPlain("is a folder, name a file") from None
+    except PermissionError:
+        raise NotPlain("cannot be read (Permission denied), change its owner or mode") from None
     except OSError as error:
         raise NotPlain(f"cannot be read ({error.strerror}), name a file that exists") from None
     except UnicodeDecodeError:

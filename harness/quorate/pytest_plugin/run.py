@@ -7,7 +7,7 @@ junit.xml and Allure, begin once more.
 import logging
 import os
 import shutil
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -23,6 +23,7 @@ from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about
+from quorate.pytest_plugin.unnamed import unnamed
 from quorate.pytest_plugin.use import home
 from quorate.report.allure import complete
 from quorate.report.ending import brief, leading, new_lines
@@ -49,7 +50,7 @@ def open_run(
     config: pytest.Config,
     shared: Path | None = None,
     selected: Sequence[pytest.Item] = (),
-    left_out: Iterable[pytest.Item] = (),
+    left_out: Sequence[pytest.Item] = (),
 ) -> None:
     """Make reports/<run>/ for Allure's results, junit.xml and the log, and note what is to run.
 
@@ -79,7 +80,7 @@ def open_run(
 
 
 def _selection(
-    config: pytest.Config, selected: Iterable[pytest.Item], left_out: Iterable[pytest.Item]
+    config: pytest.Config, selected: Sequence[pytest.Item], left_out: Sequence[pytest.Item]
 ) -> Selection:
     return Selection(
         keyword=config.option.keyword,
@@ -87,6 +88,7 @@ def _selection(
         shard=config.getoption(destination("shard"), None) or "",
         selected=tuple(map(about, selected)),
         left_out=tuple(map(about, left_out)),
+        unnamed=tuple(map(about, unnamed([*selected, *left_out]))),
     )
 
 
@@ -153,10 +155,18 @@ def pytest_terminal_summary(
         terminalreporter.section("verdicts")
         for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):
             terminalreporter.write_line(line)
+        _count_gaps(terminalreporter, judged)
     if settings(config).repeat > 1:
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)
             reporter.console.print(table(spread(repeats)))
+
+
+def _count_gaps(terminal: pytest.TerminalReporter, judged: dict[str, Judgement]) -> None:
+    """Let pytest's closing line say how many of the passed tests met a known gap."""
+    passed = terminal.stats.get("passed", [])
+    if gaps := [test for test in passed if test.nodeid in judged and judged[test.nodeid].gaps]:
+        terminal._add_stats("with a known gap", gaps)
 
 
 def _verdicts(

@@ -1,7 +1,7 @@
 """The tests of several runs as one table. No result replaces another."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from rich.markup import escape
 from rich.table import Table
@@ -23,13 +23,14 @@ def join_tables(results: Iterable[Result]) -> Table:
     return table
 
 
-def count(results: Iterable[Result]) -> str:
+def count(results: Sequence[Result]) -> str:
     """Return how many tests passed in all runs, and how many did not in at least one."""
     verdicts = worst(results)
     counts = Counter(verdicts.values())
     parts = ", ".join(f"{counts[verdict]} {verdict}" for verdict in reversed(WORST))
     tests = "1 test," if len(verdicts) == 1 else f"{len(verdicts)} tests, each"
-    return f"{tests} by its worst run: {parts}"
+    gaps = len({result.test for result in results if result.judged.gaps and not result.ran_again})
+    return f"{tests} by its worst run: {parts}{f'; {gaps} with a known gap' if gaps else ''}"
 
 
 def _verdict(result: Result) -> str:

@@ -67,6 +67,8 @@ class Selection(BaseModel):
     selected: tuple[About, ...] = ()
     """A run that was interrupted, or out of time, has no result of some of them."""
     left_out: tuple[About, ...] = ()
+    unnamed: tuple[About, ...] = ()
+    """The other tests of those files, and of the shipped suites."""
 
 
 def write_selection(run: Path, selection: Selection) -> None:

@@ -28,7 +28,7 @@ def parts(tmp_path):
 
 
 def test_the_tests_of_all_runs_are_one_table(quorate, parts):
-    done = quorate("report", *parts)
+    done = quorate("report", "--table", *parts)
     assert done.code == 0
     head, *rows = [line.split() for line in done.out.splitlines()[:3]]
     assert head[:4] == ["test", "verdict", "seconds", "harness"]
@@ -68,7 +68,7 @@ TEST = "suites.one.py.test_it"
 def test_a_pass_in_another_run_hides_no_failure(quorate, tmp_path):
     runs = [pytest_results(tmp_path / "one", FAILED), pytest_results(tmp_path / "two", "")]
     for order in (runs, runs[::-1]):
-        done = quorate("report", *order)
+        done = quorate("report", "--table", *order)
         assert sorted(shown(done)) == ["0 pass, 0 invalid, 1 fail", "fail", "pass"]
         assert f"\n{TEST} in one\n  broken: web is nowhere\n" in done.out
 
@@ -85,7 +85,7 @@ def test_a_pass_in_another_run_hides_no_failure(quorate, tmp_path):
 def test_each_attempt_of_a_run_is_shown_and_the_last_one_counts(
     quorate, tmp_path, results, verdicts
 ):
-    done = quorate("report", pytest_results(tmp_path / "one", *results))
+    done = quorate("report", "--table", pytest_results(tmp_path / "one", *results))
     assert shown(done) == verdicts
     assert ("doubt: too slow" in done.out) is (INVALID in results)
 
@@ -96,7 +96,7 @@ def test_an_observed_attempt_is_shown_with_its_own_verdict(quorate, tmp_path):
         (run / folder).mkdir()
         stored = unjudged(f"as stored: {verdict}").model_copy(update={"verdict": verdict})
         write_verdict(run / folder, stored)
-    assert "  doubt: as stored: invalid\n" in quorate("report", run).out
+    assert "  doubt: as stored: invalid\n" in quorate("report", "--table", run).out
 
 
 def test_runs_of_the_same_name_are_told_apart_and_one_run_counts_once(tmp_path):
@@ -111,18 +111,18 @@ def test_runs_of_the_same_name_are_told_apart_and_one_run_counts_once(tmp_path):
 def test_a_damaged_file_of_a_run_is_named(quorate, parts):
     for damaged in ("{", "[]"):
         (parts[0] / "run.json").write_text(damaged)
-        done = quorate("report", *parts, "--page", parts[0] / "page.html")
+        done = quorate("report", "--table", *parts, "--page", parts[0] / "page.html")
         done.refuses("run.json: damaged; delete it")
 
 
 def test_a_folder_without_a_verdict_is_named(quorate, tmp_path):
-    done = quorate("report", tmp_path)
+    done = quorate("report", "--table", tmp_path)
     assert done.code == 2
     assert f"{tmp_path}: no verdict in it" in done.err
 
 
 def test_a_page_that_cannot_be_written_is_refused_before_the_table(quorate, parts, tmp_path):
-    done = quorate("report", *parts, "--page", tmp_path)
+    done = quorate("report", "--table", *parts, "--page", tmp_path)
     assert (done.code, done.out) == (2, "")
     assert f"--page {tmp_path}: is a folder; name a file" in done.err
 
@@ -139,7 +139,7 @@ def test_a_test_without_its_folder_is_judged_as_damaged(quorate, parts):
 def test_a_shard_without_a_verdict_is_not_tested(quorate, tmp_path):
     good, empty, page = pytest_results(tmp_path / "one", ""), tmp_path / "two", tmp_path / "a.html"
     empty.mkdir()
-    done = quorate("report", good, empty, "--page", page)
+    done = quorate("report", "--table", good, empty, "--page", page)
     assert (done.code, "not tested: two has no verdict" in done.out) == (0, True)
     assert "Incomplete: no result of two" in page.read_text()
 
@@ -157,4 +157,4 @@ def test_without_a_run_it_takes_the_latest(quorate, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "reports").mkdir()
     pytest_results(tmp_path / "reports" / "latest", FAILED)
-    assert shown(quorate("report"))[0] == "fail"
+    assert shown(quorate("report", "--table"))[0] == "fail"
