@@ -49,6 +49,8 @@ nav:
       - reference/fixtures.md
       - reference/rules.md
       - reference/plan.md
+      - reference/change.md
+      - reference/limits.md
   - About:
       - speed.md
       - field-cases.md

@@ -2,25 +2,26 @@
 
 import ast
 import inspect
-import json
 import re
 from collections.abc import Iterator
 from typing import Any
 
 import quorate
 import typer
+from keys import meanings, tables
+from quorate.changes.change import Change
 from quorate.cli import fault_words
 from quorate.cli.help import GROUPS
 from quorate.cli.options import app
 from quorate.cli.run import load
 from quorate.judge.invariants.catalogue import CATALOGUE
+from quorate.judge.limits import CLASSES, load as load_limits
 from quorate.paths import FIXTURES
+from quorate.plan.load import load as load_plan
+from quorate.plan.plan import Acceleration, Plan
 from quorate.pytest_plugin.options import MARKS
 from quorate.report.site_check import measured
 from quorate.site.rules.catalogue import RULES, SEVERITIES
-from ruamel.yaml import YAML
-
-Schema = dict[str, Any]
 
 
 def commands() -> Iterator[str]:
@@ -95,38 +96,31 @@ def rules() -> Iterator[str]:
 
 def plan() -> Iterator[str]:
     """Keys of a plan"""
-    schema = json.loads((FIXTURES / "lab.schema.json").read_text(encoding="utf-8"))
     text = (FIXTURES / "lab.yml").read_text(encoding="utf-8")
-    rows = _keys(schema, schema["$defs"], (), YAML(typ="safe").load(text))
-    yield "Set a key in [a plan or a profile](../plans.md), or with `--set KEY=VALUE`."
-    yield "\n".join(("| key | values | in the reference plan |", "|---|---|---|", *rows))
+    yield "Set a key in [a plan or a profile](../plans.md), or as `--set corosync.token_ms=1000`."
+    keys = "\n\n".join(tables(Plan, {"": load_plan().model_dump(mode="json")}))
+    yield keys.partition("\n## twin\n")[0]  # `quorate twin` writes those
     yield f"## The reference plan\n\nIts comments give the reasons.\n\n```yaml\n{text}```"
 
 
-def _keys(schema: Schema, known: Schema, path: tuple[str, ...], value: Any) -> Iterator[str]:
-    schema = _resolved(schema, known)
-    inner = dict(schema.get("properties", {}))
-    for each in (schema.get("additionalProperties"), *schema.get("patternProperties", {}).values()):
-        if isinstance(each, dict):
-            inner["NAME"] = each
-    for name, one in inner.items():
-        yield from _keys(one, known, (*path, name), (value or {}).get(name))
-    if not inner:
-        shown = "" if value is None else f"`{json.dumps(value)}`".replace('"', "")
-        yield f"| `{'.'.join(path)}` | {_values(schema, known)} | {shown} |"
+def change() -> Iterator[str]:
+    """Keys of a change"""
+    yield "[A change](../changes.md) is a YAML file for `quorate gate` or `--change`."
+    yield from tables(Change, {})
 
 
-def _resolved(schema: Schema, known: Schema) -> Schema:
-    schema = schema.get("anyOf", [{}])[0] | schema
-    return known.get(schema.get("$ref", "").rpartition("/")[2], {}) | schema
-
-
-def _values(schema: Schema, known: Schema) -> str:
-    if "enum" in schema:
-        return ", ".join(f"`{one}`" for one in schema["enum"])
-    if "items" in schema and "description" not in schema:
-        return f"a list: {_values(_resolved(schema['items'], known), known)}"
-    return " ".join(schema.get("description", schema.get("type", "")).split())
+def limits() -> Iterator[str]:
+    """Classes of limits"""
+    yield "The longest outage of reads in the reference cluster, for the guest that is hit."
+    yield "[Your own file](../verdicts.md#limits) can change each limit."
+    shipped = [load_limits(accel) for accel in Acceleration]
+    rows = [f"| class | fault | {' | '.join(Acceleration)} |", "|---|---|---|---|"]
+    for name in CLASSES:
+        seconds = (f"{getattr(each, name).hit.limits.reads.longest_s:g} s" for each in shipped)
+        rows.append(f"| `{name}` | {meanings(quorate.Objectives)[name]} | {' | '.join(seconds)} |")
+    yield "\n".join(rows)
+    text = (FIXTURES / "objectives.yml").read_text(encoding="utf-8")
+    yield f"## All limits, with their measurements\n\n```yaml\n{text}```"
 
 
 def _function(name: str, function: Any) -> str:
@@ -146,5 +140,5 @@ def pages() -> dict[str, str]:
     """Return each page by its path. Its title is the docstring of its function."""
     return {
         f"reference/{page.__name__}.md": "\n\n".join((f"# {page.__doc__}", *page())) + "\n"
-        for page in (commands, faults, conditions, fixtures, rules, plan)
+        for page in (commands, faults, conditions, fixtures, rules, plan, change, limits)
     }
