@@ -1,15 +1,15 @@
-"""The manual and the broken clusters name only what exists, and its commands are accepted."""
+"""The manual and the broken clusters name only what exists."""
 
 import re
-import shlex
-import subprocess
-import sys
+from functools import cache
+from importlib import import_module
 
 import pytest
 import typer
 from quorate.cli.options import app
 from quorate.cli.run import load
 from quorate.paths import CHECKOUT
+from quorate.pytest_plugin.options import OPTIONS
 
 PAGES = sorted([*CHECKOUT.glob("*.md"), *CHECKOUT.glob("docs/*.md")])
 BROKEN = sorted(CHECKOUT.glob("fixtures/changes/broken/*"))
@@ -19,10 +19,10 @@ PATH = re.compile(r"(?<![\w/.])(?:harness|fixtures|suites|examples|docs)/[\w/.-]
 TARGET = re.compile(r"(?:`|^    )make ([a-z-]+)", re.MULTILINE)
 
 
-def calls_of(program):
-    """Return the arguments of each call of a program in the examples of the manual."""
-    example = re.compile(rf"^    (?:\.venv/bin/)?{program} (.*?)(?: +#.*)?$", re.MULTILINE)
-    return sorted({call for page in PAGES for call in example.findall(page.read_text("utf-8"))})
+@cache
+def commands():
+    load()
+    return typer.main.get_command(app).commands
 
 
 def anchors(page):
@@ -41,33 +41,19 @@ def test_each_link_path_and_target_of_make_exists(page):
     assert [name for name in TARGET.findall(text) if f"\n{name}:" not in makefile] == []
 
 
-@pytest.mark.parametrize("call", calls_of("quorate"))
-def test_quorate_knows_the_command_and_its_options(call):
-    load()
-    name, *words = shlex.split(call)
-    command = typer.main.get_command(app).commands[name]
-    if hasattr(command, "commands"):
-        command = command.commands[words.pop(0)]
-    command.make_context(name, words)
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+def test_a_command_in_a_sentence_has_the_options_that_it_names(page):
+    for name, rest in re.findall(r"`quorate ([a-z][\w-]*)([^`]*)`", page.read_text("utf-8")):
+        command = commands()[name]
+        parts = [command, *getattr(command, "commands", {}).values()]
+        known = {w for part in parts for p in part.params for w in (*p.opts, *p.secondary_opts)}
+        if name in ("test", "gate", "night"):
+            known |= {f"--{option}" for option in (*OPTIONS, "collect-only")}
+        assert {*re.findall(r"--\w[\w-]*", rest)} <= {*known, "--help"}
 
 
-COLLECT = """
-import shlex, sys, pytest
-
-for call in sys.argv[1:]:
-    if pytest.main(["--collect-only", "-qq", "--ignore=suites/checks", *shlex.split(call)]):
-        sys.exit(f"refused: pytest {call}")
-"""
-
-
-def test_pytest_accepts_the_options_and_finds_tests(tmp_path):
-    """One process for all calls: its imports take longer than a call."""
-    # These name a file or a run that the reader has made.
-    calls = [call for call in calls_of("pytest") if not re.search("site-inventory|/RUN", call)]
-    assert calls
-    twin = [sys.executable, "-m", "quorate.cli", "twin", "examples/cluster", f"--into={tmp_path}"]
-    subprocess.run(twin, cwd=CHECKOUT, capture_output=True, check=True)
-    calls = [call.replace("--plan twin", f"--plan={tmp_path}") for call in calls]
-    command = [sys.executable, "-c", COLLECT, *calls]
-    done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+def test_the_reference_gives_each_key_a_meaning(monkeypatch):
+    monkeypatch.syspath_prepend(CHECKOUT / "docs/site")
+    text = "".join(import_module("reference").pages().values())
+    assert "| `token_ms` | Time without" in text
+    assert re.findall(r"(?m)^\| `(\w+)` \|  \|", text) == []

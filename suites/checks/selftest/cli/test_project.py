@@ -1,15 +1,12 @@
 """`test`, `gate` and `night` find project, plan and suites alike, outside the checkout."""
 
 import os
-import sys
 from pathlib import Path
 
 import pytest
-from quorate.cli import night_commands
 from quorate.cli.launch import lab_defaults, launch
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
-from quorate.runs import gate
 from quorate.runs.test_file import by_current_ids
 
 pytest_plugins = ["pytester"]
@@ -25,23 +22,6 @@ def project(pytester, quorate, monkeypatch):
         plan.write("guests: {shop: null}\n")
     Path("storage").mkdir()
     return pytester.path / "my cluster"
-
-
-@pytest.fixture
-def collected(pytester, quorate, monkeypatch):
-    """Runs a command until pytest has collected. Returns the ids, and the command."""
-    ids = []
-
-    def collect(arguments):
-        run = pytester.inline_run(*arguments, "--collect-only", "--assert=plain")
-        calls = run.getcalls("pytest_collection_finish")
-        ids[:] = [item.nodeid for call in calls for item in call.session.items]
-        sys.exit(run.ret)
-
-    monkeypatch.setattr(os, "execv", lambda _, words: collect(words[3:]))
-    for module in (gate, night_commands):
-        monkeypatch.setattr(module, "run_module", lambda _, words, **__: collect(words))
-    return lambda *words: (ids, quorate(*words))
 
 
 @pytest.mark.parametrize(

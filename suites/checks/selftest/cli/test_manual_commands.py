@@ -1,0 +1,110 @@
+"""Each command of README and the manual runs, in the order of its page, up to the start of the lab.
+
+A page begins in a new project. What needs a running lab or the reader's nodes is only parsed.
+"""
+
+import os
+import re
+import shlex
+import shutil
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from quorate.errors import Exit
+from quorate.paths import CHECKOUT
+
+from suites.checks.selftest.stored_runs import run
+from suites.checks.selftest.test_manual import PAGES, commands
+from suites.checks.selftest.verdicts import store_run, verdict_of_reads
+
+pytest_plugins = ["pytester"]
+COMMAND = re.compile(r"(?m)^    ((?:quorate|pytest|cd|make check) .*)$")
+NEEDS_LAB = ("ssh", "status", "console", "thaw", "down", "fault")
+FIRST_PAGES = ("README.md", "first-run.md")
+"""Their readers have no files yet."""
+
+
+class LabStarts(SystemExit):
+    def __init__(self, *_, **__):
+        super().__init__(Exit.OK)
+
+
+def collect_cluster(folder):
+    shutil.copytree(CHECKOUT / "examples/cluster", folder, dirs_exist_ok=True)
+
+
+def store_latest():
+    with suppress(FileExistsError):
+        Path("reports/latest").mkdir(parents=True)
+        store_run(Path("reports/latest"))
+
+
+def prepare_project(quorate):
+    """Make what the reader has from earlier pages, and the files that stand for the reader's own."""
+    quorate("init")
+    collect_cluster("cluster")
+    store_latest()
+    for name in ("RUN", "RUN1", "RUN2"):
+        folder = run(Path("reports", name), {"test_cut": verdict_of_reads(20)})
+        (folder / "junit.xml").write_text('<a><testcase classname="a" name="b" time="1"/></a>')
+    Path("change.sh").write_text("pcs property set stonith-timeout=90s\n")
+    shutil.copy(CHECKOUT / "suites/checks/selftest/captured/cib-settled-alpha.xml", "new.xml")
+
+
+def parsed(name, *words):
+    command, words = commands()[name], [*words]
+    if hasattr(command, "commands"):
+        command = command.commands[words.pop(0)]
+    return command.make_context(name, words).params
+
+
+def type_in(words, collected):
+    """Run one command, or leave what it would have fetched from the reader's nodes."""
+    match words:
+        case ["cd", folder]:
+            os.chdir(folder)
+        case ["make", "check", files]:
+            type_in(["quorate", "check", files.removeprefix("FILES=")], collected)
+        case ["quorate", "collect", *rest]:
+            collect_cluster(parsed("collect", *rest)["into"])
+        case ["quorate", "inventory", *rest]:
+            shutil.copy(
+                CHECKOUT / "examples/site-inventory.yml", parsed("inventory", *rest)["into"]
+            )
+        case ["quorate", name, *rest] if name in NEEDS_LAB or "@" in "".join(rest):
+            parsed(name, *rest)
+        case ["pytest", *rest]:
+            type_in(["quorate", "test", *rest], collected)
+        case ["quorate", name, *rest]:
+            _, done = collected(name, *rest)
+            finds = name in ("check", "doctor", "explain") and done.code == Exit.FAILED
+            assert done.code == Exit.OK or finds, f"{shlex.join(words)}: {done.err or done.out}"
+            if name in ("test", "night"):
+                store_latest()
+
+
+@pytest.fixture
+def _no_node(tmp_path, monkeypatch):
+    """Let no command reach a host that a page names."""
+    (tmp_path / "ssh").symlink_to("/bin/false")
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+    monkeypatch.setenv("QUORATE_LAB_DIR", str(tmp_path / ".lab"))
+    monkeypatch.setattr("quorate.lab.lab.Lab", LabStarts)
+
+
+@pytest.mark.parametrize(
+    "page", [p for p in PAGES if COMMAND.search(p.read_text("utf-8"))], ids=lambda page: page.name
+)
+@pytest.mark.usefixtures("_no_node")
+def test_each_command_works_after_those_above_it(page, collected, quorate):
+    if page.name in FIRST_PAGES:
+        Path("examples").symlink_to(CHECKOUT / "examples")
+    else:
+        prepare_project(quorate)
+    for line in COMMAND.findall(page.read_text("utf-8").replace("\\\n", "")):
+        type_in(shlex.split(re.split(r" [>|] ", line)[0], comments=True), collected)
+
+
+def test_the_manual_has_one_spelling():
+    assert [p.name for p in PAGES if re.search(r"\.venv/bin/(py|quo)", p.read_text("utf-8"))] == []
