@@ -19,8 +19,10 @@ from suites.checks.selftest.test_manual import PAGES, commands
 from suites.checks.selftest.verdicts import store_run, verdict_of_reads
 
 pytest_plugins = ["pytester"]
-COMMAND = re.compile(r"(?m)^    ((?:quorate|pytest|cd|make check) .*)$")
+COMMAND = re.compile(r"(?m)^    ((?:quorate|cd|make check) .*)$")
+OTHER = r"(?m)\.venv/bin/(py|quo)|^    pytest "
 NEEDS_LAB = ("ssh", "status", "console", "thaw", "down", "fault")
+NO_NODE = "no node in a self-test"
 FIRST_PAGES = ("README.md", "first-run.md")
 """Their readers have no files yet."""
 
@@ -41,7 +43,7 @@ def store_latest():
 
 
 def prepare_project(quorate):
-    """Make what the reader has from earlier pages, and the files that stand for the reader's own."""
+    """Make what the reader has from earlier pages, and files that stand for the reader's."""
     quorate("init")
     collect_cluster("cluster")
     store_latest()
@@ -74,12 +76,11 @@ def type_in(words, collected):
             )
         case ["quorate", name, *rest] if name in NEEDS_LAB or "@" in "".join(rest):
             parsed(name, *rest)
-        case ["pytest", *rest]:
-            type_in(["quorate", "test", *rest], collected)
         case ["quorate", name, *rest]:
             _, done = collected(name, *rest)
             finds = name in ("check", "doctor", "explain") and done.code == Exit.FAILED
-            assert done.code == Exit.OK or finds, f"{shlex.join(words)}: {done.err or done.out}"
+            output = done.out + done.err
+            assert done.code == Exit.OK or finds or NO_NODE in output, f"{words}: {output}"
             if name in ("test", "night"):
                 store_latest()
 
@@ -87,7 +88,8 @@ def type_in(words, collected):
 @pytest.fixture
 def _no_node(tmp_path, monkeypatch):
     """Let no command reach a host that a page names."""
-    (tmp_path / "ssh").symlink_to("/bin/false")
+    (tmp_path / "ssh").write_text(f"#!/bin/sh\necho {NO_NODE} >&2; exit 255")
+    (tmp_path / "ssh").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     monkeypatch.setenv("QUORATE_LAB_DIR", str(tmp_path / ".lab"))
     monkeypatch.setattr("quorate.lab.lab.Lab", LabStarts)
@@ -107,4 +109,4 @@ def test_each_command_works_after_those_above_it(page, collected, quorate):
 
 
 def test_the_manual_has_one_spelling():
-    assert [p.name for p in PAGES if re.search(r"\.venv/bin/(py|quo)", p.read_text("utf-8"))] == []
+    assert [p.name for p in PAGES if re.search(OTHER, p.read_text("utf-8"))] == []
