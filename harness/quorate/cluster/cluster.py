@@ -11,6 +11,7 @@ from quorate.cluster.condition import Condition
 from quorate.cluster.conditions import counts_votes
 from quorate.cluster.expectations import Expectations
 from quorate.cluster.outlook import Outlook
+from quorate.cluster.pace import Pace
 from quorate.cluster.snapshot import take_snapshot
 from quorate.cluster.status import ClusterStatus, changes
 from quorate.errors import ClusterError, Invalid, Unsupported
@@ -225,15 +226,18 @@ class Cluster(Expectations):
         within = within or self.timings.patience
         end_s = lab_time.now_s() + within.total_seconds()
         outlook = self._outlook(condition, end_s)
-        seen = wait_for(
-            condition.sentence,
-            partial(self._logged_status, condition),
-            condition.holds,
-            within=within,
-            every=every,
-            impossible=outlook.impossible,
-            lacking=condition.lacking,
-        )
+        pace = Pace()
+        with self.timeline.subscribed(pace.hear):
+            seen = wait_for(
+                condition.sentence,
+                partial(self._logged_status, condition),
+                condition.holds,
+                within=within,
+                every=every,
+                impossible=outlook.impossible,
+                lacking=condition.lacking,
+                pause=pace.pause,
+            )
         self.timeline.note(ConditionMet(sentence=condition.sentence))
         return seen
 
