@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
@@ -18,13 +19,15 @@ from quorate.report.bars import Lanes
 from quorate.report.consoles import last_console_lines
 from quorate.report.failure import statement_of
 from quorate.report.lanes import lanes
-from quorate.report.limits import Row, row
+from quorate.report.limits import Row, missed as missed_limit, row
 from quorate.report.manual import Section, about_test
+from quorate.report.remedies import remedy_of
 from quorate.report.sentences import losses
 from quorate.report.story import story
 from quorate.report.verdicts import services, told
 from quorate.runs import test_file
 from quorate.runs.confirmation import how_often
+from quorate.runs.moments import from_fault
 from quorate.runs.results import Result
 from quorate.runs.store import TIMELINE, other_version
 
@@ -33,6 +36,8 @@ NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
 ACRONYMS = re.compile(
     r"(?i)\b(cib|dc|dns|drbd|ftp|http|kvm|lan|lvm|nfs|oom|qemu|raid|smtp|vm)\b|\bcpu(?=s?\b)"
 )
+DEAD_END = re.compile(r"it has become impossible: (?!STONITH is off|[^;]*no fault intended it)")
+"""In the error of a wait. After the two other reasons, a guest may still come back."""
 TITLES = {
     "guest is moved by a person": "guest is moved by the administrator",
     "when a person stops pacemaker": "when the administrator stops pacemaker",
@@ -104,6 +109,42 @@ class Entry:
     def sentence_of(self, finding: Finding) -> str:
         """Return the sentence of one of its findings."""
         return told(self.judged, finding)
+
+    def plain_sentence_of(self, finding: Finding) -> str:
+        """Return a finding without the name of its objective."""
+        return missed_limit(from_fault(self.judged, finding)).rstrip(".") or self.sentence_of(
+            finding
+        )
+
+    @property
+    def not_kept(self) -> list[str]:
+        """The promises that a known gap excuses: each invariant, and the worst of each limit."""
+        found: dict[str, str] = {}
+        for gap in sorted(self.judged.gaps, key=lambda gap: gap.finding.value or 0):
+            number = gap.finding.rule.partition(".")[0]
+            if words := "; ".join(rule.sentence for rule in CATALOGUE if rule.number == number):
+                found[number] = f"{number} ({words})"
+            else:
+                found[gap.finding.rule] = self.plain_sentence_of(gap.finding)
+        return [found[rule] for rule in sorted(found)]
+
+    @property
+    def remedy(self) -> str:
+        """What to do if it is invalid."""
+        return remedy_of(self.judged)
+
+    @property
+    def stays_down(self) -> bool:
+        """Whether the test ended because Pacemaker could do nothing more."""
+        reasons = (str(finding.facts.get("reason")) for finding in self.judged.broken)
+        return any(map(DEAD_END.search, reasons))
+
+    @property
+    def worst_of_others(self) -> Longest | None:
+        """The longest outage of any other guest than that with the worst one."""
+        guests = {outage: guest_of(outage.service.split()[0]) for outage in self.outages}
+        hit = self.worst and guests[self.worst]
+        return max((outage for outage in guests if guests[outage] != hit), default=None)
 
     def met(self, limit: Measured) -> bool | None:
         """Return whether a limit was met; None if the test ended before that was known."""

@@ -74,7 +74,9 @@ class Overview:
         self.unfinished = self._without_result(_selected)
         self.empty = [name for name in runs if all(one.run != name for one in found)]
         self.empty += missing
-        self.left_out = self._without_result(lambda run: _left_out(run, missing))
+        unnamed = self._without_result(_unnamed)
+        self.left_out = {test: unnamed[test] for test in unnamed if test not in self.unfinished}
+        self.left_out |= self._without_result(lambda run: _left_out(run, missing))
 
     @property
     def verdict(self) -> Verdict:
@@ -150,15 +152,41 @@ class Overview:
             groups.setdefault(f"{REPEAT.sub('', one.test)} in {one.run}", []).append(one.judged)
         return {test: found for test, found in groups.items() if found[1:]}
 
-    def families(self, *, tested: bool) -> list[str]:
-        """Return the families of faults that have a valid result, or those without one.
+    @property
+    def total(self) -> int:
+        """The number of tests, with those that did not run."""
+        return len(self.verdicts) + len(self.unfinished | self.left_out)
 
-        Both are empty if the tests do not name their families.
+    def families(self, *, tested: bool) -> list[str]:
+        """Return the families of faults with the number of their valid results, or those without.
+
+        Tests that name no family may be of any, so none is called untested beside them.
         """
-        marks = {mark for entry in self.valid for mark in entry.about.marks}
+        valid = {entry.result.test: entry.about for entry in self.valid}
+        tests = {entry.result.test: entry.about for entry in self.final}
+        tests |= {test: about for test, (about, _) in (self.left_out | self.unfinished).items()}
+        ran, known = (
+            Counter(mark for about in group.values() for mark in about.marks)
+            for group in (valid, tests)
+        )
+        if tested:
+            return [
+                f"{words}: {ran[mark]} of {known[mark]} test{'s' * (known[mark] > 1)}"
+                for mark, words in FAMILIES.items()
+                if ran[mark]
+            ]
         if any(e.is_observed and not FAMILIES.keys() & {*e.about.marks} for e in self.valid):
             return []
-        return [words for mark, words in FAMILIES.items() if (mark in marks) is tested]
+        return [words for mark, words in FAMILIES.items() if not ran[mark]]
+
+    @property
+    def not_kept(self) -> dict[str, list[Entry]]:
+        """Each promise that was not kept under a known gap, with its tests; invariants first."""
+        found: dict[str, list[Entry]] = {}
+        for entry in self.valid:
+            for promise in entry.not_kept:
+                found.setdefault(promise, []).append(entry)
+        return dict(sorted(found.items(), key=lambda pair: not re.match(r"I\d+ ", pair[0])))
 
     @property
     def ended_early(self) -> list[Entry]:
@@ -198,6 +226,10 @@ def _selected(run: Run) -> Reasons:
     skipped = {*map(folder_name, run.skipped)}
     tests = (test for test in run.selection.selected if folder_name(test.id) not in skipped)
     return ((test, "the run ended before its result") for test in tests)
+
+
+def _unnamed(run: Run) -> Reasons:
+    return ((test, "not named for this run") for test in run.selection.unnamed)
 
 
 def _left_out(run: Run, missing: Sequence[str]) -> Reasons:

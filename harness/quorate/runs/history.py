@@ -28,6 +28,7 @@ class Point(NamedTuple):
     outages_s: dict[str, float]
     """The longest outage of each service, as `web reads`. An invalid test has none."""
     clock_rate: float | None = None
+    has_gap: bool = False
 
 
 class Slower(NamedTuple):
@@ -120,7 +121,9 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
     found: dict[str, Point] = {}
     for run in runs:
         for test, judged in verdicts(run).items():
-            new = Point(run, judged.verdict, _outages_s(judged), judged.clock_rate)
+            new = Point(
+                run, judged.verdict, _outages_s(judged), judged.clock_rate, bool(judged.gaps)
+            )
             found[test] = min(found.get(test, new), new, key=lambda one: WORST.index(one.verdict))
     return found
 

@@ -12,6 +12,7 @@ from quorate.paths import CHECKOUT
 
 from suites.checks.installed.installation import elsewhere, install, own_suite, packages
 
+PROJECT = tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["project"]
 LOADED = """
 from quorate.host.doctor import HOST_PACKAGES
 from quorate.lab.images.image import RECIPES
@@ -56,7 +57,7 @@ def test_each_file_of_the_product_is_installed(python):
 
 def test_one_package_is_installed(python):
     names = {path.name for path in packages(python).iterdir()}
-    ours = {"quorate", "quorate.pth", "quorate_ha-0.3.0.dist-info"}
+    ours = {"quorate", "quorate.pth", f"quorate_ha-{PROJECT['version']}.dist-info"}
     assert names - {"libraries.pth", "__pycache__"} == ours
 
 
@@ -123,7 +124,7 @@ def test_modules_that_were_merged_keep_their_names(python, tmp_path, checkout):
 
 def test_a_command_keeps_its_former_name(python, tmp_path):
     done = run(python, "-m", "harness.cli", "--version", cwd=tmp_path)
-    assert "0.3.0" in done.stdout, done.stderr
+    assert PROJECT["version"] in done.stdout, done.stderr
 
 
 def test_a_folder_of_another_project_may_be_called_harness(python, tmp_path):
@@ -179,8 +180,7 @@ def test_the_installed_command_keeps_labs_in_the_working_folder(python, tmp_path
 
 
 def test_pip_keeps_no_release_that_is_too_old():
-    project = tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["project"]
-    assert [one for one in project["dependencies"] if ">=" not in one] == ["libvirt-python"]
+    assert [one for one in PROJECT["dependencies"] if ">=" not in one] == ["libvirt-python"]
 
 
 def test_an_older_version_beside_it_is_named(python, tmp_path):

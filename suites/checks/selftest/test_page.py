@@ -64,7 +64,7 @@ def test_a_passed_run_has_its_figures_its_timeline_and_its_digest(tmp_path):
     assert text(page, "//h1") == "The cluster passed 1 of 1 test"
     assert f"{worst.value:.1f} s of {worst.limit:g} s allowed ({worst.subject}" in text(page)
     assert f"None of {sum(passed().acknowledged.values())} acknowledged writes" in text(page)
-    assert "TestedPower and whole machines. Not tested Networks; disks" in text(page)
+    assert "TestedPower and whole machines: 1 of 1 test. Not tested Networks; disks" in text(page)
     assert "do not carry over to hardware" in text(page)
     assert text(page, "//article/h3") == "Passed: Cut web"
     assert text(page, "//article/p[1]") == "It moves."

@@ -1,5 +1,6 @@
 """What a run keeps of the tests that it left out."""
 
+from quorate.pytest_plugin.unnamed import unnamed
 from quorate.runs.test_file import About, Selection, read_selection
 
 pytest_plugins = ["pytester"]
@@ -30,3 +31,13 @@ def test_a_run_keeps_which_tests_were_left_out(pytester):
 
 def test_a_run_of_an_earlier_release_has_no_selection(tmp_path):
     assert read_selection(tmp_path) is None
+
+
+def test_the_tests_that_were_not_named_are_known(pytester):
+    file = "quorate.suites.failover.test_power_cut"
+    named, _ = pytester.inline_genitems(
+        "--pyargs", f"{file}::test_guest_moves_when_the_dc_loses_power"
+    )
+    others = {test.nodeid.partition("::")[0] for test in unnamed(named)}
+    assert {"suites/failover/test_power_cut.py", "suites/links/test_ring.py"} < others
+    assert "suites/smoke/test_faults.py" not in others, "they are for an existing cluster"
