@@ -82,8 +82,8 @@ kvm-proof: ready ## check the lab on an emulated host with KVM and AppArmor (min
 mutants: ready-dev ## check that self-tests detect one in ten mutations of the judge (minutes)
 	$(BIN)/python -m suites.checks.mutants
 
-bench: ready ## measure the lab on this machine
-	$(BIN)/python -m quorate.bench
+bench: ready ## measure the lab on this machine; ARGS='reports/RUN ...' shows where their time went
+	$(BIN)/python -m quorate.bench $(ARGS)
 
 up: ready ## build the lab and leave it running
 	$(BIN)/quorate up

@@ -52,6 +52,7 @@ nav:
       - reference/change.md
       - reference/limits.md
   - About:
+      - tested.md
       - speed.md
       - field-cases.md
       - comparison.md

@@ -17,6 +17,7 @@ from quorate.project import anchored, shipped_name
 from quorate.pytest_plugin.options import MARKS, add_options, any_given
 from quorate.pytest_plugin.short_names import add_short_names, fill_short_names
 from quorate.pytest_plugin.use import (
+    COLLECTED,
     RECORDED,
     STARTS_LAB,
     USED,
@@ -137,6 +138,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
         others = for_other_clusters(config, ours)
         items[:] = [item for item in items if item not in others]
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Remember what was named, for the report."""
+    item.config.stash.setdefault(COLLECTED, set()).add(item.nodeid)
 
 
 def pytest_deselected(items: Sequence[pytest.Item]) -> None:

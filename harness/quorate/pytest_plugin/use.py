@@ -16,6 +16,8 @@ UNMISTAKABLE = {"living_cluster", "lab_cluster", "own_cluster", "node_host", "by
 """Fixtures with names that no other project is likely to use."""
 RECORDED = {"living_cluster", "timeline"}
 """Fixtures of a test that leaves something in the folder of its run."""
+COLLECTED = pytest.StashKey[set[str]]()
+"""The ids of all named tests, also of those that a hook has removed."""
 USED = pytest.StashKey[bool]()
 """Set when this run is one of Quorate's."""
 
