@@ -7,6 +7,7 @@ import os
 import re
 import shlex
 import shutil
+import sys
 from contextlib import suppress
 from pathlib import Path
 
@@ -25,11 +26,6 @@ NEEDS_LAB = ("ssh", "status", "console", "thaw", "down", "fault")
 NO_NODE = "no node in a self-test"
 FIRST_PAGES = ("README.md", "first-run.md")
 """Their readers have no files yet."""
-
-
-class LabStarts(SystemExit):
-    def __init__(self, *_, **__):
-        super().__init__(Exit.OK)
 
 
 def collect_cluster(folder):
@@ -92,7 +88,7 @@ def _no_node(tmp_path, monkeypatch):
     (tmp_path / "ssh").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     monkeypatch.setenv("QUORATE_LAB_DIR", str(tmp_path / ".lab"))
-    monkeypatch.setattr("quorate.lab.lab.Lab", LabStarts)
+    monkeypatch.setattr("quorate.lab.lab.Lab", lambda *_, **__: sys.exit(Exit.OK))
 
 
 @pytest.mark.parametrize(
