@@ -32,8 +32,8 @@ def test_guest_keeps_serving_or_fails_over_when_a_disk_of_its_node_is_full(
     """Given a guest on a data node,
     when a file system of that node is full, also for root, for longer than every agent's monitor
     interval,
-    then the guest keeps serving or fails over cleanly, the other guest is not disturbed,
-    and the cluster settles without help when the space is free again.
+    then the guest keeps serving or fails over cleanly, the other guest keeps running (its writes
+    wait for a fencing), and the cluster settles without help when the space is free again.
     """
     longest_s = cluster.plan.operations.longest_monitor_s
     probe.require(objectives.full_disk.hit)

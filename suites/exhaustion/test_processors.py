@@ -41,7 +41,7 @@ def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(
     when a program with the highest real-time priority takes all CPUs there, so that Corosync
     gets none,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
-    other guest is not disturbed.
+    other guest keeps running (its writes wait for the fencing).
     """
     outcome.verify(RealTimeLoad(cluster.host_of(guest)))
 

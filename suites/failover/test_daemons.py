@@ -132,8 +132,8 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
 def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, outcome, program):
     """Given a guest on one data node,
     when a daemon is killed there without which Pacemaker's controller ends,
-    then the guest keeps serving, or its node is fenced and it fails over in time, no write is
-    lost, and the other guest is not disturbed.
+    then the guest keeps serving, or its node is fenced and it fails over in time, no write is lost,
+    and the other guest keeps running (its writes wait for the fencing).
     """
     outcome.verify(KilledProcess(cluster.host_of(guest), program))
 
@@ -145,8 +145,9 @@ def test_guest_recovers_when_a_daemon_stands_still(
     """Given a guest on one data node,
     when a daemon of Pacemaker hangs there (SIGSTOP), until pacemakerd replaces it after half
     a minute, or it goes on,
-    then the guest keeps serving, or its node is fenced and it fails over in time, no write is
-    lost, the other guest is not disturbed, and nothing is left for the administrator to clean up.
+    then the guest keeps serving, or its node is fenced and it fails over in time, no write is lost,
+    the other guest keeps running (its writes wait for the fencing), and nothing is left for the
+    administrator to clean up.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.lost_daemon.hit)
@@ -163,6 +164,6 @@ def test_guest_moves_when_corosync_of_its_node_is_lost(cluster, guest, outcome, 
     """Given a guest on one data node,
     when Corosync crashes or hangs there,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
-    other guest is not disturbed.
+    other guest keeps running (its writes wait for the fencing).
     """
     outcome.verify(act(cluster.host_of(guest), "corosync"))

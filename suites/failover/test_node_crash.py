@@ -29,7 +29,7 @@ def test_guest_moves_when_the_kernel_of_its_node_crashes(cluster, guest, outcome
     """Given a guest on one data node,
     when the kernel of that node panics and hangs, or resets the machine,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
-    other guest is not disturbed.
+    other guest keeps running (its writes wait for the fencing).
     """
     outcome.verify(KernelCrash(cluster.host_of(guest), how))
 
@@ -39,7 +39,7 @@ def test_guest_moves_when_its_node_freezes_for_longer_than_the_token(cluster, gu
     """Given a guest on one data node,
     when all CPUs of that node hang,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
-    other guest is not disturbed.
+    other guest keeps running (its writes wait for the fencing).
     """
     outcome.verify(FrozenNode(cluster.host_of(guest)))
 

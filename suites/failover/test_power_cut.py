@@ -10,8 +10,8 @@ pytestmark = pytest.mark.power
 def test_guest_moves_when_its_node_loses_power(cluster, guest, outcome):
     """Given a guest on one data node,
     when that node loses power,
-    then it is fenced, and the other data node runs the guest within the recovery time,
-    no acknowledged write is lost, and the other guest is not disturbed.
+    then it is fenced, and the other data node runs the guest within the recovery time, no
+    acknowledged write is lost, and the other guest keeps running (its writes wait for the fencing).
 
         host ✗──────peer      host: off
             ╲      ╱          peer: runs both guests

@@ -12,8 +12,9 @@ def test_majority_runs_the_guest_of_a_node_that_loses_both_rings(
 ):
     """Given three nodes with a vote each, connected by two rings,
     when a data node loses its carrier on both,
-    then the other two stay quorate and fence it, its guest runs on the majority's data node
-    in time, the guest of the majority is not disturbed, and no other node is fenced.
+    then the other two stay quorate and fence it, its guest runs on the majority's data node in
+    time, the guest of the majority keeps running (its writes wait for the fencing), and no other
+    node is fenced.
 
         node ═╳═ peer      {node} | {peer, arbitrator}
           ╲╳    ╱

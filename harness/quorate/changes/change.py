@@ -39,14 +39,18 @@ class Change(StrictModel):
     """A difference from the plan, applied to a living cluster."""
 
     title: str = Field(min_length=1, description="what is different, in a few words")
+    """Its name in reports."""
     plan: dict[str, Any] = Field(default={}, description="keys of the plan with other values")
     """Overlay of the plan."""
     upgrade: list[Package] = Field(default=[], description=PACKAGES)
     """Packages to install at their newest version. After a slash, a package may name a suite of the
     nodes' release. `?upgradable` means all packages that have a newer version."""
     nodes: str = Field(default="", description="a script for bash on every node")
+    """Runs as root on every node."""
     data_nodes: str = Field(default="", description="a script for bash on both data nodes")
+    """Runs as root on the data nodes."""
     arbitrator: str = Field(default="", description="a script for bash on the arbitrator")
+    """Runs as root on the arbitrator."""
     breaks: list[str] = Field(default=[], description="invariants, as [I5]")
     """The invariants that a deliberately broken cluster must violate."""
     shows: str = Field(default="", description="rules of findings, as limit.redundant")

@@ -63,21 +63,28 @@ class Node(Named):
     """A machine of the cluster."""
 
     role: Annotated[Role, LAX]
+    """Whether it runs guests, only votes, or is a quorum device."""
     id: int = Field(default=0, ge=0, lt=2**32, description="Corosync's node id, from 1")
+    """Its id in Corosync. By default the next free one."""
     votes: int = Field(default=1, ge=0, le=100, description="a count from 0 to 100")
+    """Its votes for the quorum."""
     addresses: Mapping[str, Host] = {}
-    """By network."""
+    """Its address on each network."""
     interfaces: dict[str, Id] = Field(default={}, description="an interface on each network")
+    """Its network interfaces, by network."""
 
 
 class Volume(Named):
     """A unit of the storage. With DRBD it is a resource, and has that name."""
 
     minor: int = Field(default=0, ge=0, lt=2**20, description="a minor number from 0")
+    """The number of its DRBD device. By default the next free one."""
     port: int = Field(default=7788, ge=1, le=65535, description="a TCP port")
+    """The TCP port of its replication."""
     resource: Id = ""
     """The id of its primitive in Pacemaker, if it has one."""
     primaries: Primaries = 1
+    """How many replicas may be primary at once. Live migration needs 2."""
     mount: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /srv/images")
     """Where its file system is mounted. Empty if a guest has it as a block device."""
     nodes: NodeNames = ()
@@ -94,10 +101,12 @@ class Guest(Named):
     """A workload that clients use: a VM, or another resource of Pacemaker."""
 
     prefers: str = Field(default="", description="the name of a data node")
+    """The node on which it runs at first."""
     address: Host
+    """Where clients reach it."""
     services: Annotated[tuple[str, ...], LAX] = ()
     kind: Literal["vm", "resource"] = "vm"
-    """A node sees a VM as a QEMU process, and another resource by its `signs`."""
+    """A VM, or another resource with `signs`. Only a twin or an existing cluster has those."""
     signs: Annotated[tuple[Sign, ...], LAX] = Field(
         default=(), description="signs on a node, as [address 192.0.2.7, mount /srv/www]"
     )
@@ -141,10 +150,11 @@ class FenceDevice(StrictModel):
     """A STONITH device that switches power. Its key is its id in Pacemaker."""
 
     targets: Annotated[tuple[Id, ...], LAX] = Field(description="names of nodes, as [alpha]")
+    """The nodes that it can fence."""
     delay_s: Delay = 0
-    """pcmk_delay_base."""
+    """Fixed delay of a fencing (pcmk_delay_base)."""
     delay_max_s: Delay = 0
-    """pcmk_delay_max."""
+    """Longest random delay of a fencing (pcmk_delay_max)."""
 
 
 G = TypeVar("G", bound=Guest)

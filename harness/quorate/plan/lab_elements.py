@@ -40,7 +40,9 @@ class NodePlan(Node):
     """A node: its role, its size and its addresses."""
 
     cpus: int = Field(ge=1, le=8, description="a count from 1 to 8")
+    """Its virtual CPUs."""
     memory_mib: int = Field(ge=384, le=2**20, description="MiB from 384 to 1048576")
+    """Its memory, with that of its guests."""
     addresses: dict[str, Address] = Field(description="an IPv4 address on each network")
 
     @property
@@ -54,6 +56,7 @@ class GuestPlan(Guest):
 
     address: Address
     memory_mib: int = Field(ge=96, le=2**20, description="MiB from 96 to 1048576")
+    """Its memory."""
     services: ServiceNames = Field(
         default=("redis", "file"), min_length=1, description="names of services, as [dns, mail]"
     )
@@ -70,7 +73,7 @@ class VolumePlan(Volume):
     """A volume, and its size in the lab."""
 
     size_mib: int = Field(default=256, ge=8, le=2**16, description="MiB from 8 to 65536")
-    """By default `guest_disk_mib`."""
+    """Its size, by default `guest_disk_mib`."""
 
 
 class FencingPlan(StrictModel):

@@ -4,6 +4,7 @@
 processes read.
 """
 
+import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from functools import reduce
@@ -65,6 +66,8 @@ def load(
         *((f"--set {setting}", parse_setting(setting)) for setting in settings),
     ]
     file = plan_file(file)
+    if os.path.isdir(file):  # noqa: PTH112  # it never raises
+        raise InputError(f"{file}: is no twin; name a plan's file, or type `quorate twin {file}`")
     return plan_from(located(content(file, Plan), file), str(file), overlays)
 
 

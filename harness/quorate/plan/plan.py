@@ -65,21 +65,26 @@ class Plan(StrictModel):
     version: int = Field(default=1, ge=1, le=1, exclude=True, description="1, or update Quorate")
     """That of the file's format. Files of earlier releases have none."""
     release: Literal["bookworm", "trixie"]
+    """The nodes' Debian. Choose it with `--profile debian-12` or `debian-13`."""
     networks: dict[str, Network] = Field(
         description="networks for mgmt, backplane, lan, as 10.77.9.0/24"
     )
+    """For SSH and fencing, for replication, and for clients."""
     nodes: dict[str, NodePlan] = Field(description="nodes by name, two or three with `role: data`")
     guests: dict[str, GuestPlan] = Field(min_length=1, description="guests by name")
     live_migration: Switch = False
     """`live` of each guest that does not state it."""
     storage: StorageKind = "drbd"
+    """What holds the guests' disks."""
     volumes: dict[str, VolumePlan] = Field(default={}, description="volumes by name")
     """A guest's volume need not be listed. By default it has the guest's name."""
     replication: Link = "backplane"
+    """The network of DRBD."""
     fencing: FencingPlan = FencingPlan()
     guest_disk_mib: int = Field(ge=256, le=2**16, description="MiB from 256 to 65536")
-    """`METADATA_MIB` in fixtures/stack/lvm.py is enough for DRBD's bitmap of almost 128 GiB."""
+    """Size of a guest's disk. DRBD's metadata (fixtures/stack/lvm.py) allow almost 128 GiB."""
     data_disk_mib: int = Field(ge=1024, le=2**24, description="MiB from 1024 to 16777216")
+    """Size of a data node's disk for its volumes."""
     clock_rate: float = Field(default=1.0, ge=0.1, le=1, description="a factor from 0.1 to 1")
     """Rate of the emulated nodes' clocks. With less than 1 the lab takes longer, and misses no
     time-out on a slow machine (`lab_time.py`). If nothing states it, the lab measures this machine
@@ -108,6 +113,7 @@ class Plan(StrictModel):
     packages: dict[Annotated[Role, LAX], dict[str, str]] = Field(
         description="packages for each of data, arbitrator, with versions as '3.1.*'"
     )
+    """Debian packages that the nodes of each role must have."""
     twin: Twin = Twin()
 
     _about: Topology | None = PrivateAttr(None)

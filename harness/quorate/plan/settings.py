@@ -40,32 +40,40 @@ class Corosync(StrictModel):
     """Settings of Corosync. See corosync.conf(5) and votequorum(5)."""
 
     token_ms: int = Field(ge=300, le=60_000, description="milliseconds from 300 to 60000")
+    """Time without the token after which a node counts as lost."""
     token_coefficient_ms: int = Field(ge=0, le=10_000, description="milliseconds from 0 to 10000")
     """Added to the token for each node after the second."""
     link_mode: Literal["passive", "active", "rr"]
+    """How knet uses several rings: one at a time, all at once, or in turn."""
     encrypted: Switch
+    """Whether Corosync encrypts and signs its packets."""
     two_node: Switch
     """votequorum's two_node: an arbitrator has no vote, and each data node alone is quorate."""
     wait_for_all: bool | Literal["default"] = Field(
         default="default", description="true, false or default"
     )
-    """By default it is on with `two_node`."""
+    """After a cold start, quorum needs all nodes once. By default it is on with `two_node`."""
     cluster_name: Id = Field(default="quorate", min_length=1)
+    """The cluster's name."""
     rings: Annotated[tuple[Link, ...], Strict(False)] = Field(
         default=("backplane", "lan"), min_length=1, description="one or both of [backplane, lan]"
     )
+    """The networks of Corosync's links, in their order."""
 
 
 class Drbd(StrictModel):
     """Settings of DRBD. See drbd.conf(5) of DRBD 8.4."""
 
     protocol: Literal["A", "B", "C"]
+    """When a write is done: it is sent (A), has reached the peer (B), or its disk (C)."""
     fencing: Literal["dont-care", "resource-only", "resource-and-stonith"]
+    """Whether a primary that loses its peer calls the fence-peer handler, and holds its I/O."""
     fence_peer_timeout_s: Duration
     """Limit for a promotion that waits until the state of its peer is known. Then the promotion
     fails. It should be longer than Pacemaker's stonith-timeout, and shorter than the time-out of a
     promotion. A primary that has lost its peer waits without a limit."""
     on_io_error: Literal["pass_on", "call-local-io-error", "detach"]
+    """What DRBD does when its disk fails."""
     after_sb_0pri: Literal[
         "disconnect",
         "discard-younger-primary",
@@ -73,17 +81,23 @@ class Drbd(StrictModel):
         "discard-zero-changes",
         "discard-least-changes",
     ]
+    """What happens after a split brain if no replica is primary."""
     after_sb_1pri: Literal["disconnect", "consensus", "discard-secondary"]
+    """The same if one is primary."""
     after_sb_2pri: Literal["disconnect", "violently-as0p"]
+    """The same if both are primary."""
     c_min_rate_mib: Rate
     """Rate that a resynchronisation keeps while the guest writes."""
     c_max_rate_mib: Rate
+    """Highest rate of a resynchronisation."""
     verify_alg: Literal["crc32c", "md5", "sha1"]
+    """The checksum of `drbdadm verify`."""
     ping_int_s: int = Field(ge=1, le=120, description=_seconds(1, 120))
+    """Idle time after which DRBD asks whether its peer is alive."""
     ko_count: int = Field(ge=0, le=200, description="a count from 0 to 200")
     """DRBD drops a peer whose disk has not finished a write after so many `timeout`. 0 is never."""
     primaries: Primaries = 1
-    """Of each volume that states none."""
+    """How many replicas may be primary at once, for each volume that does not state it."""
 
     @model_validator(mode="before")
     @classmethod
@@ -100,16 +114,21 @@ class Pacemaker(StrictModel):
     """Settings of Pacemaker: cluster options, resource defaults and scores."""
 
     stonith_enabled: Switch
+    """Whether Pacemaker fences a lost node."""
     concurrent_fencing: bool | Literal["default"] = Field(
         default="default", description="true, false or default"
     )
-    """Deprecated since Pacemaker 3.0. With `default`, the cluster does not set it."""
+    """Whether fencings may overlap. Deprecated since Pacemaker 3.0; `default` does not set it."""
     no_quorum_policy: Literal["stop", "freeze", "ignore", "demote", "suicide"]
+    """What nodes without quorum do with their resources."""
     placement_strategy: Literal["default", "utilization", "minimal", "balanced"]
     """With `default`, a data node starts more guests than its memory can hold."""
     resource_stickiness: Score
+    """Score for staying where it runs. Above `preference`, a guest does not fail back."""
     migration_threshold: int = Field(ge=0, le=1_000_000, description="a count from 0 to 1000000")
+    """Failures after which a resource leaves its node. 0 means never."""
     failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_seconds(0))
+    """Time after which Pacemaker forgets a failure. 0 means never."""
     preference: Score
     """Score of a guest for its preferred node."""
     ping_lost: int = Field(ge=-1_000_000, le=0, description="a score from -1000000 to 0")
@@ -121,7 +140,9 @@ class Ping(StrictModel):
     """Settings of the agent ocf:pacemaker:ping."""
 
     attempts: int = Field(ge=1, le=10, description="a count from 1 to 10")
+    """Pings in each monitor."""
     timeout_s: int = Field(ge=1, le=60, description=_seconds(1, 60))
+    """Timeout of each ping."""
     failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_seconds(0))
     """Time after which Pacemaker forgets a failure of the agent. 0 means never."""
     enabled: Switch = True
@@ -151,6 +172,7 @@ class GuestDisk(StrictModel):
     """Settings of a guest's disk in QEMU. See libvirt's domain format."""
 
     cache: Literal["none", "writethrough", "writeback", "directsync", "unsafe"]
+    """How the node caches the guest's writes."""
     error_policy: Literal["report", "stop", "ignore", "enospace"]
     """A full or failing disk must cause an error in the guest, not a silent pause: VirtualDomain
     reports a paused guest as running."""
@@ -165,24 +187,43 @@ class Operations(StrictModel):
     """
 
     fence_monitor_s: Duration
+    """Interval of `monitor` for a fence device."""
     fence_monitor_timeout_s: Duration
+    """Timeout of `monitor` for a fence device."""
     ping_start_timeout_s: Duration
+    """Timeout of `start` for the ping agent."""
     ping_monitor_s: Duration
+    """Interval of `monitor` for the ping agent."""
     ping_monitor_timeout_s: Duration
+    """Timeout of `monitor` for the ping agent."""
     drbd_start_timeout_s: Duration
+    """Timeout of `start` for DRBD."""
     drbd_promote_timeout_s: Duration
+    """Timeout of `promote` for DRBD."""
     drbd_demote_timeout_s: Duration
+    """Timeout of `demote` for DRBD."""
     drbd_stop_timeout_s: Duration
+    """Timeout of `stop` for DRBD."""
     drbd_notify_timeout_s: Duration
+    """Timeout of `notify` for DRBD."""
     drbd_monitor_promoted_s: Duration
+    """Interval of `monitor` for DRBD where it is promoted."""
     drbd_monitor_unpromoted_s: Duration
+    """Interval of `monitor` for DRBD where it is unpromoted."""
     drbd_monitor_timeout_s: Duration
+    """Timeout of `monitor` for DRBD."""
     guest_start_timeout_s: Duration
+    """Timeout of `start` for a guest."""
     guest_stop_timeout_s: Duration
+    """Timeout of `stop` for a guest."""
     guest_monitor_s: Duration
+    """Interval of `monitor` for a guest."""
     guest_monitor_timeout_s: Duration
+    """Timeout of `monitor` for a guest."""
     guest_migrate_to_timeout_s: Duration = 120
+    """Timeout of `migrate_to` for a guest."""
     guest_migrate_from_timeout_s: Duration = 60
+    """Timeout of `migrate_from` for a guest."""
 
     @property
     def longest_monitor_s(self) -> int:
@@ -195,7 +236,9 @@ class Timings(StrictModel):
     """Settings that differ between an emulated and an accelerated cluster."""
 
     drbd_ping_timeout_ds: int = Field(ge=1, le=300, description="tenths of a second, 1 to 300")
+    """DRBD's `ping-timeout`: the wait for the answer to a keep-alive packet."""
     drbd_timeout_ds: int = Field(ge=1, le=600, description="tenths of a second, 1 to 600")
+    """DRBD's `timeout`: the wait for the answer to a request."""
     agent_scale: float = Field(gt=0, le=100, description="a factor above 0, at most 100")
     """Factor of the timeouts in `Operations`."""
     monitor_scale: float = Field(gt=0, le=100, description="a factor above 0, at most 100")
@@ -203,7 +246,9 @@ class Timings(StrictModel):
     resync_scale: float = Field(gt=0, le=1, description="a factor above 0, at most 1")
     """Factor of the rates in `Drbd`."""
     stonith_timeout_s: int = Field(ge=1, le=3600, description=_seconds(1, 3600))
+    """Timeout of a fencing."""
     ping_dampen_s: int = Field(ge=0, le=3600, description=_seconds(0, 3600))
+    """Delay before Pacemaker acts on a lost ping target."""
     load_threshold_percent: int = Field(ge=0, le=100, description="percent from 0 to 100")
     """CPU load of a node above which Pacemaker runs fewer operations there at a time. 0 turns it
     off."""

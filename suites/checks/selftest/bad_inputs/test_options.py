@@ -34,7 +34,7 @@ EMPTY = "an empty path; name a file or a folder"
         (["up", "--plan", ""], EMPTY),
         (["up", "--plan", "gone.yml"], "gone.yml: cannot be read (No such file"),
         (["up", "--plan", "a\nb"], "a\\nb: cannot be read"),
-        (["up", "--plan", "/"], "/: cannot be read (Is a directory)"),
+        (["up", "--plan", "/"], "/: is no twin; name a plan's file, or type `quorate twin /`"),
         (["up", "--plan", LONG], "cannot be read (File name too long)"),
         (["up", "--plan", "/dev/zero"], "/dev/zero: no regular file, name one"),
         (["doctor", "--plan", "gone.yml"], "gone.yml: cannot be read (No such file"),
