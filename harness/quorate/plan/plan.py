@@ -87,7 +87,7 @@ class Plan(StrictModel):
     """Size of a data node's disk for its volumes."""
     clock_rate: float = Field(default=1.0, ge=0.1, le=1, description="a factor from 0.1 to 1")
     """Rate of the emulated nodes' clocks. With less than 1 the lab takes longer, and misses no
-    time-out on a slow machine (`lab_time.py`). If nothing states it, the lab measures this machine
+    timeout on a slow machine (`lab_time.py`). If nothing states it, the lab measures this machine
     and chooses (`build/clock_rate.py`)."""
     hardware_timers: bool = Field(default=False, description="true or false")
     """Use the timings and the limits of `kvm` in emulation too. It needs slow clocks."""

@@ -70,7 +70,7 @@ class Drbd(StrictModel):
     """Whether a primary that loses its peer calls the fence-peer handler, and holds its I/O."""
     fence_peer_timeout_s: Duration
     """Limit for a promotion that waits until the state of its peer is known. Then the promotion
-    fails. It should be longer than Pacemaker's stonith-timeout, and shorter than the time-out of a
+    fails. It should be longer than Pacemaker's stonith-timeout, and shorter than the timeout of a
     promotion. A primary that has lost its peer waits without a limit."""
     on_io_error: Literal["pass_on", "call-local-io-error", "detach"]
     """What DRBD does when its disk fails."""
@@ -253,11 +253,11 @@ class Timings(StrictModel):
     """CPU load of a node above which Pacemaker runs fewer operations there at a time. 0 turns it
     off."""
     echo_period_ms: int = Field(ge=20, le=100, description="milliseconds from 20 to 100")
-    """Period of the ICMP echoes to a guest, except just before the first fault."""
+    """Period of the pings to a guest, except just before the first fault."""
     write_period_ms: int = Field(ge=100, le=1000, description="milliseconds from 100 to 1000")
     """Period of the writes to a store. It is the resolution of outages of writes."""
     calculation_ms: float = Field(ge=0, le=1000, description="milliseconds from 0 to 1000")
-    """Speed of the nodes with which the objectives were measured: the processor time of the node
+    """Speed of the nodes with which the objectives were measured: the CPU time of the node
     agent's calculation. With 0, a slower machine excuses nothing."""
     quorum_stop_s: int = Field(ge=1, le=600, description=_seconds(1, 600))
     """Limit for the time in which a guest still runs on a node that has lost quorum."""
