@@ -8,6 +8,7 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, PrivateAttr
 
+from quorate.plan import defaults
 from quorate.plan.corosync import CONSENSUS
 from quorate.plan.elements import LAX, Guest, Node, Role as Role, StorageKind, attach
 from quorate.plan.features import require_features
@@ -36,7 +37,7 @@ from quorate.plan.settings import (
 from quorate.plan.strict_yaml import StrictModel
 from quorate.plan.timers import QDEVICE_TIMEOUT_S, Timers, most_on_a_node
 from quorate.plan.topology import Quorum, Ring, Stonith, Topology
-from quorate.plan.twin import FORMER_PREFIX, Disk, Twin
+from quorate.plan.twin import Disk, Twin
 
 NETWORKS = ("mgmt", "backplane", "lan")
 RINGS = ("backplane", "lan")
@@ -120,33 +121,11 @@ class Plan(StrictModel):
 
     def model_post_init(self, _: object) -> None:
         """Fill in the names and numbers that the plan leaves out. Nothing else derives one."""
-        self._name_nodes()
-        self._name_guests()
+        defaults.name_nodes(self.nodes, INTERFACES, two_node=self.corosync.two_node)
+        defaults.name_guests(self.guests, self.storage, live=self.live_migration)
         self._name_volumes()
         attach(self.guests, self.volumes, self.storage, self.data_nodes)
-        self.stack[:] = [FORMER_PREFIX.sub("", name) for name in self.stack]
-        for name, place in self.components.items():
-            how, _, other = FORMER_PREFIX.sub("", place).rpartition(" ")
-            if name not in self.stack and other in self.stack:
-                at = self.stack.index(other)
-                both = {"before": [name, other], "after": [other, name]}
-                self.stack[at : at + 1] = both.get(how, [name])
-                if how.endswith(" and") and (also := how.split()[-2]) in self.stack:
-                    self.stack.remove(also)
-
-    def _name_nodes(self) -> None:
-        for name, node in self.nodes.items():
-            free = next(n for n in count(1) if all(one.id != n for one in self.nodes.values()))
-            votes = 0 if self.corosync.two_node and node.role is Role.ARBITRATOR else 1
-            self.nodes[name] = node.named(name, id=free, votes=votes, interfaces=INTERFACES)
-
-    def _name_guests(self) -> None:
-        for number, (name, guest) in enumerate(self.guests.items(), start=1):
-            volume, live = "" if self.storage == "none" else name, self.live_migration
-            self.guests[name] = guest.named(
-                name, resource=name, domain=name, volume=volume, live=live
-            )
-            self.guests[name]._number = number
+        defaults.place_components(self.stack, self.components)
 
     def _name_volumes(self) -> None:
         volumes = {g.volume: VolumePlan() for g in self.guests.values() if g.volume} | self.volumes
@@ -155,6 +134,7 @@ class Plan(StrictModel):
         self.volumes.clear()
         for name, volume in volumes.items():
             minor = stated[name] if name in stated else next(free)
+            pair = defaults.pair_for(name, self.guests.values(), self.data_nodes)
             self.volumes[name] = volume.named(
                 name,
                 minor=minor,
@@ -162,15 +142,8 @@ class Plan(StrictModel):
                 resource=f"drbd-{name}" if self.storage == "drbd" else "",
                 primaries=self.drbd.primaries,
                 size_mib=self.guest_disk_mib,
-                nodes=self._pair_for(name) if self.storage == "drbd" else (),
+                nodes=pair if self.storage == "drbd" else (),
             )
-
-    def _pair_for(self, volume: str) -> tuple[str, ...]:
-        """Return the data node that the volume's guest prefers, and the next one."""
-        names = [node.name for node in self.data_nodes]
-        preferred = (guest.prefers for guest in self.guests.values() if guest.volume == volume)
-        first = next((names.index(name) for name in preferred if name in names), 0)
-        return tuple(name for name in names if name in (2 * names)[first : first + 2])
 
     @property
     def topology(self) -> Topology:
