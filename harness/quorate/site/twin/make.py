@@ -18,7 +18,6 @@ from quorate.site.read.files import Files
 from quorate.site.read.source import Source
 from quorate.site.scheduler_input import set_option
 from quorate.site.settings import mixed_in, settings_of
-from quorate.site.simulation import present
 from quorate.site.site import Site
 from quorate.site.topology import topology_of
 from quorate.site.twin.cib import cib_of, with_ties_broken
@@ -30,6 +29,7 @@ from quorate.site.twin.features import lacking
 from quorate.site.twin.machines import machines_of, most_vms
 from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes
+from quorate.site.twin.placement import placement_of, unsettled
 from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons
 from quorate.site.twin.servers import page_of
 from quorate.site.twin.syntax import text_of
@@ -126,9 +126,11 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
     _verify(files, plan)
     sbd = {"sbd": f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}"} if "sbd" in plan.stack else {}
     twin = read_back(files | sbd)
-    if not all(vm.id in present(twin).running for vm in vms):
+    if any(unsettled(twin, vms)):
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
         twin = read_back(files | sbd)
+    if why := next(unsettled(twin, vms), ""):
+        raise Refused(f"{why}; {WHY}, and --guest chooses others")
     topology, settings = topology_of(twin, {}), settings_of(twin)
     objectives = {"kvm": timed_limits(Acceleration.KVM, topology.timers)}
     checked = check_site(_as_installed(twin, plan, vms), forecast=True)
@@ -144,7 +146,7 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
         "mixed": mixed_in(twin, settings),
         "lacks": lacking(site, vms),
     }
-    for part in (_placement(twin, vms), _facts(twin), _timings(plan, objectives)):
+    for part in (placement_of(twin, vms), _facts(twin), _timings(plan, objectives)):
         raw = merge(raw, part)
     planned = dict(plan_from(raw, "its plan").topology.timers)
     raw["twin"]["timers"] = {
@@ -173,28 +175,6 @@ def _verify(files: Mapping[str, str], plan: Plan) -> None:
     if files[DRBD]:
         for _, error in next(tools.drbd_complaints(files[DRBD], plan.data_nodes[0].name)):
             raise Refused(f"DRBD 8.4 refuses an option ({' '.join(error.split())}); correct it")
-
-
-def _placement(twin: Site, vms: Sequence[Workload]) -> dict[str, Any]:
-    """Return where each VM starts. A twin that would never settle is refused now."""
-    state = present(twin)
-    for vm in vms:
-        hosts = state.running.get(vm.id)
-        if not hosts:
-            raise Refused(f"{vm.id} would run nowhere; {WHY}, and --guest chooses other VMs")
-        parts = (vm.service.first("address"), vm.service.web, vm.database) if vm.service else ()
-        for one in filter(None, (*vm.storage, *parts)):
-            if hosts[0] not in state.running.get(one.id, ()):
-                raise Refused(f"{vm.id} would start on {hosts[0]} without {one.id}; {WHY}")
-            if one.type == "drbd" and len(state.active[one.id]) < 2:
-                raise Refused(f"{one.id} would run on one node only; {WHY}")
-    guests = topology_of(twin, {vm.id: vm.name for vm in vms}).guests.values()
-    nodes = {guest.resource: [*guest.nodes] for guest in guests}
-    return {
-        "guests": {
-            vm.name: {"prefers": state.running[vm.id][0], "nodes": nodes[vm.id]} for vm in vms
-        }
-    }
 
 
 def _facts(twin: Site) -> dict[str, Any]:

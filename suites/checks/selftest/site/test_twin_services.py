@@ -79,6 +79,14 @@ def test_service_moves_and_fails_back_whatever_is_added(tmp_path, crm, kind):
     assert (guest.kind, move.words(plan)["resource"], hosts) == (kind, "share", ["west", "east"])
 
 
+def test_address_without_a_colocation_stays_free_to_leave_its_server(tmp_path):
+    made, plan = twin_of(tmp_path, crm=TWO + WEB.replace("group web front site", ""))
+
+    assert [*plan.guests] == ["site"]
+    assert "rsc_colocation" not in made.files["cib.xml"]
+    assert "to chance whether all starts" in reported(plan)
+
+
 def test_third_replica_is_named_and_banned(tmp_path):
     made, plan = twin_of(tmp_path, crm=f"{TWO}node 3: north\n{MOUNTED}")
 
