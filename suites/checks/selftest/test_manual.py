@@ -8,7 +8,9 @@ import pytest
 import typer
 from quorate.cli.options import app
 from quorate.cli.run import load
+from quorate.judge import limits
 from quorate.paths import CHECKOUT
+from quorate.plan.plan import Acceleration
 from quorate.pytest_plugin.options import OPTIONS
 
 PAGES = sorted([*CHECKOUT.glob("*.md"), *CHECKOUT.glob("docs/*.md")])
@@ -57,3 +59,13 @@ def test_the_reference_gives_each_key_a_meaning(monkeypatch):
     text = "".join(import_module("reference").pages().values())
     assert "| `token_ms` | Time without" in text
     assert re.findall(r"(?m)^\| `(\w+)` \|  \|", text) == []
+
+
+@pytest.mark.parametrize("accel", Acceleration)
+def test_limits_as_the_manual_shows_them_have_an_effect(tmp_path, accel):
+    example = re.search(
+        r"(?s)```yaml\n(.*?)```", (CHECKOUT / "docs/verdicts.md").read_text("utf-8")
+    )
+    (tmp_path / "limits.yml").write_text(example[1])
+    found = limits.load(accel, tmp_path / "limits.yml")
+    assert (found.power_cut.hit.limits.reads.longest_s, [*found.own]) == (60, ["backup"])

@@ -7,6 +7,7 @@ from quorate.runs.test_file import About, Selection, write_selection
 
 from suites.checks.selftest.test_page import CUT, NOWHERE, OTHER, page_of, passed, store, text
 
+pytest_plugins = ["pytester"]
 GAP = Gap(finding=Finding(rule="I4.late", facts={"text": "late"}), why="it hangs", remedy="wait")
 
 
@@ -28,6 +29,18 @@ def test_a_promise_under_a_known_gap_is_on_the_first_screen_and_counted(tmp_path
     assert first.startswith("PASS cut[web]: outage")
     assert "it hangs" in first
     assert last.endswith("1 with a known gap")
+
+
+def test_the_closing_line_of_a_run_counts_the_known_gaps(pytester, tmp_path):
+    verdict = store(tmp_path, gaps=(GAP,)) / "verdict.json"
+    pytester.makepyfile(f"""
+        import shutil
+        from quorate.pytest_plugin.stash import folder_of
+
+        def test_gap(timeline, request): shutil.copy({str(verdict)!r}, folder_of(request.node))
+        def test_other(timeline): pass
+    """)
+    pytester.runpytest().stdout.fnmatch_lines(["*= 2 passed, *1 with a known gap in *"])
 
 
 def test_the_wait_of_the_other_guest_stands_beside_the_promise(tmp_path):

@@ -47,7 +47,9 @@ def manual():
 
 
 def references_and_help():
-    pages = runpy.run_path(str(CHECKOUT / "docs/site/reference.py"))["pages"]()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(CHECKOUT / "docs/site")
+        pages = runpy.run_path(str(CHECKOUT / "docs/site/reference.py"))["pages"]()
     return pages | {name: option["help"] for name, option in OPTIONS.items()}
 
 
