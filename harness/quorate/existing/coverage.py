@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from quorate.existing.target import ExistingCluster, top_of
 from quorate.plan.elements import Guest
 from quorate.record.status import Pacemaker
-from quorate.site import fencing
+from quorate.site import fencing, locations
 from quorate.target.inventory import FAULTS
 
 WHOLE = "Each node was fenced, and each service has run on each node that may run it."
@@ -38,14 +38,16 @@ class Coverage:
 
     def left_out(self) -> Iterator[str]:
         """Yield what a pass does not cover."""
-        target = self._target
-        for node, how in fencing.of_each(target.site).items():
+        target, site = self._target, self._target.site
+        for node, how in fencing.of_each(site).items():
             if node not in self.fenced:
                 yield f"the fencing of {node} by {target.power.named(node)}"
             elif how.levels[1:]:
                 yield f"all but one of the ways to fence {node} ({target.power.named(node)})"
+        standby = {name for name, node in site.cib.nodes.items() if node.attributes["standby"].on}
         for guest in target.topology.guests.values():
-            if nodes := self.unvisited(guest):
+            resting = (n for n in locations.allowed(site, guest.resource) if n in standby)
+            if nodes := [*self.unvisited(guest), *(f"{node} (in standby)" for node in resting)]:
                 yield f"{guest} on {' and '.join(nodes)}"
         if unnamed := self._unnamed():
             yield f"{', '.join(unnamed)} (not in the inventory)"

@@ -97,7 +97,7 @@ class Standstill(Outlook):
         if self._is_under_way(status, view):
             return None
         obstacles = [*dict.fromkeys(self._obstacles(view))]
-        if self._may_boot and not obstacles:
+        if self._may_boot and view.quorate and not view.failures:
             return None
         return f"Pacemaker plans nothing more{f' ({first_of(obstacles)})' if obstacles else ''}"
 
