@@ -39,9 +39,11 @@ class Coverage:
     def left_out(self) -> Iterator[str]:
         """Yield what a pass does not cover."""
         target, site = self._target, self._target.site
-        for node, how in fencing.of_each(site).items():
+        for node in site.nodes:
+            how = fencing.of(site, node, site.nodes)
             if node not in self.fenced:
-                yield f"the fencing of {node} by {target.power.named(node)}"
+                means = f" by {target.power.named(node)}" if how.works else ""
+                yield f"the fencing of {node}{means}"
             elif how.levels[1:]:
                 yield f"all but one of the ways to fence {node} ({target.power.named(node)})"
         standby = {name for name, node in site.cib.nodes.items() if node.attributes["standby"].on}

@@ -12,7 +12,7 @@ from quorate.errors import ClusterError, LabError, Unsupported, first_line
 from quorate.existing import fence_proof, health, probes, rejoin
 from quorate.existing.coverage import Coverage
 from quorate.existing.faults import FAULTS, Allowable, Fence, PowerCut
-from quorate.existing.hazards import hazards
+from quorate.existing.hazards import hazards, strandings
 from quorate.existing.presence import best_view
 from quorate.existing.restore import Restore
 from quorate.existing.target import ExistingCluster
@@ -91,7 +91,9 @@ class Guard:
             raise Unsupported(f"{fault.ALLOWED_AS} is refused: {why}")
 
     def require_ready(self, fault: Allowable) -> None:
-        """Raise Refused if the fault could not be injected and reverted."""
+        """Raise Refused if the fault could not be injected and reverted, or strands a service."""
+        if why := next(strandings(self._target, fault), ""):
+            raise Refused(f"no {fault.name}: {why}")
         commands = fault.commands(self._target)
         if not succeeds(self._target, commands.node, commands.ready):
             raise Refused(f"no {fault.name}: on {commands.node}, {fault.UNREADY}")
@@ -108,6 +110,7 @@ class Guard:
 
     def prove_unobserved(self, fault: Fence) -> None:
         """Prove a device in a run that has left out its test."""
+        self.require_ready(fault)
         cluster = WatchedCluster(self._target, Timeline())
         injector = Injector(self._target, cluster.timeline, ready=lambda: None, expiry=self.arm)
         with self.cleaning_up(injector):

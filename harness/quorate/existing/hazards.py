@@ -1,11 +1,17 @@
-"""Why a fault is left out: it can do harm that no revert takes back."""
+"""The harm that the configuration forecasts for a fault. Such a fault is not injected."""
 
 from collections.abc import Iterator
 
 from quorate.existing.faults import Allowable, CutLink, Fence
+from quorate.existing.presence import best_view
 from quorate.existing.target import ExistingCluster
+from quorate.faults.consequences import impact_of
+from quorate.plan.elements import Guest
+from quorate.site import locations
+from quorate.site.read.constraints import End
 from quorate.site.rules import drbd, fence_devices, handlers, quorum
 from quorate.site.rules.rule import Rule
+from quorate.site.site import Site
 
 DOUBLE_FENCING = (
     fence_devices.fence_race,
@@ -17,7 +23,7 @@ SPLIT_BRAIN = (drbd.drbd_does_not_fence, drbd.two_primaries_go_on, handlers.fenc
 
 
 def hazards(target: ExistingCluster, fault: Allowable) -> Iterator[str]:
-    """Yield each one that the inventory does not allow, with its fix."""
+    """Yield each risk that the inventory does not allow, with its fix."""
     if isinstance(fault, Fence) and not target.power.reboots(fault.node.name):
         yield f"no device reboots {fault.node}; kill-corosync tests a watchdog"
     if isinstance(fault, CutLink):  # after the other faults, only one side can act
@@ -25,6 +31,29 @@ def hazards(target: ExistingCluster, fault: Allowable) -> Iterator[str]:
             if risk not in target.inventory.allow:
                 harm = f"it can end in a {risk.replace('-', ' ')}"
                 yield f"{harm}. {why} To take that risk, add {risk} to `allow`"
+
+
+def strandings(target: ExistingCluster, fault: Allowable) -> Iterator[str]:
+    """Yield each service that would have to leave its node, and could go nowhere."""
+    impact = impact_of(fault, target.topology)
+    hosts = {each.name: each.nodes for each in best_view(target.before).resources}
+    if impact.guests in ("leave", "may leave"):
+        for guest in (target.topology.guests[name] for name in impact.only):
+            for host in {*hosts.get(guest.resource, ())} & {*impact.nodes}:
+                yield from _bans(target.site, guest, host)
+
+
+def _bans(site: Site, guest: Guest, host: str) -> Iterator[str]:
+    """A ban of what it must run with counts too."""
+    parts = End(guest.resource), *site.constraints.firm_colocations.leaders(guest.resource)
+    bans = [
+        {locations.ban(site, part.id, node, promoted=part.promoted) for part in parts} - {""}
+        for node in guest.nodes
+        if node != host
+    ]
+    if bans and all(bans):
+        named = " and ".join(sorted({ban for found in bans for ban in found}))
+        yield f"{named} keeps {guest} on {host}; remove that, or take {guest} out of the inventory"
 
 
 def _of_cut(target: ExistingCluster, cut: CutLink) -> Iterator[tuple[str, str]]:

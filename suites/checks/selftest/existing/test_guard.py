@@ -106,6 +106,15 @@ def test_what_a_node_lacks_is_named_with_its_version():
         lacks("alpha", fit.replace("2.0.4", "1.1.23-1.el7"))
 
 
+def test_no_fault_takes_the_only_node_of_a_service(connect, nodes):
+    ban = '<rsc_location id="cli-ban-web" rsc="web" node="bravo" score="-INFINITY"/>'
+    nodes.edit("collected", "<constraints>", f"<constraints>{ban}")
+    target = connect()
+    with pytest.raises(Refused, match="cli-ban-web keeps web on alpha"):
+        guard_of(target).require_ready(fault_of("standby", target))
+    guard_of(target).require_ready(fault_of("cut-link", target))
+
+
 def test_no_fault_while_a_service_is_down(connect):
     target = connect(services={"web": {"probe": f"tcp://127.0.0.1:{free_port()}"}})
     with pytest.raises(Refused, match="degraded cluster: web does not answer"):
