@@ -25,6 +25,7 @@ nav:
       - glossary.md
   - Your own cluster:
       - check.md
+      - explain.md
       - twin.md
       - findings.md
       - migration.md

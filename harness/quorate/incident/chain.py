@@ -26,6 +26,8 @@ class Chain:
     """What would show the cause of the last link. If it is empty, that link is the first cause."""
     intended: bool = False
     """Whether it begins with an order of the administrator, or with the fault of a test."""
+    of_node: bool = False
+    """Whether its effect is one on a node, and not on a resource."""
 
     def __bool__(self) -> bool:
         return bool(self.links)

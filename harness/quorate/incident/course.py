@@ -136,6 +136,6 @@ def _outcome(evidence: Evidence, first: Fact, until_s: float) -> Outcome:
     waits = evidence.first(Kind.NOT_FENCED, first.at_s, until_s) and not evidence.first(
         Kind.FENCED, plan.at_s, until_s
     )
-    is_down = waits or plan.action in ("Stop", "Demote", "") or "blocked" in plan.detail
-    is_down = is_down or evidence.first(Kind.FAILED, plan.at_s, until_s)
+    is_planned = plan.action in ("Stop", "Demote", "") or "blocked" in plan.detail
+    is_down = is_planned or waits or evidence.first(Kind.FAILED, plan.at_s, until_s)
     return Outcome(name, first.node, "", bool(is_down), plan.line)

@@ -28,8 +28,9 @@ class Evidence:
         self.names = _names(ordered)
         self._lines: dict[str, list[Line]] = defaultdict(list)
         self._facts: dict[Kind, list[Fact]] = defaultdict(list)
+        self._indexes: dict[tuple[object, ...], dict[tuple[str, ...], list[Fact]]] = {}
         ordered = [line._replace(node=self.names[line.node]) for line in ordered]
-        self.facts = sorted([*filter(None, map(understood, ordered)), *faults], key=TIME)
+        self.facts = _valid(sorted([*filter(None, map(understood, ordered)), *faults], key=TIME))
         for line in ordered:
             self._lines[line.node].append(line)
         for fact in self.facts:
@@ -43,8 +44,11 @@ class Evidence:
         self, kind: Kind, from_s: float = -inf, until_s: float = inf, **same: str
     ) -> list[Fact]:
         """Return the facts of a kind whose fields have some values."""
-        facts = _between(self._facts[kind], from_s, until_s)
-        return [f for f in facts if all(getattr(f, name) == text for name, text in same.items())]
+        if (index := self._indexes.get((kind, *same))) is None:
+            index = self._indexes[kind, *same] = {}
+            for fact in self._facts[kind]:
+                index.setdefault(tuple(getattr(fact, name) for name in same), []).append(fact)
+        return _between(index.get((*same.values(),), []), from_s, until_s)
 
     def first(self, kind: Kind, from_s: float, until_s: float = inf, **same: str) -> Fact | None:
         """Return the first of `all`."""
@@ -73,6 +77,22 @@ class Evidence:
 
 def _between(items: list[Timed], from_s: float, until_s: float) -> list[Timed]:
     return items[bisect_left(items, from_s, key=TIME) : bisect_right(items, until_s, key=TIME)]
+
+
+def _valid(facts: list[Fact]) -> list[Fact]:
+    """Leave out what the loser of a split has planned before it was fenced."""
+    plans: dict[str, list[Fact]] = {}
+    void: set[Fact] = set()
+    for fact in facts:
+        if fact.kind is Kind.LOST:
+            plans.setdefault(fact.node, [])
+        elif fact.kind is Kind.JOINED:
+            plans.pop(fact.node, None)
+        elif fact.kind is Kind.FENCED:
+            void.update(plans.pop(fact.node, ()))
+        elif fact.kind in (Kind.PLANNED, Kind.TRANSITION) and fact.line.node in plans:
+            plans[fact.line.node].append(fact)
+    return [fact for fact in facts if fact not in void]
 
 
 def _names(lines: Sequence[Line]) -> dict[str, str]:

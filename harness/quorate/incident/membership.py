@@ -66,15 +66,15 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
     death = evidence.before(Kind.DIED, at_s, 10, node=node, resource="corosync") or death
     name = death.resource or death.line.program
     fix = f"Find out what ended {name} on {node}; look for a core dump."
-    effect = logged(
-        f"{name} on {node} {'died' if death.resource else 'reset the node'}", death.line
-    )
+    effect = logged(f"{name} on {node} died" if death.resource else f"{node} was reset", death.line)
     if killed := evidence.before(Kind.KILLED, at_s, 30, node=node, resource=name[:15]):
         memory = f"Give {node} more memory, and protect {name} with OOMScoreAdjust=-1000."
         fix = fix if "segfault" in killed.line.text else memory
         return effect.because(words.quoted(evidence, killed.line, fix))
-    if name == "sbd":
-        return effect.because(_sbd(evidence, node, at_s) or words.quoted(evidence, death.line))
+    if name == "sbd" and (complaint := _sbd(evidence, node, at_s)):
+        return effect.because(complaint)
+    if death.kind is Kind.CRASHED:
+        return effect.because(words.quoted(evidence, death.line, f"Read the crash dump of {node}."))
     return logged(f'{effect.links[0].text} ("{words.safe(evidence, death.line)}")', death.line, fix)
 
 
@@ -128,7 +128,7 @@ def _split(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
     fix = "Check the switches, cables and firewalls of Corosync's links."
     split = logged(text, mirrored[0].line, fix)
     if ring := mistake(evidence, evidence.inputs.present, "one-ring rings-on-one-network"):
-        split = logged(f"{text}, and {ring.links[0].text}", mirrored[0].line, f"{fix} {ring.fix}")
+        split = logged(f"{text}, and Corosync has no other", mirrored[0].line, f"{fix} {ring.fix}")
     down = evidence.all(Kind.INTERFACE_DOWN, from_s, token.at_s)
     down = [fact for fact in down if fact.node in (node, other)]
     return split.because(words.quoted(evidence, down[0].line)) if down else split

@@ -202,10 +202,11 @@ SIGNS = (
     *(b"ration 'off'", b"Result of ", b"but got '", b"Unexpected result", b"Processing failed"),
     *(b"Setting fail-count", b"Actions: ", b" * Stop ", b" * Move ", b" * Recover ", b"uorum lost"),
     *(b"lack of quorum", b"Split-Brain", b"processor failed", b"Rebooting system", b"Respawning"),
-    *(b"warning: fence_", b"allegedly", b"leave message"),
+    *(b"warning: fence_", b"ration reboot", b"ration off", b"allegedly", b"leave message"),
     *(b"start-up disabled", b"timed out after", b"corosync.service: M", b"pacemaker.service: M"),
 )
 """Each incident has a line with one of these. To find them is far quicker than to parse a log."""
+BOOTS = (b"Linux version", b"System Initialization")
 
 
 def _compiled(table: dict[Kind, tuple[str, ...]]) -> list[tuple[Kind, re.Pattern[str]]]:

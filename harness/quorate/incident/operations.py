@@ -99,13 +99,17 @@ def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> str:
         return (
             f"Find out what slows {name} on {node}, or raise the timeout of `op {failure.action}`."
         )
-    return f"Fix that error of {name} on {node}." if line else f"Check {name} on {node}."
+    return f"Correct that error of {name} on {node}." if line else f"Check {name} on {node}."
 
 
 def begun(evidence: Evidence, result: Fact) -> Fact | None:
     """Return the beginning of an operation. A monitor that repeats has none."""
     same = {"node": result.node, "resource": result.resource, "action": result.action}
-    return None if result.action == "monitor" else evidence.before(Kind.BEGUN, result.at_s, **same)
+    return (
+        None
+        if result.action == "monitor"
+        else evidence.before(Kind.BEGUN, result.at_s, inf, **same)
+    )
 
 
 def _period(evidence: Evidence, result: Fact) -> tuple[float, float]:

@@ -6,6 +6,7 @@ from copy import deepcopy
 from lxml import etree
 
 from quorate.incident.inputs import Scheduler
+from quorate.site import history
 from quorate.site.read.constraints import references
 from quorate.site.read.xml import Element
 from quorate.site.scheduler_input import prepared, set_value
@@ -37,7 +38,8 @@ class Question:
         """
         names = needed_by(self._site, self._name)
         replicas = {name for name in names if self._site.cib.resources[name].is_promotable}
-        wanted = {self._name, *replicas}
+        running = {name for name, _ in history.running(self._root)}
+        wanted = {self._name, *(replicas - running)}
         suspects = [*self._constraints(names), *self._settings(names)]
         return self._decisive(suspects, lambda found: any(name in wanted for name, _ in found))
 

@@ -1,6 +1,7 @@
 """All that went wrong in a period, each with its chain."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import chain as joined
 
 from quorate.incident import words
@@ -20,29 +21,22 @@ from quorate.site.unchecked import named
 
 def chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]:
     """Return what went wrong in a period, the gravest first. No chain is a part of another one."""
+    period = evidence, from_s, until_s
     others = [
-        chain
-        for find in (
-            _of_data,
-            _of_misfires,
-            _of_fencing,
-            _of_operations,
-            _of_nodes,
-            _of_outcasts,
-            _of_moves,
-        )
-        for chain in find(evidence, from_s, until_s)
-        if chain
+        *_of_data(*period),
+        *(replace(c, of_node=True) for c in (*_of_misfires(*period), *_of_fencing(*period)) if c),
+        *_of_operations(*period),
+        *(replace(c, of_node=True) for c in _of_nodes(*period) if not c.intended),
+        *_of_outcasts(*period),
+        *_of_moves(*period),
     ]
-    is_forced = any(not c.intended or c.links[0].text.endswith("fenced") for c in others)
     changes = (changed_attribute(evidence, p) for p in evidence.all(Kind.PLANNED, from_s, until_s))
     is_reported = any(change and change.resource != "standby" for change in changes)
     down = [
         chain
         for chain in _of_resources(evidence, from_s, until_s)
-        if is_forced or ((chain.cause or is_reported) and not chain.intended)
+        if others or ((chain.cause or is_reported) and not chain.intended)
     ]
-    others = [c for c in others if not c.intended or c.links[0].text.endswith("fenced")]
     found: list[Chain] = []
     stated: set[str] = set()
     for chain in joined((c for c in down if c.cause), others, (c for c in down if not c.cause)):

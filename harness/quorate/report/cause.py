@@ -130,17 +130,13 @@ class Inquiry:
 
     def _about(self, subject: str) -> Chain:
         """Return the gravest chain that begins with a node, or with what a guest needs."""
-        names, site = {subject}, self.evidence.inputs.present
-        hosts: set[str] = set()
+        nodes, resources = {subject}, set[str]()
         if guest := self.record.topology.guests.get(subject):
-            names |= {*guest.resources, *needed_by(site, guest.resource)}
-            hosts = {span.node for span in running(self.record, subject)} or {*guest.nodes}
+            needed = needed_by(self.evidence.inputs.present, guest.resource)
+            resources = {subject, *guest.resources, *needed}
+            nodes = {span.node for span in running(self.record, subject)} or {*guest.nodes}
         for chain in self._chains:
-            effect = chain.links[0].text
-            of_node = "fenc" in effect or effect.split()[0] in self.record.topology.nodes
-            if not subject or (
-                (guest or of_node) and _has(effect, names | hosts if of_node else names)
-            ):
+            if not subject or _has(chain.links[0].text, nodes if chain.of_node else resources):
                 return chain
         return Chain()
 

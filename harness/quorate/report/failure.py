@@ -47,7 +47,7 @@ HINTS: dict[Step, str] = {
     "answer": "Check the start of {guest} itself, and the network between its clients and {node}.",
 }
 """Where to look, if the evidence shows no cause."""
-FETCH = "the logs of the service itself; those of the nodes are in the folder of the test"
+FETCH = "the logs of the service, the storage or the BMC; the nodes' journals show no cause"
 
 
 def statement_of(test: Path, judged: Judgement) -> Statement | None:
@@ -85,11 +85,18 @@ def state(
         what=one_line(" ".join(filter(None, what))),
         step=at.step if at else "",
         cause=one_line(cause.sentence if cause else noted),
-        fetch="" if cause or noted else one_line(cause.fetch or FETCH),
+        fetch="" if cause or noted or _is_own_reason(lead) else one_line(cause.fetch or FETCH),
         fix=one_line(
             cause.fix or (HINTS[at.step].format(guest=at.guest, node=at.node) if at else "")
         ),
         also=[name for name in broken_rules(inquiry.evidence) if name not in cause.fix],
+    )
+
+
+def _is_own_reason(lead: Finding) -> bool:
+    """Return whether the test has failed with a sentence of its own, and not with a condition."""
+    return lead.is_of("expected") and not re.match(
+        "not in |did not hold", str(lead.facts.get("reason"))
     )
 
 
@@ -111,9 +118,9 @@ def _broken(judged: Judgement, lead: Finding) -> str:
         return f"Acknowledged writes were lost: {counts}."
     if lead.is_of("unended.reads", "unended.writes"):
         return " ".join(_still_out(judged))
-    if lead.is_of("I12") and "from_" in lead.facts:
+    if lead.is_of("I12") and "from" in lead.facts:
         return (
-            f"{lead.subject} failed back from {lead.facts['from_']} to {lead.facts['node']} (I12)."
+            f"{lead.subject} failed back from {lead.facts['from']} to {lead.facts['node']} (I12)."
         )
     if text := missed(lead):
         return text

@@ -24,10 +24,10 @@ for path in /var/log/pacemaker /var/lib/pacemaker; do
 done
 begin var/log/journal.log
 journalctl --quiet --no-pager -o short-iso-precise --since "@$from" </dev/null | tail -c "$most"
-logs="/var/log/pacemaker/pacemaker.log* /var/log/corosync/corosync.log* /var/log/cluster/corosync.log*"
+set -- /var/log/pacemaker/pacemaker.log* /var/log/corosync/corosync.log* /var/log/cluster/*.log*
 # Without this folder, the journal begins with the last boot.
-[ -d /var/log/journal ] || logs="$logs /var/log/syslog* /var/log/messages*"
-for file in $(for path in $logs; do newer "$path"; done); do
+[ -d /var/log/journal ] || set -- "$@" /var/log/syslog* /var/log/messages*
+for file in $(for path; do newer "$path"; done); do
     name=${file#/}
     begin "${name%.[gx]z}"
     case $file in *.xz) xz -dc ;; *) gzip -dcf ;; esac <"$file" | recent | tail -c "$most"

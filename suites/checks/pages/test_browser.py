@@ -4,9 +4,11 @@ import lzma
 import shutil
 
 import pytest
+from quorate.incident.explain import explain
 from quorate.judge.judgement import Gap, Verdict
 from quorate.report import comparison
 from quorate.report.history import write_history
+from quorate.report.incidents import write_incidents
 from quorate.report.page import write_report
 from quorate.report.site_check import write_check
 from quorate.runs.comparison import compare
@@ -16,11 +18,12 @@ from quorate.runs.results import by_name
 from quorate.runs.test_file import About
 
 from suites.checks.selftest.doctored import CAPTURED
+from suites.checks.selftest.incident.logs import unpack_incidents
 from suites.checks.selftest.site.example import checked, edited
 from suites.checks.selftest.test_page import MARKUP, NOWHERE, store
 
 pytestmark = pytest.mark.slow
-PAGES = ("report", "comparison", "history", "check")
+PAGES = ("report", "comparison", "history", "check", "incidents")
 VIEWS = {"desk": (1400, "screen"), "phone": (390, "screen"), "A4": (673, "print")}
 """The width in pixels; that of A4 is without its margins."""
 FILE = "suites/failover/test_power_cut.py"
@@ -51,6 +54,7 @@ def pages(tmp_path_factory):
     write_check(
         [checked(edited(folder / "site", "drbd.res | ko-count 3; |"))], folder / "check.html"
     )
+    write_incidents(explain([unpack_incidents(folder) / "bad_include"]), folder / "incidents.html")
     return folder
 
 

@@ -1,5 +1,6 @@
 """The statement of a failure names the true cause, on records of the real lab."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -7,7 +8,8 @@ from lxml import html
 from quorate.judge.judgement import Verdict
 from quorate.judge.recovery import is_dead_end, recovery
 from quorate.judge.verdict import judge
-from quorate.record.events import ClusterView, JournalLine, PhaseObjective, StoreRead
+from quorate.record.events import ClusterView, ConsoleLine, JournalLine, PhaseObjective, StoreRead
+from quorate.record.finding import Finding
 from quorate.record.timeline import Record, read
 from quorate.report.failure import state
 from quorate.report.page import write_report
@@ -15,7 +17,16 @@ from quorate.report.verdicts import reasons
 from quorate.runs.store import write_verdict
 
 from suites.checks.selftest.broken_runs import unpacked
-from suites.checks.selftest.doctored import at, changed, unanswered, with_events
+from suites.checks.selftest.doctored import (
+    CAPTURED,
+    at,
+    captured,
+    changed,
+    honest,
+    unanswered,
+    with_events,
+)
+from suites.checks.selftest.incident.logs import unpack_incidents
 
 WORDS = {
     "fencing": ("alpha was detected, but it was not fenced", "No fence device", "device-missing"),
@@ -123,3 +134,52 @@ def test_lost_writes_come_first_and_get_the_rule_that_explains_them(tmp_path):
     found = state(judge(record), record, folder)
     assert found.what == "Acknowledged writes were lost: 2 in web.file."
     assert "replication-asynchronous" in found.fix
+
+
+def with_finding(record, **fields):
+    return judge(record).model_copy(update={"broken": (Finding(**fields),)})
+
+
+def test_a_mistake_of_another_guest_is_only_also_found(tmp_path):
+    folder = unpacked("start", tmp_path)
+    file = folder / "bravo-drbd-conf.txt"
+    file.write_text(re.sub(r"(?s)(resource shop .*?protocol +)C", r"\1A", file.read_text()))
+    lost = with_finding(honest(), rule="I5", subject="web.file", facts={"losses": {"lost": [1]}})
+    found = state(lost, honest(), folder)
+    assert (found.cause, found.fix) == ("", "")
+    assert "replication-asynchronous" in found.also
+    assert found.lines[1].startswith("Cause not found: fetch ")
+
+
+def test_one_ring_does_not_explain_a_kernel_panic(tmp_path):
+    nodes = "".join(f"node {{\nring0_addr: 192.0.2.{n}\nnodeid: {n}\n}}\n" for n in (1, 2, 3))
+    conf = f"totem {{\nversion: 2\n}}\nnodelist {{\n{nodes}}}\n"
+    (tmp_path / "bravo-corosync-conf.txt").write_text(conf)
+    panic = "[  99.000001] Kernel panic - not syncing: Fatal exception"
+    record = with_events(ConsoleLine(at_s=at(60), machine="arbiter", text=panic))
+    rebooted = with_finding(record, rule="I6.reboot", subject="arbiter", from_s=at(70))
+    found = state(rebooted, record, tmp_path)
+    assert "Kernel panic - not syncing" in found.cause
+    assert "one-ring" in found.also
+
+
+def test_a_late_fencing_in_a_split_is_about_the_node_that_was_fenced(tmp_path):
+    split = captured(CAPTURED.with_name("split-qdevice.jsonl.xz"))
+    fault = split.faults[0]
+    of_survivor = fault.model_copy(update={"victims": ("alpha",)})
+    limit = PhaseObjective(
+        at_s=fault.at_s, name="own", guest="shop", ends_with="fenced", longest_s=0.01
+    )
+    record = Record([*(of_survivor if e is fault else e for e in split.events), limit])
+    found = state(judge(record), record, tmp_path)
+    assert (found.step, "bravo" in found.fix, "alpha" in found.fix) == ("fencing", True, False)
+    assert "quorum" not in found.cause
+
+
+def test_a_failback_leads_with_its_constraint(tmp_path):
+    folder = unpack_incidents(tmp_path) / "test-failback"
+    record = read(folder / "timeline.jsonl")
+    found = state(judge(record), record, folder)
+    assert found.what.startswith("web failed back from pcmk-2 to pcmk-1")
+    assert found.cause.startswith("the constraint location-web-pcmk-1-50 prefers pcmk-1")
+    assert "resource-stickiness" in found.fix

@@ -7,11 +7,12 @@ from typing import NamedTuple
 
 from quorate.incident.line import Line
 
-WORDS = (b"A new membership", b"Calculated transition", b"Setting last-failure", b"Diff: +++")
-"""With the signs of an incident, these find the lines of `SHARED`."""
+WORDS = (b"A new membership", b"Calculated transition", b"Setting last-failure")
+VERSION = re.compile(rb"Diff: \+\+\+ \d+\.\d+\.\d*5 ")
+"""These and `SIGNS` find the lines of `SHARED`: each tenth version of the CIB."""
 SHARED = re.compile(
     r"A new membership \(\S+\)|Calculated transition .*pe-.*|Peer \S+ was terminated .*\.\d+.*"
-    r"|Diff: \+\+\+ \d+\.\d+\.\d*[15] |Setting last-failure.* -> \d+"
+    r"|Diff: \+\+\+ \S+ |Setting last-failure.* -> \d+"
 )
 """Messages about one moment. A node that joins repeats the last kind, so others are better."""
 MOST_SHARED, NEAREST = 5000, 5

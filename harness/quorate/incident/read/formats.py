@@ -103,7 +103,7 @@ def lines(data: bytes, first: Place, calendar: Calendar) -> Iterator[Line]:
     """Yield the messages in a part of a log."""
     last = None
     for number, text in enumerate(decoded(data).split("\n"), first.line):
-        line = parse(text, Place(first.file, number), calendar)
+        line = parse(text, Place(first.file, number), calendar) if text else None
         if last and not line and number <= last.place.line + MOST_WRAPPED and _continues(text):
             joined = f"{last.text} {text[:LONGEST].lstrip('> ').strip()}"
             level, joined = message(last.program, joined, last.level)

@@ -1,11 +1,12 @@
 """The periods in which something may have happened, and their lines from all logs."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 
 from quorate.incident.line import INFO, STACK, WARNING, Line
-from quorate.incident.messages import SIGNS, Kind, understood
-from quorate.incident.read.clocks import WORDS, Clock, Clocks
+from quorate.incident.messages import BOOTS, SIGNS, Kind, understood
+from quorate.incident.read.clocks import VERSION, WORDS, Clock, Clocks
 from quorate.incident.read.formats import Calendar
 from quorate.incident.read.log import Log
 from quorate.incident.read.unpack import Stored
@@ -15,14 +16,16 @@ BEFORE_S, AFTER_S, LONGEST_S = 900, 600, 6 * 3600
 """What is read around a sign, and in one piece."""
 MOST_LINES, MOST_IN_MINUTE = 100_000, 300
 """Lines of a period; and lines of one program in a minute that are no facts."""
-HALF_YEAR_S = 180 * 86400
+NUMBERED = re.compile("with status|returned|Setting")
+"""With another number, such a line is a fact."""
+DAY_S = 86400
 
 
 class Periods:
     """Scans all logs once."""
 
     def __init__(self, stored: Sequence[Stored], progress: Callable[[str], None]) -> None:
-        self.calendar = Calendar(max(file.changed_s for file in stored) - HALF_YEAR_S)
+        self.calendar = Calendar(max(file.changed_s for file in stored) - 180 * DAY_S)
         self.logs = [Log(file, self.calendar) for file in stored]
         if dated := [log.first.at_s for log in self.logs if log.style in ("zone", "year")]:
             self.calendar.near_s = max(dated)
@@ -32,6 +35,7 @@ class Periods:
         """The corrections that were made, by file and node."""
         self.crowded_s: list[float] = []
         self._minutes: set[tuple[Clock, int]] = set()
+        self._boots: list[Line] = []
         self._repeated: set[int] = set()
         for log in self.logs:
             progress(f"reading {log.name}")
@@ -39,11 +43,14 @@ class Periods:
         self.clocks.compare()
 
     def _scan(self, log: Log) -> None:
-        for line in log.scan((*SIGNS, *WORDS)):
+        for line in log.scan((*SIGNS, *WORDS, *BOOTS), VERSION):
             clock = Clock(short(line.node), log.style)
             self.clocks.note(clock, line)
             fact = understood(line)
             if not fact or fact.kind in (Kind.SUCCEEDED, Kind.TRANSITION, Kind.MERGED):
+                continue
+            if fact.kind is Kind.BOOTED:
+                self._boots.append(line)
                 continue
             if fact.kind is Kind.FAILED_EARLIER and not line.text.startswith("Setting"):
                 if hash(line.text) in self._repeated:
@@ -76,28 +83,28 @@ class Periods:
         return found
 
     def lines(self, from_s: float, until_s: float) -> list[Line]:
-        """Return the lines of a period that can matter, each once."""
+        """Return the lines of a period that can matter, and the next boot of each node."""
         found: list[Line] = []
         files: dict[int, str] = {}
-        counts: Counter[tuple[str, str, float]] = Counter()
-        for line in (line for log in self.logs for line in self._corrected(log, from_s, until_s)):
-            node, file = short(line.node), line.place.file
-            if not _is_wanted(line, node, counts):
-                continue
-            keys = [hash((node, line.text, int(line.at_s) + step)) for step in (0, -1, 1)]
-            if keys[0] in files or any(files.get(key, file) != file for key in keys):
+        for line in (line for log in self.logs for line in self._wanted(log, from_s, until_s)):
+            file, second = line.place.file, hash((short(line.node), line.text)) + int(line.at_s)
+            if second in files or any(files.get(second + step, file) != file for step in (-1, 1)):
                 continue
             if len(found) >= MOST_LINES:
                 self.crowded_s.append(from_s)
                 break
-            files[keys[0]] = file
+            files[second] = file
             found.append(line)
-        return found
+        later = sorted(
+            (boot for boot in self._boots if 0 <= boot.at_s - until_s < DAY_S), reverse=True
+        )
+        return [*found, *{boot.node: boot for boot in later}.values()]
 
-    def _corrected(self, log: Log, from_s: float, until_s: float) -> Iterator[Line]:
-        middle_s = (from_s + until_s) / 2
+    def _wanted(self, log: Log, from_s: float, until_s: float) -> Iterator[Line]:
+        middle_s, sieve = (from_s + until_s) / 2, Sieve()
         leads_s = {n: self.clocks.lead_s(Clock(short(n), log.style), middle_s) for n in log.nodes}
-        for line in log.between(from_s + min(leads_s.values()), until_s + max(leads_s.values())):
+        period = from_s + min(leads_s.values()), until_s + max(leads_s.values())
+        for line in log.between(*period, sieve.is_dull):
             lead_s = leads_s.get(line.node, 0)
             if from_s <= line.at_s - lead_s < until_s:
                 if lead_s:
@@ -105,13 +112,19 @@ class Periods:
                 yield line._replace(at_s=line.at_s - lead_s) if lead_s else line
 
 
-def _is_wanted(line: Line, node: str, counts: Counter[tuple[str, str, float]]) -> bool:
-    """Facts are, and complaints unless they flood the log. One more line shows that a node runs."""
-    is_detail = line.level >= INFO and line.program.startswith(STACK)
-    if not (is_detail and line.program == "pacemaker-based") and understood(line):
-        return True
-    may_tell = line.level <= WARNING or "(" in line.program or line.program == "corosync"
-    may_tell = may_tell or " [ " in line.text or (not is_detail and line.is_complaint)
-    key = node, line.program if may_tell else "", line.at_s // 60
-    counts[key] += 1
-    return counts[key] <= (MOST_IN_MINUTE if may_tell else 1)
+class Sieve:
+    """Lets facts through, and complaints unless they flood the log."""
+
+    def __init__(self) -> None:
+        self._counts = Counter[tuple[str, str, float]]()
+
+    def is_dull(self, line: Line) -> bool:
+        """Return whether a line is of no use. The first ones of a minute show that a node runs."""
+        is_detail = line.level >= INFO and line.program.startswith(STACK)
+        if understood(line) or (line.program.startswith(STACK) and NUMBERED.search(line.text)):
+            return False
+        may_tell = line.level <= WARNING or "(" in line.program or line.program == "corosync"
+        may_tell = may_tell or " [ " in line.text or (not is_detail and line.is_complaint)
+        key = line.node, line.program if may_tell else "", line.at_s // 60
+        self._counts[key] += 1
+        return self._counts[key] > (MOST_IN_MINUTE if may_tell else 1)

@@ -1,6 +1,9 @@
 """`quorate collect` with a program in place of ssh. `make forecast` runs it on real nodes."""
 
+import bz2
+import gzip
 import os
+import time
 from itertools import product
 
 import pytest
@@ -108,3 +111,26 @@ def test_of_the_handlers_only_the_wrapper_is_fetched(nodes, quorate):
     assert {file.name for file in (nodes / "cluster/east/handlers").iterdir()} == {"old", "new"}
     lines = [line for line in quorate("check", "cluster").out.split("\n") if "from Quorate" in line]
     assert lines == ["    cluster/east/handlers/old:1: from Quorate 0.3.0"]
+
+
+def test_since_fetches_recent_logs_and_inputs_without_secrets(nodes, quorate):
+    ssh, now = nodes / "ssh", time.strftime("%b %d %T")
+    journal = "journalctl() { echo login with old-hunter2 failed; }; uname()"
+    ssh.write_text(ssh.read_text().replace("uname()", journal))
+    earlier = time.strftime("%b %d %T", time.localtime(time.time() - 7200))
+    log = f"{earlier} east old\n{now} east +  /cib/nvpair[@id='p']:  @value=hunter3\n"
+    cib = b'<cib><configuration><nvpair name="passwd" value="old-hunter2"/></configuration></cib>'
+    for name, content in {
+        "var/log/pacemaker/pacemaker.log.1.gz": gzip.compress(log.encode()),
+        "var/lib/pacemaker/pengine/pe-warn-1.bz2": bz2.compress(cib),
+    }.items():
+        (nodes / "east" / name).parent.mkdir(parents=True)
+        (nodes / "east" / name).write_bytes(content)
+    quorate("collect", "east", "--ssh=sh ssh", "--since=$(touch x)").refuses("write a past time")
+    assert "quorate explain" in quorate("collect", "east", "--ssh=sh ssh", "--since=-1 hour").out
+    found = {file.name: file.read_text() for file in nodes.glob("cluster/east/var/**/*.*")}
+    assert found == {
+        "journal.log": "login with **** failed\n",
+        "pacemaker.log.1": f"{now} east +  /cib/nvpair[@id='p']:  @value=****\n",
+        "pe-warn-1.xml": cib.decode().replace("old-hunter2", "****"),
+    }

@@ -1,0 +1,169 @@
+"""Logs as people have them: in any format, packed, rotated, cut off, and on other clocks."""
+
+import gzip
+import io
+import json
+import lzma
+import os
+import random
+import tarfile
+import textwrap
+import zipfile
+
+import pytest
+from quorate.errors import Exit
+from quorate.incident.explain import MOST_INCIDENTS, explain
+from quorate.incident.read import unpack
+
+from suites.checks.selftest.incident.logs import BEGIN_S, ISO, STORIES, SYSLOG, explained, log
+
+BUSY = STORIES["a busy mount, Pacemaker 2.0.1"]
+CAUSE = '  Cause: the stop of fs on a failed, because the agent on a reported "umount: /srv: target'
+RING = "-60 {} corosync: [TOTEM ] A new membership (1.2c) was formed. Members joined: 1\n"
+SAVED = {
+    "messages.1.gz": lambda text: gzip.compress(text.encode()),
+    "messages-20210309.xz": lambda text: lzma.compress(text.encode()),
+    "notepad.txt": lambda text: text.replace("\n", "\r\n").encode("utf-8-sig"),
+    "powershell.txt": lambda text: text.encode("utf-16"),
+    "crashed.log": lambda text: text.replace("\n", "\n\0\0\0").encode(),
+    "coloured.log": lambda text: text.replace("notice", "\x1b[0;1;39mnotice").encode(),
+    "mail.eml": lambda text: "\n".join(
+        f"> {part}"
+        for line in text.splitlines()
+        for part in textwrap.wrap(line, 72, break_on_hyphens=False)
+    ).encode(),
+}
+
+
+def tar_of(members):
+    with tarfile.open(fileobj=(data := io.BytesIO()), mode="w:gz") as tar:
+        for name, content in members.items():
+            (member := tarfile.TarInfo(name)).size = len(content)
+            tar.addfile(member, io.BytesIO(content))
+    return data.getvalue()
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "%FT%T.123456+0530 {node}.example.org {program}[9]: {text}",
+        "%a %F %T CET {node} {program}[9]: {text}",
+        "Mär %d %T {node} {program}: {text}",
+        "/var/log/messages:%b %e %T {node} {program}[9]: {text}",
+        "%b %d %T.250 {node} {program:20}[9] (log_it@log.c:12) \t{text}",
+        "%b %d %T [9] {node} {program:>10}: {text}",
+    ],
+)
+def test_each_format_gives_the_same_cause(tmp_path, form):
+    (tmp_path / "log").write_text(log(BUSY, form))
+    assert explained(tmp_path)[2].startswith(CAUSE)
+
+
+def test_the_journal_as_json(tmp_path):
+    entry = {
+        "__REALTIME_TIMESTAMP": f"{BEGIN_S}000000",
+        "_HOSTNAME": "b",
+        "SYSLOG_IDENTIFIER": "pacemaker-controld",
+        "MESSAGE": " notice: Node a state is now lost",
+    }
+    (tmp_path / "log").write_text(json.dumps(entry))
+    assert explained(tmp_path)[1] == "Mar 08 02:00:00 a left the cluster."
+
+
+@pytest.mark.parametrize("name", SAVED)
+def test_each_way_to_save_it_gives_the_same_cause(tmp_path, name):
+    (tmp_path / name).write_bytes(SAVED[name](log(BUSY)))
+    assert explained(tmp_path / name)[2].startswith(CAUSE)
+
+
+def test_an_incident_spans_a_rotation_at_new_year(tmp_path):
+    lines = log(BUSY, lead_s=1609459195 - BEGIN_S).splitlines(keepends=True)
+    (tmp_path / "syslog.1").write_text("".join(lines[:3]))
+    (tmp_path / "syslog").write_text("".join(lines[3:]))
+    for file in tmp_path.iterdir():
+        os.utime(file, (BEGIN_S, BEGIN_S))
+    assert "stop of fs on a: failed after 9.0 s" in "\n".join(explained(tmp_path))
+
+
+@pytest.mark.parametrize(("lead_s", "words"), [(-18000, "18000 s behind"), (47, "47 s ahead")])
+@pytest.mark.parametrize("form", [SYSLOG, ISO])
+def test_a_clock_is_corrected_by_a_shared_event(tmp_path, form, lead_s, words):
+    story = RING.format("a") + RING.format("b") + BUSY
+    (tmp_path / "a").write_text(log(story, ISO, only="a"))
+    (tmp_path / "b").write_text(log(story, form, only="b", lead_s=lead_s))
+    found = explain([tmp_path])
+    assert found.incidents[0].chains[0].links[0].at_s == BEGIN_S + 15
+    assert f"b is {words}" in found.clocks[0]
+
+
+def test_it_says_what_the_log_of_one_node_does_not_show(tmp_path):
+    (tmp_path / "b").write_text(log(BUSY, only="b"))
+    lines = explained(tmp_path)
+    assert lines[2] == "  Cause not found. Fetch the log of the DC."
+    assert lines[lines.index("Not seen") + 1].startswith("  The logs of a ")
+
+
+def test_lines_keep_their_numbers_in_a_flood(tmp_path):
+    flood = "".join(log(f"5 a app: request {number} failed") for number in range(9000))
+    (tmp_path / "log").write_text(flood + log(BUSY))
+    assert explain([tmp_path]).incidents[0].chains[0].links[-1].place.line == 9005
+
+
+def test_archives_within_archives_write_nothing(tmp_path):
+    packed = gzip.compress(log(BUSY).encode())
+    inner = tar_of({"sos/var/log/messages.gz": packed, f"{tmp_path}/out.gz": packed})
+    with zipfile.ZipFile(tmp_path / "all.zip", "w") as archive:
+        archive.writestr(f"../..{tmp_path}/sos-a.tar.gz", inner)
+    assert explained(tmp_path / "all.zip")[2].startswith(CAUSE)
+    assert [file.name for file in tmp_path.iterdir()] == ["all.zip"]
+
+
+def test_what_cannot_be_read_is_named(tmp_path):
+    (tmp_path / "log").write_text(log(BUSY))
+    (tmp_path / "log.1.gz").write_text("not packed")
+    (tmp_path / "system.journal").write_text("LPKSHHRH")
+    assert "log.1.gz: cannot be read" in explained(tmp_path)[-2]
+    assert "a binary journal" in explained(tmp_path)[-1]
+
+
+def test_too_much_is_refused_by_its_header_or_while_it_is_unpacked(tmp_path, quorate, monkeypatch):
+    (member := tarfile.TarInfo("messages")).size = 5 << 30
+    (tmp_path / "big.tar").write_bytes(member.tobuf())
+    quorate("explain", f"{tmp_path}/big.tar").refuses("over 4 GiB")
+    monkeypatch.setattr(unpack, "MOST_BYTES", 10**5)
+    (tmp_path / "log.gz").write_bytes(gzip.compress(log(BUSY).encode() * 1000))
+    quorate("explain", f"{tmp_path}/log.gz").refuses("to unpack")
+
+
+@pytest.mark.parametrize(
+    ("words", "message"),
+    [(["none"], "not found"), (["."], "no log"), ([".", "--since=noon"], "write a time")],
+)
+def test_bad_input_gets_one_line(tmp_path, quorate, monkeypatch, words, message):
+    monkeypatch.chdir(tmp_path)
+    quorate("explain", *words).refuses(message)
+
+
+def test_older_incidents_come_with_the_option_that_it_names(tmp_path, quorate):
+    hours = range(MOST_INCIDENTS + 2)
+    (tmp_path / "log").write_text("".join(log(BUSY, ISO, lead_s=3600 * hour) for hour in hours))
+    until = explained(tmp_path)[-1].split("'")[1]
+    assert quorate("explain", str(tmp_path), "--until", until).out.startswith("2 incidents")
+
+
+def test_json_and_page_have_the_place_and_keep_text_as_text(tmp_path, quorate):
+    (file := tmp_path / "log").write_text(log(BUSY.replace("/srv", "<script>"), ISO))
+    done = quorate("explain", str(file), "--json", f"--page={tmp_path}/page.html")
+    link = json.loads(done.out)["incidents"][0]["chains"][0]["links"][-1]
+    assert (done.code, link["line"], link["time"]) == (Exit.OK, 5, "2021-03-08T02:00:09.000+00:00")
+    page = (tmp_path / "page.html").read_text()
+    assert "<script>" not in page
+    assert all(words in page for words in (f"{file}:5", "&lt;script&gt;", '<svg class="lanes"'))
+
+
+def test_any_mix_of_lines_is_explained(tmp_path):
+    lines, chance = log("\n".join(STORIES.values())).splitlines(), random.Random(1)
+    for _ in range(60):
+        cut = (line[: chance.randrange(60, 400)] for line in chance.sample(lines, 20))
+        (tmp_path / "log").write_text("\n".join(cut))
+        assert " in the logs of " in explained(tmp_path)[0]

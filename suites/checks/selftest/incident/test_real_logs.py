@@ -1,0 +1,83 @@
+"""Incidents on a cluster that pcs has set up, with Pacemaker 3.0."""
+
+import bz2
+import re
+import shutil
+
+import pytest
+from quorate.incident.explain import explain
+from quorate.site import tools
+
+from suites.checks.selftest.incident.logs import explained, unpack_incidents
+from suites.checks.selftest.incident.test_obstacles import after_fix
+
+REPORTS = {
+    "stop_times_out": "was fenced.*Cause: the stop of Queue on pcmk-. timed out after 10 s",
+    "bad_include": "WebSite stayed down.*start of WebSite.*shop.conf: No such file or directory",
+    "wrong_password": "stayed down.*through ipmi-. failed.*Unable to obtain correct plug status",
+    "fails_back": "web failed back.*web-at-home prefers.*resource-stickiness is 0",
+    "link_cut": "pcmk-2 was fenced.*the network between pcmk-1 and pcmk-2 failed",
+}
+"""The first three lines, by the function of suites/checks/testbed/incidents.sh."""
+COLLECTED = {}
+
+
+@pytest.fixture(scope="module")
+def real(tmp_path_factory):
+    return unpack_incidents(tmp_path_factory.mktemp("incidents"))
+
+
+@pytest.mark.parametrize("name", REPORTS | COLLECTED)
+def test_three_lines_have_the_cause(real, name):
+    assert re.search((REPORTS | COLLECTED)[name], " ".join(explained(real / name)[:3]))
+
+
+@pytest.mark.parametrize("logs", ["journal.log", "pacemaker.log*"])
+@pytest.mark.parametrize("name", ["stop_times_out", "bad_include", "wrong_password", "link_cut"])
+def test_one_kind_of_log_is_enough(real, name, logs):
+    assert re.search(REPORTS[name], " ".join(explained(*(real / name).rglob(logs))[:3]))
+
+
+def test_steps_and_resources_have_their_lines(real):
+    (incident,) = explain([real / "bad_include"]).incidents
+    lengths_s = [(step.what, round(step.until_s - step.from_s)) for step in incident.steps]
+    assert lengths_s[:2] == [("detection", 5), ("fencing", 10)]
+    assert [outcome[:4] for outcome in incident.outcomes] == [
+        ("ClusterIP", "pcmk-1", "pcmk-2", False),
+        ("WebSite", "pcmk-1", "", True),
+    ]
+    file, line = incident.chains[0].links[-1].place
+    assert "shop.conf" in (real / file).read_text().split("\n")[line - 1]
+
+
+def test_the_plans_of_the_loser_of_a_split_move_nothing(real):
+    assert explain([real / "link_cut"]).incidents[0].outcomes == []
+
+
+def test_pacemaker_logs_in_two_zones(real, tmp_path):
+    for node, hour in (("pcmk-1", "Dec 29 16"), ("pcmk-2", "Dec 30 01")):
+        text = (real / "stop_times_out" / node / "pacemaker.log.extract.txt").read_text()
+        (tmp_path / node).write_text(text.replace("Dec 29 16", hour))
+    assert re.search(
+        f"^1 .*{REPORTS['stop_times_out']}.*32400 s ahead", " ".join(explained(tmp_path))
+    )
+
+
+def test_with_the_printed_stickiness_it_does_not_fail_back(real, tmp_path):
+    copy = shutil.copytree(real / "fails_back", tmp_path / "report")
+    (chain,) = explain([copy]).incidents[0].chains
+    file = copy / chain.links[-1].place.file
+    fixed = after_fix(chain.fix, bz2.decompress(file.read_bytes()).decode(), tmp_path / "cib.xml")
+    assert b"WebSite_stop" not in tools.schedule(fixed.encode())[1]
+
+
+def test_without_a_scheduler_it_names_the_package(real, monkeypatch):
+    monkeypatch.setattr(shutil, "which", lambda *_, **__: None)
+    assert "apt-get install pacemaker-cli-utils" in explained(real / "fails_back")[-1]
+
+
+def test_a_secret_of_the_cib_is_not_quoted(real, tmp_path):
+    copy = shutil.copytree(real / "bad_include", tmp_path / "report")
+    for file in copy.rglob("cib.xml*"):
+        file.write_text(file.read_text().replace("****", "shop.conf"))
+    assert "sites/****: No such file" in explained(copy)[2]
