@@ -1,7 +1,7 @@
 """The course of an incident: how long each step took, and what became of each resource."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Literal, NamedTuple
 
 from quorate.incident.evidence import SLACK_S, Evidence
@@ -87,9 +87,24 @@ def outcomes(evidence: Evidence, from_s: float, until_s: float) -> list[Outcome]
     """Return the resources that were disturbed. Of a clone, only the promoted role counts."""
     firsts: dict[str, Fact] = {}
     for fact in sorted(_disturbances(evidence, from_s, until_s), key=lambda fact: fact.at_s):
-        firsts.setdefault(fact.resource, fact)
+        first = firsts.setdefault(fact.resource, fact)
+        if not first.node and fact.at_s - first.at_s < SLACK_S:
+            firsts[fact.resource] = first._replace(node=fact.node)
     services = (fact for fact in firsts.values() if not evidence.is_fence_device(fact))
-    return [_outcome(evidence, fact, until_s) for fact in services]
+    found = {fact: _outcome(evidence, fact, until_s) for fact in services}
+    return [
+        outcome
+        for fact, outcome in found.items()
+        if not (outcome.is_down and _has_second_primary(evidence, fact, found.values()))
+    ]
+
+
+def _has_second_primary(evidence: Evidence, plan: Fact, others: Iterable[Outcome]) -> bool:
+    """Without a CIB, a service that started without a promotion has to tell."""
+    site = evidence.site_at(plan.at_s)
+    if site and (resource := site.cib.resources.get(plan.resource)):
+        return resource.meta["promoted-max"].number > 1
+    return _is_promoted(plan) and any(outcome.target for outcome in others)
 
 
 def _disturbances(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Fact]:

@@ -17,7 +17,7 @@ STATE = re.compile(
     r'<status>.*</status>|<rsc_location [^>]*id="(drbd-fence|cli)-[^>]*?(/>|>.*?</rsc_location>)',
     re.DOTALL,
 )
-EFFECTS = ("service-stays-down", "service-runs-nowhere")
+EFFECTS = ("service-stays-down", "service-runs-nowhere", "node-in-standby")
 
 
 def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str) -> Chain:

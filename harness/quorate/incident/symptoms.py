@@ -110,7 +110,7 @@ def _of_nodes(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Cha
     fenced = {fact.node for kind in kinds for fact in evidence.all(kind, from_s, until_s)}
     for loss in losses(evidence, from_s, until_s):
         if fenced.isdisjoint((loss.node, loss.line.node)):
-            yield why_lost(evidence, loss)
+            yield why_lost(evidence, loss).then(fencing_is_off(evidence, loss.at_s).fix)
     for kind in (Kind.DIED, Kind.CRASHED):
         firsts = {fact.node: fact for fact in evidence.all(kind, from_s, until_s)[::-1]}
         yield from (why_died(evidence, f) for node, f in firsts.items() if node not in fenced)

@@ -39,6 +39,11 @@ class Inquiry:
         is_down = any(outcome.is_down and outcome.resource == resource for outcome in found)
         return replace(at, step="start") if at.step == "answer" and is_down else at
 
+    def has_reacted(self, at: Recovery) -> bool:
+        """Return whether the scheduler has planned anything for a guest."""
+        resource = self.record.topology.guests[at.guest].resource
+        return bool(self.evidence.all(Kind.PLANNED, self.record.settled_s, resource=resource))
+
     def of_outage(self, at: Recovery) -> Chain:
         """Return why a guest never came back."""
         if at.step == "answer":

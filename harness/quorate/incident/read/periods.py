@@ -104,6 +104,8 @@ class Periods:
         middle_s, sieve = (from_s + until_s) / 2, Sieve()
         leads_s = {n: self.clocks.lead_s(Clock(short(n), log.style), middle_s) for n in log.nodes}
         period = from_s + min(leads_s.values()), until_s + max(leads_s.values())
+        if log.blocks and log.blocks[0].from_s < period[0] < log.blocks[-1].until_s:
+            yield log.first._replace(at_s=from_s, text="")  # an idle node's log is not missing
         for line in log.between(*period, sieve.is_dull):
             lead_s = leads_s.get(line.node, 0)
             if from_s <= line.at_s - lead_s < until_s:
