@@ -28,6 +28,8 @@ def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
     passed, failed, invalid = (len(history.having(verdict)) for verdict in Verdict)
     left = len(history.left)
     counts = f"{passed} passed, {failed} failed, {invalid} invalid, {left} not run"
+    if history.skipped:
+        counts += f", {len(history.skipped)} skipped"
     if gaps := sum(point.has_gap for point in history.last.values()):
         counts += f", {gaps} with a known gap"
     if history.new_lines:

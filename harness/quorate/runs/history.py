@@ -9,6 +9,7 @@ from typing import NamedTuple
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.runs.clock_rates import same
 from quorate.runs.comparison import verdicts
+from quorate.runs.junit import cases
 from quorate.runs.night import accepted, nights
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name
 from quorate.runs.results import WORST
@@ -113,7 +114,13 @@ class History:
         """The tests that the last night was to run, and of which it has no result."""
         selections = filter(None, map(read_selection, self.runs))
         wanted = dict.fromkeys(test.id for selection in selections for test in selection.selected)
-        return [test for test in wanted if test not in self.last]
+        return [test for test in wanted if test not in self.last and test not in self.skipped]
+
+    @cached_property
+    def skipped(self) -> set[str]:
+        """The tests that the last night skipped, as those of another design."""
+        found = {case.test for run in self.runs for case in cases(run) if case.skipped}
+        return found - self.last.keys()
 
 
 def points(runs: Iterable[Path]) -> dict[str, Point]:

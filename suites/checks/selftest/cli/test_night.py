@@ -10,7 +10,7 @@ from lxml import html
 from quorate.cli import night_commands
 from quorate.errors import Exit
 from quorate.report.history import news, summary, write_history
-from quorate.runs import night
+from quorate.runs import night, test_file as files
 from quorate.runs.gate import run_module
 from quorate.runs.history import History
 
@@ -149,6 +149,17 @@ def test_the_trend_has_no_figure_of_an_invalid_test(tmp_path):
     assert page.xpath("//svg/@aria-label") == ["Seconds: 20.0, 22.0"]
     assert page.xpath("//p[@class='nights']/a/@class") == ["pass", "invalid", "pass"]
     assert page.xpath("//h3/code/text()") == ["<b>"]
+
+
+def test_a_test_of_another_design_leaves_no_night_incomplete(tmp_path):
+    folder, other = stored(tmp_path, 1, a=reads(20)), files.About(id="b.py::test_b")
+    (folder / "b.py.test_b").mkdir()
+    files.write(folder / "b.py.test_b", other)
+    files.write_selection(folder, files.Selection(selected=(other,)))
+    case = '<testcase classname="b" name="test_b"><skipped message="needs SBD"/></testcase>'
+    (folder / "junit.xml").write_text(f"<testsuite>{case}</testsuite>")
+    first = next(summary(History(tmp_path, day(1)), []))
+    assert first.startswith("Passed: 1 passed, 0 failed, 0 invalid, 0 not run, 1 skipped")
 
 
 def test_the_summary_stays_short(tmp_path):
