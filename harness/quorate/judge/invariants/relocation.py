@@ -120,8 +120,8 @@ def _disturbances(
             yield moment_s, conduct.rebooted
     if process.ended_s is not None and not old_host(record, guest, process.ended_s):
         yield process.ended_s, conduct.stopped
-    for before, now in pairwise(samples_by_boot(record).get(process.life, ())):
-        if guest in dict({*before.signs} - {*now.signs}) and process.alive_at(now.at_s):
+    for last, now in pairwise(samples_by_boot(record).get(process.life, ())):
+        if guest in dict({*last.signs} - {*now.signs}) and process.alive_at(now.at_s):
             yield now.at_s, conduct.stopped  # a part of it, as its server
 
 

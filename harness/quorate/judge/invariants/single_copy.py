@@ -37,8 +37,8 @@ def guest_never_twice(record: Record) -> Iterator[Finding]:
     for guest in record.opened.guests:
         for sign, part in parts_running(record, guest).items():
             spans = [piece for span in part for piece in awake(record, span)]
-            facts = {"sign": sign} if sign else {}
-            yield from _on_two_nodes(partial(safety.ran_on_two, **facts), guest, spans)
+            rule = partial(safety.ran_on_two, sign=sign) if sign else safety.ran_on_two
+            yield from _on_two_nodes(rule, guest, spans)
             yield from _surveyed(
                 record, safety.ran_by_survey, guest, spans, partial(_runs, record, guest)
             )
