@@ -15,6 +15,8 @@ def test_each_kind_of_sign_moves_with_its_service(bed):
     """So the invariants about a guest's place are tested."""
     bed.vary(
         UNIT.format(""),
+        # The agent asks for this program, though tmpfs needs no module.
+        "for node in pcmk-1 pcmk-2; do ssh $node ln -s /bin/true /usr/sbin/modprobe; done",
         f"pcs resource create data {MOUNT} --group web",
         "pcs resource create app systemd:app --group web",
     )

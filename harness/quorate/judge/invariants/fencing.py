@@ -55,7 +55,9 @@ def nothing_before_fencing(record: Record) -> Iterator[Finding]:
         reported: set[tuple[str, str, Life]] = set()
         for how, spans in parts:
             for takeover, held in _takeovers(signs, holders, spans):
-                if handed_over(record, guest, takeover, held):
+                if takeover.first_s < record.settled_s or handed_over(
+                    record, guest, takeover, held
+                ):
                     continue
                 early = _too_early(record, guest, how, takeover, held)
                 if early and (how, takeover.node, held.life) not in reported:
