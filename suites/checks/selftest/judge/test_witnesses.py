@@ -18,11 +18,15 @@ CONTRADICTED = "invalid", {"unseen.unconfirmed"}
 def without(record, *observers):
     rest = edited(record, tuple(kind for name in observers for kind in EVENTS[name]), None)
     limits = {name: it for name, it in record.opened.observers.items() if name not in observers}
-    return edited(rest, e.Opened, lambda _: {"observers": limits, "unoffered": observers})
+    return edited(
+        rest,
+        e.Opened,
+        lambda _: {"observers": limits, "unoffered": (*record.opened.unoffered, *observers)},
+    )
 
 
 def surveys(node, since_s, *, guests, primary):
-    """Return a node's answers for 25 s, with its real ones from that time left out."""
+    """Return a node's answers for 25 s."""
     last = [survey for survey in honest().of(e.NodeSurvey) if survey.node == node][-1]
     roles = {name: "Primary" if name in primary else "Secondary" for name in ("web", "shop")}
     replicas = {name: replace(last.status.replicas[name], role=roles[name]) for name in roles}
