@@ -7,6 +7,7 @@ import os
 import re
 import shlex
 import shutil
+import subprocess
 import sys
 from contextlib import suppress
 from pathlib import Path
@@ -20,16 +21,21 @@ from suites.checks.selftest.test_manual import PAGES, commands
 from suites.checks.selftest.verdicts import store_run, verdict_of_reads
 
 pytest_plugins = ["pytester"]
-COMMAND = re.compile(r"(?m)^    ((?:quorate|cd|make check) .*)$")
+COMMAND = re.compile(r"(?m)^(?:    |(?=quorate ))((?:quorate|cd|make check) .*)$")
 OTHER = r"(?m)\.venv/bin/(py|quo)|^    pytest "
+CAPTURED = CHECKOUT / "suites/checks/selftest/captured"
 NEEDS_LAB = ("ssh", "status", "console", "thaw", "down", "fault")
 NO_NODE = "no node in a self-test"
 FIRST_PAGES = ("README.md", "first-run.md")
 """Their readers have no files yet."""
 
 
-def collect_cluster(folder):
-    shutil.copytree(CHECKOUT / "examples/cluster", folder, dirs_exist_ok=True)
+def collect_cluster(folder, since=None):
+    if since:
+        Path(folder).mkdir()
+        subprocess.run(["tar", "-xf", CAPTURED / "incidents.tar.xz", "-C", folder], check=True)
+    else:
+        shutil.copytree(CHECKOUT / "examples/cluster", folder, dirs_exist_ok=True)
 
 
 def store_latest():
@@ -47,7 +53,7 @@ def prepare_project(quorate):
         folder = run(Path("reports", name), {"test_cut": verdict_of_reads(20)})
         (folder / "junit.xml").write_text('<a><testcase classname="a" name="b" time="1"/></a>')
     Path("change.sh").write_text("pcs property set stonith-timeout=90s\n")
-    shutil.copy(CHECKOUT / "suites/checks/selftest/captured/cib-settled-alpha.xml", "new.xml")
+    shutil.copy(CAPTURED / "cib-settled-alpha.xml", "new.xml")
 
 
 def parsed(name, *words):
@@ -65,7 +71,7 @@ def type_in(words, collected):
         case ["make", "check", files]:
             type_in(["quorate", "check", files.removeprefix("FILES=")], collected)
         case ["quorate", "collect", *rest]:
-            collect_cluster(parsed("collect", *rest)["into"])
+            collect_cluster(*map(parsed("collect", *rest).get, ("into", "since")))
         case ["quorate", "inventory", *rest]:
             shutil.copy(
                 CHECKOUT / "examples/site-inventory.yml", parsed("inventory", *rest)["into"]
@@ -74,7 +80,7 @@ def type_in(words, collected):
             parsed(name, *rest)
         case ["quorate", name, *rest]:
             _, done = collected(name, *rest)
-            finds = name in ("check", "doctor", "explain") and done.code == Exit.FAILED
+            finds = name in ("check", "doctor") and done.code == Exit.FAILED
             output = done.out + done.err
             assert done.code == Exit.OK or finds or NO_NODE in output, f"{words}: {output}"
             if name in ("test", "night"):
