@@ -10,10 +10,9 @@ from functools import partial
 from math import inf
 
 from quorate.judge import objectives
+from quorate.judge.beyond_load import is_beyond_load, setbacks_s
 from quorate.judge.doubts.slowness import too_slow
-from quorate.judge.invariants.catalogue import violations
 from quorate.judge.known_gaps import gap_s, needs_journals
-from quorate.judge.measures.failed_actions import refused_starts, timeouts_s
 from quorate.judge.recovery import is_dead_end
 from quorate.record.boots import AGENT
 from quorate.record.effects import effects_of
@@ -103,11 +102,9 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
 def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
     """Return whether a disturbance at the time of the finding can be its cause."""
     by = explained_by(finding)
-    if _is_refused_start(record, finding):
+    if is_beyond_load(record, finding):
         return False
-    # Lack of time stops no guest by itself. Something must time out first.
-    needs_timeout = is_dead_end(record, finding) or finding.is_of("I11.stopped")
-    if needs_timeout and not _failed_over(record, doubt):
+    if is_dead_end(record, finding) and not _failed_over(record, doubt):
         return False
     if By.LOAD not in by:
         return By.FAILOVER in by and _was_forced(record, finding)
@@ -118,13 +115,6 @@ def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
         case "lasted":
             return finding.excess_s <= _delay_s(record, doubt, finding)
     return True
-
-
-def _is_refused_start(record: Record, finding: Finding) -> bool:
-    """Return whether it is a start that failed in time, or a wait that was given up for one."""
-    refused, reason = refused_starts(record), str(finding.facts.get("reason"))
-    barred = (f"{resource} may not run on {node}," for resource, node in refused.values())
-    return finding.subject in refused or any(words in reason for words in barred)
 
 
 def _disturbs(doubt: Doubt, finding: Finding) -> bool:
@@ -166,11 +156,8 @@ def _after_s(record: Record, doubt: Doubt) -> float:
 
 def _failed_over(record: Record, doubt: Doubt) -> bool:
     """Return whether a node that no fault hit was lost then, or an action failed."""
-    lost = (f for f in violations(record) if f.is_of("I6", "I13"))
-    signs_s = [finding.from_s for finding in lost if finding.from_s is not None]
-    signs_s += timeouts_s(record)
     from_s, until_s = _period(doubt)
-    return any(from_s <= at_s <= until_s + AFTER_S for at_s in signs_s)
+    return any(from_s <= at_s <= until_s + AFTER_S for at_s in setbacks_s(record))
 
 
 def _was_forced(record: Record, failback: Finding) -> bool:

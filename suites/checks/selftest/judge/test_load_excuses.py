@@ -28,8 +28,9 @@ def test_no_load_removes_a_bridge(tmp_path):
     assert judge(late).verdict == "invalid"
 
 
-def test_a_slow_machine_stops_no_bystander_unless_something_timed_out():
-    stopped = conduct.stopped("shop", at(40), node="bravo")
+@pytest.mark.parametrize("rule", [conduct.stopped, conduct.rebooted], ids=["stop", "reboot"])
+def test_a_slow_machine_stops_no_bystander_unless_something_timed_out(rule):
+    stopped = rule("shop", at(40), node="bravo")
     slow = [disturbed.slow(when=(at(0), at(60)), value=1.9)]
     assert not explained(honest(), stopped, slow)
     text = "error: Result of monitor operation for shop on bravo: Timed Out after 30s"

@@ -40,8 +40,13 @@ def losing_power(record, node, at_s):
 @SPLITS
 @pytest.mark.parametrize("fault", [of_bravo_alone, lambda split: split], ids=["loss", "split"])
 def test_the_survivor_keeps_its_quorum(name, fault):
-    record = edited(fault(named(name)), e.HostLoad, lambda _: {"strangers": 0.0, "neighbours": 0.0})
-    assert outcome(alpha_without_quorum(record)) == ("fail", {"I13.quorum"})
+    assert outcome(alpha_without_quorum(fault(named(name)))) == ("fail", {"I13.quorum"})
+
+
+def test_load_explains_a_vote_that_came_too_late():
+    text = "Server didn't send echo reply message on time"
+    record = logging(named("split-qdevice"), "alpha", 49, "corosync-qdevice", text)
+    assert outcome(alpha_without_quorum(record))[0] == "invalid"
 
 
 def test_a_lost_quorum_device_explains_that_but_needs_a_cause_itself():
@@ -55,8 +60,8 @@ def test_a_lost_quorum_device_explains_that_but_needs_a_cause_itself():
 def test_a_split_allows_the_fencing_of_either_node_but_not_of_both(name):
     record = named(name)
     back_s = losses_of_power(record, "bravo")[0].until_s
-    found = violations(losing_power(record, "alpha", back_s + 30))
-    assert ("I6.power", "alpha") in [(finding.rule, finding.subject) for finding in found]
+    verdict, rules = outcome(losing_power(record, "alpha", back_s + 30))
+    assert (verdict, "I6.power" in rules) == ("fail", True)
 
 
 def test_a_node_with_a_dead_corosync_has_no_quorum_if_its_peer_has_the_vote_of_the_device():
