@@ -6,8 +6,7 @@ from datetime import timedelta
 from pathlib import Path
 from textwrap import indent
 
-from quorate import lab_time
-from quorate.cluster.cluster import POLL, Cluster
+from quorate.cluster.cluster import Cluster
 from quorate.errors import ClusterError, LabError, Unsupported, first_line
 from quorate.existing import fence_proof, health, probes, rejoin
 from quorate.existing.coverage import Coverage
@@ -24,10 +23,7 @@ from quorate.plan.elements import Node
 from quorate.plan.mistakes import first_of
 from quorate.progress import reporter
 from quorate.record.timeline import Timeline
-from quorate.waiting import wait_for
 
-HEALING_S = 60
-"""A vote, a link or a connection of DRBD returns within this time, or not by itself."""
 SETTLING = timedelta(minutes=5)
 
 
@@ -176,21 +172,7 @@ class Guard:
     def wait_until_healed(self) -> None:
         """Wait for what the next fault needs: all nodes, votes and links, and DRBD's resync."""
         self.bring_back()
-        due_s = lab_time.now_s() + HEALING_S
-
-        def stuck(missing: list[str]) -> str | None:
-            resyncs = any("Inconsistent" in line for line in missing)
-            return "no resync is under way" if lab_time.now_s() > due_s and not resyncs else None
-
-        wait_for(
-            "votes, links and DRBD are back",
-            self._target.unhealed,
-            lambda missing: not missing,
-            within=self._target.timings.rejoin_patience,
-            every=POLL,
-            impossible=stuck,
-            lacking=lambda missing: missing,
-        )
+        rejoin.wait_until_healed(self._target)
 
     def state(self) -> list[str]:
         """Ask the cluster. Return that it is as found, or what differs and how to restore it."""

@@ -5,6 +5,7 @@ from datetime import timedelta
 from math import inf
 
 from quorate import lab_time
+from quorate.cluster.cluster import POLL
 from quorate.errors import ClusterError, first_line
 from quorate.existing.presence import Present, best_view
 from quorate.existing.target import ExistingCluster
@@ -17,6 +18,8 @@ YIELD_S = 30
 """For so long a fencing in progress is left alone. The devices are asked no more often."""
 JOIN_S = 120
 """From the start of a node's units until it is a member."""
+HEALING_S = 60
+"""In an idle cluster, a vote, a link or a peer of DRBD returns within this time, or never."""
 NO_NODE = "no node answers"
 
 
@@ -42,6 +45,30 @@ def bring_back(target: ExistingCluster, *, steady_s: float = 0) -> None:
     except ClusterError as error:
         target.baseline.distrust(first_line(error).partition("; last seen")[0])
         raise
+
+
+def wait_until_healed(target: ExistingCluster) -> None:
+    """Wait for all votes and links, and for DRBD's resync. Raises ClusterError."""
+    active_s = lab_time.now_s()
+
+    def stuck(missing: list[str]) -> str | None:
+        nonlocal active_s
+        resyncs = any("Inconsistent" in line for line in missing)
+        if resyncs or any(resource.busy for resource in best_view(target.look()).resources):
+            active_s = lab_time.now_s()
+        return (
+            "no start or resync is under way" if lab_time.now_s() - active_s > HEALING_S else None
+        )
+
+    wait_for(
+        "votes, links and DRBD are back",
+        target.unhealed,
+        lambda missing: not missing,
+        within=target.timings.rejoin_patience,
+        every=POLL,
+        impossible=stuck,
+        lacking=lambda missing: missing,
+    )
 
 
 class _Rejoin:

@@ -210,8 +210,9 @@ def allowed_fault(
         reporter.say(line)
     fault_guard.require_ready(fault)
     fault_guard.require_confirmed()
-    for proof in (proofs := fault_guard.unproved(fault)):
-        reporter.say(f"{name} needs fence devices that are proved in this run")
+    if proofs := fault_guard.unproved(fault):
+        reporter.say(f"before {name}, each node is fenced alone to prove its device")
+    for proof in proofs:
         fault_guard.prove_unobserved(proof)
     return aim() if proofs else fault  # they have moved the services
 
