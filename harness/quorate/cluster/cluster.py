@@ -53,6 +53,10 @@ class Client(Protocol):
     """The client of a guest."""
 
     guest: Guest
+    probed: str
+
+    def was_answered(self, *, since_s: float = 0.0) -> bool:
+        """Return whether the guest has answered a request of that moment or later."""
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
         """Wait until the guest answers a request that is sent from now on."""

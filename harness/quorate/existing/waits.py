@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from datetime import timedelta
 
 from quorate import lab_time
-from quorate.cluster.cluster import Cluster
+from quorate.cluster.cluster import Client, Cluster
 from quorate.cluster.condition import Condition
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.status import ClusterStatus
@@ -12,7 +12,6 @@ from quorate.existing.presence import best_view
 from quorate.existing.rejoin import NO_NODE
 from quorate.existing.target import ExistingCluster
 from quorate.faults.fault import succeeds
-from quorate.observe.guest_client import GuestClient
 from quorate.plan.mistakes import first_of
 from quorate.record.events import FaultInjecting, OutageObjective
 from quorate.record.status import Pacemaker
@@ -31,7 +30,7 @@ class WatchedCluster(Cluster):
 
     target: ExistingCluster
 
-    def wait_until_answered(self, client: GuestClient) -> None:
+    def wait_until_answered(self, client: Client) -> None:
         """Wait until a service answers. After its start, it may boot for as long as its limit."""
         since_s, name = lab_time.now_s(), client.guest.name
         limits_s = (o.longest_s for o in self.timeline.of(OutageObjective) if o.guest == name)
