@@ -1,10 +1,13 @@
 """A service without a VM, on a cluster that pcs set up. The records are of the test bed."""
 
+from dataclasses import replace
+
 import pytest
 from quorate.judge.verdict import judge
-from quorate.record.events import NodeSample, Read
+from quorate.record.events import ConsoleLine, DomainChange, GuestLoad, NodeSample, NodeSurvey, Read
 
 from suites.checks.selftest.doctored import edited, logging, named, outcome
+from suites.checks.selftest.judge.test_topologies import of_plan
 from suites.checks.selftest.judge.test_witnesses import CONTRADICTED, without
 
 ADDRESS = "web", "address 10.88.0.100"
@@ -62,3 +65,15 @@ def test_a_probe_that_answers_through_the_power_cut_asks_something_else(cut, mis
     assert judge(record).verdict == "pass"
     proxy = edited(record, Read, lambda read: {"answered_s": read.at_s + 0.01, "problem": None})
     assert outcome(proxy) == CONTRADICTED
+
+
+def test_in_a_lab_it_needs_neither_a_console_nor_libvirt():
+    def as_signs(sample):
+        return {"runs": (), "open": (), "signs": tuple((g, f"mount /{g}") for g in sample.guests)}
+
+    record = edited(of_plan(), (ConsoleLine, DomainChange, GuestLoad), None)
+    guests = record.topology.guests
+    for name, guest in guests.items():
+        guests[name] = guest.model_copy(update={"kind": "resource", "signs": (f"mount /{name}",)})
+    record = edited(record, NodeSurvey, lambda e: {"status": replace(e.status, guests=())})
+    assert states(edited(record, NodeSample, as_signs)) == ("pass", {"held"})
