@@ -8,6 +8,7 @@ from quorate.cluster.cluster import Client, Cluster
 from quorate.cluster.condition import Condition
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.status import ClusterStatus
+from quorate.errors import ClusterError
 from quorate.existing.presence import best_view
 from quorate.existing.rejoin import NO_NODE
 from quorate.existing.target import ExistingCluster
@@ -71,7 +72,7 @@ class Standstill(Outlook):
         self._stuck_since_s = 0.0
 
     def impossible(self, status: ClusterStatus) -> str | None:
-        """See `Outlook.impossible`."""
+        """See `Outlook.impossible`. Raises ClusterError if no node answers."""
         if reason := super().impossible(status):
             return reason
         view = status.view
@@ -79,9 +80,13 @@ class Standstill(Outlook):
             view = best_view(self._target.look())
         if (stuck := self._why_stuck(status, view)) != self._stuck:
             self._stuck, self._stuck_since_s = stuck, lab_time.now_s()
-        if stuck and lab_time.now_s() - self._stuck_since_s >= self._patience_s(view):
-            return self._target.give_up(stuck, status.reachable)
-        return None
+        if not stuck or lab_time.now_s() - self._stuck_since_s < self._patience_s(view):
+            return None
+        if stuck == NO_NODE:  # no step of the recovery is to blame
+            places = " and ".join(map(self._target.power.located, self._topology.nodes))
+            why = f"{NO_NODE}: they may have fenced each other; check their power at {places}"
+            raise ClusterError(self._target.give_up(why, ()))
+        return self._target.give_up(stuck, status.reachable)
 
     def _why_stuck(self, status: ClusterStatus, view: Pacemaker) -> str | None:
         if not status.reachable:

@@ -33,7 +33,8 @@ def test_a_wait_ends_when_the_dc_is_idle_or_no_node_answers(connect, nodes, monk
     assert why(failed) == "Pacemaker plans nothing more (failed: fs_start_0 on bravo: error)"
     nodes.edit("crmadmin", "S_IDLE", "S_TRANSITION_ENGINE")
     assert why(failed) is None
-    assert why(replace(status, nodes=dict.fromkeys(status.nodes))) == "no node answers"
+    with pytest.raises(ClusterError, match=r"^no node answers: .* at \S+ \(fence-alpha\)"):
+        why(replace(status, nodes=dict.fromkeys(status.nodes)))
 
 
 def test_a_node_is_switched_on_and_gets_the_units_that_it_had(connect, nodes, monkeypatch):
