@@ -11,14 +11,15 @@ CD = "<disk type='file' device='cdrom'>{}<target dev='hdc' bus='ide'/></disk>"
 
 def test_only_the_target_is_written(hosts):
     """The node has a disk at the VM's path, and the administrator knows another name for that."""
-    (hosts.node / "web").write_bytes(DIRT)
-    (hosts.old / "link").symlink_to("web")
-    hosts.variables["SOURCE"] = f"{IMAGES}/link"
-    hosts.start(disk() + CD.format(""))
+    hosts.variables["SOURCE"], other = hosts.device(DATA), hosts.device(DIRT)
+    (hosts.old / "volume").symlink_to(hosts.variables["SOURCE"])
+    (hosts.node / "volume").symlink_to(other)
+    volume = disk("volume").replace("'file'", "'block'").replace("file=", "dev=")
+    hosts.start(volume + CD.format(""))
 
     hosts.follow("Migrate live")
 
-    assert (hosts.node / "web").read_bytes() == DIRT
+    assert hosts.content(other) == DIRT
     assert hosts.content() == DATA
     assert not hosts.starts_at_boot()
     assert "already" in hosts.follow("Migrate live")

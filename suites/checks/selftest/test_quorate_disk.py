@@ -116,10 +116,13 @@ def disturbed(step, then, *words):
         return disk(*words)
 
 
-@pytest.mark.parametrize("form", ["raw", "qcow2"])
-def test_a_copy_that_differs_fails(form):
+@pytest.mark.parametrize(
+    ("form", "mishap"),
+    [("raw", "echo z 1<> 'new disk'"), ("qcow2", "echo z 1<> 'new disk'"), ("raw", "touch image")],
+)
+def test_a_copy_that_differs_fails(form, mishap):
     shell(f"qemu-img convert -O {form} 'old disk' image")
-    done = disturbed("convert", "echo z 1<> 'new disk'", "copy", "image", form, TARGET)
+    done = disturbed("convert", mishap, "copy", "image", form, TARGET)
     assert done.returncode == 1
     assert "differs from image" in done.stderr
 
