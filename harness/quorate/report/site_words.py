@@ -8,6 +8,7 @@ from quorate.site.check import Checked
 from quorate.site.forecast import Forecast
 from quorate.site.reported import has_state
 from quorate.site.secrets import device
+from quorate.site.simulation import State
 from quorate.site.site import Site
 from quorate.site.transition import Action
 from quorate.site.unchecked import named
@@ -121,16 +122,33 @@ def overview(checked: Checked) -> dict[str, str]:
         "Needs": [f"{user.id} on {disk.id}" for user, disk in needs.storage(site)],
     }
     if now:
-        runs = "Runs" if has_state(site) else "Would run"
+        runs, running = (
+            ("Runs", now.began.running) if has_state(site) else ("Would run", now.running)
+        )
         for node in site.nodes:
-            lines[f"{runs} on {node}"] = [one for one, at in now.running.items() if node in at]
-        lines[f"{runs} nowhere"] = [one.id for one in site.resources if one.id not in now.running]
+            lines[f"{runs} on {node}"] = [one for one in sorted(running) if node in running[one]]
+        lines[f"{runs} nowhere"] = [one.id for one in site.resources if one.id not in running]
+        lines["Failed"] = sorted(now.began.failed)
+        lines["Pending"] = [*_pending(site, now)] if has_state(site) else []
     hide = checked.secrets.hide
     return {title: hide(named(names, MOST)) for title, names in lines.items() if names}
 
 
+def _pending(site: Site, now: State) -> Iterator[str]:
+    """Yield what Pacemaker does next. The forecast starts after that."""
+    yield from (f"fence {node}" for node in now.began.to_fence)
+    for resource in site.resources:
+        before, after = (state.running.get(resource.id, []) for state in (now.began, now))
+        start, stop = ("promote", "demote") if resource.is_promotable else ("start", "stop")
+        yield from (f"{start} {resource.id} on {node}" for node in after if node not in before)
+        if before and not after:
+            yield f"{stop} {resource.id}"
+
+
 def _node(checked: Checked, name: str) -> str:
     known = checked.site.cib.nodes.get(name)
+    if checked.now and name in checked.now.began.unclean:
+        return f"{name} (unclean)"
     if checked.now and name not in checked.now.online:
         return f"{name} (offline)"
     return f"{name} (standby)" if known and known.attributes["standby"].on else name

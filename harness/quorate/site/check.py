@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.errors import InputError
 from quorate.site import tools
 from quorate.site.forecast import Forecast, forecasts, is_possible
-from quorate.site.read.files import ARCHIVE, FOREIGN, Files, find
+from quorate.site.read.files import ARCHIVE, AUTOMATION, FOREIGN, Files, find
 from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Remark
 from quorate.site.rules.catalogue import RULES, rule_named, rules_for
 from quorate.site.rules.files import NOT_READ
@@ -100,6 +100,9 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
     together = [*apart, rest] if found else apart
     if not any(files.of(*CONFIGURATIONS) for files in together):
         raise InputError(_why_unusable(rest))
+    for files in together:
+        if AUTOMATION in files.skipped and not files.of(*PACEMAKER):
+            files.damaged += [f"{name}: {AUTOMATION}" for name in files.skipped.pop(AUTOMATION)]
     return together
 
 
@@ -119,7 +122,9 @@ def _stdin() -> Files:
     files = Files("stdin")
     files.read("stdin", sys.stdin.buffer)
     files.finish()
-    if not (files.sources or files.damaged):  # as after `cibadmin -Q |` on a stopped node
+    if not (
+        files.sources or files.states or files.damaged
+    ):  # as after `cibadmin -Q |` on a stopped node
         files.damaged.append("stdin: no configuration; did the command before the pipe fail?")
     return files
 

@@ -60,6 +60,9 @@ for folder in /sys/class/net/*/bridge; do
     device=${folder%/bridge}
     [ -d "$folder" ] && output "bridges/ifcfg-${device##*/}" bridge "$folder"
 done
+# Without DRBD's module, drbdsetup would load it.
+[ ! -e /proc/drbd ] || output drbd-status.txt timeout 30 drbdsetup status --verbose ||
+    output drbd-status.txt cat /proc/drbd
 output missing-handlers.txt missing_handlers
 # Only the script of `quorate fence-peer`: another handler may hold a password.
 handlers 2>/dev/null | while read -r program; do

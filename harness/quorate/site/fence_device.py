@@ -2,8 +2,8 @@
 
 import re
 
-from quorate.site.names import quotable
-from quorate.site.read.cib import Resource
+from quorate.site.names import QUOTES, quotable
+from quorate.site.read.cib import Resource, Value
 
 ON_BOARD = re.compile(r"ipmi|ilo(?!_moonshot)|drac|imm|redfish|irmc|rs[ab]|amt|alom")
 """Agents for a controller that takes its power from the node."""
@@ -29,19 +29,30 @@ def host_map(device: Resource) -> dict[str, str]:
     pairs = re.findall(
         r"([^\s;,:=]+)[:=]((?:\\.|[^\s;,]|,(?![^\s;,]*[:=]))+)", device.params["pcmk_host_map"].text
     )
-    return {node.lower(): plug for node, plug in pairs}
+    return {QUOTES.sub("", node).lower(): plug for node, plug in pairs}
 
 
 def host_list(device: Resource) -> list[str]:
     """Return the names in a device's list of hosts, in small letters."""
     of_glue = () if device.type.startswith("fence_") else ("hostname", "hostlist")
-    text = " ".join(quotable(device.params[name].text) for name in ("pcmk_host_list", *of_glue))
+    values = (device.params[name].text for name in ("pcmk_host_list", *of_glue))
+    text = " ".join(quotable(QUOTES.sub("", value)) for value in values)
     return [word.partition(":")[0] for word in re.findall(r"[^\s,;…]+", text.lower())]
 
 
 def listed(device: Resource) -> list[str]:
     """Return the nodes that a device's parameters name, in small letters."""
     return [*dict.fromkeys((*host_list(device), *host_map(device)))]
+
+
+def quoted(device: Resource, node: str) -> Value | None:
+    """Return a parameter in which a quote sticks to the node's name, its plug or the address."""
+    for value in (device.params["pcmk_host_list"], device.params["pcmk_host_map"]):
+        for entry in filter(QUOTES.search, re.split(r"[\s;,]+", value.text.lower())):
+            if re.split("[:=]", QUOTES.sub("", entry))[0] == node.lower():
+                return value
+    values = (device.params[name] for name in ("ip", "ipaddr", "plug", "port"))
+    return next((value for value in values if QUOTES.search(value.text.strip('"'))), None)
 
 
 def address(device: Resource) -> str:

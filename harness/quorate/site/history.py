@@ -1,4 +1,4 @@
-"""The status section of a CIB: notes the actions of a transition as done.
+"""The status section of a CIB: reads its failures, and notes the actions of a transition as done.
 
 `crm_simulate --simulate` would do that too, but it copies the CIB for each action: for 500
 resources that takes minutes.
@@ -6,6 +6,7 @@ resources that takes minutes.
 
 from collections.abc import Iterator
 from io import BytesIO
+from typing import NamedTuple
 
 from lxml import etree
 
@@ -23,19 +24,71 @@ ROLES = {
 """The role after each operation, in the order in which a transition has them."""
 HISTORY = {"stopped": ("stop", 0, 0), "started": ("monitor", 1, 0), "promoted": ("monitor", 1, 8)}
 """The operation, its interval and its exit code. A start without a digest would cause a restart."""
+CODES = {1: "error", 5: "not installed", 6: "not configured", 7: "not running"}
 LOST: dict[str | bytes, str | bytes] = {"in_ccm": "false", "crmd": "offline"}
 Copy = tuple[str, str]
 """A resource and a node."""
 
 
+class Failure(NamedTuple):
+    """An operation that did not end as Pacemaker expected."""
+
+    resource: str
+    node: str
+    operation: str
+    element: Element
+    is_last: bool
+    """Whether nothing has happened to the resource on that node since."""
+
+    def __str__(self) -> str:
+        timed_out, code = self.element.get("op-status") == "2", score(self.element.get("rc-code"))
+        how = "timed out" if timed_out else f"failed ({CODES.get(code, f'exit status {code}')})"
+        return f"the {self.operation} of {self.resource} {how} on {self.node}"
+
+
+def failures(root: Element) -> list[Failure]:
+    """Return each failure once. Pacemaker keeps a second entry of the last one."""
+    found = {}
+    for (name, node), results in _histories(root):
+        last = max(score(result.get("call-id")) for result in results)
+        for result in filter(_has_failed, results):
+            call, operation = score(result.get("call-id")), result.get("operation", "")
+            found[name, node, call] = Failure(name, node, operation, result, call == last)
+    return [*found.values()]
+
+
+def _has_failed(result: Element) -> bool:
+    """A probe may find any role, or that the node lacks the program or its settings."""
+    code, key = result.get("rc-code"), result.get("transition-key", "").split(":")
+    if result.get("op-status") in ("-1", "1") or code in ("190", "191"):  # pending, or degraded
+        return False
+    if result.get("operation") == "monitor" and result.get("interval", "0") == "0":
+        return code not in ("0", "2", "5", "7", "8")
+    return code != key[2] if len(key) == 4 else not _went_well(result)
+
+
+def migrating(root: Element) -> set[str]:
+    """Return the resources that a live migration has not yet stopped on its source."""
+    return {
+        name
+        for (name, _), results in _histories(root)
+        if any(result.get("operation") == "migrate_to" for result in results)
+    }
+
+
+def _histories(root: Element) -> Iterator[tuple[Copy, Element]]:
+    for node in root.iterfind("status/node_state"):
+        for results in filter(len, node.iter("lrm_resource")):
+            yield (results.get("id", "").partition(":")[0], node.get("uname", "")), results
+
+
 def running(root: Element) -> set[Copy]:
     """Return the copies whose last operation says that they run."""
     found = set()
-    for node in root.iterfind("status/node_state"):
-        for own in filter(len, node.iter("lrm_resource")):
-            last = max(own, key=lambda one: score(one.get("call-id")))
-            if last.get("operation") != "stop" and last.get("rc-code") in ("0", "8"):
-                found.add((own.get("id", "").partition(":")[0], node.get("uname", "")))
+    for copy, results in _histories(root):
+        last = max(results, key=lambda one: score(one.get("call-id")))
+        if last.get("operation") != "stop" and last.get("rc-code") in ("0", "8"):
+            found.add(copy)
     return found
 
 

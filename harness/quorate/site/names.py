@@ -5,6 +5,8 @@ from collections.abc import Collection, Iterable
 from difflib import get_close_matches
 from itertools import takewhile
 
+QUOTES = re.compile("['\"`\u2018\u2019\u201c\u201d\u201e\u2033]")
+
 
 def node_named(name: str, nodes: Collection[str]) -> str:
     """Return the one node that a name stands for, or ""."""

@@ -28,6 +28,16 @@ PATHS = {
 """The parameters with a path that an agent opens."""
 LOCK_MANAGERS = ("controld", "dlm")
 LVM_LOCKERS = ("lvmlockd", "clvm", "clvmd")
+VOLUMES = ("LVM", "LVM-activate", "iscsi", "Raid1", "mdraid", "crypt", "ZFS")
+DAEMONS = {
+    "VirtualDomain": ("libvirtd", "libvirt-bin", "virtqemud"),
+    "Xen": ("xend", "xencommons"),
+    "docker": ("docker",),
+}
+"""The services through which an agent starts and stops its resource."""
+SERVICES = ("systemd", "lsb", "service", "upstart")
+SERVERS = re.compile(r"mysql|mariadb|postgres|nfs-?(kernel-)?server|smb|httpd|apache|nginx|dovecot")
+"""Services that keep their data in files."""
 
 
 @once
@@ -43,6 +53,40 @@ def storage(site: Site) -> list[tuple[Resource, Resource]]:
             links = site.constraints.orders.of(user.id) + site.constraints.colocations.of(user.id)
             pairs += [(user, replicas[one.leader.id]) for one in links if one.leader.id in replicas]
     return [pair for pair in dict.fromkeys(pairs) if pair[0] is not pair[1]]
+
+
+@once
+def likely_storage(site: Site) -> list[tuple[Resource, Resource]]:
+    """Return each resource whose storage no path tells, with that to which a constraint ties it."""
+    known, resources = {user for user, _ in storage(site)}, site.cib.resources
+    pairs = []
+    for user in (resource for resource in site.resources if resource not in known):
+        if kinds := _storage_agents(site, user):
+            tied = [link.leader.id for link in site.constraints.firm_orders.of(user.id)]
+            tied += [end.id for end in site.constraints.firm_colocations.leaders(user.id)]
+            groups = (parent for parent in user.parents if parent.tag == "group")
+            tied += [m.id for group in groups for m in site.cib.members(group.get("id", ""))]
+            disks = [resources[name] for name in tied if resources[name].type in kinds]
+            # Of several, one that it waits for is the most likely.
+            before = {end.id for end in site.constraints.orders.leaders(user.id)} if disks else ()
+            pairs += [(user, disk) for disk in ([d for d in disks if d.id in before] or disks)[:1]]
+    return pairs
+
+
+def _storage_agents(site: Site, user: Resource) -> tuple[str, ...]:
+    if user.is_guest:
+        return () if site.definition_of(user) else ("Filesystem", *VOLUMES)
+    if user.type == "Filesystem":
+        return () if user.params["fstype"].is_("nfs", "nfs4", "cifs", "none") else VOLUMES
+    return ("Filesystem",) if SERVERS.match(user.type) or user.type == "pgsql" else ()
+
+
+def hypervisors(site: Site) -> Iterator[tuple[Resource, list[Resource]]]:
+    """Yield each VM or container whose daemon the cluster runs, with those resources."""
+    services = [resource for resource in site.resources if resource.standard in SERVICES]
+    for agent, names in DAEMONS.items():
+        if daemons := [s for s in services if s.type.removesuffix(".service") in names]:
+            yield from ((user, daemons) for user in site.cib.of_type(agent) if user not in services)
 
 
 def paths(site: Site, user: Resource) -> list[str]:

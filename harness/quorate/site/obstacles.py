@@ -7,7 +7,7 @@ them to it as bans, and the rules report the same ones.
 from collections.abc import Collection, Iterator, Mapping
 from typing import Literal, NamedTuple
 
-from quorate.site import needs, replication, votes, wrappers
+from quorate.site import needs, replica_states, replication, votes, wrappers
 from quorate.site.names import nearest, quotable
 from quorate.site.once import once
 from quorate.site.read.cib import Resource
@@ -75,6 +75,28 @@ def stale(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
                 yield Obstacle("promotion", replica, node, f"{node} has no replica in sync")
             elif drbd and primaries - {host, *replication.peers(drbd, host)}:
                 yield Obstacle("promotion", replica, node, f"{node} does not reach the primary")
+
+
+def out_of_sync(
+    site: Site, active: Nodes, promoted: Nodes, left: Collection[str]
+) -> Iterator[Obstacle]:
+    """Yield the replicas whose present state forbids a promotion while some nodes are left.
+
+    A primary without good data goes on as long as a peer has some.
+    """
+    degraded = replica_states.degraded(site)
+    users = {replica: replica.params["drbd_resource"].text for replica in site.replicas}
+    users |= {user: drbd.name for user, drbd in needs.promoters(site)}
+    for user, name in users.items():
+        primaries, states = {*promoted.get(user.id, ())}, dict[str, replica_states.Degraded]()
+        secondaries = {*active.get(user.id, ())} - primaries
+        for copy in (copy for copy in degraded.get(name, ()) if copy.is_unusable):
+            nodes = {copy.node} if copy.node else primaries if copy.is_primary else secondaries
+            states |= dict.fromkeys(nodes, copy)
+        good = {*active.get(user.id, left)}.intersection(left) - states.keys()
+        for node, copy in states.items():
+            if not (good and (copy.is_primary or node in primaries)):
+                yield Obstacle("promotion", user, node, f"the replica on {node} {copy.state}")
 
 
 def without(

@@ -22,6 +22,18 @@ LATER = b' name="quorate-later-'
 
 
 @dataclass
+class Moment:
+    """A cluster as its CIB shows it, before Pacemaker does what is pending."""
+
+    running: dict[str, list[str]] = field(default_factory=dict)
+    failed: set[str] = field(default_factory=set)
+    offline: list[str] = field(default_factory=list)
+    unclean: list[str] = field(default_factory=list)
+    to_fence: dict[str, str] = field(default_factory=dict)
+    """The scheduler's reason, by node."""
+
+
+@dataclass
 class State:
     """A cluster after Pacemaker has done its work."""
 
@@ -37,6 +49,7 @@ class State:
     """The nodes of each resource, in any role."""
     obstacles: dict[Copy, str] = field(default_factory=dict)
     """Why a resource was kept from a node, beside its constraints."""
+    began: Moment = field(default_factory=Moment)
 
 
 STARTS_FROM = WeakKeyDictionary[Site, State]()
@@ -75,7 +88,9 @@ def after(
     for node in root.iterfind("status/node_state"):
         if node.get("uname") in lost:
             node.attrib.update(LOST)
-    stale = obstacles.stale(site, now.active, now.running)
+    left = {*now.usable} - {*lost, *standby}
+    stale = [*obstacles.out_of_sync(site, now.active, now.running, left)]
+    stale += obstacles.stale(site, now.active, now.running)
     barred = _ban(root, (*stale, *obstacles.without(site, lost, now.online, now.active)))
     state = _settle(site, root)
     state.obstacles = barred | now.obstacles
@@ -108,7 +123,8 @@ def settle(site: Site, cib: bytes) -> State:
     root = etree.fromstring(cib)
     _drop_monitors(root)
     runs = history.running(root)
-    barred = _ban(root, (o for o in obstacles.lasting(site) if (o.resource.id, o.node) not in runs))
+    known = (*obstacles.lasting(site), *obstacles.out_of_sync(site, {}, {}, site.nodes))
+    barred = _ban(root, (o for o in known if (o.resource.id, o.node) not in runs))
     state = _settle(site, root)
     state.obstacles = barred
     return state
@@ -128,15 +144,37 @@ def _drop_monitors(root: Element) -> None:
 def _settle(site: Site, root: Element) -> State:
     state = State(etree.tostring(root))
     wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}
-    for _ in range(TRANSITIONS):
+    for number in range(TRANSITIONS):
         report, graph = tools.schedule(state.cib)
         done = history.carry_out(graph, root)
         state.cib = etree.tostring(root)
-        _read(site, state, etree.fromstring(report), done)
+        shown = etree.fromstring(report)
+        if not number:
+            state.began = _moment(site, shown)
+        _read(site, state, shown, done)
         ended = not state.running and root.get("have-quorum") == "0"
         if not done or ended or wanted <= state.running.keys():
             break
     return state
+
+
+def _moment(site: Site, report: Element) -> Moment:
+    moment = Moment()
+    nodes = report.findall("cluster_status/nodes/node[@type='member']")
+    flags = {node.get("name", ""): (node.get("unclean"), node.get("online")) for node in nodes}
+    moment.unclean = [name for name, (unclean, _) in flags.items() if unclean == "true"]
+    moment.offline = [name for name in flags if flags[name] == ("false", "false")]
+    for action in report.iterfind("actions/node_action"):
+        if action.get("task", "").startswith("Fence") and action.get("node") in moment.unclean:
+            moment.to_fence[action.get("node", "")] = action.get("reason", "")
+    for copy in report.iterfind("cluster_status/resources//resource[node]"):
+        name, role = copy.get("id", "").partition(":")[0], copy.get("role", "").lower()
+        if copy.get("failed") == "true":
+            moment.failed.add(name)
+        resource = site.cib.resources.get(name)
+        if resource and (role in PROMOTED or not resource.is_promotable):
+            moment.running.setdefault(name, []).extend(node.get("name", "") for node in copy)
+    return moment
 
 
 def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> None:

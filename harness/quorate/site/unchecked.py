@@ -3,6 +3,8 @@
 from collections.abc import Iterator, Sequence
 
 from quorate.site import replication, wrappers
+from quorate.site.read.files import STATUS
+from quorate.site.replica_states import degraded
 from quorate.site.reported import has_state
 from quorate.site.site import Site
 
@@ -17,13 +19,14 @@ def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
     """Yield what was not checked, although all files were read."""
     yield from (line for line in site.unchecked if line not in site.failed)
     if forecast and not has_state(site):
-        yield NO_STATE
+        yield NO_STATE.replace(", with good replicas", "") if degraded(site) else NO_STATE
     yield from _of_pacemaker(site)
     yield from _of_nodes(site)
     yield "Whether fence devices, agents and handlers work: only a test shows that"
     for why, names in site.files.skipped.items():
         below = [name.removeprefix(f"{site.files.name}/") for name in names]
-        yield f"Skipped {named(below)}: {why}"
+        if why != STATUS:
+            yield f"Skipped {named(below)}: {why}"
 
 
 def named(names: Sequence[str], most: int = 5) -> str:

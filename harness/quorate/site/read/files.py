@@ -15,24 +15,19 @@ from pathlib import Path
 from typing import IO, Any
 
 from quorate.errors import InputError
-from quorate.site.read import kinds, paste
-from quorate.site.read.source import Source, decode
+from quorate.site.read import kinds, paste, reports
+from quorate.site.read.reports import ASIDE
+from quorate.site.read.source import Remark, Source, decode, is_run, typeset_lines
 
 HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
 """Bytes: those that tell a file's kind, the limit for a file, and for all that are kept. The CIB of
 500 resources has 2 MiB."""
 ARCHIVE = re.compile(r"\.(tar(\.\w+)?|t[gbx]z2?|zip)$", re.IGNORECASE)
 PACKED: dict[str, Callable[..., Any]] = {".gz": gzip.open, ".bz2": bz2.open, ".xz": lzma.open}
-ASIDE = re.compile(
-    r"(\.(log|raw|sig|last|bak|old|orig|example|sample|dpkg-\w+|rpm\w+|md|rst|html|py|ya?ml|gz|bz2|xz)"
-    r"|~)$|\.example\.|(^|/)(var/log|pengine|sos_commands/(?!pacemaker|virsh|systemd)\w+)/"
-    r"|(^|/)usr/(?!local/sbin/fence-peer$)"
-    r"|(^|/)drbd_info\.txt$|(^|/)(README|\.\w+_history)[^/]*$|sos_commands/\w+/pcs_(?!config$)"
-)
-"""Logs, earlier versions, documents, and crm_report's mix of DRBD's state and settings. They are
-read only if the user names them."""
 OF_REPORT = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
 FOREIGN = "no part of a cluster's configuration"
+STATUS = "a status, not the configuration; type `pcs cluster cib > cib.xml`"
+AUTOMATION = "files of Ansible are not read; give the output of `cibadmin -Q` instead"
 DAMAGE = (OSError, EOFError, RuntimeError, zlib.error, lzma.LZMAError)
 
 
@@ -47,6 +42,10 @@ class Files:
     damaged: list[str] = field(default_factory=list)
     other_lines: dict[str, list[int]] = field(default_factory=dict)
     """The lines of each file that are no configuration, such as the sentences of a mail."""
+    states: list[Source] = field(default_factory=list)
+    """The files with a status of DRBD, Pacemaker or Corosync, as a whole."""
+    typeset: list[Remark] = field(default_factory=list)
+    """The typographic characters in scripts and installed files."""
     _promised: dict[str, str] = field(default_factory=dict)
     _size: int = 0
 
@@ -99,6 +98,8 @@ class Files:
         """Add what was found below another path."""
         self.sources += other.sources
         self.damaged += other.damaged
+        self.states += other.states
+        self.typeset += other.typeset
         self.other_lines |= other.other_lines
         for why, names in other.skipped.items():
             self.skipped.setdefault(why, []).extend(names)
@@ -106,9 +107,9 @@ class Files:
     def read(self, name: str, stream: IO[bytes]) -> None:
         """Keep a file if it is part of a cluster."""
         head = stream.read(HEAD)
-        text = decode(head)
-        if name.endswith((".j2", ".erb", ".epp", ".pp")) or kinds.MANIFEST.search(text):
-            self.skip(name, "a template or a manifest; check the files that are made from it")
+        text = decode(head, name)
+        if why := _why_not_read(name, text, is_named=name == self.name):
+            self.skip(name, why)
         elif _has_holes(name, text):
             self.damaged.append(f"{name}: it has zero bytes in its text; copy it again")
         elif "\0" in text or (len(head) == HEAD and not _is_promising(name, text)):
@@ -116,20 +117,25 @@ class Files:
         elif len(data := head + stream.read(LARGEST)) > LARGEST:
             self.damaged.append(f"{name}: more than {LARGEST >> 20} MiB; is it a log?")
         else:
-            self._keep(name, text if data == head else decode(data))
+            self._keep(name, text if data == head else decode(data, name), data)
         if self._size > ALTOGETHER:
             raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
 
-    def _keep(self, name: str, text: str) -> None:
+    def _keep(self, name: str, text: str, data: bytes) -> None:
         is_wrapper = text.startswith("#!") and kinds.WRAPPER.search(text)
         kind = "wrapper" if is_wrapper else kinds.by_name(name, kinds.BY_NAME)
         found = paste.Split([Source(name, kind, text)], []) if kind else paste.split(name, text)
-        if found.sources:
+        if found.has_status:
+            self.states.append(Source(name, "status", text))
+        if found.sources or found.has_status:
+            self._size += len(text)
+        if found.sources and not reports.ONLY_STATE.search(name):
             self.sources += found.sources
             self.other_lines[name] = found.others
-            self._size += len(text)
+            if not kind and (is_run(name, text) or name.endswith((".res", ".conf", ".crm"))):
+                self.typeset += typeset_lines(name, data)
         elif found.has_status and not kinds.by_name(name, kinds.EXPECTED):
-            self.skip(name, "a status, not the configuration; type `pcs cluster cib > cib.xml`")
+            self.skip(name, STATUS)
         else:
             self.pass_over(name, text)
 
@@ -145,6 +151,21 @@ class Files:
         if is_meant or (expected and not (is_comment and expected == "drbd")):
             self._promised[name] = f"{name}: {what}; {way_out}"
 
+    def drop_strays(self) -> None:
+        """Forget the other files of a report. Only its last file may show that it is one."""
+        read = {source.name for source in (*self.sources, *self.states)}
+        damaged = {line.partition(": ")[0] for line in self.damaged} - {self.name}
+        strays = reports.strays(read.union(damaged, *self.skipped.values()))
+        self.sources = [source for source in self.sources if source.name not in strays]
+        self.states = [source for source in self.states if source.name not in strays]
+        self.typeset = [remark for remark in self.typeset if remark.place.file not in strays]
+        self.damaged = [line for line in self.damaged if line.partition(": ")[0] not in strays]
+        for name in sorted(strays):
+            self.other_lines.pop(name, None)
+            self._promised.pop(name, None)
+            if name in read:
+                self.skip(name, "not where a report keeps a cluster's files; name it to read it")
+
     def finish(self) -> None:
         """Report the files that lack their content. crm_report leaves such ones beside its CIB."""
         with_cib = {Path(one.name).parent for one in self.of("cib")}
@@ -152,6 +173,16 @@ class Files:
             path = Path(name)
             if not (path.parent in with_cib and re.fullmatch(OF_REPORT, path.name)):
                 self.damaged.append(message)
+
+
+def _why_not_read(name: str, head: str, *, is_named: bool) -> str:
+    """Of a playbook that the user names, the commands are read."""
+    is_yaml = name.endswith((".yml", ".yaml")) or re.search(r"(group|host)_vars/", name)
+    if is_yaml and not (is_named and paste.split(name, head).sources):
+        return AUTOMATION if kinds.AUTOMATION.search(head) else FOREIGN
+    if name.endswith((".j2", ".erb", ".epp", ".pp")) or kinds.MANIFEST.search(head):
+        return "a template or a manifest; check the files that are made from it"
+    return ""
 
 
 def _has_holes(name: str, head: str) -> bool:
@@ -178,6 +209,8 @@ def find(path: Path) -> Files:
         _file(found, path)
     else:
         _folder(found, path)
+    if path.is_dir() or ARCHIVE.search(path.name):
+        found.drop_strays()
     found.finish()
     return found
 

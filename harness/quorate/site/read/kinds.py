@@ -32,7 +32,10 @@ BY_CONTENT = {
     "guest": r"(?:<\?xml[^>]*>\s*)?<domain\s[^>]{0,999}type=",
     "status": r"""Cluster\ (?:name|Summary):|Stack:\ |Last\ updated:|Quorum\ information
         |Full\ [Ll]ist\ of|(?:\*\ )?\S+\s+\((?:ocf|stonith|systemd|lsb):\S+\):
-        |<(?:crm_mon|pacemaker-result|transition_graph)\b""",
+        |<(?:crm_mon|pacemaker-result|transition_graph)\b|(?:\*\ )?(?:Online|OFFLINE):\ \[
+        |Failed\ (?:\w+\ )?[Aa]ctions:|(?:RING|LINK)\ ID\ \d|version:\ \S+\ \(api:
+        |(?:exists\ resource\ name:)?[\w.-]+\ (?:node-id:\d+\ )?role:(?:Primary|Secondary)
+        |\d+:[\w./-]*\ +(?:cs:\w|\w+\ +(?:Primary|Secondary)/)""",
     "pcs": r"""Cluster\ (?:Name|Properties):|(?:Stonith\ Devices|Fencing\ Levels):
         |(?:Corosync|Pacemaker)\ Nodes:(?!\s*Online:)|(?:Resources|Operations)\ Defaults:
         |(?:Location|Order|Ordering|Colocation|Ticket)\ (?:Set\ )?Constraints:
@@ -44,7 +47,7 @@ BY_CONTENT = {
         |(?:Quorum:\s+)?(?:Options:\s+)?
             (?:Device:\s+(?:votes|Model|\w*timeout):|Options:\s+(?:wait_for|auto_tie|last_man))""",
     "corosync": r"(?i:totem|nodelist|quorum):?\s*\{",
-    "drbd": r"""(?i:resource\s+[^\s{]+|common|global)\s*(?:\#.*\s*)?\{
+    "drbd": r"""(?i:resource\s+[^\s{]+|common|global)\s*(?:\#.*\s*)?\{(?!(?:\s|\#.*)*+\w+\s*=)
         |include\s+"[^"\n]*(?:drbd\.d|\.res")""",
     "loose": rf"(?:(?:net|disk|handlers|options|startup)\s*\{{[^{{}}]{{0,999}}?)?{DRBD_OPTION}",
     "crm": r"""(?:(?:sudo\ +)?crm\ +(?:-\w+\ +)*)?(?:conf(?:igure)?\ +)?(?:
@@ -79,6 +82,12 @@ FAILURE = re.compile(
 """What a file holds when the command that should have filled it has failed, or has printed JSON."""
 WRAPPER = re.compile(r"^# DRBD's fence-peer handler: runs crm-fence-peer\.sh", re.MULTILINE)
 """A line of the script of `quorate fence-peer`, in each release."""
+AUTOMATION = re.compile(
+    r"^[ \t-]*+(?:(?:[\w.]+\.)?(?:ha_cluster|pacemaker|pcs|pcmk)_\w+:"
+    rf"|(?:[\w.]+: ['\"]?)?(?:{PCS}|crm configure ))",
+    re.MULTILINE,
+)
+"""A line with which Ansible configures Pacemaker."""
 MANIFEST = re.compile(r"^[ \t]*\w+ +=> +\S.*,$", re.MULTILINE)
 
 

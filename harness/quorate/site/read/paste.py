@@ -4,12 +4,14 @@ Each kind gets the whole file with the lines of the others left empty, so that n
 """
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
+from quorate.site.read import prose
 from quorate.site.read.kinds import BEGIN, PCS
-from quorate.site.read.source import Source
+from quorate.site.read.source import Source, is_run
 
 PROMPT = re.compile(
     r"[ \t]*+(?:(?P<crm>crm\([^)\n]*\)(?P<level>\w*)#)|\[[^]\n]{1,80}\] ?[#$]"
@@ -26,7 +28,7 @@ CALL = re.compile(
 )
 PROSE = re.compile(r"[A-Z][^\s=:{};]*(?: [^\s=:{};]+)*:?|[A-Z][\w-]+: [^={};]*")
 SENTENCE = re.compile(r"[A-Z][\w']*,? [a-z][^=:{};]*[:.?!] *")
-RULER = re.compile(r"(?:```|~~~)\w*|[-=*_]{2,}|\[/?code\]|</?(?:pre|code)>|(?:==>|[-=]{3}) .*[-=]")
+RULER = re.compile(r"[-=*_]{2,}|(?:==>|[-=]{3}) .*[-=]")
 SHOWN_BY = {
     "Resources Defaults:": r"resource defaults",
     "Operations Defaults:": r"resource op defaults",
@@ -65,17 +67,26 @@ class _Line:
 def split(name: str, text: str) -> Split:
     """Return a source for each kind of text."""
     if xml := _only_xml(text):
-        return Split([] if xml == "status" else [Source(name, xml, text)], [])
+        return Split([], [], True) if xml == "status" else Split([Source(name, xml, text)], [])
+    if is_run(name, text) or name.endswith((".res", ".conf", ".crm")):
+        return _split(name, text)
+    text, sentences = prose.blanked(prose.unwrapped(text))
+    found = _split(name, text)
+    return found._replace(others=sentences + found.others)
+
+
+def _split(name: str, text: str) -> Split:
     lines = _lines(name, text)
     kinds = {line.begins for line in lines} - {""}
     is_log = any(line.typed for line in lines) and not text.startswith("#!")
-    if not is_log and _is_script(text, kinds):
+    has_fences = not is_run(name, text) and any(prose.FENCE.fullmatch(one.text) for one in lines)
+    if not is_log and not has_fences and _is_script(text, kinds):
         return Split([Source(name, "pcs-script", text)], [])
     if not kinds and (name.endswith(".crm") or ONLY_GROUPS.fullmatch(text)) and text.strip():
         return Split([Source(name, "crm", text)], [])
     if kinds & {*BRACES} and not is_log and _is_installed(name, kinds):
         return Split([Source(name, "corosync" if "corosync" in kinds else "drbd", text)], [])
-    _assign(lines)
+    _assign_all(name, lines)
     others = [one.number for one in lines if one.kind in ("", "status") and _has_content(one)]
     return Split(_sources(name, lines, kinds), others, "status" in kinds)
 
@@ -105,7 +116,7 @@ def _lines(name: str, text: str) -> list[_Line]:
     lines = [_Line(number, one) for number, one in enumerate(text.split("\n"), start=1)]
     _find_beginnings(lines)
     kinds = {line.begins for line in lines} - {""}
-    has_comments = text.startswith("#!") or name.endswith(".sh") or _is_installed(name, kinds)
+    has_comments = is_run(name, text) or _is_installed(name, kinds)
     is_root = not has_comments and not kinds & {"script", "crm"}
     before = _Line(0, "")
     for line in lines:
@@ -141,6 +152,31 @@ def _has_content(line: _Line) -> bool:
     return bool(line.text.strip()) and not line.text.lstrip().startswith("#")
 
 
+def _assign_all(name: str, lines: list[_Line]) -> None:
+    for block, is_between in _blocks(lines):
+        _assign(block)
+        for line in block:
+            if is_between and line.kind == "script" and not prose.may_be_shell(line.text):
+                line.kind = line.begins
+            elif not (is_between or line.kind) and SHELL.match(line.text):
+                line.kind = "script"  # variables for a later block
+    for kind, run in groupby(lines, lambda line: "drbd" if line.kind == "loose" else line.kind):
+        content = [*filter(_has_content, run)]
+        _trim(kind, content)
+        texts = {line.number: line.text for line in content if not name.endswith(".crm")}
+        for number in prose.strays(kind, texts):
+            lines[number - 1].kind = ""
+
+
+def _blocks(lines: list[_Line]) -> Iterator[tuple[list[_Line], bool]]:
+    """Yield the lines from one code fence to the next, and whether they are outside of code."""
+    fences = [at for at, line in enumerate(lines) if prose.FENCE.fullmatch(line.text)]
+    for at in fences:
+        lines[at].text = ""
+    for number, (start, end) in enumerate(pairwise([0, *fences, len(lines)])):
+        yield lines[start:end], bool(fences) and number % 2 == 0
+
+
 def _assign(lines: list[_Line]) -> None:
     """Give each line the kind that began last. A prompt ends a kind."""
     before, waiting = _Line(0, ""), list[_Line]()
@@ -157,8 +193,6 @@ def _assign(lines: list[_Line]) -> None:
         elif not line.kind:
             waiting.append(line)
         before = line
-    for kind, run in groupby(lines, lambda line: line.kind):
-        _trim(kind, [*filter(_has_content, run)])
 
 
 def _kind_after(before: _Line, line: _Line) -> str:

@@ -2,6 +2,7 @@
 
 import codecs
 import re
+import unicodedata
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -14,12 +15,12 @@ ESCAPE = re.compile(r"\x1b(?:\[[\d;?]*[A-Za-z]|\(B|\][^\a\n]{0,200}\a)|[\ufeff\u
 QUOTATION = re.compile(r"^(?:> ?)+", re.MULTILINE)
 TYPESET = {
     r"[\xa0\u2002\u2003\u202f\u3000]": " ",
-    r"[\u201c\u201d\u201e\u2033]": '"',
-    r"[\u2018\u2019]": "'",
     r"(?<= )[\u2013\u2014]-?(?=[a-z]{2})(?!inf)": "--",
     r"[\u2011\u2013\u2212]": "-",
 }
-"""What web pages and word processors make of spaces, quotes and dashes."""
+"""What web pages and word processors make of spaces and dashes."""
+CURLY = {r"[\u201c\u201d\u201e\u2033]": '"', r"[\u2018\u2019]": "'"}
+FREE_TEXT = re.compile(r"""(?:^|\s)#.*|"[^"]*"|'[^']*'|\b(?:echo|printf|logger) .*""")
 
 
 class Place(NamedTuple):
@@ -58,12 +59,26 @@ class Source:
                 yield Place(self.name, number), found
 
 
-def decode(data: bytes) -> str:
+def is_run(name: str, text: str) -> bool:
+    """Return whether a shell gets the file as it is."""
+    return text.startswith("#!") or name.endswith(".sh")
+
+
+def typeset_lines(name: str, data: bytes) -> Iterator[Remark]:
+    """Yield each line with a typographic character outside of comments and strings."""
+    text = "" if data.isascii() else data.decode(_encoding(data), errors="replace")
+    for number, line in enumerate(text.split("\n"), start=1):
+        if found := re.search("|".join(TYPESET | CURLY), FREE_TEXT.sub("", line)):
+            yield Remark(Place(name, number), unicodedata.name(found[0][0]).lower())
+
+
+def decode(data: bytes, name: str = "") -> str:
     """Return a file's text without what an editor or a terminal has added. No line moves."""
     text = data.decode(_encoding(data), errors="replace")
     text = re.sub(r"(?<!\r)\r++\n|\r", "\n", ESCAPE.sub("", text.replace("\x1b[?2004l\r", "")))
     is_xml = '="' in text and text.lstrip().startswith("<")  # any quote may be in its values
-    for typeset, plain in () if text.isascii() or is_xml else TYPESET.items():
+    marks = TYPESET if is_run(name, text) else TYPESET | CURLY
+    for typeset, plain in () if text.isascii() or is_xml else marks.items():
         text = re.sub(typeset, plain, text)
     lines = len(re.findall(r"\S.*", text))
     if 2 * len(NUMBER.findall(text)) > max(2, lines):

@@ -123,6 +123,11 @@ def order(draft: Draft, given: Arguments) -> Element:
     if words[-1:] in (["symmetrical"], ["nonsymmetrical"]):
         settings["symmetrical"] = "true" if words.pop() == "symmetrical" else "false"
     (_, before), (_, after) = clauses(words, "then")
+    if after[1:] and (SCORE.fullmatch(after[-1]) or after[-1] in ("Mandatory", "Optional")):
+        raise NotUnderstood(
+            f"ends with {after[-1]}: pcs refuses that, so the cluster has no such order; "
+            "write kind=Mandatory or kind=Optional instead"
+        )
     (first_action, first), (then_action, then) = _end(before, ACTIONS), _end(after, ACTIONS)
     own = {"first": first, "first-action": first_action or "start"}
     own |= {"then": then, "then-action": then_action or "start"}

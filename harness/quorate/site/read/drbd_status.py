@@ -1,0 +1,93 @@
+"""DRBD's state as people paste it: `drbdadm status`, `events2`, /proc/drbd or `drbd-overview`."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from quorate.site.read.source import Place, Source
+
+PROMPT = re.compile(r"\[?(?:[\w.-]{1,40}@|(?=[\w.-]{1,80}:[~/]))([\w.-]{1,80})[^#$%]{0,80}[#$%]")
+HEADING = re.compile(r"[#=* -]{0,9}(?:(?i:on|node|from) )?([\w.-]{1,80})(?::| [=-]+)")
+ONE_LINE = re.compile(
+    r"(?P<minor>\d+):(?P<name>[\w.-]*)(?:/\d+)? +(?:cs:)?(?P<link>\w+) +"
+    r"(?:ro:|st:)?(?P<role>\w+)/(?P<peer_role>\w+) +(?:ds:)?(?P<disk>\w+)/(?P<peer>\w+)"
+)
+RESOURCE = re.compile(r"(?:exists resource name:)?([\w.-]+) (?:node-id:\d+ )?role:(\w+)")
+PEER = re.compile(r"([\w.-]+) (?:node-id:\d+ )?(?:role|connection):")
+FACT = re.compile(r"(?<!\S)([a-z-]+):(\S+)")
+GOOD = "UpToDate"
+
+
+@dataclass
+class Side:
+    """A replica. Of several volumes, the first that is not up to date counts."""
+
+    place: Place
+    disk: str = ""
+    connection: str = ""
+    role: str = ""
+    is_client: bool = False
+
+    def note_disk(self, place: Place, disk: str, client: str = "") -> None:
+        """Take in the state of a volume."""
+        self.is_client |= client == "yes"
+        if disk and self.disk in ("", GOOD):
+            self.place, self.disk = place, disk
+
+
+@dataclass
+class View:
+    """A DRBD resource as one host sees it."""
+
+    host: str
+    """By the prompt or the heading above it; "" without one."""
+    resource: str
+    """Its name, or else the path of its device."""
+    role: str
+    local: Side
+    peers: dict[str, Side] = field(default_factory=dict)
+    """DRBD 8 calls its peer `peer`."""
+    minor: str = ""
+    """Some forms have a line for each volume."""
+
+
+def views(source: Source) -> list[View]:
+    """Return each state in a text, in their order."""
+    found: list[View] = []
+    margin, peer = -1, ""
+    for place, host, indent, line in _lines(source):
+        if short := ONE_LINE.match(line):
+            name = short["name"] or f"/dev/drbd{short['minor']}"
+            peers = {"peer": Side(place, short["peer"], short["link"], short["peer_role"])}
+            found.append(
+                View(host, name, short["role"], Side(place, short["disk"]), peers, short["minor"])
+            )
+        elif (top := RESOURCE.match(line)) and top[1] != "peer" and not indent > margin >= 0:
+            found.append(View(host, top[1], top[2], Side(place)))
+            margin = indent
+        elif margin >= 0 and (facts := dict(FACT.findall(line))) and not line.startswith("change"):
+            named = PEER.match(line)
+            peer = facts.get("conn-name") or (named[1] if named else peer) or "peer"
+            _note(found[-1], place, peer, facts)
+        else:
+            margin = -1
+    return [view for view in found if view.local.disk]
+
+
+def _lines(source: Source) -> Iterator[tuple[Place, str, int, str]]:
+    host = ""
+    for number, text in enumerate(source.text.split("\n"), start=1):
+        line = text.strip()
+        if named := PROMPT.match(line) or HEADING.fullmatch(line):
+            remote = re.search(r"\bssh (?:\S+@)?(\S+)", line)
+            host = (remote or named)[1]
+        yield Place(source.name, number), host, len(text) - len(text.lstrip()), line
+
+
+def _note(view: View, place: Place, peer: str, facts: dict[str, str]) -> None:
+    view.local.note_disk(place, facts.get("disk", ""), facts.get("client", ""))
+    if facts.keys() & {"connection", "peer-disk", "role"}:
+        side = view.peers.setdefault(peer, Side(place))
+        side.connection = facts.get("connection", side.connection)
+        side.role = facts.get("role", side.role)
+        side.note_disk(place, facts.get("peer-disk", ""), facts.get("peer-client", ""))

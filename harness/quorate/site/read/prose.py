@@ -1,0 +1,127 @@
+"""What people write around a configuration: sentences, log lines and Markdown. No line moves."""
+
+import re
+from collections.abc import Iterator
+from difflib import get_close_matches
+from itertools import groupby
+
+from quorate.site.read.kinds import BEGIN, FAILURE, PCS
+
+FENCE = re.compile(r"[ \t]*+(?:(?:```+|~~~+) ?[\w+-]*|\[/?code\]|(?:</?(?:pre|code)>)+)[ \t]*")
+LOG = re.compile(
+    r"\s*+(?:[A-Z][a-z]{2} +\d\d? \d\d:\d\d:|\[?\d{4}[-/]\d\d[-/]\d\d[T _]\d\d:\d\d|\[ *\d+\.\d+\] "
+    r"|(?:\S{1,80} )?(?:\S{1,80}\[\d+\]|kernel): |(?:crit|error|warning|notice|info): )"
+)
+QUOTED_COMMAND = re.compile(
+    rf"(?:[^`=]{{0,200}}:[* ]*|[ \t]*+(?:[-*] +|\d+[.)] +)?)"
+    rf"`+(?:[$#] )?((?:sudo )?(?:{PCS}|crm )[^`<]*)`+[. ]*"
+)
+WORDS = re.compile(
+    r"(?i)(?<!\S)(?:the|is|are|was|were|i|we|you|our|my|your|it|this|that|has|have|does|but|when"
+    r"|why|how|should|would|will|can|please|thanks|here|\w+n't)(?![^\s,.?!:])"
+)
+CODE = re.compile(r"[{};$|<>#\\]|^\s*+(?:Error:|Description:|echo |printf )|^[^\"]*\"[^\"]*$")
+CRM = """node primitive group clone ms master location colocation collocation order property tag xml
+    rsc_defaults op_defaults rsc_template rsc_ticket fencing_topology role acl_target user alert
+    bundle monitor params meta op operations utilization attributes rule commit verify delete
+    modgroup rename set crm configure resource cib sudo edit load erase up end cd exit quit"""
+"""The words with which a line for crmsh may begin."""
+
+
+def unwrapped(text: str) -> str:
+    """Take the backticks off a command after a label, and unfold YAML's `>` blocks."""
+    lines, margin = text.split("\n"), 0
+    for number, line in enumerate(lines):
+        indent, before = len(line) - len(line.lstrip()), lines[number - 1].rstrip()
+        if found := QUOTED_COMMAND.fullmatch(line):
+            lines[number] = found[1]
+        elif before.endswith((": >", ": >-", ": >+")):
+            margin = indent
+        elif indent >= margin > 0 and line.strip():
+            lines[number - 1] = before if before.endswith(("\\", ";")) else f"{before} \\"
+        else:
+            margin = 0
+    return "\n".join(lines)
+
+
+def blanked(text: str) -> tuple[str, list[int]]:
+    """Return a text without its sentences and log lines, and their numbers."""
+    lines, numbers = text.split("\n"), []
+    for number, line in enumerate(lines):
+        is_continued = number and lines[number - 1].rstrip().endswith("\\")
+        if not is_continued and (LOG.match(line) or _is_sentence(line)) and not FAILURE.match(line):
+            lines[number] = ""
+            numbers.append(number + 1)
+    return "\n".join(lines), numbers
+
+
+def _is_sentence(line: str) -> bool:
+    if not WORDS.search(line):
+        return False
+    plain = re.sub(r"\"[^\"]*\"|`[^`]*`|(?<!\w)'[^']*'", " ", line)
+    words = len(WORDS.findall(plain))
+    if BEGIN.match(line) or "=" in plain or line.split()[0] in CRM.split():
+        # One such word may be the name of a resource.
+        words -= not plain.rstrip().endswith((".", "?", ":", ","))
+    return words > 0 and not CODE.search(plain)
+
+
+def may_be_shell(line: str) -> bool:
+    """Return whether a line outside of code fences may belong to a command there."""
+    return bool(re.match(r"\s|op |meta |[\w-]+=", line)) and "`" not in line
+
+
+def strays(kind: str, lines: dict[int, str]) -> Iterator[int]:
+    """Yield the numbers of the lines outside the syntax of their kind, in any language."""
+    if kind in ("corosync", "drbd"):
+        yield from _outside_braces(lines)
+    elif kind == "crm":
+        # A strange line beside a statement is a mistake. A paragraph without a statement is none.
+        for numbers in _paragraphs(lines):
+            yield from () if any(_may_be_crm(lines[number]) for number in numbers) else numbers
+    elif kind == "pcs":
+        yield from _after_pcs(lines)
+    elif kind in ("cib", "guest"):
+        tags = [n for n, line in lines.items() if line.lstrip().startswith("<") or '="' in line]
+        yield from (number for number in lines if tags and not tags[0] <= number <= tags[-1])
+
+
+def _outside_braces(lines: dict[int, str]) -> Iterator[int]:
+    """A loose option counts, and so does all after a brace too many."""
+    depth = 0
+    for number, line in lines.items():
+        code = re.sub(r'"[^"]*"|#.*', "", line).strip()
+        opens = lines.get(number + 1, "").lstrip().startswith("{")
+        if not (
+            depth or opens or re.search(r"[{}]|;$|^[a-z_\d]+: \S+$", code) or BEGIN.match(line)
+        ):
+            yield number
+        depth += code.count("{") - code.count("}")
+
+
+def _after_pcs(lines: dict[int, str]) -> Iterator[int]:
+    """Its output ends at a paragraph that is neither indented nor begins with a label."""
+    has_ended = False
+    for numbers in _paragraphs(lines):
+        has_ended |= not re.match(r"\s|No |[\w.-]+(?:=|: \S)", lines[numbers[0]])
+        for number in numbers:
+            if BEGIN.match(lines[number]) or re.match(r"[A-Z]\w+( [A-Z]\w+)*:", lines[number]):
+                has_ended = False
+            elif has_ended:
+                yield number
+
+
+def _paragraphs(lines: dict[int, str]) -> Iterator[list[int]]:
+    for _, pairs in groupby(enumerate(lines), lambda pair: pair[1] - pair[0]):
+        yield [number for _, number in pairs]
+
+
+def _may_be_crm(line: str) -> bool:
+    """Return whether a line may be meant for crmsh, also with a typing error."""
+    first, *rest = line.split()
+    if re.search(r"(?<!\S)[\w$-]+=|\\$|^\s*+<\S+\s|^\s*+</", line):
+        return True
+    is_word = first.lower() in CRM.split() or (
+        rest and get_close_matches(first, CRM.split(), 1, 0.8)
+    )
+    return bool(is_word) and not line.rstrip().endswith((".", "?", "!", ","))
