@@ -38,6 +38,12 @@ class Line(NamedTuple):
         """Whether it reports trouble. A log in plain text has lost the level of most lines."""
         return self.level <= ERROR or bool(TROUBLE.search(self.text.lower()))
 
+    @property
+    def starts_unit(self) -> bool:
+        """Whether systemd has started a service."""
+        is_start = self.program == "systemd" and self.text.startswith("Started ")
+        return is_start and not re.search(r"\.(timer|scope|path)\b|Session", self.text)
+
 
 def message(program: str, text: str, level: int = NOTICE) -> tuple[int, str]:
     """Return the level and the text of a message, the same for syslog and pacemaker.log."""

@@ -66,7 +66,8 @@ def _is_forced(evidence: Evidence, move: Fact) -> bool:
     kinds = (Kind.UNCLEAN, Kind.LOST, Kind.FAILED, Kind.BARRED)
     facts = (fact for kind in kinds for fact in evidence.all(kind, from_s, at_s + 0.5, node=node))
     is_hit = any(not evidence.is_fence_device(fact) for fact in facts)
-    return is_hit or bool(shutdown_of(evidence, node, at_s))
+    twice = evidence.before(Kind.ACTIVE_TWICE, at_s, 1)
+    return is_hit or bool(twice or shutdown_of(evidence, node, at_s))
 
 
 def _attraction(evidence: Evidence, move: Fact, site: Site | None, *, is_back: bool) -> Chain:

@@ -69,7 +69,8 @@ def _effect(evidence: Evidence, failure: Fact) -> Chain:
         result = re.sub(
             r"(?i)^(?:unknown )?error(?: occurred)?(?:$|: | \((.*?)\.?\)$)", r"\1", result
         )
-        text = f"{what} failed" + (f" ({result})" if result else "")
+        verb = "failed" if failure.kind is Kind.FAILED else "had failed"
+        text = f"{what} {verb}" + ("" if result in ("", "failed") else f" ({result})")
     return logged(text, failure.line, _fix(evidence, failure, None))
 
 

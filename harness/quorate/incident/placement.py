@@ -12,7 +12,7 @@ from quorate.incident.mistakes import mistake
 from quorate.incident.operations import CLEAN_UP, failures, why_failed
 from quorate.incident.scheduler import NoAnswer, Question, needed_by
 from quorate.incident.settings import described
-from quorate.site import history
+from quorate.site import history, locations, tools
 from quorate.site.reported import has_state
 from quorate.site.site import Site
 
@@ -26,12 +26,16 @@ def why_down(evidence: Evidence, name: str, from_s: float, until_s: float) -> Ch
     for plan in evidence.all(Kind.PLANNED, from_s, until_s)[::-1]:
         if plan.resource in names:
             names.update(re.findall(r"(?:required|unrunnable|with) ([^\s:]+)", plan.detail))
-    return (
-        _blocked(evidence, from_s, until_s)
-        or _failed(evidence, names, from_s, until_s)
-        or _forbidden(evidence, site, name)
+    if cause := _blocked(evidence, from_s, until_s) or _failed(evidence, names, from_s, until_s):
+        return cause
+    setting = _forbidden(evidence, site, name)
+    if setting and not (setting.intended and "standby=" in setting.sentence):
+        return setting
+    return (  # a standby says why it left its node, but not why no other one took it
+        _not_installed(site, names)
         or _barred(evidence, site, names, from_s, until_s)
         or _unpromoted(site, names)
+        or setting
         or not_found(f"the scores of {name}: `crm_simulate -Ls`" if site else INPUTS)
     )
 
@@ -105,10 +109,36 @@ def _barred(
     return Chain()
 
 
+def _not_installed(site: Site | None, names: set[str]) -> Chain:
+    """Return a probe that keeps a resource from a node. Pacemaker counts it as no failure."""
+    for result in site.cib.root.iterfind("status//lrm_rsc_op[@rc-code='5']") if site else ():
+        name, node = next(result.iterancestors()).get("id", ""), result.get("on_node", "")
+        if site and name in names and _is_usable(site, name, node):
+            text = f"the agent of {name}, or a program that it needs, is not installed on {node}"
+            fix = f"Install it on {node}. {CLEAN_UP.format(name)}"
+            return configured(text, site.cib.at(result), fix)
+    return Chain()
+
+
+def _is_usable(site: Site, name: str, node: str) -> bool:
+    """An arbitrator has no agents, and is not meant to run anything."""
+    try:
+        resource = site.cib.resources.get(name)
+        return bool(resource and locations.may_be_chosen(site, resource, node))
+    except tools.Failed:
+        return False
+
+
 def _unpromoted(site: Site | None, names: set[str]) -> Chain:
     for name, node in sorted(history.running(site.cib.root)) if site else ():
         resource = site and site.cib.resources.get(name)
-        if site and resource and name in names and resource.is_promotable:
+        if (
+            site
+            and resource
+            and name in names
+            and resource.is_promotable
+            and _is_usable(site, name, node)
+        ):
             scores = [known.attributes[f"master-{name}"] for known in site.cib.nodes.values()]
             if all(value.number <= 0 for value in scores):
                 text = f"the agent of {name} gives {node} no promotion score"

@@ -13,7 +13,7 @@ from quorate.site.scheduler_input import prepared, set_value
 from quorate.site.site import Site
 
 Arrivals = set[tuple[str, str]]
-"""The resources that a transition starts or promotes, each with its node."""
+"""The resources that a transition starts or promotes, each with its node; or stops, with none."""
 OF_RESOURCE = "target-role is-managed maintenance"
 OF_CLUSTER = (
     "maintenance-mode stop-all-resources symmetric-cluster node-health-strategy shutdown-lock"
@@ -32,7 +32,7 @@ class Question:
         self._root = etree.fromstring(prepared(site))
 
     def obstacles(self) -> list[Element]:
-        """Return what must all go before the resource starts; nothing if that is not enough.
+        """Return what must all go before the resource runs; nothing if that is not enough.
 
         A replica that starts counts, too: it is promoted in a later transition.
         """
@@ -41,7 +41,12 @@ class Question:
         running = {name for name, _ in history.running(self._root)}
         wanted = {self._name, *(replicas - running)}
         suspects = [*self._constraints(names), *self._settings(names)]
-        return self._decisive(suspects, lambda found: any(name in wanted for name, _ in found))
+        stop = {(self._name, "")} & self._arrivals((), 0)
+
+        def runs(found: Arrivals) -> bool:
+            return bool(stop - found) or any(name in wanted for name, node in found if node)
+
+        return self._decisive(suspects, runs)
 
     def attractions(self, node: str) -> list[Element]:
         """Return what must all go before the resource no longer moves to a node."""
@@ -78,11 +83,12 @@ class Question:
             set_value(defaults, "meta_attributes", "resource-stickiness", str(sticky))
         if not (graph := self._schedule(etree.tostring(root))):
             raise NoAnswer
-        return {
-            (action[0].get("id", "").partition(":")[0], action.get("on_node", ""))
-            for action in etree.fromstring(graph).iterfind("*/action_set/rsc_op")
-            if action.get("operation") in ("start", "promote", "migrate_from")
-        }
+        found = set()
+        for action in etree.fromstring(graph).iterfind("*/action_set/rsc_op"):
+            name, operation = action[0].get("id", "").partition(":")[0], action.get("operation")
+            if operation in ("start", "promote", "migrate_from", "stop"):
+                found.add((name, "" if operation == "stop" else action.get("on_node", "")))
+        return found
 
     def _constraints(self, names: set[str]) -> Iterator[Element]:
         """Yield those that place some resources, but not those that tie them to each other."""

@@ -7,6 +7,7 @@ from itertools import chain as joined
 from quorate.incident import words
 from quorate.incident.beginning import changed_attribute
 from quorate.incident.chain import Chain, Link, logged, not_found
+from quorate.incident.copies import two_copies
 from quorate.incident.course import Outcome, outcomes
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.fencing import fencing_is_off, why_fenced, why_not_fenced
@@ -23,7 +24,7 @@ def chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]:
     """Return what went wrong in a period, the gravest first. No chain is a part of another one."""
     period = evidence, from_s, until_s
     others = [
-        *_of_data(*period),
+        *two_copies(*period),
         *(replace(c, of_node=True) for c in (*_of_misfires(*period), *_of_fencing(*period)) if c),
         *_of_operations(*period),
         *(replace(c, of_node=True) for c in _of_nodes(*period) if not c.intended),
@@ -59,21 +60,6 @@ def _of_resources(evidence: Evidence, from_s: float, until_s: float) -> Iterator
     for cause, down in by_cause.items():
         names = named([outcome.resource for outcome in down])
         yield logged(f"{names} stayed down", down[0].line).because(cause)
-
-
-def _of_data(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
-    for fact in evidence.all(Kind.SPLIT_BRAIN, from_s, until_s)[:1]:
-        fix = "Decide which replica to discard, and connect it with --discard-my-data."
-        cause = fencing_is_off(evidence, fact.at_s)
-        cause = cause or not_found(
-            "both kernel logs from the time when the replicas lost each other"
-        )
-        yield logged(f"{fact.detail} had a split brain", fact.line, fix).because(cause).then(fix)
-    for fact in evidence.all(Kind.ACTIVE_TWICE, from_s, until_s):
-        if not failures(evidence, from_s, fact.at_s + SLACK_S, resource=fact.resource):
-            effect = logged(f"{fact.resource} was active on several nodes", fact.line)
-            cause = fencing_is_off(evidence, fact.at_s)
-            yield effect.because(cause or not_found("what else starts it: systemd, libvirt, cron"))
 
 
 def _of_misfires(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:

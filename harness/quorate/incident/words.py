@@ -60,7 +60,7 @@ def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> l
     lines = evidence.lines(failure.node, from_s, until_s)
     if evidence.is_fence_device(failure):
         return [*_of_device(evidence, failure, lines)]
-    names, strangers = _names(evidence, failure)
+    others = []
     found = [
         *_printed(
             lines, rf"(.+-)?{re.escape(name)}_{failure.action}_\d+|{re.escape(name)}_monitor_0"
@@ -71,9 +71,16 @@ def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> l
             continue
         if agent := re.fullmatch(r".+\((.+?)(?::\d+)?\)", line.program):
             found += [line] if agent[1] == name and line.level < INFO else []
-        elif (words := _words(f"{line.program} {line.text}")) & names and not words & strangers:
-            found.append(line)
-    return found
+        else:
+            others.append(line)
+    return found + naming(evidence, failure, others)
+
+
+def naming(evidence: Evidence, fact: Fact, lines: Iterable[Line]) -> list[Line]:
+    """Return the lines that name the software of a resource, and none of its siblings."""
+    names, strangers = _names(evidence, fact)
+    worded = ((line, _words(f"{line.program} {line.text}")) for line in lines)
+    return [line for line, words in worded if words & names and not words & strangers]
 
 
 def most_telling(lines: Sequence[Line]) -> Line | None:

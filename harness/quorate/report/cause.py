@@ -8,6 +8,7 @@ from itertools import islice
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.copies import started_outside
 from quorate.incident.course import outcomes
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.fencing import fencing_is_off, why_late
@@ -20,7 +21,7 @@ from quorate.incident.symptoms import chains
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery
-from quorate.record.events import ConsoleLine
+from quorate.record.events import ConsoleLine, JournalLine
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 
@@ -39,10 +40,11 @@ class Inquiry:
         is_down = any(outcome.is_down and outcome.resource == resource for outcome in found)
         return replace(at, step="start") if at.step == "answer" and is_down else at
 
-    def has_reacted(self, at: Recovery) -> bool:
-        """Return whether the scheduler has planned anything for a guest."""
+    def shows(self, at: Recovery) -> bool:
+        """Return False for "not detected" if the scheduler did react, or no journal was read."""
         resource = self.record.topology.guests[at.guest].resource
-        return bool(self.evidence.all(Kind.PLANNED, self.record.settled_s, resource=resource))
+        plans = self.evidence.all(Kind.PLANNED, self.record.settled_s, resource=resource)
+        return at.step != "detection" or bool(self.record.of(JournalLine) and not plans)
 
     def of_outage(self, at: Recovery) -> Chain:
         """Return why a guest never came back."""
@@ -80,8 +82,6 @@ class Inquiry:
 
     def _at_work(self, broken: Finding, subject: str) -> Iterator[Chain]:
         """Yield the findings of `check` whose consequence the record shows, for this subject."""
-        evidence, record = self.evidence, self.record
-        off = {fact.node for fact in evidence.all(Kind.OFF)}
         if broken.is_of("I1", "I2", "I3"):
             yield self._unfenced()
             yield self._untrue()
@@ -90,9 +90,16 @@ class Inquiry:
         if broken.is_of("I10"):
             rules = "order-missing order-after-start colocation-missing dependency-optional"
             yield self._mistake(rules, subject)
-        if subject not in record.topology.guests:
-            return
+        if subject in self.record.topology.guests:
+            yield from self._at_work_in_guest(broken, subject)
+
+    def _at_work_in_guest(self, broken: Finding, subject: str) -> Iterator[Chain]:
+        evidence, record = self.evidence, self.record
+        off = {fact.node for fact in evidence.all(Kind.OFF)}
         guest = record.topology.guests[subject]
+        for twice in evidence.all(Kind.ACTIVE_TWICE) if broken.is_of("I1") else ():
+            if twice.resource in needed_by(evidence.inputs.present, guest.resource):
+                yield started_outside(evidence, twice)
         hosts = {span.node for span in running(record, subject)}
         went_on = self._logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
         shown = {

@@ -71,8 +71,9 @@ def state(
     inquiry = Inquiry(record, evidence_of(record, test, schedule))
     if lead.is_of("unended.reads") and (at := recovery(record, lead.subject, lead.from_s or 0)):
         at = inquiry.corrected(at)
-        stopped = "" if at.step == "detection" and inquiry.has_reacted(at) else _stopped(record, at)
-        what, cause = [*_still_out(judged), stopped], inquiry.of_outage(at)
+        cause = inquiry.of_outage(at)
+        at = at if inquiry.shows(at) else None
+        what = [*_still_out(judged), _stopped(record, at) if at else ""]
     elif slow := _slow_step(judged, record, lead):
         at, what = slow[0], [_broken(judged, lead), slow[1]]
         cause = inquiry.of_delay(at)

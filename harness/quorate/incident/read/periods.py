@@ -127,6 +127,7 @@ class Sieve:
             return False
         may_tell = line.level <= WARNING or "(" in line.program or line.program == "corosync"
         may_tell = may_tell or " [ " in line.text or (not is_detail and line.is_complaint)
+        may_tell = may_tell or line.starts_unit
         key = line.node, line.program if may_tell else "", line.at_s // 60
         self._counts[key] += 1
         return self._counts[key] > (MOST_IN_MINUTE if may_tell else 1)

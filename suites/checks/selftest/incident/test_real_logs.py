@@ -17,9 +17,22 @@ REPORTS = {
     "wrong_password": "stayed down.*through ipmi-. failed.*Unable to obtain correct plug status",
     "fails_back": "web failed back.*web-at-home prefers.*resource-stickiness is 0",
     "link_cut": "pcmk-2 was fenced.*the network between pcmk-1 and pcmk-2 failed",
+    "quiet": "^No incident",
 }
 """The first three lines, by the function of suites/checks/testbed/incidents.sh."""
-COLLECTED = {}
+COLLECTED = {
+    "wrong_plug": "Db stayed down.*through ipmi-1 failed.*plug is not available",
+    "port_taken": "start of WebSite.*Address already in use",
+    "old_failure": "WebSite stayed down.*start of WebSite on pcmk-1 had failed",
+    "binary_missing": "Billing stayed down.*Unable to locate executable",
+    "nic_missing": 'Vip stayed down.*"bond7" does not exist',
+    "service_crashes": "monitor of Post.*status=11/SEGV",
+    "kept_apart": "Report stayed down.*keep-apart forbids",
+    "uplink_lost": "Db moved.*needs-uplink.*pcmk-1 has uplink=0",
+    "too_large": "Db stayed down.*utilization ram=4",
+    "agent_missing": "Erp stayed down.*not installed",
+}
+"""Those that `collect --since` has fetched."""
 
 
 @pytest.fixture(scope="module")

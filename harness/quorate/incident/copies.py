@@ -1,0 +1,43 @@
+"""Why a resource ran twice, or its replicas diverged."""
+
+from collections.abc import Iterator
+
+from quorate.incident import words
+from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.evidence import SLACK_S, Evidence
+from quorate.incident.fencing import fencing_is_off
+from quorate.incident.messages import Fact, Kind
+from quorate.incident.operations import failures
+
+
+def two_copies(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
+    """Yield the chains of a period."""
+    for fact in evidence.all(Kind.SPLIT_BRAIN, from_s, until_s)[:1]:
+        fix = "Decide which replica to discard, and connect it with --discard-my-data."
+        cause = fencing_is_off(evidence, fact.at_s)
+        cause = cause or not_found(
+            "both kernel logs from the time when the replicas lost each other"
+        )
+        yield logged(f"{fact.detail} had a split brain", fact.line, fix).because(cause).then(fix)
+    for fact in evidence.all(Kind.ACTIVE_TWICE, from_s, until_s):
+        if not failures(evidence, from_s, fact.at_s + SLACK_S, resource=fact.resource):
+            effect = logged(f"{fact.resource} was active on several nodes", fact.line)
+            cause = started_outside(evidence, fact) or fencing_is_off(evidence, fact.at_s)
+            yield effect.because(cause or not_found("what else starts it: systemd, libvirt, cron"))
+
+
+def started_outside(evidence: Evidence, twice: Fact) -> Chain:
+    """Return why a probe found a resource running on a node that had just booted."""
+    probe = evidence.before(Kind.SUCCEEDED, twice.at_s, 60, resource=twice.resource, action="probe")
+    if not (probe and (boot := evidence.before(Kind.BOOTED, probe.at_s, node=probe.node))):
+        return Chain()
+    name, node = probe.resource, probe.node
+    if evidence.first(Kind.BEGUN, boot.at_s, probe.at_s, node=node, resource=name, action="start"):
+        return Chain()
+    fix = f"Let only Pacemaker start {name}: disable its unit or its autostart on each node."
+    cause = logged(
+        f"{name} was started outside of Pacemaker after the boot of {node}", probe.line, fix
+    )
+    units = (line for line in evidence.lines(node, boot.at_s, probe.at_s) if line.starts_unit)
+    own = words.naming(evidence, probe, units)
+    return cause.because(words.quoted(evidence, own[0])) if own else cause
