@@ -158,17 +158,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
         subject=rf"not in \d+ s: {host} is online.*",
         evidence="We were allegedly just fenced",
     )
-    if confirmation_s > objectives.fence_retry.bystander.limits.writes.longest_s:
-        cluster.known_gap(
-            "limit.writes",
-            "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, "
-            "or the peer is back",
-            "a fence agent that confirms as soon as the power is off",
-            subject=r"fence_retry\.bystander \S+",
-            evidence=rf"^pacemaker-fenced: .* targeting {host}\b",
-            lengthens="fencing",
-            most=confirmation_s,
-        )
+    expect_held_writes(cluster, objectives, host, confirmation_s)
 
     with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=confirmation_s)):
         with inject(PowerOff(host)):
@@ -177,3 +167,21 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
         cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)
+
+
+def expect_held_writes(cluster, objectives, host, confirmation_s):
+    """State a gap if the usual wait and the late confirmation can exceed the bystander's limit."""
+    limit_s = objectives.fence_retry.bystander.limits.writes.longest_s
+    held_s = cluster.timers.held_writes_s + confirmation_s
+    if held_s > limit_s:
+        cluster.known_gap(
+            "limit.writes",
+            "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, "
+            "or the peer is back",
+            "a fence agent that confirms as soon as the power is off",
+            subject=r"fence_retry\.bystander \S+",
+            evidence=rf"^pacemaker-fenced: .* targeting {host}\b",
+            lengthens="fencing",
+            most=held_s,
+            strict=confirmation_s > limit_s,
+        )

@@ -2,6 +2,7 @@
 
 from dataclasses import fields
 from functools import cache
+from types import SimpleNamespace
 
 import pytest
 from quorate.changes.change import BROKEN, load_change
@@ -11,6 +12,7 @@ from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
 
 from suites.failover.test_slow_replication import delay_ms
+from suites.fencing.test_faulty_agent import expect_held_writes
 
 KVM, TCG = Acceleration
 both = pytest.mark.parametrize("accel", Acceleration)
@@ -102,3 +104,13 @@ def test_the_profile_gives_an_emulated_lab_the_timers_of_hardware(plan):
 def test_a_shorter_token_takes_nothing_from_the_wait_for_a_quorum_device():
     short = load(profiles=["qdevice"], settings=["corosync.token_ms=1000"]).topology.timers
     assert limits_of(KVM, short)["power_cut"]["hit"]["reads"]["longest_s"] == 24 + 9.8
+
+
+def test_a_late_confirmation_adds_to_the_usual_wait_of_a_bystander(plan):
+    gaps = []
+    cluster = SimpleNamespace(
+        timers=timers(plan, KVM), known_gap=lambda *_, **gap: gaps.append(gap)
+    )
+    for confirmation_s in (30, 40):
+        expect_held_writes(cluster, shipped(KVM), "alpha", confirmation_s)
+    assert [(gap["most"], gap["strict"]) for gap in gaps] == [(pytest.approx(52.2), False)]
