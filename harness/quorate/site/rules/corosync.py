@@ -127,7 +127,7 @@ def token_short(site: Site) -> Hits:
     A node that pauses, as under a snapshot, is dropped. With 1000 ms, a pause of 3 s took the guest
     of the other node out for 24 to 50 s in the lab.
 
-    Set `token: 3000`.
+    Remove `consensus` if it is there, and set `token: 3000`.
     """
     if site.corosync.token_ms <= 1000:
         yield site.corosync.totem["token"].place, f"{site.corosync.token_ms} ms"
@@ -152,7 +152,11 @@ def rings_without_key(site: Site) -> Hits:
 
     Whoever reaches a ring can pose as a node, and so run commands as root.
 
-    Run corosync-keygen, and set `crypto_cipher: aes256` and `crypto_hash: sha256`.
+    Change all nodes at once, or the cluster splits. Run corosync-keygen on one node, and copy
+    /etc/corosync/authkey to the others. Stop what uses DLM, and type `crm_attribute -n
+    maintenance-mode -v true`. Set `crypto_hash: sha256` and `crypto_cipher: aes256` (Corosync 3
+    needs knet for it). Stop Pacemaker and Corosync on all nodes, and then start them. When all are
+    online, type `crm_attribute -n maintenance-mode -v false`.
     """
     entry = site.corosync.totem["crypto_hash"] or site.corosync.totem["secauth"]
     if entry.value in ("none", "off"):

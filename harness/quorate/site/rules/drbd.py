@@ -24,10 +24,10 @@ def drbd_does_not_fence(site: Site) -> Hits:
     A primary that has lost its peer goes on alone. If it fails then, the peer may be promoted with
     old data, and acknowledged writes are lost.
 
-    Write `fencing resource-and-stonith;` in `disk`, and in `handlers` `fence-peer
-    "/usr/lib/drbd/crm-fence-peer.sh";` and `after-resync-target
-    "/usr/lib/drbd/crm-unfence-peer.sh";`. DRBD 9 has the policy in `net`, and calls the `.9.sh`
-    scripts in `fence-peer` and `unfence-peer`.
+    Install the script of `quorate fence-peer` on each node. Write `fence-peer
+    "/usr/local/sbin/fence-peer";` and `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";` in
+    `handlers`, and then `fencing resource-and-stonith;` in `disk`. DRBD 9 has the policy in `net`,
+    and calls its own `.9.sh` scripts in `fence-peer` and `unfence-peer`.
     """
     for drbd in (one for one in site.drbds if not replication.has_quorum_rule(one)):
         for link in replication.links(site, drbd):
@@ -43,7 +43,8 @@ def drbd_loses_quorum(site: Site) -> Hits:
     its quorum device do not count here.
 
     Use `quorum majority;` with a third host that has `disk none;` and a connection to each of the
-    others. Or fence instead: `quorum off;` and `fencing resource-and-stonith;` with its handlers.
+    others. Or fence instead: `fencing resource-and-stonith;` with its handlers, and then `quorum
+    off;`.
     """
     for drbd in site.drbds:
         hosts = replication.data_hosts(site, drbd)

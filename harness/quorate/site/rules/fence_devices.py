@@ -12,9 +12,9 @@ def fence_race(site: Site) -> Hits:
 
     When they lose sight of each other, both may be switched off.
 
-    Delay only the device of the node that shall survive: `crm_resource -r DEVICE -p pcmk_delay_base
-    -v 15`. With one device for both, set pcmk_delay_max instead. priority-fencing-delay works only
-    if a resource has a priority.
+    Delay the device of the node that shall survive by 15 s more than the other one: `crm_resource
+    -r DEVICE -p pcmk_delay_base -v SECONDS`. With one device for both, set pcmk_delay_max instead.
+    priority-fencing-delay works only if a resource has a priority.
     """
     first = {node: level for node in fencing.of_each(site) if (level := _first_level(site, node))}
     if site.votes != 2 or len(first) != 2 or site.corosync.quorum["auto_tie_breaker"].number(0):
@@ -77,8 +77,8 @@ def fence_device_shares_power(site: Site) -> Hits:
     When the node loses all power, so does the controller. The fencing fails, and nothing fails over
     until the administrator confirms it.
 
-    Add a switched socket or SBD as a later level: `pcs stonith level add 2 NODE DEVICE`, or in
-    crmsh `fencing_topology NODE: CONTROLLER DEVICE`.
+    Add a switched socket or SBD as a later level: `pcs stonith level add 1 NODE CONTROLLER` and
+    `pcs stonith level add 2 NODE DEVICE`, or in crmsh `fencing_topology NODE: CONTROLLER DEVICE`.
     """
     for own in (own for own in fencing.of_each(site).values() if own.shares_power):
         boards = filter(fence_device.is_on_board, own.devices)
@@ -92,7 +92,8 @@ def fence_action_parameter(site: Site) -> Hits:
     Pacemaker passes the action itself. Depending on its version, this one replaces it or is
     ignored.
 
-    Type `crm_resource -r DEVICE -d action`, and set stonith-action or pcmk_reboot_action.
+    To keep its effect, type `crm_resource -r DEVICE -p pcmk_reboot_action -v ACTION`. Then type
+    `crm_resource -r DEVICE -d action`.
     """
     for one in fencing.devices(site):
         if action := one.params["action"]:
@@ -120,7 +121,8 @@ def fence_plug_by_name(site: Site) -> Hits:
 
     Unless the device knows that name, each fencing fails, and the node's resources stay down.
 
-    Add pcmk_host_map: `crm_resource -r DEVICE -p pcmk_host_map -v 'NODE1:101;NODE2:102'`.
+    Map each node that the device switches, and no other: `crm_resource -r DEVICE -p pcmk_host_map
+    -v 'NODE1:101;NODE2:102'`.
     """
     for node, own in fencing.of_each(site).items():
         for one in (one for one in own.devices if fencing.gets_name_for_number(one, node)):
@@ -173,7 +175,8 @@ def unfencing_missing(site: Site) -> Hits:
 
     A node that joins or returns may not get its key, and then cannot write to the disks.
 
-    Type `crm_resource -r DEVICE --meta -p provides -v unfencing`.
+    Type `crm_resource -r DEVICE --meta -p provides -v unfencing`. Pacemaker then unfences each
+    node, and restarts the resources there.
     """
     for one in fencing.devices(site):
         if one.type in fence_device.RESERVATIONS and not one.meta["provides"].is_("unfencing"):

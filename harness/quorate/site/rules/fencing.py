@@ -54,8 +54,8 @@ def fencing_off(site: Site) -> Hits:
     When a node hangs or the nodes lose sight of each other, a resource starts a second time while
     it still runs. Two copies of a guest or a file system destroy their data, or let it diverge.
 
-    Give each node a fence device, and test it with `stonith_admin --reboot NODE`. Then type
-    `crm_attribute -n stonith-enabled -v true`.
+    Give each node a fence device. Put one node at a time into standby, and test it with
+    `stonith_admin --reboot NODE`. Then type `crm_attribute -n stonith-enabled -v true`.
     """
     if (option := site.options["stonith-enabled"]).off and not _relies_on_drbd(site):
         yield option.place, str(option)
@@ -83,8 +83,8 @@ def fence_device_missing(site: Site) -> Hits:
     When it is lost, Pacemaker waits for its fencing for ever, and its resources stay down. Without
     any device, Pacemaker starts nothing.
 
-    Name the node in a device's list exactly as `crm_node --list` prints it: `crm_resource -r DEVICE
-    -p pcmk_host_list -v NODE`. If it has no device at all, add one.
+    List all nodes of a device, exactly as `crm_node --list` prints them: `crm_resource -r DEVICE -p
+    pcmk_host_list -v 'NODES'`. If the node has no device at all, add one.
     """
     names = {name.lower() for name in (*site.nodes, *site.cib.nodes, *site.cib.resources)}
     astray = [one for one in fencing.devices(site) if {*fence_device.listed(one)} - names]
@@ -108,7 +108,8 @@ def node_cannot_be_fenced(site: Site) -> Hits:
     Pacemaker waits for the fencing for ever, and the node's resources stay down.
 
     Give the node a level with a device that cuts its power: `pcs stonith level add 2 NODE DEVICE`,
-    or `fencing_topology` in crmsh. Test it with `stonith_admin --reboot NODE`.
+    or `fencing_topology` in crmsh. Remove a level that cannot work. Put the node into standby, and
+    test it with `stonith_admin --reboot NODE`.
     """
     yield from _unfenced(site, "helper", "other") if site.cib.whole else ()
 
@@ -147,7 +148,8 @@ def fence_devices_swapped(site: Site) -> Hits:
 
     When a node is lost, the survivor is switched off, and the lost one counts as fenced.
 
-    Map each node to its own plug, and test it with `stonith_admin --reboot NODE`.
+    Map each node to its own plug. Put one node at a time into standby, and test it with
+    `stonith_admin --reboot NODE`.
     """
     yield from _defects(site, "swapped")
 
@@ -158,7 +160,8 @@ def fence_plug_missing(site: Site) -> Hits:
 
     The agent gets the node's name for a plug, does not find it, and the fencing fails.
 
-    Map each node: `crm_resource -r DEVICE -p pcmk_host_map -v 'NODE1:PLUG1;NODE2:PLUG2'`.
+    Map each node that the device switches, and no other: `crm_resource -r DEVICE -p pcmk_host_map
+    -v 'NODE1:PLUG1;NODE2:PLUG2'`.
     """
     yield from _defects(site, "no plug")
 

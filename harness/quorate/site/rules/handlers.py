@@ -15,7 +15,9 @@ def fence_handler_missing(site: Site) -> Hits:
 
     When the peer is lost, writes stay held, or the survivor is not promoted.
 
-    Set `fence-peer "/usr/lib/drbd/crm-fence-peer.sh";` in `handlers`, and install it on each node.
+    Install the script of `quorate fence-peer` on each node. Write `after-resync-target
+    "/usr/lib/drbd/crm-unfence-peer.sh";` and `fence-peer "/usr/local/sbin/fence-peer";` in
+    `handlers`. DRBD 9 calls its own `.9.sh` scripts in `fence-peer` and `unfence-peer`.
     """
     for one in replication.links(site):
         if one.fences and one.tells("fence-peer") and not one.handler:
@@ -75,9 +77,9 @@ def handlers_swapped(site: Site) -> Hits:
 
     A peer with old data is not banned, or one that is in sync stays banned.
 
-    Write `fence-peer "/usr/lib/drbd/crm-fence-peer.sh";` and
-    `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";`. With DRBD 9, call the `.9.sh`
-    scripts in `fence-peer` and `unfence-peer`.
+    Install the script of `quorate fence-peer` on each node. Write `after-resync-target
+    "/usr/lib/drbd/crm-unfence-peer.sh";` and `fence-peer "/usr/local/sbin/fence-peer";`. DRBD 9
+    calls its own `.9.sh` scripts in `fence-peer` and `unfence-peer`.
     """
     wrong = {"fence-peer": "unfence", "unfence-peer": "fence", "after-resync-target": "fence"}
     for link, hook in product(replication.links(site), wrong):
@@ -93,7 +95,8 @@ def unfence_on_wrong_hook(site: Site) -> Hits:
     In `after-resync-target`, DRBD 9 does not tell it which peers are up to date, and the ban can
     stay. Before a resynchronisation, it frees a peer that still has old data.
 
-    Call it in `unfence-peer`: `unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh";`.
+    Move the call. With DRBD 9, write `unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh";`; with
+    8.4, `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";`.
     """
     for one in site.drbds:
         hooks = ["before-resync-target", "before-resync-source"]

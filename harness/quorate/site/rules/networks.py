@@ -53,8 +53,9 @@ def ping_unused(site: Site) -> Hits:
 
     Resources do not move to the node that reaches the network.
 
-    Clone it, and read its attribute. In crmsh: `clone CLONE PING` and `location ID RESOURCE rule
-    pingd: defined pingd`.
+    Clone it, and read its attribute. In crmsh: `clone CLONE PING`. Once `crm_mon -1A` shows the
+    attribute on each node, add `location ID RESOURCE rule pingd: defined pingd`, with the name that
+    the line gives.
     """
     read = {name for one in site.cib.find("/rule") for name in reported.read_by(one)}
     for name, one in reported.watchers(site).items() if site.cib.whole else ():
@@ -68,9 +69,9 @@ def network_not_watched(site: Site) -> Hits:
 
     With that cable out, nothing moves: the address is still set, so its monitor succeeds.
 
-    Add `ping` or `ethmonitor`, and a rule. In crmsh:
-    `primitive link ethmonitor params interface=NIC op monitor interval=10s timeout=60s`,
-    `clone links link` and `location on-link ID rule -inf: ethmonitor-NIC ne 1`.
+    Add `ping` or `ethmonitor`. In crmsh: `primitive link ethmonitor params interface=NIC op monitor
+    interval=10s timeout=60s` and `clone links link`. Once `crm_mon -1A` shows its attribute as 1 on
+    each node, add `location on-link ID rule -inf: ethmonitor-NIC eq 0`.
     """
     rings = _rings(site)
     for one in site.cib.of_type("IPaddr", "IPaddr2") if site.cib.whole and rings else ():

@@ -33,7 +33,7 @@ def cache_unsafe(site: Site) -> Hits:
 
     A power cut loses acknowledged writes, and can damage the guest's file system.
 
-    Write `cache='none'` in the disk's driver.
+    Write `cache='none'` in the disk's driver. It takes effect at the next start of the guest.
     """
     for guest in site.definitions:
         drivers = guest.root.iterfind("devices/disk/driver[@cache='unsafe']")
@@ -46,7 +46,11 @@ def disk_below_replica(site: Site) -> Hits:
 
     Its writes are not replicated, while DRBD reports both copies as up to date.
 
-    Use DRBD's device, as /dev/drbd/by-res/NAME/0.
+    Note the node on which it runs: only that one has its writes. Stop it with `crm_resource -r ID
+    --meta -p target-role -v Stopped`, and back the disk up. On the other node, type `drbdadm
+    invalidate NAME`, which resynchronises that replica in full. Use DRBD's device, as
+    /dev/drbd/by-res/NAME/0. When both are UpToDate, type `crm_resource -r ID --meta -d
+    target-role`.
     """
     below = {disk.value: one.name for one in site.drbds for disk in one.all("disk")}
     used = [pair for guest in site.definitions for pair in guest.disks.items()]
@@ -175,8 +179,10 @@ def node_hangs_without_memory(site: Site) -> Hits:
     A node without free memory hangs and stays a member, so nobody fences it: for over 110 s in the
     lab.
 
-    At each boot, run `echo y > /sys/kernel/mm/lru_gen/enabled` and `echo 1000 >
-    /sys/kernel/mm/lru_gen/min_ttl_ms`.
+    Write three lines in /etc/tmpfiles.d/memory.conf: `w /sys/kernel/mm/lru_gen/enabled - - - - 1`,
+    `w /sys/kernel/mm/lru_gen/min_ttl_ms - - - - 1000` and `w
+    /sys/kernel/mm/transparent_hugepage/enabled - - - - madvise`. Then type `systemd-tmpfiles
+    --create`. With the second alone, the OOM killer may kill a VM without need.
     """
     for source in site.files.of("min_ttl"):
         yield from ((place, "min_ttl_ms is 0") for place, _ in source.matches("0$"))

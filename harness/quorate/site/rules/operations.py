@@ -107,8 +107,9 @@ def not_managed(site: Site) -> Hits:
 
     Pacemaker recovers nothing there.
 
-    When the work is done, type `crm_attribute -n maintenance-mode -v false`, or `crm_resource -r ID
-    --meta -d is-managed`.
+    When the work is done, remove what the line names: `crm_attribute -n NAME --delete` for the
+    cluster, `crm_attribute --node NODE -n maintenance --delete` for a node, or `crm_resource -r ID
+    --meta -d NAME` for a resource.
     """
     values = [site.options["maintenance-mode"], site.options["stop-all-resources"]]
     values += [node.attributes["maintenance"] for node in site.cib.nodes.values()]
@@ -124,7 +125,8 @@ def node_in_standby(site: Site) -> Hits:
 
     When that one is lost, nothing takes over.
 
-    Type `crm_standby --node NODE -v off` when the work is done.
+    Type `crm_standby --node NODE -v off` when the work is done. Resources with little stickiness
+    may move back.
     """
     flags = {name: node.attributes["standby"] for name, node in site.cib.nodes.items()}
     own = [one.id for one in site.resources if not one.is_fence_device]

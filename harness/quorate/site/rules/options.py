@@ -42,7 +42,8 @@ def option_misspelt(site: Site) -> Hits:
 
     Pacemaker takes it for one of your own, and uses its default.
 
-    Write the name in small letters, with dashes, as `resource-stickiness`.
+    Write the name in small letters, with dashes, as `resource-stickiness`. It then takes effect,
+    and may move or stop resources: `quorate check NEW --against OLD` shows that first.
     """
     values = _settings(site)
     questions = {name: meant(name, KNOWN) for name in {value.name for value in values} - KNOWN}
@@ -58,7 +59,9 @@ def value_invalid(site: Site) -> Hits:
     It uses the default. The value of stonith-action is case-sensitive: with `Off`, Pacemaker 2.1
     reboots the node.
 
-    Write a value from `man pacemaker-schedulerd` or Pacemaker Explained, in small letters.
+    Write a value from `man pacemaker-schedulerd` or Pacemaker Explained, in small letters. It then
+    takes effect, and may move or stop resources: `quorate check NEW --against OLD` shows that
+    first.
     """
     switches = SWITCHES.split()
     for value in filter(None, _settings(site)):
@@ -76,7 +79,8 @@ def option_misplaced(site: Site) -> Hits:
 
     Pacemaker does not look for it there.
 
-    Write it after `meta`, or in rsc_defaults.
+    Write it after `meta`, or in rsc_defaults. A resource restarts when one of its parameters is
+    removed.
     """
     for values, name in product((site.options, *(r.params for r in site.resources)), META.split()):
         if value := values[name]:
@@ -89,7 +93,8 @@ def resources_collide(site: Site) -> Hits:
 
     Each takes the other for itself. Pacemaker stops it, or runs it on two nodes.
 
-    Remove one of them, or fix its parameter: `crm_resource -r ID -p NAME -v VALUE`.
+    Remove one of them, or fix its parameter: `crm_resource -r ID -p NAME -v VALUE`. Either way
+    Pacemaker stops what both manage, and starts it again.
     """
     keys = {"VirtualDomain": "config", "Xen": "xmfile", "drbd": "drbd_resource", "IPaddr2": "ip"}
     own = ((one.id, one.params[keys[one.type]]) for one in site.cib.of_type(*keys))

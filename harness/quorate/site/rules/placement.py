@@ -20,7 +20,8 @@ def move_not_cleared(site: Site) -> Hits:
     A ban keeps the resource from that node even at a failover. A preference moves it back as soon
     as the node returns.
 
-    Type `crm_resource --clear --resource ID`.
+    Type `crm_resource --clear --resource ID`. With little stickiness, the resource may move back at
+    once.
     """
     for one in site.cib.find("constraints/rsc_location"):
         if one.get("id", "").startswith("cli-") and one.find(".//date_expression") is None:
@@ -50,7 +51,7 @@ def node_unknown(site: Site) -> Hits:
 
     Pacemaker ignores it.
 
-    Write the name as `crm_node --list` prints it.
+    Write the name as `crm_node --list` prints it. The resource may then move.
     """
     remote = (name for one in site.resources for name in (one.id, one.meta["remote-node"].text))
     known = {name.lower() for name in (*site.cib.nodes, *remote)}

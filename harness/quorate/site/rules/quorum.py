@@ -13,7 +13,7 @@ def quorum_ignored(site: Site) -> Hits:
 
     A node that is cut off fences the healthy ones, or runs their resources a second time.
 
-    Type `crm_attribute -n no-quorum-policy -v stop`.
+    While the cluster has quorum, type `crm_attribute -n no-quorum-policy -v stop`.
     """
     if (option := site.options["no-quorum-policy"]).is_("ignore") and site.votes > 2:
         yield option.place, f"{option} with {site.votes} votes"
@@ -41,7 +41,7 @@ def quorum_freezes(site: Site) -> Hits:
 
     They go on serving clients until the node is fenced. Only a cluster file system needs that.
 
-    Type `crm_attribute -n no-quorum-policy -v stop`.
+    While the cluster has quorum, type `crm_attribute -n no-quorum-policy -v stop`.
     """
     option = site.options["no-quorum-policy"]
     if option.is_("freeze") and site.guests and not site.cib.of_type("controld", "dlm", "o2cb"):

@@ -17,7 +17,8 @@ def replica_not_promotable(site: Site) -> Hits:
     DRBD's agent refuses to start.
 
     Type `pcs resource promotable ID meta notify=true`, or in crmsh `clone CLONE ID meta
-    promotable=true notify=true`.
+    promotable=true notify=true`. If it is in a clone already, type `crm_resource -r CLONE --meta -p
+    notify -v true` and `crm_resource -r CLONE --meta -p promotable -v true`.
     """
     for one in site.replicas:
         if not one.is_promotable and site.cib.whole:
@@ -85,7 +86,8 @@ def drbd_resource_unknown(site: Site) -> Hits:
 
     Unless it is in a file that was not given, the replica starts nowhere.
 
-    Use a name from `drbdadm sh-resources`: `crm_resource -r ID -p drbd_resource -v NAME`.
+    Use a name from `drbdadm sh-resources`: `crm_resource -r ID -p drbd_resource -v NAME`. If the
+    replica runs, that restarts it and its users.
     """
     for one in site.replicas if any(drbd.hosts for drbd in site.drbds) else ():
         if not site.drbd_of(one):
@@ -100,7 +102,7 @@ def second_primary_refused(site: Site) -> Hits:
 
     The second promotion fails each time.
 
-    Set `allow-two-primaries yes` with `fencing resource-and-stonith`, or promoted-max=1.
+    Set `fencing resource-and-stonith` and then `allow-two-primaries yes`, or promoted-max=1.
     """
     for replica, drbd in site.managed:
         links = replication.links(site, drbd) or [drbd]
@@ -171,7 +173,7 @@ def local_file_system_cloned(site: Site) -> Hits:
     Mounted twice from one disk, it is destroyed. The agent refuses to start, unless it is forced.
 
     Use GFS2 or OCFS2, or take it out of the clone. If each node has a disk of its own, type
-    `crm_resource -r ID -p force_clones -v true`.
+    `crm_resource -r ID -p force_clones -v true`. That restarts it and its users.
     """
     for one in site.cib.of_type("Filesystem"):
         is_bind = {"bind", "rbind"} & {*one.params["options"].text.split(",")}

@@ -31,7 +31,7 @@ def lost_peer_noticed_late(site: Site) -> Hits:
     The first promotion can fail. With the default of 10 s, the promotion took 12.6 s in the lab
     instead of 7.7 s.
 
-    Write `ping-int 2;` in `net`.
+    Write `ping-int 1;` in `net`.
     """
     for one in replication.links(site):
         if (
@@ -101,7 +101,7 @@ def promotion_ends_before_drbd(site: Site) -> Hits:
 
     Until then DRBD refuses a second primary. The promotion fails, and the outage goes on.
 
-    Write `ping-int 2;` in `net`, or give `op promote` a longer timeout.
+    Write `ping-int 1;` in `net`, or give `op promote` a longer timeout.
     """
     for replica, drbd in site.managed:
         limit_s = _lost_after_s(site) + replica.timeout_s("promote")
@@ -140,7 +140,8 @@ def agent_outlasts_operation(site: Site) -> Hits:
     The operation times out just when it matters. A monitor then fails instead of reporting the lost
     link, and a stop gets the node fenced.
 
-    Raise the timeout: `pcs resource update ID op NAME timeout=SECONDS`, or `crm configure edit ID`.
+    Raise the timeout, and repeat the interval: `pcs resource update ID op NAME interval=INTERVAL
+    timeout=SECONDS`, or `crm configure edit ID`.
     """
     for one in site.resources:
         name, wait_s = _longest_wait(one)

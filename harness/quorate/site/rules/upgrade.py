@@ -106,6 +106,7 @@ def no_rolling_upgrade(site: Site) -> Hits:
     A node with Pacemaker 3 cannot join it.
 
     Upgrade to Pacemaker 2 first, or type `systemctl stop pacemaker` on all nodes for the upgrade.
+    That stops all resources.
     """
     if (version := site.options["dc-version"]).text.startswith(("0.", "1.")):
         yield version.place, re.split("[-+ ]", version.text)[0]
@@ -130,8 +131,8 @@ def option_removed(site: Site) -> Hits:
     An upgrade converts or drops a removed one in the CIB. If a script sets it later, it does
     nothing.
 
-    Type `crm_attribute -n NAME --delete`. Defaults belong in rsc_defaults and op_defaults, and
-    `poweroff` is `off`.
+    First copy a default to rsc_defaults or op_defaults. Then type `crm_attribute -n NAME --delete`.
+    For `poweroff`, write `off` instead.
     """
     names = {*OPTIONS.split(), *OLD_DEFAULTS, "concurrent-fencing"}
     for pair in site.cib.find("/nvpair"):
@@ -150,7 +151,7 @@ def agent_removed(site: Site) -> Hits:
     The resource is dropped from the CIB, or does not start.
 
     Create the resource again with the agent that the line names; `crm_resource --show-metadata
-    AGENT` has its parameters.
+    AGENT` has its parameters. That restarts it and its users.
     """
     for one, (pattern, new) in product(site.resources, AGENTS.items()):
         if re.fullmatch(pattern, one.agent):

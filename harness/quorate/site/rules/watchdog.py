@@ -14,7 +14,8 @@ def watchdog_needs_third_vote(site: Site) -> Hits:
     It relies on the quorum, and two votes cannot tell which node shall reset itself.
 
     Add a third node, a shared disk for SBD, or a quorum device: `pcs quorum device add model net
-    host=HOST algorithm=ffsplit`, or `crm cluster init qdevice`.
+    host=HOST algorithm=ffsplit`, or `crm cluster init qdevice`. Before a device, raise the timeouts
+    as in watchdog-before-quorum-device.
     """
     tie = site.corosync.votes == 2 and not site.corosync.quorum["auto_tie_breaker"].number(0)
     if tie and any(own.watchdog and not own.levels for own in fencing.of_each(site).values()):
@@ -42,7 +43,7 @@ def watchdog_missing(site: Site) -> Hits:
     Pacemaker exits.
 
     Write `SBD_WATCHDOG_DEV=/dev/watchdog` and `SBD_PACEMAKER=yes` in /etc/default/sbd, type
-    `systemctl enable sbd`, and restart the cluster.
+    `systemctl enable sbd`, and restart the cluster, which stops its resources.
     """
     option, found = site.options["stonith-watchdog-timeout"], site.options["have-watchdog"]
     if not (option.seconds() and fencing.is_on(site)):

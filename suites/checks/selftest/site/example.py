@@ -56,6 +56,20 @@ BASES = {
             "\\nconnection { host west; host remote; net { protocol A; fencing dont-care; } }"
         ),
     ),
+    "NO_UTILIZATION": (
+        "crm.txt | utilization hv_memory=8192 host_memory=8192 cpu=16 |",
+        "crm.txt | strategy=utilization | strategy=default",
+    ),
+    "LONE_PING": (
+        "crm.txt | clone routers router | location pings router 9: west",
+        "crm.txt | pingd: defined pingd | 0: defined site",
+    ),
+    "TWO_PRIMARIES": (
+        "crm.txt | promoted-max=1 | promoted-max=2",
+        "crm.txt | =4096 | =4096 meta allow-migrate=true",
+        "drbd.res | protocol C; | protocol C; allow-two-primaries yes;",
+    ),
+    "PACEMAKER_3": ("crm.txt | enabled=true | enabled=true dc-version=3.0.0",),
     "COLLECTED": (
         "east/missing-handlers.txt | |",
         "west/missing-handlers.txt | |",
@@ -80,7 +94,7 @@ def _texts(edits):
     for edit in (one for name in edits for one in BASES.get(name.strip(), [name])):
         name, old, new = (part.strip().replace("\\n", "\n") for part in edit.split("|"))
         text, new = texts.get(name, ""), texts[new[1:]] if new.startswith("@") else new
-        assert old in text
+        assert old in text, edit
         texts[name] = text.replace(old, new) if old else f"{text}{new}\n"
     return texts
 

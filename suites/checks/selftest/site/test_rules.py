@@ -12,7 +12,8 @@ from quorate.site.site import Site
 
 from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited, found
 
-TABLE = "".join(one.read_text() for one in sorted(Path(__file__).parent.glob("mistakes*.txt")))
+FILES = sorted(Path(__file__).parent.glob("mistakes*.txt"), key=lambda file: file.stem)
+TABLE = "".join(file.read_text() for file in FILES)
 MISTAKES = re.findall(r"^([\w-]+) (\S+)\n((?: .*\n)+)", TABLE, re.MULTILINE)
 STATEMENTS = crm_statements(one[2].splitlines()[:end] for one in MISTAKES for end in (None, -1))
 

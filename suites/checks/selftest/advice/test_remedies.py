@@ -1,0 +1,96 @@
+"""Each remedy of `check` and of docs/findings.md is applied to a running cluster, step by step."""
+
+import re
+from functools import cache
+
+import pytest
+from quorate.site import tools
+
+from suites.checks.selftest.advice.remedies import ADVICE, code_in, pattern_of, read
+from suites.checks.selftest.advice.running import Running
+from suites.checks.selftest.site.example import crm_statements
+
+REMEDIES, HARMFUL = read("remedies*.txt"), read("harmful.txt")
+RUN = [remedy for remedy in REMEDIES if not remedy.of("not run:")]
+NEEDS_A_NODE = re.compile(
+    r"stonith_admin|systemctl|systemd-tmpfiles|drbdadm|apt-get|install |crm_node|sbd -d|man "
+)
+"""These commands cannot be tried on files. The other steps of their remedy are."""
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _each_program_sees_an_input_once():
+    cases = [(remedy.mistake, remedy.of("")) for remedy in RUN + HARMFUL]
+    texts = crm_statements(old + new[:end] for old, new in cases for end in range(len(new) + 1))
+    parse, run = cache(lambda: dict(zip(texts, crmsh(texts), strict=True))), cache(tools._run)
+    crmsh = tools.crmsh
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(tools, "crmsh", lambda statements: [parse()[text] for text in statements])
+        patch.setattr(tools, "_run", lambda words, given, **env: run((*words,), given, **env))
+        yield
+
+
+def follow(remedy, folder):
+    cluster, rule = Running(folder, remedy.mistake), remedy.rule
+    assert not rule or rule.remarks(cluster.site), "the cluster lacks the mistake"
+    steps = {"$": cluster.type, "also $": cluster.type, "": cluster.edit}
+    steps["wait:"] = lambda _: cluster.wait_for_agents()
+    may_stop = False
+    for kind, text in (*remedy.lines, ("wait:", "the end")):
+        may_stop |= kind == "stops:"
+        if kind in steps:
+            steps[kind](text)
+            assert may_stop or not cluster.stopped, f"{text}: stops {sorted(cluster.stopped)}"
+            assert not (new := cluster.new_findings("error")), f"{text}: gives {new}"
+    assert not (rule and rule.remarks(cluster.site)), "the finding stays"
+    assert not (new := cluster.new_findings("warning")), f"it gives {new}"
+    for command in remedy.of("then $"):
+        cluster.type(command)
+    assert {*remedy.of("expect")} <= {*map(" ".join, cluster.actions)}
+
+
+def case(remedy):
+    """pcs and crmsh take a second for each command."""
+    is_slow = any(command.startswith(("pcs ", "crm ")) for command in remedy.of("$", "also $"))
+    return pytest.param(remedy, id=remedy.name, marks=[pytest.mark.slow] * is_slow)
+
+
+@pytest.mark.parametrize("remedy", [*map(case, RUN)])
+def test_it_removes_the_finding_and_does_no_harm(remedy, tmp_path):
+    follow(remedy, tmp_path)
+
+
+@pytest.mark.parametrize("remedy", [*map(case, HARMFUL)])
+def test_harmful_steps_are_noticed(remedy, tmp_path):
+    with pytest.raises(AssertionError, match=remedy.of("fails:")[0]):
+        follow(remedy, tmp_path)
+
+
+def test_each_advice_is_run_or_has_a_reason():
+    assert {remedy.name for remedy in REMEDIES} == ADVICE.keys()
+
+
+@pytest.mark.parametrize("name", dict.fromkeys(remedy.name for remedy in RUN))
+def test_the_steps_are_those_of_the_text_in_its_order(name):
+    codes, ways = code_in(name), [remedy for remedy in RUN if remedy.name == name]
+    lines = "\n".join(text for remedy in ways for _, text in remedy.lines)
+    assert [
+        c for c in codes if not (NEEDS_A_NODE.match(c) or re.search(pattern_of(c), lines))
+    ] == []
+    for remedy in ways:
+        order = []
+        for kind, text in remedy.lines:
+            if kind == "$":
+                typed = {text, text.removeprefix("crm configure ")}
+                at = [
+                    n for n, c in enumerate(codes) for t in typed if re.fullmatch(pattern_of(c), t)
+                ]
+                assert at, f"not in the text: {text}"
+                order += at[:1]
+            elif not kind:
+                written = text.rpartition("|")[2]
+                order += [n for n, c in enumerate(codes) if re.search(pattern_of(c), written)][:1]
+        assert order == sorted(order)
+        assert all(
+            words in " ".join(ADVICE[name].split()) for words in remedy.of("wait:", "stops:")
+        )
