@@ -58,6 +58,10 @@ testbed: tools ## accept sound and broken clusters that pcs has set up in contai
 	@flock --close Makefile sh harness/quorate/host/install.sh suites/checks/testbed/packages.txt
 	$(BIN)/pytest suites/checks/testbed -m slow -v $(ARGS)
 
+advice: tools ## each remedy, also with pcs and crmsh, and more orders of two fence-peer handlers
+	@flock --close Makefile sh harness/quorate/host/install.sh suites/checks/packages.txt
+	$(BIN)/pytest suites/checks/selftest/advice -m 'slow or not slow' $(ARGS)
+
 servers: ready ## each service's client against its real server on loopback (root, no lab)
 	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
 
@@ -139,4 +143,4 @@ check-host:
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help check check-host servers migration docs failover tools test lint prove night kills existing testbed forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
+.PHONY: help advice check check-host servers migration docs failover tools test lint prove night kills existing testbed forecast pages installed kvm-proof mutants bench up down clean ready ready-dev .tools host
