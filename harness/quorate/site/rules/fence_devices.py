@@ -61,7 +61,8 @@ def priority_delay_short(site: Site) -> Hits:
 
     When the nodes lose each other, the one with the important resources may be fenced first.
 
-    Make it twice as long: `crm_attribute -n priority-fencing-delay -v SECONDS`.
+    Make it twice as long: `crm_attribute -n priority-fencing-delay -v SECONDS`. If DRBD calls
+    crm-fence-peer.sh itself, first raise its `--timeout` and that of the promotion by as much.
     """
     option = site.options["priority-fencing-delay"]
     for node, own in fencing.of_each(site).items() if _by_priority(site) else ():

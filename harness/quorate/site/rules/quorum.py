@@ -77,7 +77,7 @@ def two_node_with_third_vote(site: Site) -> Hits:
     Corosync refuses it beside a device. If a third node has no vote, each of the others is quorate
     alone, and they fence each other.
 
-    Remove `two_node`, and give each node one vote.
+    Give each node one vote, and then remove `two_node`.
     """
     corosync = site.corosync
     if corosync.two_node and (corosync.device or corosync.nodes[2:]):

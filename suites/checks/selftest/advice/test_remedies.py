@@ -94,3 +94,9 @@ def test_the_steps_are_those_of_the_text_in_its_order(name):
         assert all(
             words in " ".join(ADVICE[name].split()) for words in remedy.of("wait:", "stops:")
         )
+
+
+def test_what_no_file_shows_is_in_the_text():
+    memory = code_in("A node without free memory hangs, and nobody fences it")
+    assert {*code_in("node-hangs-without-memory")} <= {*memory}
+    assert "drbdadm invalidate NAME" in code_in("disk-below-replica")

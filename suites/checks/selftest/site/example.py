@@ -61,7 +61,7 @@ BASES = {
         "crm.txt | strategy=utilization | strategy=default",
     ),
     "LONE_PING": (
-        "crm.txt | clone routers router | location pings router 9: west",
+        "crm.txt | clone routers router | location pings /^router/ 9: west",
         "crm.txt | pingd: defined pingd | 0: defined site",
     ),
     "TWO_PRIMARIES": (
