@@ -111,8 +111,8 @@ def lock_manager_missing(site: Site) -> Hits:
 
     Unless the node's own services start it, the resource does not start.
 
-    Add a clone of `ocf:pacemaker:controld`, for LVM also one of `ocf:heartbeat:lvmlockd`. Once they
-    run, order and colocate the resource after them.
+    Add a clone of `ocf:pacemaker:controld`, for LVM also one of `ocf:heartbeat:lvmlockd`, and order
+    and colocate the resource after them. If it runs, that restarts it.
     """
     for one in site.resources if site.cib.whole else ():
         agents = () if one.params["fstype"].is_("ocfs2") else needs.lock_managers(one)

@@ -160,7 +160,7 @@ def migration_needs_two_primaries(site: Site) -> Hits:
     Type `crm_resource -r ID --meta -p allow-migrate -v false`, or make its storage active on both
     nodes.
     """
-    for guest, disk in needs.storage(site):
+    for guest, disk in needs.storage(site) + needs.likely_storage(site):
         single = disk.meta["promoted-max"].number < 2 if disk.is_promotable else not disk.is_clone
         if single and (allowed := guest.meta["allow-migrate"]).on and guest.is_guest:
             yield allowed.place, f"{guest.id} on {disk.id}"
