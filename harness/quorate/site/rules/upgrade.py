@@ -150,8 +150,8 @@ def agent_removed(site: Site) -> Hits:
 
     The resource is dropped from the CIB, or does not start.
 
-    Create the resource again with the agent that the line names; `crm_resource --show-metadata
-    AGENT` has its parameters. That restarts it and its users.
+    Stop the resource, which stops its users. Then create it again with the agent that the line
+    names; `crm_resource --show-metadata AGENT` has its parameters.
     """
     for one, (pattern, new) in product(site.resources, AGENTS.items()):
         if re.fullmatch(pattern, one.agent):
