@@ -1,5 +1,7 @@
 """The cluster of examples/cluster, with edits."""
 
+from pathlib import Path
+
 from quorate.paths import CHECKOUT
 from quorate.site.check import check, clusters
 from quorate.site.read.crm_text import statements
@@ -70,6 +72,7 @@ BASES = {
         "drbd.res | protocol C; | protocol C; allow-two-primaries yes;",
     ),
     "PACEMAKER_3": ("crm.txt | enabled=true | enabled=true dc-version=3.0.0",),
+    "RUNNING": (f"cib.xml | | {Path(__file__).with_name('running.xml').read_text()}",),
     "COLLECTED": (
         "east/missing-handlers.txt | |",
         "west/missing-handlers.txt | |",

@@ -1,17 +1,15 @@
 """The present state of a cluster is told, and the forecast starts from it."""
 
-from pathlib import Path
-
 import pytest
 from quorate.report.site_words import overview
 from quorate.site import forecast, replica_states
 from quorate.site.read.drbd_status import views
 from quorate.site.read.files import find
+from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
 
 from suites.checks.selftest.site.example import CHECKOUT, checked, edited
 
-RUNNING = f"cib.xml | | {Path(__file__).with_name('running.xml').read_text()}"
 FORMS = {
     "8.4": "root@east:~# drbdadm status\nmail role:Primary\n  disk:UpToDate\n"
     "  peer role:Secondary\n    replication:Established peer-disk:{}",
@@ -64,13 +62,19 @@ def test_real_output_is_read(name):
     ],
 )
 def test_only_good_data_takes_over(tmp_path, edit, without_east, without_west):
-    site = site_of(tmp_path, RUNNING, edit)
+    site = site_of(tmp_path, "RUNNING", edit)
     assert mail_without(site) == {"east": without_east, "west": without_west}
+
+
+def test_a_vm_with_a_single_mount_cannot_migrate_live(tmp_path):
+    resources = "primitive data Filesystem\nprimitive wiki VirtualDomain meta allow-migrate=true"
+    site = site_of(tmp_path, f"crm.txt | | {resources}\ncolocation with inf: wiki data")
+    assert RULES["migration-needs-two-primaries"].remarks(site)[0].text == "wiki on data"
 
 
 def test_what_is_pending_is_not_shown_as_done(tmp_path):
     edit = 'cib.xml | "2" operation="start" rc-code="0" | "2" operation="stop" rc-code="1"'
-    result = checked(edited(tmp_path, RUNNING, edit) / "cib.xml")
+    result = checked(edited(tmp_path, "RUNNING", edit) / "cib.xml")
     lines = overview(result)
     assert (lines["Nodes"], lines["Runs on east"]) == ("east (unclean), west", "disk, mail")
     assert lines["Pending"].startswith("fence east, ")
