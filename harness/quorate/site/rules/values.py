@@ -19,7 +19,7 @@ FOR_DEVICE = {"stonith-timeout": "pcmk_reboot_timeout", "stonith-action": "pcmk_
 def typographic_character(site: Site) -> Hits:
     """A file for a program has a curly quote, a long dash or a no-break space.
 
-    Web pages and word processors make them. The program refuses them, or takes them for a part of
+    Web pages and office programs make them. The program refuses them, or takes them for a part of
     the value.
 
     Type the character again in a text editor.
