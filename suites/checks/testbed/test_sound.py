@@ -14,14 +14,15 @@ LOGIN = """for node in pcmk-1 pcmk-2 pcmk-3; do ssh $node 'chsh -s /bin/tcsh adm
     localedef -i de_DE -f ISO-8859-1 de_DE; echo LANG=de_DE >/etc/default/locale
     echo echo Willkommen >~admin/.tcshrc'
 done"""
-QDEVICE = """power on 3; await pcmk-3
-ssh pcmk-3 'chpasswd <<<hacluster:testbed; systemctl start pcsd corosync-qnetd'
-pcs host auth pcmk-3 -u hacluster -p testbed
-pcs quorum device add model net host=pcmk-3 algorithm=ffsplit
+QDEVICE = r"""power on 3; await pcmk-3; ssh pcmk-3 systemctl start corosync-qnetd
+device='device {\nmodel: net\nvotes: 1\nnet {\nhost: pcmk-3\nalgorithm: ffsplit\ntls: off\n}\n}'
 for node in pcmk-1 pcmk-2; do
-    timeout 90 ssh $node "systemctl disable corosync-qdevice; systemctl start corosync-qdevice
-        until corosync-quorumtool | grep -q 'Total votes: *3'; do sleep 1; done"
-done"""
+    ssh $node "sed -i 's/two_node: 1/$device/' /etc/corosync/corosync.conf"
+done
+ssh pcmk-1 corosync-cfgtool -R
+for node in pcmk-1 pcmk-2; do ssh $node systemctl start corosync-qdevice; done
+timeout 90 ssh pcmk-2 "until corosync-quorumtool | grep -q 'Total votes: *3'; do sleep 1; done"
+"""
 REDIS = """for node in pcmk-1 pcmk-2; do
     ssh $node "sed -i '/^bind /d; s/^protected-mode yes/protected-mode no/' /etc/redis/redis.conf"
 done
@@ -100,7 +101,7 @@ def test_node_that_stays_off_and_boots_slowly(bed):
 
 def test_quorum_device_that_is_not_enabled_at_boot(bed):
     """A fenced node gets back each unit that ran before."""
-    bed.vary(PCSD, QDEVICE)
+    bed.vary(QDEVICE)
 
     run = bed.accept("without_corosync")
 
