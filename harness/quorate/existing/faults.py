@@ -159,6 +159,8 @@ class KilledCorosync(Allowable, process.KilledProcess):
     program: Literal["corosync"] = "corosync"
 
     ALLOWED_AS = "kill-corosync"
+    INJECT = f"systemctl stop corosync-qdevice 2>/dev/null; {process.KilledProcess.INJECT}"
+    """That unit would start Corosync again within a second, before the peer has missed it."""
     BITES = f"! test -e {process.MARK} || {{ {process.KILLED}; }}"
     LIFT = f"rm -f {process.MARK}; $start"
 
