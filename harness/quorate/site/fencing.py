@@ -15,7 +15,16 @@ from quorate.site.read.xml import Element
 from quorate.site.site import Site, short
 
 Cause = Literal[
-    "absent", "stopped", "banned", "swapped", "no plug", "for tests", "slow", "helper", "other"
+    "absent",
+    "stopped",
+    "banned",
+    "swapped",
+    "no plug",
+    "for tests",
+    "slow",
+    "helper",
+    "quotes",
+    "other",
 ]
 CLASSES = {"digit": "0-9", "alpha": "a-zA-Z", "alnum": "a-zA-Z0-9", "lower": "a-z", "upper": "A-Z"}
 
@@ -213,7 +222,9 @@ def _unusable(site: Site, device: Resource, others: list[str]) -> Iterator[Defec
 def misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
     """Yield why a device switches another machine than the node, or none."""
     named = fence_device.listed(device)
-    if node.lower() in named:
+    if value := fence_device.quoted(device, node):
+        yield Defect("quotes", value.place, f"{value.name} of {device.id} holds quotes")
+    elif node.lower() in named:
         yield from _wrong_plug(site, device, node)
     rings = (e.value for n in site.corosync.nodes if name_of(n) == node for e in addresses(n))
     at_node = fence_device.address(device) in (node.lower(), *rings)

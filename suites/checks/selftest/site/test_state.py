@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.report.site_words import overview
-from quorate.site import forecast, replica_states
+from quorate.site import fencing, forecast, replica_states
 from quorate.site.read.drbd_status import views
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import RULES
@@ -79,3 +79,18 @@ def test_what_is_pending_is_not_shown_as_done(tmp_path):
     assert (lines["Nodes"], lines["Runs on east"]) == ("east (unclean), west", "disk, mail")
     assert lines["Pending"].startswith("fence east, ")
     assert result.findings[0].remarks[0].text.endswith("on east; east is fenced for it")
+
+
+@pytest.mark.parametrize(
+    ("file", "value", "fenced"),
+    [
+        ("a.sh", "\"'east:1;west:2'\"", []),
+        ("a.sh", "\u201ceast:1,west:2\u201d", []),
+        ("mail.txt", "\u201ceast:1;west:2\u201d", ["east", "west"]),
+    ],
+)
+def test_quotes_in_a_host_map_prevent_the_fencing(tmp_path, file, value, fenced):
+    script = f"pcs cluster setup c east west\npcs stonith create p fence_apc pcmk_host_map={value}"
+    (tmp_path / file).write_text(script)
+    by_node = fencing.of_each(Site(find(tmp_path)))
+    assert [node for node in ("east", "west") if by_node[node].works] == fenced
