@@ -16,7 +16,7 @@ from quorate.errors import LabError
 from quorate.host.doctor import HOST_PACKAGES
 from quorate.lab.images import debian, node
 from quorate.lab.images.disk import overlay
-from quorate.lab.images.image import RECIPES, Image, cached, digest_of
+from quorate.lab.images.image import CLOUD_KERNEL, RECIPES, Image, cached, digest_of
 from quorate.lab.machines import KERNEL
 from quorate.lab.state import State
 from quorate.paths import CHECKOUT
@@ -55,6 +55,7 @@ def build(state: State) -> Image:
     release = release_for_python()
     lines = [line.split() for line in HOST_PACKAGES.read_text().splitlines()]
     packages = {words[1] for words in lines if len(words) == 2 and words[0] != "#"}
+    packages.add(CLOUD_KERNEL)
 
     def assemble(work: Path) -> None:
         wheels, unconditional = work / "wheels", work / "requirements.lock"

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from quorate.errors import Exit, LabError
 from quorate.lab.images import debian, node
-from quorate.lab.images.image import RECIPES, Image, cached, digest_of
+from quorate.lab.images.image import CLOUD_KERNEL, RECIPES, Image, cached, digest_of
 from quorate.lab.probe import CPUS, probe_command
 from quorate.lab.state import State
 from quorate.plan.plan import Acceleration
@@ -24,7 +24,7 @@ from suites.checks.kvm_proof import hypervisor
 
 PACKAGES = (
     *("apparmor", "dnsmasq-base", "iptables", "libfaketime", "libvirt-daemon-system"),
-    *("python3-libvirt", "qemu-system-x86"),
+    *("python3-libvirt", "qemu-system-x86", CLOUD_KERNEL),
     "python3-async-timeout",  # redis needs it with Debian 12's Python; a later one's .venv lacks it
 )
 UNUSED = shutil.ignore_patterns("libvirt*", "scipy*", "numpy*", "matplotlib*", "mypy", "pip")

@@ -211,3 +211,12 @@ def test_the_guests_medium_has_room_for_its_disk_and_kernel(state, plan, monkeyp
     assert filled == [["disk.qcow2", "initrd", "vmlinuz"]]
     assert (made.folder / "media.qcow2").stat().st_size > 16 * 2**20
     assert not (made.folder / "media").exists()
+
+
+@pytest.mark.parametrize("bare", [False, True])
+def test_only_a_plan_that_names_the_full_kernel_gets_it(state, plan, built, bare):
+    packages = {role: names | {"linux-image-amd64": "*"} for role, names in plan.packages.items()}
+    for_nodes(state, plan, bare=bare)
+    for_nodes(state, plan.model_copy(update={"packages": packages}), bare=bare)
+    kernels = [{name for name in call.more if name.startswith("linux-")} for call in built]
+    assert kernels == [{"linux-image-cloud-amd64"}, {"linux-image-amd64"}]

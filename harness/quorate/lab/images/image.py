@@ -26,8 +26,11 @@ from quorate.services.catalogue import packaged_in
 RECIPES = FIXTURES / "images"
 NEEDED_MIB = 4096
 """Free disk space needed to build both images."""
-WITHOUT_SBD = 'chroot "$1" systemctl disable sbd.service'
-"""Debian enables SBD. It would arm the watchdog at the first boot, before it is configured."""
+CLOUD_KERNEL = "linux-image-cloud-amd64"
+"""Of the nodes, unless the plan's packages have another one."""
+DISABLED = {"sbd": "sbd", "dlm-controld": "dlm", "ocfs2-tools": "o2cb ocfs2"}
+"""By package, the services that Debian enables. SBD would arm the watchdog before it is configured,
+and the others are Pacemaker's to start."""
 
 
 @dataclass(frozen=True)
@@ -67,20 +70,20 @@ def for_nodes(state: State, plan: Plan, *, bare: bool = False) -> Image:
     """
     stack = sorted(set().union(*plan.packages.values()))
     recipe = RECIPES / "node"
-
-    mirror = ["mdadm"] if plan.system_disks == 2 else []
+    boot = [name for name in stack if name.startswith("linux-image-")] or [CLOUD_KERNEL]
+    boot += ["mdadm"] if plan.system_disks == 2 else []
 
     def build(work: Path) -> None:
         hooks = [debian.download_hook(stack, work / "repository")] if bare else []
-        more = mirror if bare else [*mirror, *stack]
-        hooks += [WITHOUT_SBD] if "sbd" in more else []
+        more = boot if bare else [*boot, *stack]
+        hooks += [f'chroot "$1" systemctl disable {DISABLED[n]}' for n in more if n in DISABLED]
         rootfs = debian.unpack(plan.release, recipe, work, more=more, hooks=hooks)
         node.assemble(rootfs, work)
         if bare:
             debian.index(work / "repository")
 
     label = "bare node image" if bare else "node image"
-    digest = digest_of(recipe, (node,), plan.release, *mirror, *stack, str(bare))
+    digest = digest_of(recipe, (node,), plan.release, *boot, *stack, str(bare))
     return cached(state, label, digest, build)
 
 

@@ -66,7 +66,8 @@ def _own_folder(folder: Path) -> list[str]:
     ]
 
 
-DRIVERS = ("virtio*.ko*", "md-mod.ko*", "raid1.ko*")
+EXT4 = ("crc32c_generic", "crc16", "mbcache", "jbd2", "ext4")
+DRIVERS = tuple(f"{name}.ko*" for name in ("virtio*", "md-mod", "raid1", *EXT4))
 """Modules that the nodes' initrd may load (fixtures/images/node/customize.sh)."""
 
 
