@@ -38,8 +38,15 @@ class Disk(StrictModel):
     """Whether the volume group belongs to one node at a time, as LVM-activate wants it."""
     folder: str = Field(default="", pattern=r"^(/[\w./-]*)?$", description="a path, as /mnt/vms")
     """Where the file system with its image is mounted."""
+    fstype: Literal["ext4", "gfs2", "ocfs2"] = "ext4"
+    """The type of that file system."""
     cache: Literal["default", "none", "writethrough", "writeback", "directsync", "unsafe"] = "none"
     error_policy: Literal["report", "stop", "ignore", "enospace"] = "report"
+
+    @property
+    def is_clustered(self) -> bool:
+        """Whether all nodes may mount its file system at once."""
+        return self.fstype != "ext4"
 
     def device(self, volume: str) -> str:
         """Return the block device with the disk or its file system, given that of the volume."""

@@ -172,13 +172,13 @@ def test_the_node_image_brings_the_stack_of_every_role(state, plan, built):
     assert made.folder.name.startswith("node-image-")
     assert not made.repository.exists()
     wanted = {name for packages in plan.packages.values() for name in packages}
-    assert built[0].more == sorted(wanted)
+    assert built[0].more == [image.CLOUD_KERNEL, *sorted(wanted)]
     assert built[0].hooks == []
 
 
 def test_a_bare_node_image_keeps_the_stack_beside_it(state, plan, built):
     made = for_nodes(state, plan, bare=True)
-    assert built[0].more == []
+    assert built[0].more == [image.CLOUD_KERNEL]
     assert "pacemaker" in built[0].hooks[0]
     assert made.folder.name.startswith("bare-node-image-")
     assert made.repository.is_dir()
@@ -189,7 +189,7 @@ def test_a_bare_node_image_keeps_the_stack_beside_it(state, plan, built):
 def test_a_raid1_brings_its_tool_into_the_node_image(state, plan, built, bare):
     mirrored = plan.model_copy(update={"system_disks": 2})
     made = for_nodes(state, mirrored, bare=bare)
-    assert built[0].more[0] == "mdadm"
+    assert "mdadm" in built[0].more
     assert made != for_nodes(state, plan, bare=bare)
 
 

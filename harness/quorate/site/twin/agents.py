@@ -5,6 +5,8 @@ from collections.abc import Iterator
 
 from quorate.plan.plan import Plan
 from quorate.site.read.cib import Resource
+from quorate.site.site import Site
+from quorate.site.twin import cluster_fs
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.workloads import Workload
 from quorate.storage.catalogue import storage_of
@@ -49,6 +51,13 @@ def of_storage(workload: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[s
         yield layer.id, with_own_params(layer, *_of_layer(layer, workload, plan, notes), notes)
 
 
+def of_lock_manager(site: Site, notes: Notes) -> dict[str, Agent]:
+    """Return the agent of DLM by its id."""
+    agent = cluster_fs.AGENT, cluster_fs.parameters(site, notes)
+    dlm = cluster_fs.lock_manager(site)
+    return {dlm.id: with_own_params(dlm, *agent, notes)} if dlm else {cluster_fs.ADDED: agent}
+
+
 def of_other(one: Resource, plan: Plan, notes: Notes) -> Agent:
     """Return the agent of a resource that no real VM needs."""
     if one.type in ("ping", "pingd"):
@@ -69,10 +78,10 @@ def _of_layer(one: Resource, workload: Workload, plan: Plan, notes: Notes) -> Ag
         return "ocf:linbit:drbd", {"drbd_resource": workload.volume}
     if one.type == "Filesystem":
         device = disk.device(storage_of(plan.topology).device_of(plan.volumes[workload.volume]))
-        params = {"device": device, "directory": disk.folder, "fstype": "ext4"}
+        params = {"device": device, "directory": disk.folder, "fstype": disk.fstype}
         if options := [*filter(MOUNT_OPTION.fullmatch, one.params["options"].text.split(","))]:
             params["options"] = ",".join(options)
-        notes.replaced.add("A new ext4 below /mnt", f"{one.id} ({one.params['fstype']})")
+        notes.replaced.add(f"A new {disk.fstype} below /mnt", f"{one.id} ({one.params['fstype']})")
         return "ocf:heartbeat:Filesystem", params
     notes.replaced.add("A new volume group, without tags", one.id)
     if not disk.system_id:

@@ -11,7 +11,7 @@ from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.scheduler_input import allow_everywhere, child, set_value
 from quorate.site.site import Site
-from quorate.site.twin import agents, devices, servers
+from quorate.site.twin import agents, cluster_fs, devices, servers
 from quorate.site.twin.cleaning import clean
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.syntax import remove, set_agent, text_of, uniform
@@ -29,7 +29,7 @@ def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) 
     real: dict[str, agents.Agent] = {}
     barred: dict[str, list[str]] = {}
     for workload in workloads:
-        found = _real_agents(configuration, workload, plan, notes)
+        found = _real_agents(site, configuration, workload, plan, notes)
         others = [node for node in site.nodes if node not in plan.guests[workload.name].nodes]
         real, barred = real | found, barred | dict.fromkeys(found, others)
     for primitive in [*root.iter("primitive")]:
@@ -53,14 +53,18 @@ def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) 
 
 
 def _real_agents(
-    configuration: Element, workload: Workload, plan: Plan, notes: Notes
+    site: Site, configuration: Element, workload: Workload, plan: Plan, notes: Notes
 ) -> dict[str, agents.Agent]:
     """Return the agents of a workload by id. A VM or an address that it lacks is added."""
     if workload.added:
-        _add_follower(configuration, workload.added, workload.owner.id, [*plan.topology.nodes])
+        _add_follower(configuration, workload.added, workload.owner, [*plan.topology.nodes])
+    locks = {}
+    if workload.disk.is_clustered:
+        cluster_fs.complete(site, configuration, [workload.owner, *workload.storage], notes)
+        locks = agents.of_lock_manager(site, notes)
     if workload.service:
-        return dict(servers.agents_of(workload, workload.service, plan, notes))
-    return dict(agents.of_vm(workload, plan, notes))
+        return locks | dict(servers.agents_of(workload, workload.service, plan, notes))
+    return locks | dict(agents.of_vm(workload, plan, notes))
 
 
 def with_ties_broken(cib: str, node: str, notes: Notes) -> str:
@@ -92,13 +96,17 @@ def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
                 set_value(node, "instance_attributes", name, value)
 
 
-def _add_follower(configuration: Element, added: str, leader: str, nodes: Sequence[str]) -> None:
+def _add_follower(
+    configuration: Element, added: str, owner: Resource, nodes: Sequence[str]
+) -> None:
     """Add a resource that runs where another runs, and after it. It adds nothing to any score.
 
     An opt-in cluster needs the locations.
     """
     primitive = etree.SubElement(child(configuration, "resources"), "primitive", id=added)
-    set_value(primitive, "meta_attributes", "resource-stickiness", "0")
+    leader = cluster_fs.constrained(owner)
+    # A clone runs everywhere, so it does not keep its follower on a node.
+    set_value(primitive, "meta_attributes", "resource-stickiness", "1" if owner.is_clone else "0")
     for name, interval in (("start", "0"), ("stop", "0"), ("monitor", "10s")):
         op = {"id": f"{added}-{name}", "name": name, "interval": interval, "timeout": "90s"}
         etree.SubElement(child(primitive, "operations"), "op", op)

@@ -8,6 +8,7 @@ from quorate.plan.twin import Disk
 from quorate.site import layers, needs, replication
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
+from quorate.site.twin import cluster_fs
 from quorate.site.twin.names import distinct
 from quorate.site.twin.notes import Notes
 
@@ -21,6 +22,7 @@ def disk_of(site: Site, owner: Resource, storage: Sequence[Resource], name: str)
     for layer in storage:
         if layer.type == "Filesystem":
             found["folder"], name = f"/mnt/{distinct(layer.id)}", layer.id
+            found["fstype"] = cluster_fs.type_of(layer) or "ext4"
         elif layer.type != "drbd":
             group = (layer.params["vgname"] or layer.params["volgrpname"]).text or layer.id
             found["group"] = f"{group}_own" if group == LAB_GROUP else distinct(group)

@@ -63,6 +63,7 @@ def _resource(site: Site, volume: Volume, plan: Plan, notes: Notes) -> list[str]
                 notes.replaced.add("The defaults of DRBD 8.4", f"{name} {OF_8_3[name]}")
         if own.hosts[2:] or len(own.devices) > 1:
             notes.left_out.add("Further hosts or volumes of DRBD", own.name)
+        options |= _second_primary(volume, options, notes)
     else:
         notes.replaced.add("DRBD's defaults, without fencing, since its files lack", volume.name)
         options = {"allow-two-primaries": "yes"} if volume.primaries == 2 else {}
@@ -77,6 +78,14 @@ def _resource(site: Site, volume: Volume, plan: Plan, notes: Notes) -> list[str]
     for node in (plan.nodes[name] for name in volume.nodes):
         lines.append(f'on "{node}" {{ address {node.addresses[plan.replication]}:{volume.port}; }}')
     return section(f'resource "{volume}"', lines)
+
+
+def _second_primary(volume: Volume, options: dict[str, str], notes: Notes) -> dict[str, str]:
+    """A file system is mounted on two nodes only with this option. It may stand in another file."""
+    if volume.primaries == 1 or not volume.mount or "allow-two-primaries" in options:
+        return {}
+    notes.replaced.add("allow-two-primaries is assumed, since two nodes mount it", volume.name)
+    return {"allow-two-primaries": "yes"}
 
 
 def _options(own: Drbd, link: Options, notes: Notes) -> Iterator[tuple[str, str]]:

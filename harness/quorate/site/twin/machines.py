@@ -17,6 +17,7 @@ from quorate.site import sbd
 from quorate.site.settings import settings_of
 from quorate.site.site import Site
 from quorate.site.topology import data_nodes, topology_of
+from quorate.site.twin import cluster_fs
 from quorate.site.twin.corosync import assumes_two_node, node_ids
 from quorate.site.twin.devices import has_only_sbd
 from quorate.site.twin.disks import note_disks
@@ -61,6 +62,7 @@ def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
     stack += {"drbd": ["lvm", "drbd"], "shared-disk": ["shared_disk"], "none": []}[storage]
     stack += ["migration"] if any(guest["live"] for guest in guests.values()) else []
     stack += ["guests"] if any(vm.domain for vm in vms) else []
+    longest = cluster_fs.LONGEST_CLUSTER_NAME if any(vm.disk.is_clustered for vm in vms) else 63
     return {
         "version": 1,
         "release": release,
@@ -76,7 +78,7 @@ def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
         "data_disk_mib": max(lab.data_disk_mib, 2 * len(vms) * lab.guest_disk_mib),
         "replication": replication,
         "corosync": {
-            "cluster_name": re.sub(r"[^A-Za-z0-9-]|^-", "_", own.name)[:63] or "twin",
+            "cluster_name": re.sub(r"[^A-Za-z0-9-]|^-", "_", own.name)[:longest] or "twin",
             "rings": rings,
             "two_node": own.quorum.two_node or assumes_two_node(site),
             "wait_for_all": own.quorum.wait_for_all or assumes_two_node(site),
@@ -86,9 +88,10 @@ def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
 
 def _packages(stack: Sequence[str], vms: Sequence[Workload]) -> Raw:
     files = [profile_file(PROFILES[name]) for name in stack if name in PROFILES]
-    names = [*PACKAGES, *("postgresql" for vm in vms if vm.database)]
-    servers: Raw = {"packages": {"data": dict.fromkeys(names, "*")}}
-    first = servers if "node_services" in stack else {}
+    names: list[str] = [*PACKAGES] if "node_services" in stack else []
+    names += ("postgresql" for vm in vms if vm.database)
+    names += cluster_fs.PACKAGES if any(vm.disk.is_clustered for vm in vms) else ()
+    first: Raw = {"packages": {"data": dict.fromkeys(names, "*")}} if names else {}
     return reduce(merge, ({"packages": content(one, Plan)["packages"]} for one in files), first)
 
 
@@ -136,7 +139,8 @@ def _guest(site: Site, vm: Workload, lab: Plan, number: int, notes: Notes) -> Ra
     keys: Raw = {}
     if vm.service:
         store = "postgresql" if vm.database else "file" if vm.storage else "http"
-        signs = [f"address {address}", *([f"mount {vm.disk.folder}"] if vm.storage else [])]
+        mounts = [f"mount {vm.disk.folder}"] if vm.storage and not vm.storage[0].is_clone else []
+        signs = [f"address {address}", *mounts]
         keys = {"kind": "resource", "services": [store], "signs": signs}
     elif not vm.owner.is_guest:
         notes.replaced.add("An added VM follows a service, and writes to its storage", vm.name)

@@ -4,14 +4,14 @@ import re
 from collections.abc import Iterator
 
 from quorate.plan.names import NAMES
-from quorate.site import fencing, needs, sbd
+from quorate.site import fencing, sbd
 from quorate.site.read.constraints import references
 from quorate.site.site import Site
 from quorate.site.topology import data_nodes
 
 WHOLE = "add the output of `cibadmin -Q`"
 INSTEAD = "test the cluster itself with --inventory"
-SHARED = ("gfs", "gfs2", "ocfs2", "glusterfs", "lustre", "gpfs", "ceph")
+SHARED = ("glusterfs", "lustre", "gpfs", "ceph")
 
 
 class Refused(Exception):
@@ -43,18 +43,16 @@ def _storage(site: Site) -> Iterator[str]:
             if disk.get("protocol") == "rbd" or disk.get("dev", "").startswith("/dev/rbd"):
                 yield f"Ceph, which has the disk of {guest.name}"
             elif disk.get("protocol") in ("gluster", "sheepdog"):
-                yield f"cluster file system, which has the disk of {guest.name}"
+                yield f"distributed storage, which has the disk of {guest.name}"
     for one in site.cib.of_type("Filesystem"):
         if one.params["fstype"].is_(*SHARED):
-            yield f"cluster file system ({one.id} is {one.params['fstype'].text})"
+            yield f"distributed storage ({one.id} is {one.params['fstype'].text})"
 
 
 def _others(site: Site) -> Iterator[str]:
     for one in site.resources:
         if one.type == "rbd" or ":ceph:" in one.agent:
             yield f"Ceph ({one.id})"
-        if one.type in (*needs.LOCK_MANAGERS, *needs.LVM_LOCKERS) and site.replicas:
-            yield f"DLM on DRBD ({one.id})"
         if one.type == "remote" or one.meta["remote-node"]:
             yield f"Pacemaker Remote ({one.id})"
     yield from (f"containers ({one.get('id')})" for one in site.cib.find("resources/bundle"))

@@ -9,8 +9,9 @@ from quorate.site import layers, needs
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.site.topology import domain_of, volume_of
+from quorate.site.twin import cluster_fs
 from quorate.site.twin.disks import disk_of
-from quorate.site.twin.names import unused
+from quorate.site.twin.names import distinct, unused
 from quorate.site.twin.refusals import WHOLE
 from quorate.site.twin.services import Service, services_of, stack_of
 
@@ -57,6 +58,8 @@ class Workload:
         """The name of its volume, or ""."""
         if self.replica:
             return volume_of(self.replica)
+        if self.disk.is_clustered:
+            return distinct(self.storage[0].id)
         return "" if self.service and not self.storage else self.name
 
 
@@ -78,9 +81,19 @@ def candidates(site: Site) -> tuple[list[Workload], dict[str, str]]:
 
 def _found(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
     """Yield each owner with its storage. Only a VM can write to DRBD without a file system."""
-    yield from ((guest, _on_drbd(site, guest), None) for guest in site.guests)
-    for service in () if site.guests else services_of(site):
-        stacks = [stack for member in service.members if (stack := _on_drbd(site, member))]
+    if site.guests:
+        yield from ((guest, _real_layers(site, guest), None) for guest in site.guests)
+        return
+    services = [*_services(site)]
+    yield from services
+    for mount in filter(cluster_fs.type_of, site.resources):
+        if not any(mount in storage for _, storage, _ in services):
+            yield mount, _real_layers(site, mount), None
+
+
+def _services(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
+    for service in services_of(site):
+        stacks = [stack for member in service.members if (stack := _real_layers(site, member))]
         mounts = [member for member in service.members if member.type == "Filesystem"]
         last = service.members[-1]
         if mounted := [stack for stack in stacks if stack[0].type == "Filesystem"]:
@@ -91,9 +104,10 @@ def _found(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | Non
             yield last, mounts[:1], service
 
 
-def _on_drbd(site: Site, resource: Resource) -> list[Resource]:
+def _real_layers(site: Site, resource: Resource) -> list[Resource]:
+    """Return all layers down to DRBD. Of those on a shared disk, only a cluster file system."""
     stack = stack_of(site, resource)
-    return stack if stack and stack[-1].type == "drbd" else []
+    return stack if stack and stack[-1].type == "drbd" else [*filter(cluster_fs.type_of, stack[:1])]
 
 
 def _names(site: Site, owner: Resource, taken: set[str]) -> tuple[str, str]:
@@ -106,8 +120,10 @@ def _names(site: Site, owner: Resource, taken: set[str]) -> tuple[str, str]:
 
 def _obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
     device = layers.device_of(site, [workload.owner, *workload.storage][-1])
-    if workload.owner.is_clone:
+    if workload.owner.is_clone and not cluster_fs.type_of(workload.owner):
         yield "it is a clone"
+    if workload.disk.is_clustered:
+        yield from cluster_fs.obstacles(site)
     if workload.replica:
         yield from _drbd_obstacles(site, workload, earlier)
     elif workload.volume and (site.replicas or site.drbds or device.startswith("/dev/drbd")):
@@ -123,8 +139,9 @@ def _drbd_obstacles(site: Site, workload: Workload, earlier: Sequence[Workload])
         yield f"its DRBD resource is no promotable clone; {WHOLE}"
     if not (replica.meta["notify"].on or replica.params["ignore_missing_notifications"].on):
         yield "DRBD's agent does not start without notify=true; add that to the clone"
-    if any(layer.is_clone and layer.type == "Filesystem" for layer in workload.storage):
-        yield "its file system is mounted on both nodes"
+    is_cloned = any(layer.is_clone and layer.type == "Filesystem" for layer in workload.storage)
+    if is_cloned and not workload.disk.is_clustered:
+        yield "its file system is mounted on both nodes; use GFS2 or OCFS2, or no clone"
     if not all(_can_share(workload.disk, w.disk) for w in earlier if w.volume == workload.volume):
         yield "another VM has the one volume that its DRBD resource has in the lab"
 

@@ -83,7 +83,7 @@ KEPT = {
 }
 REFUSED = {
     "no Ceph": ["mail.xml | dev='/dev/drbd0' | protocol='rbd' name='vms/mail'"],
-    "no cluster file system": ["crm.txt | | primitive fs Filesystem fstype=gfs2"],
+    "no distributed storage": ["crm.txt | | primitive fs Filesystem fstype=glusterfs"],
     "without a device": ["NO_DEVICES"],
     "notify=true": ["crm.txt | notify=true |"],
     "mail would run nowhere": ["crm.txt | hv_memory=4096 | hv_memory=9999"],
