@@ -26,6 +26,18 @@ EXPECTED = (
         (Period.IN_FAULT, Period.AT_BOOT),
     ),
     Expected(
+        r"^kernel: dlm: (closing connection to node \d|io handling for node: \d+ stopped|Using TCP "
+        r"|got connection from \d|connecting to \d|version \w+ for node \d+ detected)",
+        "DLM logs each change of its connections as an error",
+        (Period.IN_FAULT, Period.AFTER_CHANGE, Period.AT_BOOT),
+    ),
+    Expected(
+        r"^dlm_controld: \d+ (fence (request \d+ pid|result .* result 0|status \d+ receive 0) "
+        r"|\S+ wait for fencing$)",
+        "DLM logs each step of a fencing as an error, also of one that succeeds",
+        (Period.IN_FAULT, Period.AFTER_CHANGE),
+    ),
+    Expected(
         r"^pacemaker-fenced: +error: pcmk_delay_base: empty value in mapping$",
         "the fencer of Pacemaker 3.0 logs this for a delay that names no node, and applies it",
     ),

@@ -42,6 +42,7 @@ def parameters(site: Site, notes: Notes) -> dict[str, str]:
     """Return those of DLM's agent, which would else guess them from its id."""
     params = {"daemon": "dlm_controld", "args": "-s 0"}
     notes.replaced.add("DLM has its default settings, without dlm.conf or your arguments")
+    notes.replaced.add("DLM can fence. On Debian 13 that needs a fix; see docs/findings.md")
     if not fencing.is_on(site):
         notes.replaced.add("allow_stonith_disabled=true; DLM then hangs when a node is lost")
         params["allow_stonith_disabled"] = "true"

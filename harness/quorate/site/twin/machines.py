@@ -62,7 +62,8 @@ def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
     stack += {"drbd": ["lvm", "drbd"], "shared-disk": ["shared_disk"], "none": []}[storage]
     stack += ["migration"] if any(guest["live"] for guest in guests.values()) else []
     stack += ["guests"] if any(vm.domain for vm in vms) else []
-    longest = cluster_fs.LONGEST_CLUSTER_NAME if any(vm.disk.is_clustered for vm in vms) else 63
+    stack += ["dlm"] if any(vm.disk.is_clustered for vm in vms) else []
+    longest = cluster_fs.LONGEST_CLUSTER_NAME if "dlm" in stack else 63
     return {
         "version": 1,
         "release": release,
@@ -90,7 +91,7 @@ def _packages(stack: Sequence[str], vms: Sequence[Workload]) -> Raw:
     files = [profile_file(PROFILES[name]) for name in stack if name in PROFILES]
     names: list[str] = [*PACKAGES] if "node_services" in stack else []
     names += ("postgresql" for vm in vms if vm.database)
-    names += cluster_fs.PACKAGES if any(vm.disk.is_clustered for vm in vms) else ()
+    names += cluster_fs.PACKAGES if "dlm" in stack else ()
     first: Raw = {"packages": {"data": dict.fromkeys(names, "*")}} if names else {}
     return reduce(merge, ({"packages": content(one, Plan)["packages"]} for one in files), first)
 

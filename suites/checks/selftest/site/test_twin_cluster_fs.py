@@ -1,8 +1,11 @@
 """Twins with GFS2 or OCFS2. Pacemaker's scheduler places each."""
 
+import textwrap
+
 import pytest
 from quorate.errors import InputError
-from quorate.fixtures.stack import layers
+from quorate.fixtures.stack import dlm, layers
+from quorate.paths import CHECKOUT
 from quorate.plan.load import load
 from quorate.site.check import clusters
 from quorate.site.simulation import present
@@ -81,3 +84,11 @@ def test_mount_on_both_nodes_is_no_sign_of_a_service(twin):
 def test_file_system_that_fences_by_itself_is_refused(twin):
     with pytest.raises(InputError, match="neither DLM nor STONITH"):
         twin(MOUNT.format("/dev/sdx", "ocfs2"), VMS, "property stonith-enabled=false\n")
+
+
+def test_twin_names_the_fix_for_dlm_and_runs_the_command_of_the_manual(twin):
+    plan, _ = twin(MOUNT.format("/dev/sdx", "gfs2"), DLM, VMS)
+
+    assert "dlm" in plan.stack
+    assert any("On Debian 13 that needs a fix" in line for line in plan.twin.replaced)
+    assert textwrap.indent(dlm.LINK, "    ") in (CHECKOUT / "docs/findings.md").read_text()
