@@ -80,7 +80,8 @@ def _mistake(model: Model, raw: Raw, path: Path, error: ErrorDetails) -> str:
     found = "missing" if error["type"] == "missing" else f"found {shown(error['input'])}"
     wants_plain = error["type"] in ("int_type", "float_type", "bool_type")
     if wants_plain and re.fullmatch(r"'(-?\d+(\.\d+)?|true|false)'", repr(error["input"])):
-        return f"{found}, write {expected}, without quotes"
+        value, otherwise, way_out = expected.partition(", or ")
+        return f"{found}, write {value}, without quotes{otherwise}{way_out}"
     return f"{found}, write {expected}"
 
 

@@ -17,14 +17,15 @@ from quorate.progress import reporter
 from quorate.pytest_plugin import run, settings
 from quorate.trial import Trial
 from rich.console import Console
+from scipy import stats
 
 from suites.checks.selftest.command_line import Command
 from suites.checks.selftest.fake_lab import FakeHypervisor, FakeLab
 from suites.checks.selftest.fakes import FakeClock, FakeShell, FakeTarget
 
-LOADED = (inject, living, run, settings, Trial)
+LOADED = (inject, living, run, settings, stats, Trial)
 """An inner run of pytest forgets the modules that it was the first to import. Another would then
-import them again, without what a test has replaced in them."""
+import them again, without what a test has replaced in them. numpy refuses a second import."""
 
 # Records have thousands of live events. With Python's default thresholds the garbage collector
 # traversed them so often that the self-tests took 40 s of processor time instead of 35 s.

@@ -61,7 +61,8 @@ def test_a_whole_plan_of_an_earlier_release_means_the_same(file):
 @pytest.mark.parametrize("version", [2, 0, "1", True, 1.5])
 def test_another_version_is_refused(file, version):
     write_yaml(file, {"version": version})
-    with pytest.raises(InputError, match=r"version: found .*, write 1, or update Quorate$"):
+    how = ", without quotes" if version == "1" else ""
+    with pytest.raises(InputError, match=rf"version: found .*, write 1{how}, or update Quorate$"):
         load(file)
 
 

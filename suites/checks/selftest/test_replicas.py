@@ -1,5 +1,7 @@
 """Volumes and replicas are made once, in the order that DRBD needs, and seen to be in sync."""
 
+import subprocess
+
 import pytest
 from quorate.fixtures.stack import drbd as module, lvm
 from quorate.target.shell import ShellError
@@ -8,9 +10,9 @@ from quorate.waiting import Timeout
 
 @pytest.fixture
 def drbd(lab):
-    """Data nodes whose disks are filled and whose replicas are connected and up to date."""
+    """Data nodes whose replicas are connected and up to date."""
     lab.shell.answer("drbdadm adjust")
-    lab.shell.answer("lv_tags", "filled\n")
+    lab.shell.answer("lv_tags")
     lab.shell.answer("cstate", "Connected\n")
     lab.shell.answer("dstate", "UpToDate/UpToDate\n")
     return lab
@@ -25,25 +27,27 @@ def commands(lab, word):
     return [command for _, command in lab.shell.asked if word in command]
 
 
+def filling(lab, tags):
+    """Run the script of one replica, with programs that only print their names."""
+    programs = [f"{name}() {{ echo {name}; }}" for name in ("drbdadm", "qemu-img", "lvchange")]
+    script = "\n".join([f"lvs() {{ echo {tags}; }}", *programs, commands(lab, "create-md")[0]])
+    return subprocess.check_output(["bash", "-c", script], text=True).split()
+
+
 def test_a_disk_that_is_filled_is_not_filled_again(drbd):
     bring_up(drbd)
-    assert commands(drbd, "create-md") == commands(drbd, "new-current-uuid") == []
+    assert filling(drbd, "filled") == commands(drbd, "new-current-uuid") == []
 
 
 def test_a_disk_gets_metadata_first_then_its_content_then_its_tag(drbd):
-    drbd.shell.answer("lv_tags", "\n")
-    drbd.shell.answer("create-md")
     bring_up(drbd)
-    filling = commands(drbd, "create-md")
-    assert len(filling) == 4
-    steps = [filling[0].index(step) for step in ("create-md", "qemu-img", "--addtag filled")]
-    assert steps == sorted(steps)
+    assert len(commands(drbd, "--addtag filled")) == 4
+    assert filling(drbd, "") == ["drbdadm", "qemu-img", "lvchange"]
 
 
 def test_fresh_replicas_skip_their_first_synchronisation(drbd, monkeypatch):
-    states = iter(["Inconsistent/Inconsistent", "UpToDate/UpToDate"] * 2)
-    cstate = "Connected"
-    monkeypatch.setattr(module, "_state", lambda *a: cstate if a[-1] == "cstate" else next(states))
+    states, run = iter(["Inconsistent/Inconsistent", "UpToDate/UpToDate"] * 2), module._run
+    monkeypatch.setattr(module, "_run", lambda *a: next(states) if "dstate" in a[-1] else run(*a))
     drbd.shell.answer("new-current-uuid")
     bring_up(drbd)
     assert commands(drbd, "new-current-uuid") == [
@@ -55,7 +59,7 @@ def test_fresh_replicas_skip_their_first_synchronisation(drbd, monkeypatch):
 @pytest.mark.usefixtures("clock")
 def test_replicas_that_do_not_connect_are_told(drbd):
     drbd.shell.answer("cstate", "StandAlone\n")
-    with pytest.raises(Timeout, match="replicas of web are connected"):
+    with pytest.raises(Timeout, match="replicas of web are Connected"):
         bring_up(drbd)
 
 

@@ -4,14 +4,13 @@ import pytest
 from quorate import lab_time
 from quorate.cluster.pace import Pace
 from quorate.record.events import PowerChange, Read
-from quorate.record.timeline import Record
 from quorate.runs.wall_time import of_record
 
 from suites.checks.selftest.doctored import honest
 
 
 def test_the_parts_of_a_real_power_cut_add_up_to_its_record():
-    record = Record(honest())
+    record = honest()
     parts = of_record(record)
     del parts["judging"]
     assert sum(parts.values()) == pytest.approx(record.end_s - record.opened.at_s)
@@ -28,7 +27,7 @@ def pauses_s(pace, count):
 
 @pytest.mark.usefixtures("clock")
 def test_a_wait_looks_again_soon_after_a_change_but_not_during_an_outage():
-    pace, record = Pace(), Record(honest())
+    pace, record = Pace(), honest()
     assert [*pauses_s(pace, 1)] == [5]
     pace.hear(record.of(PowerChange)[0])
     assert [*pauses_s(pace, 5)] == [1, 1, 2, 4, 5]

@@ -70,7 +70,7 @@ def test_a_part_of_ones_own_needs_all_its_keys(complaint, file, key, wanted):
     ("key", "value", "text"),
     [
         ("release", "sid", "found 'sid', write bookworm or trixie"),
-        ("nodes", [], "found [], write two data nodes and at most one more by name"),
+        ("nodes", [], "found [], write nodes by name, two or three with `role: data`"),
         ("nodes/alpha", 3, f"found 3, write a mapping with the keys {NODE}"),
         ("nodes/alpha/memory_mib", 100, "found 100, write MiB from 384 to 1048576"),
         ("nodes/alpha/role", "boss", "found 'boss', write data, arbitrator or qdevice"),

@@ -18,7 +18,9 @@ from quorate.site.rules.catalogue import RULES
 
 @pytest.fixture(scope="module")
 def reference():
-    return runpy.run_path(str(CHECKOUT / "docs/site/reference.py"))["pages"]()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(CHECKOUT / "docs/site")  # as MkDocs does for a hook
+        return runpy.run_path(str(CHECKOUT / "docs/site/reference.py"))["pages"]()
 
 
 def test_each_command_has_a_group_a_whole_line_and_an_example_that_it_accepts(quorate):

@@ -109,7 +109,7 @@ echo "<cluster_options maintenance-mode=\\"${mode:-false}\\"/>" """,
 [ "$*" = "--cleanup --resource web --node alpha" ] && echo 0 > cib/failures && exit
 [ "$1 $2" = "--resource web" ] && shift 2 || exit 64
 case "$*" in
-"--move --node "*) echo '<rsc_location id="cli-prefer-web" rsc="web"/>' > cib/move ;;
+"--move --node "*) echo '<rsc_location id="cli-prefer-web" rsc="web" node="'$3'"/>' > cib/move ;;
 "--clear") rm -f cib/move ;;
 "--utilization --get-parameter hv_memory") cat cib/memory ;;
 "--utilization --set-parameter hv_memory --parameter-value "*) echo $5 > cib/memory ;;
