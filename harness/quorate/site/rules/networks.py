@@ -4,6 +4,7 @@ from ipaddress import IPv4Network, IPv6Network, ip_network
 
 from quorate.site import locations, reported
 from quorate.site.names import quotable
+from quorate.site.networks import hosts
 from quorate.site.read.cib import INFINITY, Resource, score
 from quorate.site.read.corosync import addresses
 from quorate.site.rules.rule import Hits, rule
@@ -92,11 +93,10 @@ def _network(address: str, mask: str = "") -> Network | None:
 
 def _rings(site: Site) -> list[Network]:
     """Return the networks of the rings; none if one has a name that no file resolves."""
-    lines = (found[0].split() for one in site.files.of("hosts") for _, found in one.matches(".+"))
-    known = {name: line[0] for line in lines for name in line[1:]}
+    known = hosts(site)
     entries = [entry for node in site.corosync.nodes for entry in addresses(node)]
     entries = entries or [one["bindnetaddr"] for one in site.corosync.totem.all("interface")]
-    found = [_network(known.get(entry.value, entry.value)) for entry in entries]
+    found = [_network(known.get(entry.value.lower(), entry.value)) for entry in entries]
     return [one for one in found if one] if all(found) else []
 
 
