@@ -45,7 +45,8 @@ def test_the_reference_has_each_public_function_and_fault(reference):
     headings = {*re.findall(r"(?m)^##+ (.*)", "\n".join(reference.values()))}
     functions = {name for name in q.__all__ if name.islower()}
     assert {*functions, *RULES, "PowerOff", "inject", "cluster.wait_until"} - headings == set()
-    assert "| `drbd.protocol` | `A`, `B`, `C` | `C` |" in reference["reference/plan.md"]
+    drbd = reference["reference/plan.md"].partition("## drbd")[2]
+    assert re.search(r"\| `protocol` \| When a write .* \| `A`, `B`, `C` \| `C` \|", drbd)
 
 
 def test_rules_are_listed_by_lines_and_invariants_are_explained(quorate):
