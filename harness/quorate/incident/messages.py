@@ -193,7 +193,10 @@ OF_SYSTEM = {
         r"(?:.*ut of memory.*: )?Killed process \d+ \({resource}\)",
         r"{resource}\[\d+\]: segfault",
     ),
-    Kind.STALLED: (r".*(?:blocked for more than|soft lockup|I/O error|server \S+ not responding)",),
+    Kind.STALLED: (
+        r".*(?:blocked for more than|soft lockup|I/O error|server \S+ not responding)",
+        r".* wait for (?:fencing|quorum)$",
+    ),
     Kind.INTERFACE_DOWN: (r".*(?:Link is Down|link status definitely down|: Lost carrier)",),
     Kind.SPLIT_BRAIN: (r"(?:block )?(?P<detail>drbd[^:]*): Split-Brain detected",),
 }
@@ -217,7 +220,7 @@ def _compiled(table: dict[Kind, tuple[str, ...]]) -> list[tuple[Kind, re.Pattern
     ]
 
 
-_TABLES = {STACK: _compiled(OF_STACK), ("kernel", "systemd"): _compiled(OF_SYSTEM)}
+_TABLES = {STACK: _compiled(OF_STACK), ("kernel", "systemd", "dlm_controld"): _compiled(OF_SYSTEM)}
 
 
 def understood(line: Line) -> Fact | None:

@@ -96,6 +96,8 @@ def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> str:
         return CHECK_DEVICE.format(name)
     if line and re.search(r"(?i)busy|held open|in use", line.text):
         return f"Find the program that uses it on {node} (fuser, lsof), and keep it away."
+    if line and line.program == "dlm_controld":
+        return f"DLM holds its file systems. The lines of dlm_stonith on {node} say why."
     if not line and _timed_out(failure):
         return (
             f"Find out what slows {name} on {node}, or raise the timeout of `op {failure.action}`."
@@ -131,7 +133,9 @@ def _words(evidence: Evidence, failure: Fact) -> Line | None:
     lines = words.about(evidence, failure, from_s, recovery.at_s if recovery else until_s)
     if _timed_out(failure):
         stalls = evidence.all(Kind.STALLED, from_s, until_s, node=failure.node)
-        lines = [line for line in lines if line.at_s < failure.at_s - 1]  # then it is killed
+        ends = filter(_timed_out, failures(evidence, from_s, until_s, node=failure.node))
+        kills_s = [failure.at_s, *(end.at_s for end in ends)]  # others then miss the killed agent
+        lines = [line for line in lines if all(abs(line.at_s - s) > 1 for s in kills_s)]
         lines += [stall.line for stall in stalls if "I/O error" not in stall.line.text]
     new = (line for line in lines if line.text not in usual and line.text not in failure.detail)
     return words.most_telling([*new])
@@ -142,7 +146,8 @@ def _earlier(evidence: Evidence, failure: Fact, *, has_words: bool) -> Fact | No
     same = {"node": failure.node, "resource": failure.resource}
     from_s = _period(evidence, failure)[0] - USUAL_S
     for earlier in reversed(failures(evidence, from_s, failure.at_s, **same)):
-        is_cause = earlier.action == "demote" or not (has_words or _timed_out(failure))
+        is_alike = _timed_out(earlier) or not _timed_out(failure)
+        is_cause = earlier.action == "demote" or (is_alike and not has_words)
         if failure.action == "stop" != earlier.action and is_cause:
             return earlier
     return None
