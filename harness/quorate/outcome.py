@@ -98,11 +98,8 @@ class Outcome:
             cluster.wait_until_answered(self._clients[guest])
 
     def _fencings(self, expected: Consequences, before: ClusterStatus) -> list[Condition]:
-        earlier = [
-            fencing.target for fencing in before.view.fencings if fencing.status == "success"
-        ]
         each = [
-            fenced(self._cluster.topology.nodes[name], times=1 + earlier.count(name))
+            fenced(self._cluster.topology.nodes[name], times=1 + before.view.times_fenced(name))
             for name in _to_fence(expected, before)
             if expected.quorate
         ]

@@ -26,8 +26,7 @@ def fenced(node: Node, *, times: int = 1) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
-        found = [(f.target, f.status) for f in status.view.fencings]
-        return found.count((node.name, "success")) >= times
+        return status.view.times_fenced(node.name) >= times
 
     often = f" {times} times" if times > 1 else ""
     return Condition(f"{node} is fenced{often}", holds, fences=(node.name,))

@@ -1,9 +1,12 @@
 """The state of nodes and of the cluster, as frozen parts of events and snapshots."""
 
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 
 FAIL_COUNT = "fail-count-"
 """The beginning of the attributes in which Pacemaker counts the failures of a resource."""
+MERGED = timedelta(seconds=1)
+"""Requests that Pacemaker has merged end within this time. DLM asks for each fencing too."""
 
 
 @dataclass(frozen=True)
@@ -83,6 +86,14 @@ class Fencing:
     status: str
     completed: str
 
+    def is_merged_with(self, other: "Fencing") -> bool:
+        """Return whether both are one fencing, for which two programs have asked."""
+        try:
+            own, others = (datetime.fromisoformat(f.completed[:19]) for f in (self, other))
+        except ValueError:  # it has not ended
+            return False
+        return self.target == other.target and abs(own - others) <= MERGED
+
 
 @dataclass(frozen=True)
 class Barred:
@@ -108,6 +119,11 @@ class Pacemaker:
     maintenance: bool = False
     """Whether the whole cluster is in maintenance mode. Each node has a flag of its own as well."""
     barred: tuple[Barred, ...] = ()
+
+    def times_fenced(self, node: str, status: str = "success") -> int:
+        """Count the fencings of a node with that result."""
+        found = [f for f in self.fencings if (f.target, f.status) == (node, status)]
+        return sum(not any(map(f.is_merged_with, found[:place])) for place, f in enumerate(found))
 
 
 @dataclass(frozen=True)

@@ -269,7 +269,7 @@ def in_history(record: Record, node: str, *states: str) -> int:
     begin_s = min((fault.at_s for fault in record.faults), default=record.settled_s)
     before = [event for event in views(record) if event.at_s <= begin_s]
     old, new = (
-        sum(f.target == node and f.status in states for event in some for f in event.view.fencings)
+        sum(event.view.times_fenced(node, state) for event in some for state in states)
         for some in (before[:1], record.of(ClusterView)[-1:])
     )
     return new - old
