@@ -213,7 +213,9 @@ def test_a_node_that_was_shot_once_is_not_fenced_twice(status):
     twice = fenced(ALPHA, times=2)
     assert twice.sentence == "alpha is fenced 2 times"
     assert not twice.holds(seen(status, fencings=(shot("alpha"), shot("alpha", "failed"))))
-    assert twice.holds(seen(status, fencings=(shot("alpha"), shot("bravo"), shot("alpha"))))
+    assert twice.holds(
+        seen(status, fencings=(shot("alpha"), shot("bravo"), shot("alpha", minute=2)))
+    )
 
 
 def test_an_allowed_fencing_is_no_news(status):

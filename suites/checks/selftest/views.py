@@ -8,9 +8,9 @@ from quorate.record.status import Fencing, Member, NodeStatus, Pacemaker, Replic
 IN_ORDER = Member(online=True, unclean=False, pending=False, standby=False, maintenance=False)
 
 
-def shot(target, status="success"):
+def shot(target, status="success", *, minute=0):
     """Return an entry of the fencing history."""
-    return Fencing(target, "reboot", status, "2026-01-01 00:00:00Z")
+    return Fencing(target, "reboot", status, f"2026-01-01 00:{minute:02}:00Z")
 
 
 def started(name, *nodes):

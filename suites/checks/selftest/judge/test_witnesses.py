@@ -68,7 +68,9 @@ def test_snapshots_show_that_a_bystander_stopped():
 @pytest.mark.parametrize(("times", "rule"), [(0, "I3.unconfirmed"), (2, "I6.fenced")])
 def test_the_history_counts_the_fencings_without_a_journal(times, rule):
     def history(event):
-        return {"view": replace(event.view, fencings=event.view.fencings * times)}
+        ends = [f"2026-01-01 00:0{minute}:00Z" for minute in range(times)]
+        fencings = tuple(replace(f, completed=end) for f in event.view.fencings for end in ends)
+        return {"view": replace(event.view, fencings=fencings)}
 
     record = edited(honest(), e.ClusterView, history)
     assert outcome(without(record, "journals")) == ("fail", {rule})

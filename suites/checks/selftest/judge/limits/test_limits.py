@@ -113,7 +113,8 @@ def test_numbers_of_yaml_1_2_are_read(file, text, number):
 )
 def test_what_is_no_length_is_refused_with_what_to_write(file, text, found):
     expected = {"'1e400'": "inf"}.get(found, found)
+    how = ", without quotes" if text == "'40'" else ""
     assert refusal(file, with_longest(text)) == (
         f"tcg.power_cut.hit.reads.longest_s: found {expected}, "
-        "write seconds above 0, at most 1000, as 45 or 1.5"
+        f"write seconds above 0, at most 1000, as 45 or 1.5{how}"
     )
