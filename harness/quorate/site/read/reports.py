@@ -7,11 +7,11 @@ from quorate.site.read import kinds
 
 ASIDE = re.compile(
     r"(\.(log|raw|sig|last|bak|old|orig|example|sample|dpkg-\w+|rpm\w+|md|rst|html|py|gz|bz2|xz)"
-    r"|~)$|\.example\.|(^|/)(README|\.\w+_history)[^/]*$|(^|/)(var/log|usr|pengine)/"
+    r"|~)$|\.example\.|(^|/)(README|\.\w+_history)[^/]*$|(^|/)(var/log|usr(?!/local/s?bin)|pengine)/"
     r"|(^|/)sos_commands/(?!(pacemaker|virsh|systemd)/|drbd/\w*status|corosync/\S*tool_-s)\w+/"
     r"|sos_commands/\w+/pcs_(?!config$|status(_--full)?$)"
 )
-"""Logs, earlier versions and documents."""
+"""Logs, earlier versions and documents. A fence-peer handler may be below /usr/local."""
 ONLY_STATE = re.compile(r"(^|/)drbd_info\.txt$")
 """crm_report mixes DRBD's state there with settings in a form of their own."""
 ROOT = re.compile(r"(.*?/|)(?:sos_commands/.*|collector|report\.summary|sysinfo\.txt)")
