@@ -97,7 +97,7 @@ def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> str:
     if line and re.search(r"(?i)busy|held open|in use", line.text):
         return f"Find the program that uses it on {node} (fuser, lsof), and keep it away."
     if line and line.program == "dlm_controld":
-        return f"DLM holds its file systems. The lines of dlm_stonith on {node} say why."
+        return f"DLM blocks the cluster file system. Check quorum and dlm_stonith on {node}."
     if not line and _timed_out(failure):
         return (
             f"Find out what slows {name} on {node}, or raise the timeout of `op {failure.action}`."
@@ -134,7 +134,7 @@ def _words(evidence: Evidence, failure: Fact) -> Line | None:
     if _timed_out(failure):
         stalls = evidence.all(Kind.STALLED, from_s, until_s, node=failure.node)
         ends = filter(_timed_out, failures(evidence, from_s, until_s, node=failure.node))
-        kills_s = [failure.at_s, *(end.at_s for end in ends)]  # others then miss the killed agent
+        kills_s = [failure.at_s, *(end.at_s for end in ends)]  # the kill itself causes errors
         lines = [line for line in lines if all(abs(line.at_s - s) > 1 for s in kills_s)]
         lines += [stall.line for stall in stalls if "I/O error" not in stall.line.text]
     new = (line for line in lines if line.text not in usual and line.text not in failure.detail)
