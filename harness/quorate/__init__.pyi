@@ -20,7 +20,9 @@ from quorate.cluster.conditions import (
     stopped_on as stopped_on,
     up_to_date as up_to_date,
 )
+from quorate.cluster.held_writes import expect_failed_stop as expect_failed_stop
 from quorate.errors import Invalid as Invalid
+from quorate.explore.step import Step as Step
 from quorate.faults.block_device import (
     BadReplica as BadReplica,
     FailedReplica as FailedReplica,

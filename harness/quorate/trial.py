@@ -133,6 +133,11 @@ class Trial:
         self._raise(self.judge())
 
     def recover(self) -> None:
+        """Wait as `wait_until_settled` does, and note that the cluster has recovered."""
+        self.wait_until_settled()
+        self._timeline.note(Recovered())
+
+    def wait_until_settled(self) -> None:
         """Wait until the cluster is settled and every guest serves reads and writes again.
 
         Raises:
@@ -143,7 +148,6 @@ class Trial:
         self._cluster.wait_for_pacemaker(within=timings.patience)
         self._cluster.wait_until(settled(target.topology), within=timings.patience)
         self.wait_until_served()
-        self._timeline.note(Recovered())
 
     def failed(self, error: BaseException) -> bool:
         """Judge a test whose body or recovery failed, after its evidence is collected.

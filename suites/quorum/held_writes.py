@@ -1,53 +1,8 @@
-"""What follows when a guest must stop whose writes DRBD holds."""
+"""What the tests of a node without quorum have in common."""
 
-from collections.abc import Collection
 from datetime import timedelta
-from functools import partial
 
-from quorate import Cluster, NodePlan
+from quorate import expect_failed_stop as expect_failed_stop
 
-BLOCKED = (
-    r"^(kernel: INFO: task (?!corosync|pacemaker|jbd2/)\S+ blocked"
-    r"|libvirtd: (Failed to terminate process \d+ with SIGKILL|End of file while reading data)"
-    r"|pacemaker-controld:  error: Result of stop operation for \S+ on \S+: Timed out)"
-)
-"""The cluster's daemons and the node's own file systems do not wait for DRBD."""
-NO_DEVICE = r"^pacemaker-fenced: .* 'reboot' targeting .*: Error occurred \(No fence device"
 LOST = timedelta(seconds=60)
 """A cluster with quorum would have fenced a lost node and started its guest by then."""
-WHY = "a QEMU process whose writes DRBD holds cannot be killed, so its stop fails"
-
-
-def expect_failed_stop(cluster: Cluster, *nodes: NodePlan) -> None:
-    """Declare that the stop of a guest fails on these nodes, and that they are fenced for that.
-
-    A primary that has lost its peer and the quorum holds its writes. QEMU then waits in the kernel
-    and does not even die by SIGKILL ("Failed to terminate process", seen with libvirt 11.3). After
-    two minutes, the kernels of the node and of the guest name each task that waits. These lines
-    can come long after the fault is lifted: in emulation the stop times out after six minutes.
-    """
-    consoles = [f"{node}-{guest}" for node in nodes for guest in cluster.plan.guests]
-    expect = partial(cluster.expects, why=WHY)
-    expect(BLOCKED, alarms="hung_task failed_agent", on=nodes)
-    expect("", alarms="hung_task", on=consoles)
-    expect(NO_DEVICE, alarms="failed_fencing")
-    for node in nodes:
-        cluster.allow_fencing(node, WHY, when="a stop fails")
-    guests = "|".join(guest.resource for guest in cluster.topology.guests.values())
-    cluster.known_gap(
-        "I4.stayed",
-        WHY,
-        "no-quorum-policy=suicide with a watchdog; no write is acknowledged meanwhile",
-        evidence=rf"^pacemaker-controld: .* stop operation (for )?({guests})[ _]",
-        lengthens="stop",
-        most=(cluster.timings.rejoin_patience + LOST).total_seconds(),
-        strict=not cluster.plan.twin or _holds_writes(cluster, nodes),
-    )
-
-
-def _holds_writes(cluster: Cluster, nodes: Collection[NodePlan]) -> bool:
-    """Return whether a VM must stop on one of the nodes, and its DRBD waits for a fencing."""
-    plan = cluster.plan
-    waits = plan.drbd.fencing == "resource-and-stonith" and "drbd.fencing" not in plan.twin.mixed
-    stops = cluster.topology.quorum.policy == "stop"
-    return waits and stops and any(cluster.host_of(vm) in nodes for vm in plan.vms)

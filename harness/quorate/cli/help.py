@@ -18,7 +18,7 @@ GROUPS = {
         "fence-peer",
         "inventory",
     ),
-    "Run tests in the lab": ("doctor", "init", "twin", "test", "gate", "night"),
+    "Run tests in the lab": ("doctor", "init", "twin", "test", "gate", "night", "explore"),
     "Read the results": ("list", "report", "compare", "judge", "accept"),
     BY_HAND: ("up", "status", "ssh", "console", "fault", "thaw", "down"),
 }
@@ -37,6 +37,7 @@ EXAMPLES = (
     "test failover -m quick",
     "gate corosync.token_ms=1000 -- -m quick",
     "night --until 06:00",
+    "explore --minutes 60 --plan twin",
     "list",
     "report reports/latest --page report.html",
     "compare reports/BEFORE reports/AFTER",

@@ -7,10 +7,11 @@ from contextlib import contextmanager
 from datetime import datetime, timedelta
 from itertools import pairwise
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from quorate.cli.explore_command import new_seed
 from quorate.cli.launch import Launch, launch
 from quorate.cli.options import Runs, app
 from quorate.cli.output import write
@@ -27,6 +28,9 @@ from quorate.runs.gate import run_module
 from quorate.runs.history import History
 from quorate.runs.results import by_name
 from quorate.runs.run_folder import PAGE, advice, check_run
+
+if TYPE_CHECKING:
+    from quorate.cli.exploring import Exploration
 
 PLUGIN = ("-p", "quorate.pytest_plugin.night")
 CONFIRM = "--quorate-confirm=2"
@@ -48,6 +52,7 @@ _TESTS = typer.Option(
 _UNTIL = typer.Option(formats=["%H:%M"], metavar="HH:MM", help="End by this time of day.")
 _KEEP = typer.Option(min=1, metavar="NIGHTS", help="Remove older nightly runs, unless accepted.")
 _PROVE = typer.Option(help="Once a week, test the broken clusters too. Needs a checkout.")
+_EXPLORE = typer.Option(help="Spend the time that is left on `quorate explore`. Needs --until.")
 
 
 @app.command(context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
@@ -57,6 +62,7 @@ def night(
     until: Annotated[datetime | None, _UNTIL] = None,
     keep: Annotated[int, _KEEP] = 30,
     prove: Annotated[bool, _PROVE] = False,
+    explore: Annotated[bool, _EXPLORE] = False,
 ) -> None:
     """Run your tests and all suites with --return, and show what is new since the accepted run.
 
@@ -69,6 +75,9 @@ def night(
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     if prove and reports != CHECKOUT / "reports":
         raise InputError("--prove: works only in a checkout of Quorate; leave it out")
+    if explore and not until:
+        raise InputError("--explore: needs an end; add --until HH:MM")
+    exploration = _exploration(start) if explore else None
     with _alone(reports):
         tonight = nights.begin(reports, start.arguments)
         for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
@@ -76,9 +85,12 @@ def night(
         statuses = dict(_test(start, end_s))
         if prove and {*statuses.values()} <= {*ORDINARY}:
             statuses["prove"] = _prove(reports, tonight, context.args, end_s)
+        explored: list[str] = []
+        if exploration and end_s and {*statuses.values()} <= {*ORDINARY}:
+            statuses["explore"], explored = _explore(exploration, reports, tonight, end_s)
         nights.remove_old(reports, keep)
         history = History(reports, tonight.began)
-        _report(reports, history, [*_problems(history, statuses)])
+        _report(reports, history, [*_problems(history, statuses)], explored)
         (reports / nights.NIGHT).unlink()
     raise typer.Exit(_status(history, statuses.values()))
 
@@ -144,6 +156,24 @@ def _prove(reports: Path, tonight: nights.Night, words: Sequence[str], end_s: fl
     return status
 
 
+def _exploration(start: Launch) -> "Exploration":
+    from quorate.cli.exploring import Exploration  # only this part needs pytest in this process
+
+    return Exploration(start)
+
+
+def _explore(
+    exploration: "Exploration", reports: Path, tonight: nights.Night, end_s: float
+) -> tuple[int, list[str]]:
+    """Run schedules in the spare time. One that is invalid or cut short does not spoil a night."""
+    tonight.model_copy(update={"proves": True}).write(reports)
+    spare_s = end_s - LAST_TEST_S - time.time()
+    status, lines = exploration.run(new_seed(), spare_s, more=PLUGIN, end_s=end_s - ENDING_S)
+    if status == Exit.INTERRUPTED:
+        raise typer.Exit(status)
+    return Exit.OK if status in (Exit.INVALID, Exit.OUT_OF_TIME) else status, lines
+
+
 def _run(module: str, words: Sequence[str], end_s: float | None, cwd: Path | None = None) -> int:
     left_s = end_s and end_s - ENDING_S - time.time()
     if left_s is not None and left_s <= 0:
@@ -165,12 +195,14 @@ def _problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
     for part, status in statuses.items():
         if (part, status) == ("prove", Exit.FAILED):
             yield "prove: not all broken clusters were caught, or the healthy one did not pass"
+        elif (part, status) == ("explore", Exit.FAILED):
+            yield "explore: a schedule failed; night.txt names its test"
         elif not shown.get(status):
             yield f"{part}: {PROBLEMS.get(status, f'exit status {status}')}"
 
 
-def _report(reports: Path, history: History, problems: Sequence[str]) -> None:
-    lines = [*summary(history, problems), f"History: {reports / 'history.html'}"]
+def _report(reports: Path, history: History, problems: Sequence[str], more: Sequence[str]) -> None:
+    lines = [*summary(history, problems), *more, f"History: {reports / 'history.html'}"]
     write_history(history, problems, reports / "history.html")
     for killed in (run for run in history.runs if not (run / PAGE).exists()):
         write_report(by_name([killed]), killed / PAGE)

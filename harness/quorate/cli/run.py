@@ -17,6 +17,7 @@ MODULES = (
     "explain_command",
     "change_commands",
     "console_command",
+    "explore_command",
     "fault_commands",
     "inventory_command",
     "lab_commands",

@@ -41,7 +41,7 @@ def consequences(
         Unsupported: a fault does not say what must follow it.
     """
     impacts = [impact_of(each, topology) for each in (*beside, fault)]
-    lost = frozenset(n for i in impacts if i.member in ("leaves", "fenced") for n in i.nodes)
+    lost = lost_by(impacts)
     earlier_loss = lost - {*impacts[-1].nodes}  # votes that survive no loss at all are a mistake
     quorate = not earlier_loss or topology.keeps_quorum_without(lost)
     fates = {
@@ -49,6 +49,11 @@ def consequences(
         for name, guest in topology.guests.items()
     }
     return Consequences(impacts[-1], lost, quorate, fates)
+
+
+def lost_by(impacts: Sequence[Impact]) -> frozenset[str]:
+    """Return the machines that have no vote any more."""
+    return frozenset(n for i in impacts if i.member in ("leaves", "fenced") for n in i.nodes)
 
 
 def impact_of(fault: Fault, topology: Topology) -> Impact:
@@ -76,7 +81,7 @@ def _fate(topology: Topology, guest: Guest, host: str, impacts: Sequence[Impact]
         if host in impact.nodes and _may_follow(topology, guest, impact):
             return Fate("hit", guest.nodes)
     elif host in impact.nodes and impact.guests in ("leave", "may leave"):
-        return Fate("hit", _refuges(guest, host, impacts))
+        return Fate("hit", refuges(guest, host, impacts))
     elif host in impact.nodes or (
         is_near and impact.guests == "wait" and storage_of(topology).replicates
     ):
@@ -90,7 +95,7 @@ def _may_follow(topology: Topology, guest: Guest, impact: Impact) -> bool:
     return impact.guests == "leave" and (shares or not topology.from_templates)
 
 
-def _refuges(guest: Guest, host: str, impacts: Sequence[Impact]) -> tuple[str, ...]:
+def refuges(guest: Guest, host: str, impacts: Sequence[Impact]) -> tuple[str, ...]:
     """Return the nodes that can run a guest while all these faults are in place."""
     nodes = {*guest.nodes}
     for impact in (impact for impact in impacts if guest.name in impact.only):
@@ -98,5 +103,5 @@ def _refuges(guest: Guest, host: str, impacts: Sequence[Impact]) -> tuple[str, .
             nodes &= {host}
         if impact.guests == "leave" and not impact.destination:
             nodes -= {*impact.nodes}
-    destination = impacts[-1].destination
+    destination = impacts[-1].destination if guest.name in impacts[-1].only else ""
     return (destination,) if destination in nodes else tuple(sorted(nodes))

@@ -80,6 +80,21 @@ class Start(Reported):
 
 
 @dataclass(frozen=True)
+class Resync(Reported):
+    """A replica of the guest begins to catch up."""
+
+    guest: Guest
+    kind: Literal["resync"] = "resync"
+
+    def met_by(self, event: Event) -> bool:
+        return (
+            isinstance(event, ReplicaChange)
+            and event.guest == self.guest.name
+            and storage_of(self.guest.disk).begins_resync(event)
+        )
+
+
+@dataclass(frozen=True)
 class Logged:
     """A program of the node logs a line. Its time is that of the answer's arrival.
 
@@ -115,7 +130,9 @@ class Trigger:
     """
 
     sentence: str
-    await_event: Promotion | Start | Logged | Callable[[Target, Timeline, timedelta], float]
+    await_event: (
+        Promotion | Start | Resync | Logged | Callable[[Target, Timeline, timedelta], float]
+    )
     """Waits that long for the event, and returns its time; raises `Timeout` if it does not come."""
     delay: timedelta = timedelta()
 
@@ -154,6 +171,17 @@ def promoted(guest: Guest, node: Node) -> Trigger:
 def started(guest: Guest, node: Node) -> Trigger:
     """The node has a process of the guest."""
     return Trigger(f"{guest} is started on {node}", Start(guest, node))
+
+
+def resync_of(guest: Guest) -> Trigger:
+    """A replica of the guest begins to catch up."""
+    return Trigger(f"the resync of {guest} begins", Resync(guest))
+
+
+def fencing_of(node: Node, *, seen_by: Node) -> Trigger:
+    """The fencer of another node first names this one: in a request, or else in the result."""
+    pattern = f"targeting {node}( |$)"
+    return Trigger(f"{node} is being fenced", Logged(seen_by, "pacemaker-fenced", pattern))
 
 
 def members(number: int, seen_by: Node) -> Trigger:

@@ -25,6 +25,9 @@ MOVED = {
         "expect_killed_load": "former.suites.expect_killed_load",
         "expect_refused_promotion": "former.suites.expect_refused_promotion",
     },
+    "suites.quorum.held_writes": {
+        name: f"cluster.held_writes.{name}" for name in ("BLOCKED", "NO_DEVICE", "WHY")
+    },
     "target.own_cluster": {"OwnCluster": "existing.target.OwnCluster"},
     "target.target": {"Process": "target.target.Job"},
 }

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from quorate.judge.invariants.catalogue import CATALOGUE, coverage, invariants_of
+from quorate.judge.invariants.catalogue import CATALOGUE, coverage, invariants_of, is_judged
 from quorate.judge.measures.snapshots import agents_see
 from quorate.judge.measures.write_loss import stores_of, stores_read
 from quorate.judge.results import Timed
@@ -46,7 +46,7 @@ def untested(record: Record) -> Iterator[Finding]:
 
 def _unobserved(record: Record) -> Iterator[str]:
     for one in invariants_of(record):
-        if not record.offers(*one.needs):
+        if not (record.offers(*one.needs) and is_judged(record, one.number)):
             yield f"that {one.sentence} ({one.number})"
     yield from (what for observer, what in SHOWS.items() if not record.offers(observer))
     if storage := record.topology.unseen_storage:
@@ -96,6 +96,8 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
 def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
     if not offered:
         return "does not apply"
+    if not is_judged(record, number):
+        return "not tested"
     stores = {*record.opened.stores}
     unread = number == "I5" and (not stores or stores - {*stores_read(record)})
     if unread or not any(offered) or (number in AFTER_RETURN and not record.of(Recovered)):

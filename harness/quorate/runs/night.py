@@ -33,7 +33,7 @@ class Night(BaseModel):
     began: AwareDatetime = Field(default_factory=_now)
     arguments: list[str] = []
     proves: bool = False
-    """Whether the cluster is broken on purpose. Such a run is no part of the history."""
+    """Whether it tests a broken cluster or a random schedule. That is no part of the history."""
 
     def write(self, folder: Path) -> None:
         """Write its file into a run, or into reports/."""

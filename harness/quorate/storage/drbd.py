@@ -278,6 +278,7 @@ STORAGE = Storage(
     disks=disks,
     guards=guards,
     was_found=was_found,
+    begins_resync=lambda change: change.states.get("replication", "").startswith("Sync"),
     alarm_of=alarm_of,
     alarms=ALARMS,
     errors=ERRORS,

@@ -41,11 +41,12 @@ class Storage:
     is_at_rest: Callable[[Replica], bool] = lambda _: True
 
     read_change: Callable[[str, Life, float], ReplicaChange | None] | None = None
-    """Parses a line of its stream of events, if it has one. The next five read the result."""
+    """Parses a line of its stream of events, if it has one. The next six read the result."""
     writers: Callable[[ReplicaChange], dict[str, bool]] = lambda _: {}
     disks: Callable[[ReplicaChange], dict[str, bool | None]] = lambda _: {}
     guards: Callable[[ReplicaChange], dict[str, bool]] = lambda _: {}
     was_found: Callable[[ReplicaChange], bool] = lambda _: False
+    begins_resync: Callable[[ReplicaChange], bool] = lambda _: False
     alarm_of: Callable[[ReplicaChange], Alarm | None] = lambda _: None
 
     alarms: Sequence[tuple[Alarm, str, str]] = ()

@@ -39,7 +39,7 @@ from quorate.judge.invariants.single_copy import (
 from quorate.judge.measures.snapshots import agents_see
 from quorate.judge.measures.write_loss import Losses, guest_of, losses, stores_read
 from quorate.record.boots import AGENT
-from quorate.record.events import LossObjective
+from quorate.record.events import JudgedInvariants, LossObjective
 from quorate.record.finding import Finding
 from quorate.record.invariant import Invariant as Invariant
 from quorate.record.observers import COPIES, FINAL_STATE, JOURNALS, POWER_LOG, WRITES
@@ -205,6 +205,11 @@ def invariants_of(record: Record) -> list[Invariant]:
     return [one for one in known if one.applies(record.topology)]
 
 
+def is_judged(record: Record, number: str) -> bool:
+    """Return whether the test promises an invariant. Only a schedule leaves some out."""
+    return all(number in judged.numbers for judged in record.of(JudgedInvariants))
+
+
 def checked(record: Record) -> list[Invariant]:
     """Return those of them whose observers the target could offer."""
     return [one for one in invariants_of(record) if record.offers(*one.needs)]
@@ -221,7 +226,7 @@ def coverage(record: Record, invariant: Invariant) -> list[bool]:
 def violations(record: Record) -> list[Finding]:
     """Return all breaches in a record, in the order of the catalogue."""
     checks = []
-    for invariant in invariants_of(record):
+    for invariant in (i for i in invariants_of(record) if is_judged(record, i.number)):
         if record.offers(*invariant.needs):
             checks.append(invariant.check)
         if invariant.otherwise and not all(coverage(record, invariant)):

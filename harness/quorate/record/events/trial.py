@@ -205,6 +205,13 @@ class FencingAllowed(Event):
     """None for at any time from now on."""
 
 
+class JudgedInvariants(Event):
+    """This test promises only these invariants. The verdict names the others as not tested."""
+
+    kind: Literal["judged_invariants"] = "judged_invariants"
+    numbers: tuple[str, ...]
+
+
 class OutageObjective(Event):
     """Limits for the outages of a guest's reads or writes in this test."""
 
@@ -266,6 +273,7 @@ TrialEvent = (
     | ExpectedError
     | KnownGap
     | FencingAllowed
+    | JudgedInvariants
     | OutageObjective
     | LossObjective
     | PhaseObjective

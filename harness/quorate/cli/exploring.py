@@ -1,0 +1,145 @@
+"""A search on the lab that pytest's options name. Each schedule is a run of pytest."""
+
+import hashlib
+import shlex
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+import typer
+
+from quorate.cli.launch import PLUGINS, Launch
+from quorate.cli.output import write
+from quorate.errors import Exit, LabError
+from quorate.explore.coverage import coverage
+from quorate.explore.search import Search
+from quorate.explore.store import Result, Store
+from quorate.judge.judgement import Verdict
+from quorate.lab.capsule import Capsule
+from quorate.pytest_plugin.options import OPTIONS, destination
+from quorate.pytest_plugin.settings import changes_of, settings
+from quorate.record.events import FaultStep
+from quorate.record.timeline import Damaged, read
+from quorate.report.ending import leading
+from quorate.runs.gate import JUDGED, Ended, run_module
+from quorate.runs.run_folder import runs
+from quorate.runs.store import TIMELINE, judged_tests, read_verdict
+
+FOR_SUITES = ("shard", "shard-by", "repeat", "confirm", "fail-on-new-lines")
+"""Options without a meaning for a schedule."""
+ONLY_OPTIONS = ("-qq", "--assert=plain", "-p", "no:cacheprovider", "--pyargs")
+"""With --pyargs, nobody looks for tests before the collection."""
+ONE_RUN = ("-o", "addopts=", "-p", "no:quorate.pytest_plugin.reruns", "--quorate-keep-lab")
+"""An invalid schedule is not repeated: the next one is worth more."""
+
+
+class Exploration:
+    """The cluster that the options and the project name, and the search on it."""
+
+    def __init__(self, start: Launch) -> None:
+        """Let pytest read the options, as for any test. It prints their mistakes."""
+        self._reports = start.reports
+        status = pytest.main([*start.arguments, *ONLY_OPTIONS], plugins=[self])
+        if not hasattr(self, "config"):
+            raise typer.Exit(status)
+        self._settings = settings(self.config)
+        self._options = [*_lab_options(self.config)]
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_configure(self, config: pytest.Config) -> None:
+        """Refuse an existing cluster, before anything connects to it."""
+        if settings(config).inventory:
+            raise pytest.UsageError("--inventory: only a lab is explored; see `quorate twin`")
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_collection(self, session: pytest.Session) -> bool:
+        """Keep the options, and collect nothing."""
+        self.config = session.config
+        return True
+
+    def run(
+        self, seed: int, seconds: float, *, more: Sequence[str] = (), end_s: float | None = None
+    ) -> tuple[int, list[str]]:
+        """Explore, and return the exit status and a summary.
+
+        `more` are further options for pytest. At the time `end_s`, a run is interrupted.
+        """
+        store, capsule = self._store(), Capsule(self._settings.state)
+        stays_up = self._settings.keep_lab or capsule.running
+        search = Search(
+            store, lambda file: self._test(file, more, end_s), time.monotonic() + seconds
+        )
+        write(f"Seed {seed}. Schedules are stored in {store.folder}")
+        status = 0
+        try:
+            search.run(seed)
+        except Ended as ended:
+            status = 0 if ended.status == Exit.OUT_OF_TIME else ended.status
+        except KeyboardInterrupt:
+            status = Exit.INTERRUPTED
+        finally:
+            if not stays_up and capsule.running:
+                with self._settings.state.lock():
+                    capsule.stop()
+        write("\n".join(["", *coverage(store.plan.topology, store.covered()), ""]))
+        return status or _status(search), [*self._summary(search, store, seed)]
+
+    def _store(self) -> Store:
+        """Each cluster has a folder. Another clock rate makes no other cluster."""
+        changes, plan = changes_of(self.config)
+        parts = [plan.model_dump_json(exclude={"clock_rate"})]
+        parts += (change.model_dump_json() for change in changes)
+        name = hashlib.sha256("".join(parts).encode()).hexdigest()[:8]
+        return Store(self._reports / "explore" / name, plan)
+
+    def _test(self, file: Path, more: Sequence[str], end_s: float | None) -> Result:
+        earlier = {*runs(self._reports)}
+        words = [*PLUGINS, *ONE_RUN, "-qq", "--tb=no", "-rEs", *more, *self._options, str(file)]
+        status = run_module("pytest", words, within_s=end_s and end_s - time.time())
+        if status not in JUDGED:
+            raise Ended(status)
+        for run in {*runs(self._reports)} - earlier:
+            for folder in (f for test, f in judged_tests(run).items() if file.name in test):
+                return _result(folder)
+        raise LabError(f"{file}: gave no verdict; to see why, run it with `quorate test`")
+
+    def _summary(self, search: Search, store: Store, seed: int) -> Iterator[str]:
+        for file, (steps, *lines) in search.failures.items():
+            command = shlex.join(["quorate", "test", str(file), *self._options])
+            yield f"FAIL {steps}"
+            yield from (f"  {line}" for line in (*lines, command.replace(" --quorate-", " --")))
+        counts = ", ".join(f"{search.verdicts[verdict]} {verdict}" for verdict in Verdict)
+        goes_on = any(entry.unfinished for entry in store.entries.values())
+        more = " The same command finishes the last one." if goes_on else ""
+        yield f"Schedules with seed {seed}: {counts}.{more}"
+
+
+def _lab_options(config: pytest.Config) -> Iterator[str]:
+    """Yield Quorate's options, both from the command line and from pytest.ini."""
+    for name in (name for name in OPTIONS if name not in FOR_SUITES):
+        given = config.getoption(destination(name), None)
+        for value in filter(None, given if isinstance(given, list) else [given]):
+            yield f"--quorate-{name}" if value is True else f"--quorate-{name}={value}"
+
+
+def _result(folder: Path) -> Result:
+    judged, injected = read_verdict(folder), 0
+    with suppress(Damaged):  # then the verdict is invalid, and says why
+        injected = sum(event.step == "bites" for event in read(folder / TIMELINE).of(FaultStep))
+    return Result(
+        verdict=judged.verdict,
+        injected=injected,
+        broken=sorted({finding.rule.partition(".")[0] for finding in judged.broken}),
+        statement=leading(judged, folder),
+        folder=str(folder),
+    )
+
+
+def _status(search: Search) -> Exit:
+    if search.failures:
+        return Exit.FAILED
+    if search.verdicts[Verdict.INVALID]:
+        return Exit.INVALID
+    return Exit.OK if search.verdicts else Exit.OUT_OF_TIME

@@ -1,0 +1,128 @@
+"""The steps that may come next: those that can be injected, proved and reverted in that state."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from quorate.errors import Unsupported
+from quorate.explore.state import State, states
+from quorate.explore.step import Moment, Schedule, Step
+from quorate.faults.consequences import impact_of
+from quorate.faults.fault import Fault, ShellFault
+from quorate.faults.guest import KilledGuest
+from quorate.faults.links import CarrierLoss
+from quorate.faults.operations import Move, Standby
+from quorate.faults.packets import DroppedTraffic
+from quorate.faults.power import FrozenNode, PowerOff, Shutdown
+from quorate.faults.process import KilledProcess
+from quorate.faults.replication import SlowResync
+from quorate.plan.features import has
+from quorate.plan.topology import Topology
+from quorate.storage.catalogue import replicated
+
+DELAYS_S = (0, 2, 5, 10)
+"""Before the token is lost, before the new membership, and about the time of the fencing."""
+
+
+class Pair(NamedTuple):
+    """What a step covers."""
+
+    fault: str
+    state: str
+
+
+def choices(state: State) -> Iterator[tuple[Pair, Step]]:
+    """Yield each possible next step."""
+    moments: list[Moment | int] = ["rest"]
+    moments += ["recovery", *DELAYS_S, *state.moments()] if state.faults else []
+    for when in moments:
+        met = state.at(when)
+        for kind, fault in (*_of_nodes(met), *_of_guests(met)):
+            if _fits(met, fault):
+                yield Pair(kind, _name(met, when)), Step(fault, when)
+
+
+def pairs_of(topology: Topology, schedule: Schedule) -> list[Pair]:
+    """Return what each step covers, up to the first one that is not possible."""
+    pairs = []
+    for state, step in states(topology, schedule):
+        pair = next((pair for pair, possible in choices(state) if possible == step), None)
+        if pair is None:
+            break
+        pairs.append(pair)
+    return pairs
+
+
+def _of_nodes(state: State) -> Iterator[tuple[str, ShellFault]]:
+    topology = state.topology
+    rings = tuple(dict.fromkeys(ring.network for ring in topology.rings))
+    yield from (("power cut", PowerOff(node)) for node in topology.machines.values())
+    for node in topology.nodes.values():
+        peer, *more = (other for other in topology.nodes.values() if other != node)
+        yield "freeze", FrozenNode(node)
+        yield "shutdown", Shutdown(node)
+        yield "Corosync killed", KilledProcess(node, "corosync")
+        yield "firewall", DroppedTraffic(node, rings, peer=None if more else peer)
+        if has(topology, "third vote"):  # else the side without clients may win
+            yield "all links down", CarrierLoss(node, tuple(dict.fromkeys((*rings, "lan"))))
+    for node in topology.data_nodes:
+        yield "standby", Standby(node)
+        yield from (("one link down", CarrierLoss(node, (ring,))) for ring in rings if rings[1:])
+
+
+def _of_guests(state: State) -> Iterator[tuple[str, ShellFault]]:
+    """Yield the faults of each guest whose node is known, and that no fault keeps from a node."""
+    topology = state.topology
+    harms = [impact for impact in state.impacts if impact.outdates or impact.guests != "stay"]
+    for name, guest in topology.guests.items():
+        host, *others = (topology.nodes[node] for node in state.hosts[name])
+        if others or any(name in harm.only and {*harm.nodes} & {*guest.nodes} for harm in harms):
+            continue
+        if guest.kind == "vm":
+            yield "VM killed", KilledGuest(host, guest)
+        for peer in (node for node in topology.nodes_of(guest) if node != host):
+            if has(topology, "free move"):
+                yield "move", Move(guest, peer, source=host)
+            if name in replicated(topology):
+                link = (topology.replication,)
+                yield "replication cut", DroppedTraffic(peer, link, ports=(guest.port,))
+                if has(topology, "one primary"):
+                    yield "full resync", SlowResync(peer, guest)
+
+
+def _fits(state: State, fault: ShellFault) -> bool:
+    """Return whether the fault says what must follow it, and can join those in place."""
+    try:
+        impacts = [*state.impacts, impact_of(fault, state.topology)]
+    except Unsupported:
+        return False
+    if any(impact.member == "one is fenced" for impact in impacts):
+        return len(impacts) == 1  # nobody knows which node is left for another fault
+    then = state.after(Step(fault, 0))
+    if not then.quorate and any(isinstance(other, KilledProcess) for other in then.faults):
+        return False  # only a fencing ends it
+    has_member = bool(state.topology.nodes.keys() - then.lost)
+    if not has_member and any(isinstance(other, Standby | Move) for other in then.faults):
+        return False  # nobody could revert it
+    is_there = state.lost.isdisjoint(impacts[-1].nodes)
+    return state.quorate and is_there and not any(_clash(old, fault) for old in state.faults)
+
+
+def _clash(old: Fault, new: Fault) -> bool:
+    """Return whether a new fault would undo an old one, or both together are a third one."""
+    if isinstance(old, CarrierLoss) and isinstance(new, CarrierLoss):
+        return old.node == new.node or {*old.networks}.isdisjoint(new.networks)
+    is_fragile = isinstance(old, KilledGuest | SlowResync)
+    return old.victims == new.victims and (is_fragile or type(old) is type(new))
+
+
+def _name(state: State, when: Moment | int) -> str:
+    if isinstance(when, int):
+        return "reacting"
+    if when != "rest":
+        return when
+    facts = {
+        "node lost": state.lost,
+        "outdated": any(impact.outdates for impact in state.impacts),
+        "disturbed": state.faults,
+    }
+    return next((name for name, fact in facts.items() if fact), "healthy")
