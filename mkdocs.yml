@@ -41,6 +41,7 @@ nav:
       - services.md
       - changes.md
       - night.md
+      - explore.md
       - own-suite.md
   - Reference:
       - reference/commands.md

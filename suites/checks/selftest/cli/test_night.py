@@ -7,11 +7,12 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from quorate.cli import night_commands
+from quorate.cli import exploring, night_commands
 from quorate.errors import Exit
+from quorate.explore.store import Result
 from quorate.report.history import news, summary, write_history
 from quorate.runs import night, test_file as files
-from quorate.runs.gate import run_module
+from quorate.runs.gate import Ended, run_module
 from quorate.runs.history import History
 
 from suites.checks.selftest.stored_runs import run
@@ -67,6 +68,23 @@ def test_what_a_night_has_left_is_named_and_comes_first_in_the_next(quorate):
     assert "Not run: test_it[b], test_it[c]\n" in quorate(*OWN, "-x").out
     assert "Newly red: none\nStill red: test_it[a]\n" in quorate(*OWN, "--keep=2").out
     assert Path("order").read_text() == "abca"
+
+
+@pytest.mark.parametrize(("verdict", "status"), [("fail", Exit.FAILED), ("invalid", Exit.OK)])
+def test_spare_time_goes_to_schedules(quorate, here, monkeypatch, verdict, status):
+    results = [Result(verdict=verdict, injected=1, broken=["I5"])]
+
+    def one_schedule(*_):
+        if not results:
+            raise Ended(Exit.OUT_OF_TIME)
+        return results.pop()
+
+    monkeypatch.setattr(exploring.Exploration, "_test", one_schedule)
+    until = time.strftime("%H:%M", time.localtime(time.time() + 7200))
+    done = quorate(*OWN, "-k", "[b]", f"--lab-dir={here}", "--explore", "--until", until)
+    assert done.code == status
+    assert f"1 {verdict}" in (text := (here / "night.txt").read_text())
+    assert ("failure_" in text) == (verdict == "fail")
 
 
 @pytest.fixture(autouse=True)
