@@ -1,6 +1,5 @@
 """Runs a schedule in a test, and holds the cluster to what its design promises."""
 
-from collections import Counter
 from collections.abc import Iterator
 from contextlib import ExitStack
 from datetime import timedelta
@@ -31,7 +30,7 @@ class ScheduleRun:
     def __init__(self, cluster: Cluster, inject: Injector, trial: Trial) -> None:
         self._cluster, self._inject, self._trial = cluster, inject, trial
         self._state = State.healthy(cluster.topology)
-        self._fencings: Counter[str] = Counter()
+        self._fencings = dict.fromkeys(cluster.topology.nodes, 0)
         """By node: those that Pacemaker knew when the cluster last came to rest."""
 
     def __call__(self, *steps: Step) -> None:
@@ -135,5 +134,5 @@ class ScheduleRun:
         self._count_fencings()
 
     def _count_fencings(self) -> None:
-        fencings = self._cluster.last_seen.view.fencings
-        self._fencings = Counter(done.target for done in fencings if done.status == "success")
+        view = self._cluster.last_seen.view
+        self._fencings = {name: view.times_fenced(name) for name in self._fencings}
