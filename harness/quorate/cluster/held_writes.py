@@ -25,7 +25,7 @@ def expect_failed_stop(cluster: Cluster, *nodes: Node, surely: bool = True) -> N
     A primary that has lost its peer and the quorum holds its writes. QEMU then waits in the kernel
     and does not even die by SIGKILL ("Failed to terminate process", seen with libvirt 11.3). After
     two minutes, the kernels of the node and of the guest name each task that waits. These lines
-    can come long after the fault is lifted: in emulation the stop times out after six minutes.
+    can come long after the revert: in emulation the stop times out after six minutes.
     Without `surely`, the stop may also succeed.
 
     Example:
