@@ -1,6 +1,6 @@
 """Injects a fault, and holds the cluster to what must follow it."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import reduce
 from operator import and_, or_
@@ -28,36 +28,43 @@ class Outcome:
         clients: Mapping[str, GuestClient],
         inject: Injector,
         objectives: Objectives,
+        served: Callable[[], None] = lambda: None,
     ) -> None:
+        """`served` waits until no client has an outage."""
+        self._served = served
         self._cluster, self._clients = cluster, clients
         self._inject, self._objectives = inject, objectives
         self._in_place: list[Fault] = []
 
-    def verify(self, fault: Fault, *, limits: FaultObjectives | bool = True) -> None:
+    def verify(
+        self, fault: Fault, *, limits: FaultObjectives | bool = True, from_now: bool = False
+    ) -> None:
         """Inject the fault, wait for what must follow, and revert it. See `reached`."""
-        with self.reached(fault, limits=limits):
+        with self.reached(fault, limits=limits, from_now=from_now):
             pass
 
     @contextmanager
     def reached(
-        self, fault: Fault, *, limits: FaultObjectives | bool = True
+        self, fault: Fault, *, limits: FaultObjectives | bool = True, from_now: bool = False
     ) -> Iterator[Consequences]:
         """Inject the fault, wait for what must follow, run the body, and revert the fault.
 
         The fault's limits hold for the whole test. `limits` are others, or False for none. A
-        further fault in the body meets a cluster that still has this one.
+        further fault in the body meets a cluster that still has this one. With `from_now`, it
+        waits until all guests serve, and the limits for outages hold until the next such fault.
 
         Example:
             with outcome.reached(CarrierLoss(host)):
                 cluster.holds(nobody_fenced_but(host))
         """
+        if from_now:
+            self._served()
         before, topology = self._cluster.status(), self._cluster.topology
         hosts = {guest: node for guest in topology.guests for node in before.running(guest)}
         expected = consequences(topology, hosts, fault, self._in_place)
         if limits:
-            self._require(
-                expected, self._class(expected.impact.limits) if limits is True else limits
-            )
+            stated = self._class(expected.impact.limits) if limits is True else limits
+            self._require(expected, stated, from_now=from_now)
         for name in () if expected.quorate else _to_fence(expected, before):
             why = "nobody can confirm its loss without quorum"
             self._cluster.allow_fencing(topology.nodes[name], why, when="quorum returns")
@@ -75,10 +82,12 @@ class Outcome:
             return FaultObjectives(objectives.unaffected, objectives.unaffected)
         return getattr(objectives, name) if name in CLASSES else objectives.own[name]
 
-    def _require(self, expected: Consequences, limits: FaultObjectives) -> None:
+    def _require(self, expected: Consequences, limits: FaultObjectives, *, from_now: bool) -> None:
         parts = {**vars(limits), "unaffected": self._objectives.unaffected}
         for name, fate in expected.guests.items():
-            if fate.nodes:
+            if fate.nodes and from_now:
+                self._clients[name].require(parts[fate.part].of_outages(), from_now=True)
+            elif fate.nodes:
                 self._clients[name].require(parts[fate.part])
 
     def _wait(self, expected: Consequences, before: ClusterStatus) -> None:

@@ -18,6 +18,7 @@ from quorate.judge.measures.slowness import slowness
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation, Observers, all_observers
+from quorate.plan.elements import Node
 from quorate.progress import log, reporter
 from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Recovered, Settled
 from quorate.report.drawing import draw_levels
@@ -108,6 +109,10 @@ class Trial:
             ClusterError: a store acknowledges no writes.
         """
         self._observation.before_fault()
+
+    def before_erasing(self, node: Node) -> None:
+        """Read the journal of a node that is about to lose its disks."""
+        self._observation.before_erasing(node)
 
     def passed(self) -> None:
         """End the observation after a body that passed, then judge.

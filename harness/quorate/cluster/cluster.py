@@ -1,6 +1,6 @@
 """The cluster under test: its roles, its status, and waiting for conditions."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from functools import partial
 from typing import Protocol
@@ -29,6 +29,7 @@ from quorate.record.events import (
     FaultInjecting,
     PowerChange,
     Read,
+    TopologyChanged,
 )
 from quorate.record.power import WATCHDOG
 from quorate.record.timeline import Timeline
@@ -76,11 +77,12 @@ class Cluster(Expectations):
         self.target = target
         self.timeline = timeline
         self._seen: ClusterStatus | None = None
+        self._changed: Topology | None = None
 
     @property
     def topology(self) -> Topology:
-        """What the cluster is."""
-        return self.target.topology
+        """What the cluster is now."""
+        return self._changed or self.target.topology
 
     @property
     def plan(self) -> Plan:
@@ -136,6 +138,31 @@ class Cluster(Expectations):
             if self.timeline.knows(FaultInjecting):
                 raise Invalid(str(lacking)) from None
             raise
+
+    def changes_for_good(
+        self,
+        what: str,
+        *,
+        releases: Mapping[str, str] | None = None,
+        sizes_mib: Mapping[str, int] | None = None,
+        rewritten: tuple[str, ...] = (),
+    ) -> None:
+        """State the new topology after a step that nobody reverts. I7 holds the end to it.
+
+        `rewritten` has shell patterns for the ids in the CIB and the files that the step changes.
+        They must still be the same on all nodes.
+
+        Example:
+            cluster.changes_for_good("web's disk has 320 MiB", sizes_mib={guest.volume: 320})
+        """
+        old = self.topology
+        new = {
+            "releases": {**old.releases, **(releases or {})},
+            "sizes_mib": {**old.sizes_mib, **(sizes_mib or {})},
+        }
+        self._changed = old.model_copy(update=new)
+        plain = Topology(**self._changed.model_dump())
+        self.timeline.note(TopologyChanged(what=what, topology=plain, rewritten=rewritten))
 
     def some_member(self, *, but: Node | None = None) -> Node:
         """Return a member that answers, for a command. If possible, no fault has hit it."""

@@ -105,6 +105,11 @@ class GuestObjective:
         if isinstance(self.limits, HitLimits):
             yield from self._events_of_hit(guest, self.limits)
 
+    def of_outages(self) -> "GuestObjective":
+        """Return it without phases and redundancy, which a test measures for only one fault."""
+        kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
+        return GuestObjective(self.name, BystanderLimits(**kept))
+
     def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
         phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}
         for key, longest_s in phases.items():

@@ -103,6 +103,14 @@ class Hypervisor:
             if not domain.isActive():
                 raise
 
+    def power_off_at_reboot(self, name: str) -> None:
+        """Let the next reboot of a running machine switch it off."""
+        self._libvirt.lookupByName(name).setLifecycleAction(
+            libvirt.VIR_DOMAIN_LIFECYCLE_REBOOT,
+            libvirt.VIR_DOMAIN_LIFECYCLE_ACTION_DESTROY,
+            libvirt.VIR_DOMAIN_AFFECT_LIVE,
+        )
+
     def pause(self, name: str) -> None:
         """Stop the machine's processors, whatever they do at that moment.
 

@@ -5,6 +5,7 @@ import tempfile
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import pairwise
 from pathlib import Path
 
 import psutil
@@ -54,9 +55,9 @@ class LabHost:
         """See `Host.logs`."""
         return {name: self.state.folder / name for name in LOGS}
 
-    def compare_copies(self) -> dict[str, int | None]:
+    def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
         """See `Host.compare_copies`."""
-        return compare_copies(self.plan, self.shell, self.hypervisor, self.state.disks)
+        return compare_copies(self.plan, self.shell, self.hypervisor, self.state.disks, sizes_mib)
 
 
 class Cables:
@@ -81,14 +82,20 @@ class Cables:
 VOLUMES = "dmsetup table"
 DATA = "vdb"
 SECTOR = 512
+Pieces = dict[int, int]
+"""By the offset in a volume at which a piece begins: its offset on the disk. Both in bytes."""
 
 
 def compare_copies(
-    plan: Plan, shell: Shell, hypervisor: Hypervisor, disks: Path
+    plan: Plan,
+    shell: Shell,
+    hypervisor: Hypervisor,
+    disks: Path,
+    sizes_mib: Mapping[str, int] | None = None,
 ) -> dict[str, int | None]:
     """Return by volume the first offset in bytes at which its replicas differ, or None.
 
-    One that is not in one piece on each of its nodes is left out. The machines are paused only
+    One that is not linear or too small on a node is left out. The machines are paused only
     while their disks' files are copied. The comparison reads the copies.
 
     Raises:
@@ -100,30 +107,31 @@ def compare_copies(
     with tempfile.TemporaryDirectory(dir=disks.parent) as folder:
         copies = _copy_disks(plan, hypervisor, disks, Path(folder))
         for name, volume in plan.volumes.items():
-            size = volume.size_mib << 20
+            size = (sizes_mib or {}).get(name, volume.size_mib) << 20
             found = {node: parse_volumes(tables[node], size=size) for node in volume.nodes}
             if all(name in offsets for offsets in found.values()):
                 differ[name] = _compare(copies, {n: found[n][name] for n in found}, size=size)
     return differ
 
 
-def parse_volumes(table: str, *, size: int) -> dict[str, int]:
-    """Return the offset on the disk, in bytes, of each volume in one piece of at least `size`.
+def parse_volumes(table: str, *, size: int) -> dict[str, Pieces]:
+    """Return the pieces of each volume of at least `size` bytes. One that has grown has several.
 
     A line of `dmsetup table` has the device's name, first sector, number of sectors, target, disk
     and offset: `vg_guests-web: 0 1056768 linear 254:16 2048`. LVM doubles a hyphen within a name:
     the volume `web-db` is `vg_guests-web--db`. A disk that is slow or forgets writes has another
     target with the same disk and offset.
     """
-    offsets = {}
+    pieces: dict[str, Pieces] = {}
+    ends: dict[str, int] = {}
     for line in table.splitlines():
         match line.split():
-            case [name, "0", sectors, "linear" | "delay" | "flakey", _, offset, *_] if (
-                int(sectors) * SECTOR >= size
-            ):
-                volume = name.rstrip(":").replace("--", "\0").rpartition("-")[2]
-                offsets[volume.replace("\0", "-")] = int(offset) * SECTOR
-    return offsets
+            case [name, first, sectors, "linear" | "delay" | "flakey", _, offset, *_]:
+                volume = name.rstrip(":").replace("--", "\0").rpartition("-")[2].replace("\0", "-")
+                if (begin := int(first) * SECTOR) in (0, ends.get(volume)):
+                    pieces.setdefault(volume, {})[begin] = int(offset) * SECTOR
+                    ends[volume] = begin + int(sectors) * SECTOR
+    return {volume: pieces[volume] for volume in pieces if ends[volume] >= size}
 
 
 def _copy_disks(plan: Plan, hypervisor: Hypervisor, disks: Path, folder: Path) -> dict[str, Path]:
@@ -136,8 +144,13 @@ def _copy_disks(plan: Plan, hypervisor: Hypervisor, disks: Path, folder: Path) -
     return copies
 
 
-def _compare(disks: dict[str, Path], offsets: dict[str, int], *, size: int) -> int | None:
-    first, second = (disks[node].with_suffix(".raw") for node in offsets)
-    for (node, offset), volume in zip(offsets.items(), (first, second), strict=True):
-        extract(disks[node], volume, offset=offset, size=size)
-    return first_difference(first, second)
+def _compare(disks: dict[str, Path], pieces: dict[str, Pieces], *, size: int) -> int | None:
+    files = {node: disks[node].with_suffix(".raw") for node in pieces}
+    begins = sorted({begin for own in pieces.values() for begin in own if begin < size})
+    for begin, end in pairwise([*begins, size]):
+        for node, own in pieces.items():
+            first = max(first for first in own if first <= begin)
+            extract(disks[node], files[node], offset=own[first] + begin - first, size=end - begin)
+        if (difference := first_difference(*files.values())) is not None:
+            return begin + difference
+    return None

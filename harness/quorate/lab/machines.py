@@ -15,15 +15,18 @@ from typing import IO
 import psutil
 import vagrant
 
+from quorate.command import run
 from quorate.errors import LabError
 from quorate.lab import shared_disk
 from quorate.lab.capsule import Capsule
 from quorate.lab.emulator import EMULATOR
-from quorate.lab.images.disk import overlay
+from quorate.lab.images.disk import SEE_LOG, overlay
 from quorate.lab.images.image import Image
 from quorate.lab.keys import public_key
+from quorate.lab.lab_host import DATA
 from quorate.lab.state import State
 from quorate.lab.vagrant_plugin import lend_plugin
+from quorate.plan.elements import Node
 from quorate.plan.plan import NETWORKS, Acceleration, NodePlan, Plan, Role
 from quorate.progress import log
 
@@ -124,6 +127,14 @@ class Machines:
             raise LabError(f"vagrant up failed ({why}); see {self._log}") from None
         finally:
             _kill_vagrant()
+
+    def empty(self, node: Node, image: Image) -> None:
+        """Give a data node that is off the disks of a new machine."""
+        disks = self.state.disks
+        for name in (f"{node}.img", f"{node}-system2.qcow2")[: self.plan.system_disks]:
+            overlay(disks / name, image.disk)
+        data, size = disks / f"{node}-{DATA}.qcow2", f"{self.plan.data_disk_mib}M"
+        run(["qemu-img", "create", "-q", "-f", "qcow2", data, size], hint=SEE_LOG)
 
     def _vagrant(self) -> vagrant.Vagrant:
         return vagrant.Vagrant(VAGRANTFILE.parent, env=self._env, err_cm=self._errors)

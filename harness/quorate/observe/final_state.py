@@ -27,6 +27,7 @@ from quorate.record.events import (
     Failure,
     Moment,
     Recovered,
+    TopologyChanged,
     Traces,
     Versions,
 )
@@ -153,8 +154,9 @@ class FinalState(Observer):
             self._note_blind(guest, "it has no linear volume on both data nodes")
 
     def _differences(self) -> dict[str, int | None] | Unknown:
+        sizes = [change.topology.sizes_mib for change in self._timeline.of(TopologyChanged)]
         try:
-            return self._target.host.compare_copies()
+            return self._target.host.compare_copies(*sizes[-1:])
         except ShellError as error:
             return Unknown(first_line(error))
 

@@ -74,6 +74,11 @@ class Journals(Observer):
         """Mark the beginning. A node that cannot be reached is a gap."""
         self._each(self._begin)
 
+    def before_erasing(self, node: Node) -> None:
+        """Read its journal now. Of the machine in its place, `collect` reads the last boot."""
+        self._read(node)
+        self._begun.pop(node.name, None)
+
     def collect(self) -> None:
         """Note every line since the beginning, of every boot of each node.
 

@@ -18,7 +18,7 @@ from quorate.observe.observer import Observer
 from quorate.observe.power_log import PowerLog
 from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
-from quorate.plan.elements import Role
+from quorate.plan.elements import Node, Role
 from quorate.plan.topology import Topology
 from quorate.record.events import Failure, ObservationEnds, Opened, Watching, Write
 from quorate.record.events.client import Terms
@@ -142,6 +142,11 @@ class Observation:
         """
         for observer in self._observers:
             observer.before_fault()
+
+    def before_erasing(self, node: Node) -> None:
+        """See `Observer.before_erasing`."""
+        for observer in self._observers:
+            observer.before_erasing(node)
 
     def wait_until_served(self) -> None:
         """Wait until each guest answers, and each store acknowledges a write from now on."""

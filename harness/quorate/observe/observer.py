@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import TypeVar
 
 from quorate.errors import Invalid, first_line
+from quorate.plan.elements import Node
 from quorate.record.events import Failure, Watching
 from quorate.record.timeline import Timeline
 from quorate.target.target import Needs
@@ -39,6 +40,9 @@ class Observer:
         Raises:
             ClusterError: the cluster does not do what it must before a fault.
         """
+
+    def before_erasing(self, node: Node) -> None:
+        """Note now what `collect` would read from the node's disks, which are about to be lost."""
 
     def stop(self) -> None:
         """Stop observing. May be called again."""

@@ -185,6 +185,8 @@ class Plan(StrictModel):
             guests={**self.guests},
             lacks=tuple(self.twin.lacks),
             from_templates={"membership", "resources"} <= {*self.stack} and not self.twin,
+            releases={node.name: self.release for node in self.members},
+            sizes_mib={name: volume.size_mib for name, volume in self.volumes.items()},
         )
 
     def _timers(self, token_ms: int, timings: Timings) -> Timers:

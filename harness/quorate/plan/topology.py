@@ -84,6 +84,10 @@ class Topology(StrictModel):
     """The features that its configuration rules out, though it has the parts for them."""
     from_templates: bool = False
     """Whether the configuration is that of Quorate's templates, and not a user's own."""
+    releases: dict[Id, str] = Field(default={})
+    """By member: its Debian release, if that is known."""
+    sizes_mib: dict[Id, int] = Field(default={})
+    """By volume: the size of its data, if that is known."""
 
     def model_post_init(self, _: object) -> None:
         """Give each element its name. A guest has it in Pacemaker and libvirt too, by default."""

@@ -22,6 +22,7 @@ from quorate.record.events import (
     Recovered,
     ReplicaChange,
     StoreUnread,
+    TopologyChanged,
     Triggered,
 )
 from quorate.record.events.client import ServiceRemark
@@ -130,6 +131,7 @@ INCIDENTS: Mapping[type[Event], Callable[[Any], Fact]] = {
     ),
     ServiceRemark: lambda event: Fact(event.service, event.text),
     MigrationStep: lambda event: Fact(f"migration of {event.guest}", event.step),
+    TopologyChanged: lambda event: Fact("changed for good", event.what),
     StoreUnread: lambda event: Fact(f"store {event.store}", f"not read, {event.problem}"),
 }
 """Events that always give a line."""

@@ -162,8 +162,8 @@ class Host(Protocol):
     def logs(self) -> Mapping[str, Path]:
         """Return the logs of the programs that run the nodes, by name. A file may be missing."""
 
-    def compare_copies(self) -> dict[str, int | None]:
-        """Compare both copies of each volume.
+    def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
+        """Compare both copies of each volume, by default with the sizes of the plan.
 
         Returns the offset in bytes of the first difference by volume, None if there is none.
 

@@ -3,9 +3,17 @@
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
 
 from quorate.judge.measures.states import beginning_and_end, first_view, lasting, views
-from quorate.record.events import Configuration, CopiesCompared, JournalLine, NodeSurvey, Recovered
+from quorate.record.events import (
+    Configuration,
+    CopiesCompared,
+    JournalLine,
+    NodeSurvey,
+    Recovered,
+    TopologyChanged,
+)
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import link_changes, quorum_changes
 from quorate.record.rules import ending
@@ -31,10 +39,12 @@ def configuration_restored(record: Record) -> Iterator[Finding]:
     if not record.of(Recovered):
         return
     begin, end = beginning_and_end(record)
+    rewritten = [name for change in record.of(TopologyChanged) for name in change.rewritten]
     changes: dict[tuple[str, str], list[str]] = {}
     for node in (node for node in end if node in begin):
-        for change in changed_parts(begin[node], end[node]):
-            changes.setdefault(change, []).append(node)
+        for name, how in changed_parts(begin[node], end[node]):
+            if not any(fnmatchcase(name, pattern) for pattern in rewritten):
+                changes.setdefault((name, how), []).append(node)
     for (name, how), nodes in changes.items():
         yield ending.changed(name, how=how, nodes=nodes)
     if not changes:

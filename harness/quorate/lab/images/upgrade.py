@@ -20,13 +20,20 @@ INSTALLED = re.compile(r"^Inst (\S+) .*?\((\S+)", re.MULTILINE)
 LOG = "see the run's log"
 
 
-def download(folder: Path, sources: str, status: str, packages: Sequence[str]) -> list[str]:
+def download(
+    folder: Path,
+    sources: str,
+    status: str,
+    packages: Sequence[str],
+    *,
+    action: Sequence[str] = ("install",),
+) -> list[str]:
     """Download packages with all that a node lacks for them. Return each as `name=version`.
 
     `sources` is the content of /etc/apt/sources.list on the node, `status` that of
     /var/lib/dpkg/status. A package may name another suite of the release, as
     `qemu-system-x86/backports`. The folder `archives` in `folder` becomes a repository for apt. It
-    keeps the packages for the next time.
+    keeps the packages for the next time. `action` is that of apt-get.
 
     Raises:
         LabError: an archive is out of reach, or apt cannot install the packages.
@@ -40,7 +47,7 @@ def download(folder: Path, sources: str, status: str, packages: Sequence[str]) -
     # Without the option, apt would go on with old lists if an archive is out of reach.
     run([*apt, "update", "--error-on=any"], hint=f"{LOG}; are Debian's archives within reach?")
     names = [package.replace("/", f"/{release}-") for package in packages]
-    install = [*apt, "install", "--no-install-recommends", *names]
+    install = [*apt, *action, "--no-install-recommends", *names]
     found = INSTALLED.findall(run([*install, "--simulate"], hint=LOG))
     if found:
         run([*install, "--download-only"], hint=LOG)

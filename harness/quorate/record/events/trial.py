@@ -212,6 +212,16 @@ class JudgedInvariants(Event):
     numbers: tuple[str, ...]
 
 
+class TopologyChanged(Event):
+    """A step has changed the cluster for good. It has the same nodes, guests and volumes."""
+
+    kind: Literal["topology_changed"] = "topology_changed"
+    what: str
+    topology: Topology
+    rewritten: tuple[str, ...] = ()
+    """Shell patterns for the ids in the CIB and the files that may differ from the beginning."""
+
+
 class OutageObjective(Event):
     """Limits for the outages of a guest's reads or writes in this test."""
 
@@ -274,6 +284,7 @@ TrialEvent = (
     | KnownGap
     | FencingAllowed
     | JudgedInvariants
+    | TopologyChanged
     | OutageObjective
     | LossObjective
     | PhaseObjective
