@@ -133,7 +133,10 @@ class Trial:
             self._cluster.wait_until(no_guest_stops(topology))
             self.wait_until_served()
             status = self._cluster.status()
-        if self._returns or settled(topology).holds(status):
+        if settled(topology).holds(status):
+            self._confirm_settled()
+            self._timeline.note(Recovered())
+        elif self._returns:
             self.recover()
         self._raise(self.judge())
 
@@ -148,10 +151,15 @@ class Trial:
         Raises:
             Timeout: the message names what is missing.
         """
-        target, timings = self._cluster.target, self._cluster.timings
-        self._cluster.wait_until(settled(target.topology), within=timings.rejoin_patience)
-        self._cluster.wait_for_pacemaker(within=timings.patience)
-        self._cluster.wait_until(settled(target.topology), within=timings.patience)
+        cluster = self._cluster
+        cluster.wait_until(settled(cluster.topology), within=cluster.timings.rejoin_patience)
+        self._confirm_settled()
+
+    def _confirm_settled(self) -> None:
+        """The last snapshot may lie between two transitions."""
+        cluster = self._cluster
+        cluster.wait_for_pacemaker(within=cluster.timings.patience)
+        cluster.wait_until(settled(cluster.topology), within=cluster.timings.patience)
         self.wait_until_served()
 
     def failed(self, error: BaseException) -> bool:

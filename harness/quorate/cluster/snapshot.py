@@ -17,7 +17,7 @@ from quorate.cluster.status import ClusterStatus
 from quorate.plan.elements import Node
 from quorate.plan.topology import Topology
 from quorate.record.events import Blind, ClusterView, NodeSurvey
-from quorate.record.power import is_silent
+from quorate.record.power import awaits_agent, is_silent
 from quorate.record.status import (
     Barred,
     Fencing,
@@ -108,7 +108,7 @@ def _survey(target: Target, timeline: Timeline, query: str, node: Node) -> NodeS
     try:
         if target.is_off(node):
             raise Unreachable("no power")
-        if is_silent(timeline, node.name):
+        if is_silent(timeline, node.name) or awaits_agent(timeline, node.name):
             raise Unreachable("it boots")
         answer = target.shell.run(node, query, deadline=DEADLINE)
     except Unreachable as error:

@@ -15,6 +15,7 @@ from quorate.observe.host_load import HostLoad
 from quorate.observe.icmp_probe import IcmpProbe
 from quorate.observe.journals import Journals
 from quorate.observe.observer import Observer
+from quorate.observe.pace import PROBE_PERIOD
 from quorate.observe.power_log import PowerLog
 from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
@@ -154,7 +155,7 @@ class Observation:
         for client in self.clients.values():
             client.wait_until_answered()
         served = "each store acknowledges a write"
-        wait_until(served, lambda: self._written_since(since_s), within=within)
+        wait_until(served, lambda: self._written_since(since_s), within=within, every=PROBE_PERIOD)
 
     def _written_since(self, moment_s: float) -> bool:
         if gone := self._target.gone:

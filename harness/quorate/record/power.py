@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from quorate import lab_time
-from quorate.record.events import PowerChange, PowerState
+from quorate.record.events import ClockReading, ObservationEnds, PowerChange, PowerState
 from quorate.record.journal_lines import members_of, memberships
 from quorate.record.timeline import Record, Timeline, once
 
@@ -17,6 +17,8 @@ ENDS_SUSPENSION = ("resumed", STARTED, *POWER_LOST)
 """Changes that end a suspension. libvirt also reports `defined` when a link is set up or down."""
 SILENT_S = 5.0
 """Time after its start in which no node accepts a login. Each attempt takes 3 s to fail."""
+BOOT_S = 60.0
+"""Time after its start in which a node of the lab has accepted a login, if it ever does."""
 
 
 class Stretch(NamedTuple):
@@ -109,6 +111,20 @@ def is_silent(timeline: Timeline, node: str) -> bool:
     changes = timeline.of(PowerChange)
     losses = _periods(changes, node, POWER_LOST, (STARTED,), end_s=float("inf"))
     return bool(losses) and lab_time.now_s() < losses[-1].until_s + SILENT_S
+
+
+def awaits_agent(timeline: Timeline, node: str) -> bool:
+    """Return whether the node boots, and the observer that starts its agent has not logged in yet.
+
+    That one tries all the time. Whoever else logs in would wait with it, for up to 15 s.
+    """
+    losses = _periods(timeline.of(PowerChange), node, POWER_LOST, (STARTED,), end_s=float("inf"))
+    if not losses or timeline.knows(ObservationEnds):
+        return False
+    readings = timeline.of(ClockReading)
+    logins_s = [e.at_s for e in readings if (e.node, e.reader) == (node, "node_agent")]
+    lost_s, back_s = losses[-1]
+    return bool(logins_s) and logins_s[-1] < lost_s and lab_time.now_s() < back_s + BOOT_S
 
 
 def _periods(

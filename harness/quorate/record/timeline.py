@@ -158,7 +158,7 @@ class Timeline:
 
     def __init__(self, file: Path | None = None) -> None:
         self._events: list[Event] = []
-        self._kinds: set[type[Event]] = set()
+        self._by_type: dict[type[Event], list[Event]] = {}
         self._hearers: list[Callable[[Event], None]] = []
         self._lock = threading.Lock()
         self._path = file
@@ -169,7 +169,7 @@ class Timeline:
         line = line_of(event)
         with self._lock:
             self._events.append(event)
-            self._kinds.add(type(event))
+            self._by_type.setdefault(type(event), []).append(event)
             if self._file:
                 self._file.write(line)
                 self._file.flush()
@@ -190,14 +190,15 @@ class Timeline:
                 self._hearers.remove(hear)
 
     def of(self, kind: type[E]) -> list[E]:
-        """Return all events of one type so far, in order of time."""
+        """Return all events of one type so far, in order of time. The others cost nothing."""
         with self._lock:
-            chosen = [event for event in self._events if isinstance(event, kind)]
-        return sorted(chosen, key=lambda event: event.at_s)
+            kinds = [known for known in self._by_type if kind in known.__mro__]
+            chosen = [event for known in kinds for event in self._by_type[known]]
+        return cast(list[E], sorted(chosen, key=attrgetter("at_s")))
 
     def knows(self, kind: type[Event]) -> bool:
         """Return whether an event of that type was noted. Takes constant time."""
-        return kind in self._kinds
+        return kind in self._by_type
 
     def record(self) -> Record:
         """Return a record of all events so far."""
@@ -218,7 +219,7 @@ class Timeline:
         self.close()
         with self._lock:
             self._events = [e for e in self._events if not isinstance(e, Closed)]
-            self._kinds.discard(Closed)
+            del self._by_type[Closed]
             if self._path:
                 self._file = self._path.open("wb")
                 self._file.writelines(map(line_of, self._events))

@@ -3,10 +3,13 @@
 import re
 
 import pytest
+from quorate import lab_time
 from quorate.cluster import snapshot
 from quorate.cluster.cluster import Broken, Cluster
 from quorate.cluster.condition import Condition
 from quorate.errors import LabError, OldName
+from quorate.observe.clock import Clock
+from quorate.record.boots import Life
 from quorate.record.events import (
     EVENT,
     Blind,
@@ -96,6 +99,19 @@ def test_a_node_that_has_just_got_its_power_back_is_not_asked(cluster, timeline)
         timeline.note(PowerChange(node="alpha", change=change))
     assert "alpha" not in cluster.status().reachable
     assert timeline.of(Blind)[-1].reason == "it boots"
+
+
+@pytest.mark.parametrize(
+    ("login_s", "booted_s", "is_asked"), [(-100, -10, False), (-1, -10, True), (-100, -70, True)]
+)
+def test_a_snapshot_does_not_wait_for_a_boot(cluster, timeline, clock, login_s, booted_s, is_asked):
+    del clock
+    lab_time.sleep(100)
+    now_s = lab_time.now_s()
+    timeline.note(Clock(0.0, 0.1, now_s + login_s).reading(Life("alpha", "1"), "node_agent"))
+    timeline.note(PowerChange(at_s=now_s + booted_s - 1, node="alpha", change="stopped"))
+    timeline.note(PowerChange(at_s=now_s + booted_s, node="alpha", change="started"))
+    assert ("alpha" in cluster.status().reachable) == is_asked
 
 
 def test_what_is_noted_is_read_back_as_it_was(cluster, tmp_path):
