@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from quorate.cli.exploring import Exploration
 
 PLUGIN = ("-p", "quorate.pytest_plugin.night")
+BESIDE_SUITES = "--quorate-beside-suites"
 CONFIRM = "--quorate-confirm=2"
 """The user's options come later, so they take precedence."""
 LAST_TEST_S, ENDING_S = 600, 60
@@ -82,7 +83,7 @@ def night(
         tonight = nights.begin(reports, start.arguments)
         for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
             (reports / name).unlink(missing_ok=True)
-        statuses = dict(_test(start, end_s))
+        statuses = dict(_test(start, end_s, [] if tests else [BESIDE_SUITES]))
         if prove and {*statuses.values()} <= {*ORDINARY}:
             statuses["prove"] = _prove(reports, tonight, context.args, end_s)
         explored: list[str] = []
@@ -127,7 +128,7 @@ def _alone(reports: Path) -> Iterator[None]:
         yield
 
 
-def _test(start: Launch, end_s: float | None) -> Iterator[tuple[str, int]]:
+def _test(start: Launch, end_s: float | None, more: Sequence[str]) -> Iterator[tuple[str, int]]:
     """Run the tests, and then those that need a lab of their own. Yield how each part ended."""
     options = options_of(project_at(start.home))
     narrows = has_option(options, "-m") and ("-m", "not slow") not in pairwise(options)
@@ -135,7 +136,7 @@ def _test(start: Launch, end_s: float | None) -> Iterator[tuple[str, int]]:
     if narrows or has_option(start.arguments, "-m"):
         parts = {"suites": []}
     for part, marks in parts.items():
-        words = ["--return", CONFIRM, *marks, *start.arguments]
+        words = ["--return", CONFIRM, *more, *marks, *start.arguments]
         if end_s:
             left_s = end_s - time.time()
             words.append(f"--session-timeout={max(left_s - LAST_TEST_S, left_s / 2):.0f}")

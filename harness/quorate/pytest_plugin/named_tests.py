@@ -28,12 +28,23 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     if config.option.pyargs:
         return
     is_named = config.args_source is pytest.Config.ArgsSource.ARGS
-    tests = config.args if is_named else _unnamed(config)
+    tests = _named(config) if is_named else _unnamed(config)
     config.args = [place for test in tests for place in _places(config, test)]
     if any(place.startswith("quorate.suites") for place in config.args):
         config.option.pyargs = True
         if not config.option.markexpr and not has_option(config.invocation_params.args, "-m"):
             config.option.markexpr = "not slow"
+
+
+def _named(config: pytest.Config) -> list[str]:
+    """Return the named tests. As in 0.3.0, `night FILE` adds a user's file to all suites."""
+    names = (test.partition("::")[0] for test in config.args)
+    paths = {name: config.invocation_params.dir / name for name in names}
+    only_own = all(_is_users(path, name) and not shipped_name(path) for name, path in paths.items())
+    if only_own and config.getoption("quorate_beside_suites", False):
+        config.stash[NOTE] = "all suites run too; to run only your tests, name them with --tests"
+        return [*config.args, *(str(SUITES.resolve() / suite) for suite in shipped_suites())]
+    return config.args
 
 
 def _unnamed(config: pytest.Config) -> list[str]:

@@ -1,5 +1,6 @@
 """A run of `quorate night`, which loads this plugin."""
 
+import argparse
 from collections.abc import Generator
 
 import pytest
@@ -8,6 +9,11 @@ from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import home
 from quorate.runs.history import last_judged
 from quorate.runs.night import night_of
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Let `quorate night` say that it has no --tests. `named_tests.py` reads it."""
+    parser.addoption("--quorate-beside-suites", action="store_true", help=argparse.SUPPRESS)
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)

@@ -138,6 +138,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
         others = for_other_clusters(config, ours)
         items[:] = [item for item in items if item not in others]
+        left_out = [*config.stash.get(LEFT_OUT, [])]
+        config.hook.pytest_deselected(items=sorted(others, key=lambda item: item.nodeid))
+        config.stash[LEFT_OUT] = left_out  # pytest counts them, but the report misses none
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

@@ -49,6 +49,12 @@ def test_a_nightly_run_below_the_project_has_its_tests_and_all_suites(project, c
     assert (project / "reports").is_dir()
 
 
+@pytest.mark.usefixtures("project")
+def test_a_file_adds_to_a_nightly_run_unless_it_follows_the_option(collected):
+    assert {OWN, CUT} < {*collected("night", "test_my_cluster.py")[0]}
+    assert collected("night", "--tests", "test_my_cluster.py")[0] == [OWN]
+
+
 @pytest.mark.parametrize(("folder", "words"), [("storage", []), ("..", ["my cluster"])])
 def test_the_project_is_found_from_another_folder(project, collected, folder, words):
     os.chdir(folder)
