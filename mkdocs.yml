@@ -29,6 +29,7 @@ nav:
       - twin.md
       - findings.md
       - migration.md
+      - runbook.md
       - existing-cluster.md
   - Tests in the lab:
       - suites.md

@@ -120,4 +120,4 @@ def test_a_disk_that_cannot_be_read_is_the_labs_error(lab):
     ],
 )
 def test_a_volume_is_found_by_its_name_where_one_stretch_holds_it(line, volumes):
-    assert parse_volumes(line, size=512 * MIB) == volumes
+    assert parse_volumes(line, size=512 * MIB) == {name: {0: at} for name, at in volumes.items()}

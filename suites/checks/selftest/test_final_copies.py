@@ -1,6 +1,7 @@
 """The copies of real disks in the end: compared until they are equal, or time is up."""
 
 import pytest
+from quorate.cluster.cluster import Cluster
 from quorate.observe.final_state import FinalState
 from quorate.record.events import Blind, Configuration, CopiesCompared, Failure, Recovered
 from quorate.record.timeline import Timeline
@@ -106,3 +107,17 @@ def test_a_disk_that_this_machine_cannot_read_is_the_labs_failure_and_no_excepti
     assert reason in failure.reason
     assert [event.moment for event in timeline.of(Configuration)] == 3 * ["beginning"] + 3 * ["end"]
     assert not timeline.knows(CopiesCompared)
+
+
+@pytest.mark.parametrize(("written", "found"), [(["alpha"], 519 << 20), (["alpha", "bravo"], None)])
+def test_a_disk_that_has_grown_is_compared_to_its_new_end(lab, recovered, timeline, written, found):
+    for node, mib in {"alpha": 1040, "bravo": 1060}.items():
+        piece = f"vg_guests-web: 1056768 32768 linear 254:16 {mib * 2048}\n"
+        lab.shell.answer("^dmsetup table$", TABLE + piece, on=node)
+        if node in written:
+            write_to_disk(lab.state, node, at=(mib + 3) << 20)
+    cluster = Cluster(lab, timeline)
+    cluster.changes_for_good("web has grown", sizes_mib={"web": 528})
+    recovered.collect()
+    assert cluster.topology.sizes_mib == {"web": 528, "shop": 256}
+    assert differ(timeline) == {"web": found, "shop": None}

@@ -6,7 +6,7 @@ import pytest
 import quorate as q
 from quorate.errors import ClusterError
 from quorate.judge import limits
-from quorate.record.events import FencingAllowed, LossObjective
+from quorate.record.events import FencingAllowed, LossObjective, OutageObjective, PhaseObjective
 from quorate.record.timeline import Timeline
 
 from suites.checks.selftest.views import changed, healthy, seen, shot, silent, started
@@ -73,3 +73,11 @@ def test_a_failover_without_quorum_fails(lab, plan):
     ):
         cluster.outcome.verify(q.PowerOff(plan.nodes["alpha"]))
     assert [event.node for event in cluster.timeline.of(FencingAllowed)] == ["alpha"]
+
+
+def test_limits_from_now_are_those_of_outages_and_losses(lab, plan):
+    cluster = Scripted(lab, failed_over(plan, "alpha"))
+    cluster.outcome.verify(q.PowerOff(plan.nodes["alpha"]), from_now=True)
+    assert {event.from_now for event in cluster.timeline.of(OutageObjective)} == {True}
+    assert cluster.timeline.knows(LossObjective)
+    assert not cluster.timeline.knows(PhaseObjective)

@@ -109,3 +109,12 @@ def test_a_time_before_this_machine_began_does_not_end_the_reading(journals, lab
     lab.shell.answer(READ, printed(FIRST, *entries), on="alpha")
     observe(journals)
     assert lines(timeline) == [(0.0, "unknown", 6, "stepped back")]
+
+
+def test_the_journal_of_a_lost_disk_is_read_before(journals, lab, timeline):
+    journals.start()
+    journals.before_erasing(lab.plan.nodes["alpha"])
+    boot_anew(lab, LIVES[-1])
+    journals.collect()
+    assert [boot for boot, _, _ in reads(timeline)] == [FIRST, THIRD]
+    assert gaps(timeline) == []

@@ -9,7 +9,7 @@ from quorate.judge.invariants.convergence import (
     replicas_healthy,
     view_restored,
 )
-from quorate.record.events import Configuration, NodeSurvey
+from quorate.record.events import Configuration, NodeSurvey, TopologyChanged
 from quorate.record.status import Fencing, Member, NodeStatus, Pacemaker, Replica, Resource
 
 from suites.checks.selftest.node_events import configuration, copies, view
@@ -249,3 +249,14 @@ def test_copies_that_differ_are_a_breach_whether_or_not_the_cluster_recovered():
         "web: its disk's copies differ at byte 0"
     ]
     assert sentences(copies_equal(record(copies(200, web=4096), copies(205)))) == []
+
+
+def test_a_lasting_change_excuses_only_what_it_names_and_only_on_all_nodes(plan):
+    change = TopologyChanged(at_s=50, what="upgrade", topology=plan.topology, rewritten=("dc*",))
+    begin = everywhere(1, "beginning", dc_version="2", other="1")
+    end = everywhere(201, "end", dc_version="3", other="1")
+    assert configured(*begin, *end)
+    assert configured(*begin, change, *end) == []
+    assert configured(*begin, change, *everywhere(201, "end", dc_version="3", other="2"))
+    behind = configuration(202, "bravo", "end", dc_version="2", other="1")
+    assert configured(*begin, change, *end, behind)

@@ -1,0 +1,122 @@
+"""quorate-safe, with captured answers of a healthy cluster, and with one thing wrong in them."""
+
+import re
+import runpy
+from pathlib import Path
+
+import pytest
+from quorate.fixtures.operations.runbook import CHECK, sections
+
+CAPTURED = Path(__file__).parents[1] / "captured"
+VIEW = (CAPTURED / "view-settled-arbiter.xml").read_text()
+LINKS = (CAPTURED / "cfgtool.txt").read_text()
+COROSYNC = LINKS + (CAPTURED / "quorumtool.txt").read_text()
+DRBD = (CAPTURED / "drbd-events2.txt").read_text().partition("exists -")[0]
+DRBD_9 = (CAPTURED / "drbd-9-events2.txt").read_text()
+APART = ("connection:Connected", "connection:StandAlone")
+
+
+class Answers(dict):
+    """By node, and Pacemaker's as "". The check runs on alpha."""
+
+    def change(self, node, pattern, new):
+        self[node], count = re.subn(pattern, new, self[node], count=1)
+        assert count
+
+    def reasons(self, without="", discard=""):
+        reasons = runpy.run_path(str(CHECK))["reasons"]
+        reasons.__globals__.update(ask=lambda _, node="": self[node], is_here="alpha".__eq__)
+        return reasons(without, discard, is_last=True)
+
+
+@pytest.fixture
+def answers():
+    return Answers({"": VIEW}, alpha=COROSYNC + DRBD, bravo=COROSYNC + DRBD, arbiter=COROSYNC)
+
+
+def take_out(answers):
+    answers.change("", r'(name="alpha" id="1" online=)"true"(.*running=)"5"', r'\1"false"\2"0"')
+    answers.change("bravo", *APART)
+    answers.change("bravo", r"(1:\s+)localhost", r"\1disconnected")
+    answers.change("bravo", r"(Total votes:\s+)3", r"\g<1>2")
+    answers.change("bravo", r" +1 +1 alpha.*\n", "")
+
+
+def test_each_step_begins_with_the_check():
+    assert len(sections()) == 9
+    assert all(CHECK.name in step.check for step in sections().values())
+
+
+@pytest.mark.parametrize("without", ["", "alpha"])
+@pytest.mark.parametrize(
+    ("node", "pattern", "new", "reason"),
+    [
+        ("", 'with_quorum="true"', 'with_quorum="false"', "no quorum"),
+        ("", 'stonith-enabled="true"', 'stonith-enabled="false"', "STONITH is off"),
+        ("", 'maintenance-mode="false"', 'maintenance-mode="true"', "maintenance mode"),
+        ("", 'id="3" online="true"', 'id="3" online="false"', "arbiter: offline"),
+        ("", '(id="2" online="true" standby=)"false"', r'\1"true"', "bravo: standby"),
+        ("", 'unclean="false"', 'unclean="true"', "alpha is lost, and not fenced"),
+        ("", '(Domain" role=)"Started"', r'\1"Stopped"', "web is stopped"),
+        ("", '(Domain" role=)"Started"', r'\1"Starting"', "busy with web"),
+        ("", '(Domain" .* managed=)"true"', r'\1"false"', "unmanaged"),
+        ("", "(?s).*", "usage: crm_mon", "no XML"),
+        ("arbiter", r"(2:\s+)connected", r"\1disconnected", "link 0 to node 2 is down"),
+        ("bravo", r"(Expected votes:\s+)3", r"\g<1>4", "of 4 votes"),
+        ("bravo", "(?s).*", "", "no votes"),
+        ("bravo", "disk:UpToDate", "disk:Diskless", "bravo: DRBD shop has disk:Diskless"),
+        ("bravo", "suspended:no", "suspended:fencing", "suspended:fencing"),
+    ],
+)
+def test_one_wrong_thing_is_refused(answers, without, node, pattern, new, reason):
+    if without:
+        take_out(answers)
+    assert answers.reasons(without) == []
+    answers.change(node, pattern, new)
+    [found] = answers.reasons(without)
+    assert reason in found
+
+
+@pytest.mark.parametrize(
+    ("node", "pattern", "new"),
+    [
+        ("bravo", *APART),
+        ("bravo", "replication:Established", "replication:SyncSource"),
+        ("", "shop-not-on-arbitrator", "drbd-fence-by-handler-shop"),
+        ("", '(fence_virt" role=)"Started"', r'\1"Stopped"'),
+    ],
+)
+def test_what_only_an_absent_node_explains_is_refused(answers, node, pattern, new):
+    answers.change(node, pattern, new)
+    assert len(answers.reasons()) == 1
+
+
+def test_a_failed_action_is_refused(answers):
+    answers[""] = (CAPTURED / "view-failed-promotion.xml").read_text()
+    assert "drbd-web_promote_0 has failed on bravo" in " ".join(answers.reasons())
+
+
+def test_a_node_in_service_is_not_out(answers):
+    assert answers.reasons("alpha") == ["alpha is still in service"]
+    assert "no node alfa" in answers.reasons("alfa")[0]
+
+
+def test_drbd_9_and_a_quorum_device_are_read(answers):
+    votes = LINKS + (CAPTURED / "quorumtool-qdevice.txt").read_text()
+    answers["bravo"] = votes + DRBD_9.replace("\nchange", "\nexists")
+    assert answers.reasons() == []
+    answers["bravo"] = votes + DRBD_9.replace("\ncreate", "\nexists")
+    assert len(answers.reasons()) == 3
+
+
+def test_only_an_unused_replica_beside_a_good_one_is_discarded(answers):
+    assert "no split brain" in answers.reasons(discard="shop")[0]
+    assert "not up" in answers.reasons(discard="shoq")[0]
+    answers.change("alpha", *APART)
+    assert answers.reasons(discard="shop") == []
+    answers.change("alpha", "role:Secondary", "role:Primary")
+    answers.change("bravo", "disk:UpToDate", "disk:Inconsistent")
+    assert answers.reasons(discard="shop") == [
+        "alpha: DRBD shop is Primary, so it is in use",
+        "bravo: DRBD shop has disk:Inconsistent",
+    ]
