@@ -7,17 +7,22 @@ from random import Random
 
 from quorate.explore.choices import Pair, choices, pairs_of
 from quorate.explore.state import State
-from quorate.explore.step import Schedule, Step
+from quorate.explore.step import REVERTING, Schedule, Step
 from quorate.plan.topology import Topology
 
-FEWEST_STEPS, MOST_STEPS = 2, 5
+LENGTHS = {2: 4, 3: 3, 4: 2, 5: 1}
+"""The weight of each number of steps. A short schedule is judged and shortened sooner."""
 
 
 def draw(topology: Topology, covered: Counter[Pair], random: Random) -> Schedule:
     """Return a schedule. Each step has one of the pairs that were met least often."""
     state, met, steps = State.healthy(topology), Counter(covered), list[Step]()
-    for _ in range(random.randint(FEWEST_STEPS, MOST_STEPS)):
+    for _ in range(*random.choices([*LENGTHS], [*LENGTHS.values()])):
         possible = [*choices(state)]
+        if any(step.when in REVERTING for step in steps):  # each return of a node takes minutes
+            possible = [(pair, step) for pair, step in possible if step.when not in REVERTING]
+        if not possible:
+            break
         least = min(met[pair] for pair, _ in possible)
         chosen = random.choice(sorted({pair for pair, _ in possible if met[pair] == least}))
         steps.append(random.choice([step for pair, step in possible if pair == chosen]))
