@@ -13,6 +13,7 @@ LINKS = (CAPTURED / "cfgtool.txt").read_text()
 COROSYNC = LINKS + (CAPTURED / "quorumtool.txt").read_text()
 DRBD = (CAPTURED / "drbd-events2.txt").read_text().partition("exists -")[0]
 DRBD_9 = (CAPTURED / "drbd-9-events2.txt").read_text()
+IDLE = "Controller on arbiter in state S_IDLE: ok"
 APART = ("connection:Connected", "connection:StandAlone")
 
 
@@ -23,15 +24,20 @@ class Answers(dict):
         self[node], count = re.subn(pattern, new, self[node], count=1)
         assert count
 
+    def ask(self, command, node=""):
+        return self["DC" if command.startswith("crmadmin") else node]
+
     def reasons(self, without="", discard=""):
         reasons = runpy.run_path(str(CHECK))["reasons"]
-        reasons.__globals__.update(ask=lambda _, node="": self[node], is_here="alpha".__eq__)
+        reasons.__globals__.update(ask=self.ask, is_here="alpha".__eq__)
         return reasons(without, discard, is_last=True)
 
 
 @pytest.fixture
 def answers():
-    return Answers({"": VIEW}, alpha=COROSYNC + DRBD, bravo=COROSYNC + DRBD, arbiter=COROSYNC)
+    return Answers(
+        {"": VIEW, "DC": IDLE}, alpha=COROSYNC + DRBD, bravo=COROSYNC + DRBD, arbiter=COROSYNC
+    )
 
 
 def take_out(answers):
@@ -61,6 +67,7 @@ def test_each_step_begins_with_the_check():
         ("", '(Domain" role=)"Started"', r'\1"Starting"', "busy with web"),
         ("", '(Domain" .* managed=)"true"', r'\1"false"', "unmanaged"),
         ("", "(?s).*", "usage: crm_mon", "no XML"),
+        ("DC", "S_IDLE", "S_TRANSITION_ENGINE", "busy"),
         ("arbiter", r"(2:\s+)connected", r"\1disconnected", "link 0 to node 2 is down"),
         ("bravo", r"(Expected votes:\s+)3", r"\g<1>4", "of 4 votes"),
         ("bravo", "(?s).*", "", "no votes"),
