@@ -13,7 +13,7 @@ def test_each_step_refuses_a_degraded_cluster(cluster, guest, runbook, inject):
     then the check of each step of the runbook refuses, and names both.
     """
     host = cluster.host_of(guest)
-    ring = cluster.topology.rings[0].network
+    ring = cluster.topology.rings[1].network
     runbook.variables.update(RES=guest.volume)
     runbook.check("Take out", host)
 
@@ -24,4 +24,4 @@ def test_each_step_refuses_a_degraded_cluster(cluster, guest, runbook, inject):
         for heading in runbook.sections:
             why = runbook.refusal(heading, host)
             assert f"DRBD {guest.volume} has disk:Inconsistent" in why, heading
-            assert f"link 0 to node {cluster.arbitrator.id} is down" in why, heading
+            assert f"link 1 to node {cluster.arbitrator.id} is down" in why, heading
