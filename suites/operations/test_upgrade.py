@@ -8,7 +8,7 @@ pytestmark = [pytest.mark.operations, pytest.mark.returns, pytest.mark.minutes]
 
 @pytest.mark.timeout(4 * 3600)
 @pytest.mark.needs("arbitrator", "two hosts")
-def test_debian_12_becomes_13(cluster, debian_13, runbook, administrator, outcome):
+def test_debian_12_becomes_13(cluster, debian_13, administrator, outcome, trial):
     """Given a cluster on Debian 12,
     when the administrator upgrades one node after the other, and the old data node loses power
     while both releases are in the cluster,
@@ -20,7 +20,7 @@ def test_debian_12_becomes_13(cluster, debian_13, runbook, administrator, outcom
     administrator.upgrade(first, debian_13)
     assert {*cluster.topology.releases.values()} == {"bookworm", "trixie"}
     outcome.verify(PowerOff(second), from_now=True)
-    runbook.wait("Bring back", first)
+    trial.wait_until_settled()
     administrator.upgrade(second, debian_13)
     administrator.upgrade(cluster.arbitrator, debian_13)
 
