@@ -1,0 +1,40 @@
+"""The runbook's check, on a cluster that pcs has set up."""
+
+import shlex
+
+import pytest
+from quorate.fixtures.operations.runbook import CHECK, PAGE
+from quorate.fixtures.pages import as_command, steps_of
+
+pytestmark = pytest.mark.slow
+
+PREPARE = """key=$(ssh -G pcmk-1 | sed -n 's/^identityfile //p')
+for node in pcmk-1 pcmk-2 pcmk-3; do
+    ssh $node install /dev/stdin /usr/local/sbin/quorate-safe < "$1"
+    ssh $node install -D -m 600 /dev/stdin .ssh/key < "$key"
+    printf 'IdentityFile ~/.ssh/key\\nStrictHostKeyChecking accept-new\\n' |
+        ssh $node 'cat > .ssh/config'
+done"""
+FIRST, THIRD = "pcmk-1.example.test", "pcmk-3.example.test"
+
+
+@pytest.mark.parametrize("bed", ["three"], indirect=True)
+def test_a_node_is_taken_out_only_if_the_others_are_well(bed):
+    """A third node in standby is refused, until an attribute says that it only votes."""
+
+    def check(options=""):
+        return bed.rack.sh(f"ssh pcmk-2 quorate-safe {options} 2>&1 | tail -n 1").strip()
+
+    bed.rack.sh(PREPARE, str(CHECK))
+    assert check("--wait 60") == "safe"
+    bed.vary(f"pcs node standby {THIRD}")
+    assert check() == f"not safe: {THIRD}: standby"
+    bed.vary(f"pcs node attribute {THIRD} only-votes=true")
+
+    take_out = as_command(steps_of(PAGE)["Take out"], {"NODE": FIRST})
+    bed.rack.sh(f"timeout 120 ssh pcmk-1 {shlex.quote(take_out)}")
+    assert check(f"--without {FIRST}") == "safe"
+    assert f"{FIRST}: offline" in check()
+    bed.rack.sh("ssh pcmk-2 pcs property set stonith-enabled=false --force")
+    assert "STONITH is off" in check(f"--without {FIRST}")
+    assert bed.rack.switched == []
