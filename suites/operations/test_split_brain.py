@@ -46,4 +46,5 @@ def test_split_brain_costs_only_the_writes_that_the_runbook_names(
     write_ledger.give_up(named)
     runbook.follow("Discard a replica", loser)
 
-    assert set() < write_ledger.missing() <= named <= write_ledger.in_file(loser, COPY)
+    assert set() < write_ledger.missing() <= named
+    assert write_ledger.in_file(named, loser, COPY) == named
