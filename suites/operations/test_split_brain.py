@@ -9,7 +9,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.returns
 
 COPY = "/var/discarded.img"
 FORCE = """cibadmin --delete --xpath "//rsc_location[starts-with(@id, '{ban}')]" """
-REFUSED = r"^kernel: (block drbd\d+|drbd \S+): .*(?i:split.brain|error receiving|meta conn|Alone)"
+REFUSED = r"^kernel: (block )?drbd[^:]*: .*(?i:split.brain|error receiving|meta conn|Alone)"
 
 
 @pytest.mark.needs("templates", "drbd", "one primary", "third vote")
