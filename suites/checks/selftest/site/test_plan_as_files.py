@@ -34,9 +34,9 @@ def site_of(lab, folder):
 
 
 def in_files(topology):
-    """Return all but what these files do not have: the lab's access, and the guests' insides."""
+    """Return all but what these files lack: the lab's access, releases, sizes, guests' insides."""
     found = topology.model_dump(mode="json", exclude={"from_templates", "gateways"})
-    del found["timers"]["boot_s"]
+    del found["timers"]["boot_s"], found["releases"], found["sizes_mib"]
     found["qdevices"] = [(q["votes"], q["addresses"]["lan"]) for q in found["qdevices"].values()]
     found["fencing"]["devices"].pop("fence-sbd", None)  # a plan lists those that switch power
     for node in found["nodes"].values():
