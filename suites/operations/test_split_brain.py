@@ -30,7 +30,7 @@ def test_split_brain_costs_only_the_writes_that_the_runbook_names(
     with inject(DroppedTraffic(winner, (cluster.topology.replication,), ports=(guest.port,))):
         cluster.wait_until(outdated(guest))
         trial.wait_until_served()
-        probe.wait_while_asking(timedelta(seconds=5))
+        probe.wait_while_asking(timedelta(seconds=5))  # for writes that only this replica has
         with inject(PowerOff(loser)):
             cluster.wait_until(fenced(loser))
             cluster.run(winner, FORCE.format(ban=f"drbd-fence-by-handler-{guest.volume}-"))

@@ -147,7 +147,7 @@ class Cluster(Expectations):
         sizes_mib: Mapping[str, int] | None = None,
         rewritten: tuple[str, ...] = (),
     ) -> None:
-        """State the new topology after a step that nobody reverts. I7 holds the end to it.
+        """State the new topology after a step that nobody reverts. I7 compares the new sizes.
 
         `rewritten` has shell patterns for the ids in the CIB and the files that the step changes.
         They must still be the same on all nodes.

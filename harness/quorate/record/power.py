@@ -18,7 +18,7 @@ ENDS_SUSPENSION = ("resumed", STARTED, *POWER_LOST)
 SILENT_S = 5.0
 """Time after its start in which no node accepts a login. Each attempt takes 3 s to fail."""
 BOOT_S = 60.0
-"""Time after its start in which a node of the lab has accepted a login, if it ever does."""
+"""Time after its start from which a snapshot asks a node, even if its agent has not started."""
 
 
 class Stretch(NamedTuple):
