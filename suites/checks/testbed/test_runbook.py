@@ -3,7 +3,7 @@
 import shlex
 
 import pytest
-from quorate.fixtures.operations.runbook import CHECK, PAGE
+from quorate.fixtures.operations.runbook import CHECK, PAGE, sections
 from quorate.fixtures.pages import as_command, steps_of
 
 pytestmark = pytest.mark.slow
@@ -35,6 +35,10 @@ def test_a_node_is_taken_out_only_if_the_others_are_well(bed):
     bed.rack.sh(f"timeout 120 ssh pcmk-1 {shlex.quote(take_out)}")
     assert check(f"--without {FIRST}") == "safe"
     assert f"{FIRST}: offline" in check()
+
+    may_reboot = shlex.quote(as_command(sections()["Reboot"].check, {"NODE": FIRST, "PEER": THIRD}))
+    assert bed.rack.sh(f"ssh pcmk-1 {may_reboot}").strip() == "safe"
+    assert "is still in service" in bed.rack.sh(f"! ssh pcmk-2 {may_reboot} 2>&1")
     bed.rack.sh("ssh pcmk-2 pcs property set stonith-enabled=false --force")
     assert "STONITH is off" in check(f"--without {FIRST}")
     assert bed.rack.switched == []

@@ -108,6 +108,18 @@ def test_a_node_in_service_is_not_out(answers):
     assert "no node alfa" in answers.reasons("alfa")[0]
 
 
+@pytest.mark.parametrize(("member", "host"), [("alpha.test", "alpha"), ("alpha", "alpha.test")])
+def test_a_host_name_is_found_with_or_without_its_domain(answers, member, host):
+    take_out(answers)
+    answers.change("", 'name="alpha"( id="1" online)', rf'name="{member}"\1')
+    assert answers.reasons(host) == []
+
+
+def test_a_host_name_of_two_nodes_is_refused(answers):
+    answers[""] = VIEW.replace('"alpha"', '"node.east"').replace('"bravo"', '"node.west"')
+    assert "no node node;" in answers.reasons("node")[0]
+
+
 def test_drbd_9_and_a_quorum_device_are_read(answers):
     votes = LINKS + (CAPTURED / "quorumtool-qdevice.txt").read_text()
     answers["bravo"] = votes + DRBD_9.replace("\nchange", "\nexists")
