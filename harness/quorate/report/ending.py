@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.report.entry import damaged_stores, longest, unread_stores
+from quorate.report.entry import allowed_losses, damaged_stores, longest, unread_stores
 from quorate.report.failure import statement_of
 from quorate.report.sentences import sentence
 from quorate.report.verdicts import told
@@ -47,7 +47,7 @@ def _figures(judged: Judgement) -> Iterator[str]:
     else:
         yield "no outage" if judged.reads or judged.writes else "outage not measured"
     if damaged_stores(judged):
-        yield "writes lost"
+        yield "writes lost" + "".join(f" ({loss})" for loss in allowed_losses(judged))
     elif unread_stores(judged):
         yield "writes not checked"
     elif judged.losses:

@@ -90,6 +90,7 @@ class Entry:
         self.statement = statement_of(result.folder, result.judged)
         self.how_often = how_often(result.folder)
         self.damaged_stores = damaged_stores(result.judged)
+        self.allowed_losses = allowed_losses(result.judged)
         self.unread_stores = unread_stores(result.judged)
         self.services = services(result.judged)
         self.outages = [*longest(result.judged)]
@@ -193,6 +194,15 @@ def damaged_stores(judged: Judgement) -> list[str]:
     """Return the stores that did not keep the writes as they acknowledged them."""
     whole = (Losses(), losses({}))  # an earlier release stored the sentence
     return [store for store, found in judged.losses.items() if found not in whole]
+
+
+def allowed_losses(judged: Judgement) -> list[str]:
+    """Return each limit that allows the loss of writes, if some were lost within it."""
+    return [
+        f"{limit.value:.0f} on {limit.subject}, limit {limit.limit:.0f}: {limit.facts['objective']}"
+        for limit in judged.limits
+        if limit.is_of("limit.lost_writes") and limit.met and limit.value
+    ]
 
 
 def unread_stores(judged: Judgement) -> list[str]:

@@ -14,8 +14,9 @@ from quorate.judge.measures.write_loss import Losses
 from quorate.judge.verdict import judge
 from quorate.plan.load import load, resolve
 from quorate.pytest_plugin.options import MARKS
-from quorate.record.events import FaultInjecting, StoreRead
+from quorate.record.events import FaultInjecting, LossObjective, StoreRead
 from quorate.record.finding import Finding
+from quorate.report.ending import brief
 from quorate.report.lanes import lanes
 from quorate.report.overview import FAMILIES
 from quorate.report.page import write_report
@@ -23,7 +24,7 @@ from quorate.runs import test_file as files
 from quorate.runs.results import by_name
 from quorate.runs.store import write_verdict
 
-from suites.checks.selftest.doctored import CAPTURED, honest, without
+from suites.checks.selftest.doctored import CAPTURED, edited, honest, without
 from suites.checks.selftest.stored_runs import rounds
 
 CUT = files.About(id="a.py::test_cut[web]", promise="It\n  moves.\n\n a sketch", marks=("power",))
@@ -124,6 +125,17 @@ def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path
 def test_the_first_screen_hides_nothing(tmp_path, changed, words):
     store(tmp_path, **changed)
     assert words in text(page_of(tmp_path))
+
+
+@pytest.mark.parametrize("most", [0, 2])
+def test_a_loss_within_its_limit_is_shown_with_that_limit(tmp_path, most):
+    record = edited(honest(), StoreRead, lambda read: {"found": read.found[1:]}, store="web.file")
+    judged = judge(edited(record, LossObjective, lambda _: {"most": most}))
+    store(tmp_path, **dict(judged))
+    summary, line = text(page_of(tmp_path)), next(brief("test_cut", judged, tmp_path))
+    assert "lost or altered in 1 test" in summary
+    assert ("In 1, the test's limit allows that" in summary) == bool(most)
+    assert ("writes lost (1 on web, limit 2: power_cut.hit)" in line) == bool(most)
 
 
 def test_an_outage_that_misses_its_limit_is_worse_than_a_longer_one(tmp_path):
