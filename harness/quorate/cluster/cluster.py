@@ -150,7 +150,7 @@ class Cluster(Expectations):
         """State the new topology after a step that nobody reverts. I7 compares the new sizes.
 
         `rewritten` has shell patterns for the ids in the CIB and the files that the step changes.
-        They must still be the same on all nodes.
+        They must still be the same on all data nodes. `NODE:PATTERN` is for one node.
 
         Example:
             cluster.changes_for_good("web's disk has 320 MiB", sizes_mib={guest.volume: 320})

@@ -43,7 +43,8 @@ def configuration_restored(record: Record) -> Iterator[Finding]:
     changes: dict[tuple[str, str], list[str]] = {}
     for node in (node for node in end if node in begin):
         for name, how in changed_parts(begin[node], end[node]):
-            if not any(fnmatchcase(name, pattern) for pattern in rewritten):
+            patterns = (pattern.removeprefix(f"{node}:") for pattern in rewritten)
+            if not any(fnmatchcase(name, pattern) for pattern in patterns):
                 changes.setdefault((name, how), []).append(node)
     for (name, how), nodes in changes.items():
         yield ending.changed(name, how=how, nodes=nodes)

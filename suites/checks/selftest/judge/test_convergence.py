@@ -260,3 +260,12 @@ def test_a_lasting_change_excuses_only_what_it_names_and_only_on_all_nodes(plan)
     assert configured(*begin, change, *everywhere(201, "end", dc_version="3", other="2"))
     behind = configuration(202, "bravo", "end", dc_version="2", other="1")
     assert configured(*begin, change, *end, behind)
+
+
+@pytest.mark.parametrize("nodes", [["arbiter"], NODES])
+def test_a_lasting_change_of_one_node_excuses_no_other(plan, nodes):
+    change = TopologyChanged(at_s=50, what="", topology=plan.topology, rewritten=("arbiter:/*",))
+    new = {"files": {"/etc/corosync/corosync.conf": "3"}}
+    end = [e.model_copy(update=new) if e.node in nodes else e for e in everywhere(201, "end")]
+    assert configured(*everywhere(1, "beginning"), *end)
+    assert bool(configured(*everywhere(1, "beginning"), change, *end)) == ("alpha" in nodes)
