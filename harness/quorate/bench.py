@@ -56,7 +56,10 @@ def main() -> None:
     With the folders of runs as arguments, it only shows where their time went, and needs no lab.
     """
     if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
-        _print_parts([*of_runs(named)])
+        of_run = {run: [*of_runs([run])] for run in named}
+        if empty := [run for run in named if not of_run[run]]:
+            sys.exit(f"bench: {empty[0]} has no test with a fault; name a run, as reports/latest")
+        _print_parts([test for tests in of_run.values() for test in tests])
         return
     measured: dict[str, float] = {}
     if "--no-bare" not in sys.argv:

@@ -78,14 +78,15 @@ def _stretches(record: Record) -> Iterator[tuple[str, float]]:
 def _until(record: Record, since_s: float, step: Event) -> Iterator[tuple[str, float]]:
     """Yield what the time up to a step of the test was spent on."""
     length_s = step.at_s - since_s
+    failed = (read.at_s for read in record.of(Read) if read.problem and read.at_s < step.at_s)
+    down_s = max(0.0, max(failed, default=-inf) - since_s)
     if isinstance(step, FaultStep) and step.step in ("bites", "lifted", "gone"):
         yield "injection", length_s
     elif isinstance(step, ConditionMet | Failure):
         views_s = [view.at_s for view in record.of(ClusterView) if since_s < view.at_s <= step.at_s]
         late_s = (step.at_s - views_s[-2]) / 2 if views_s[1:] else length_s * len(views_s)
+        late_s = min(late_s, length_s - down_s)  # no test goes on while a guest is still down
         yield from (("polling", late_s), ("recovery", length_s - late_s))
     else:
-        failed = (read.at_s for read in record.of(Read) if read.problem and read.at_s < step.at_s)
-        down_s = max(0.0, max(failed, default=-inf) - since_s)
         rest = "evidence" if isinstance(step, Recovered | ObservationEnds) else "holding"
         yield from (("recovery", down_s), (rest, length_s - down_s))

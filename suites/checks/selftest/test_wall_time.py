@@ -1,12 +1,12 @@
 """Where a test's time goes, and how soon a wait looks again."""
 
 import pytest
-from quorate import lab_time
+from quorate import bench, lab_time
 from quorate.cluster.pace import Pace
 from quorate.record.events import PowerChange, Read
 from quorate.runs.wall_time import of_record
 
-from suites.checks.selftest.doctored import honest
+from suites.checks.selftest.doctored import edited, honest
 
 
 def test_the_parts_of_a_real_power_cut_add_up_to_its_record():
@@ -16,6 +16,17 @@ def test_the_parts_of_a_real_power_cut_add_up_to_its_record():
     assert sum(parts.values()) == pytest.approx(record.end_s - record.opened.at_s)
     assert (round(parts["baseline"]), max(parts, key=parts.get)) == (5, "recovery")
     assert parts["holding"] < 1
+
+
+def test_a_late_snapshot_costs_nothing_while_a_guest_is_down():
+    down = edited(honest(), Read, lambda _: {"problem": "timeout"}, since_s=0, guest="web")
+    assert of_record(down)["polling"] < 1 < of_record(honest())["polling"]
+
+
+def test_the_bench_refuses_what_is_no_run(monkeypatch, tmp_path):
+    monkeypatch.setattr("sys.argv", ["bench", str(tmp_path / "report.html")])
+    with pytest.raises(SystemExit, match="has no test with a fault"):
+        bench.main()
 
 
 def pauses_s(pace, count):
