@@ -56,10 +56,7 @@ def main() -> None:
     With the folders of runs as arguments, it only shows where their time went, and needs no lab.
     """
     if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
-        of_run = {run: [*of_runs([run])] for run in named}
-        if empty := [run for run in named if not of_run[run]]:
-            sys.exit(f"bench: {empty[0]} has no test with a fault; name a run, as reports/latest")
-        _print_parts([test for tests in of_run.values() for test in tests])
+        _print_parts([test for run in named for test in _tests_of(run)])
         return
     measured: dict[str, float] = {}
     if "--no-bare" not in sys.argv:
@@ -94,6 +91,12 @@ def main() -> None:
     limits = {"at most": LIMITS, "at least": LEAST}
     content = {"measured": measured, "limits": limits, "figures": figures, "parts_s": parts}
     (CHECKOUT / "reports" / "bench.json").write_text(json.dumps(content, indent=1) + "\n")
+
+
+def _tests_of(run: Path) -> list[dict[str, float]]:
+    if not (tests := [*of_runs([run])]):
+        sys.exit(f"bench: {run} has no test with a fault; name a run, as reports/latest")
+    return tests
 
 
 def _run(*arguments: str, discard: bool = False) -> dict[str, Any]:
