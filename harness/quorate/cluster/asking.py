@@ -1,7 +1,7 @@
 """Which member to ask about the whole cluster, or to give a command for Pacemaker."""
 
-from collections.abc import Collection
-from contextlib import suppress
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import contextmanager, suppress
 from datetime import timedelta
 
 from quorate.plan.elements import Node, Role
@@ -14,13 +14,31 @@ from quorate.target.target import Target
 HAS_PACEMAKER = "pidof pacemakerd"
 DEADLINE = timedelta(seconds=20)
 
+_avoided: dict[object, tuple[Target, frozenset[str]]] = {}
+"""What `avoiding` was given, the latest last. A fault knows its target, but no other fault."""
+
+
+@contextmanager
+def avoiding(target: Target, nodes: Iterable[str]) -> Iterator[None]:
+    """Make these nodes the last choice of `some_member`, because Corosync may drop them.
+
+    No probe can tell that: a node that is cut off stays quorate until its token timeout.
+    """
+    _avoided[key := object()] = (target, frozenset(nodes))
+    try:
+        yield
+    finally:
+        del _avoided[key]
+
 
 def some_member(target: Target, victims: Collection[str] = ()) -> Node:
-    """Return a member whose Pacemaker runs, and a victim only if there is no other.
+    """Return a member whose Pacemaker runs, if possible no victim, and least one to avoid.
 
     If none answers, it is the first choice: a command then fails there, with its own message.
     """
     members = by_preference(target.topology, victims)
+    for avoided in [names for of, names in _avoided.values() if of is target]:
+        members.sort(key=lambda node: node.name in avoided)
     for node in members:
         with suppress(Unreachable):
             if (

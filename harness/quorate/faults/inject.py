@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import Protocol
 
 from quorate import lab_time
+from quorate.cluster.asking import avoiding
 from quorate.errors import Invalid
 from quorate.faults.expiry import Expiry
 from quorate.faults.fault import Fault, ShellFault, as_json
@@ -63,6 +64,8 @@ class Injector:
         self._ready = ready
         self._timeline = timeline
         self._undo = ExitStack()
+        self._avoided = ExitStack()
+        """Outlasts each lift: a node that returns has a Pacemaker before it is a member."""
 
     @contextmanager
     def __call__(self, fault: Fault, *, when: Trigger | None = None) -> Iterator[None]:
@@ -91,7 +94,8 @@ class Injector:
 
     def close(self) -> None:
         """Lift every fault that is still in place, the last one first."""
-        self._undo.close()
+        with self._avoided:
+            self._undo.close()
 
     def _require_target(self, fault: Fault) -> None:
         """Check the target's capabilities, and the cluster's features.
@@ -112,7 +116,9 @@ class Injector:
         """Inject the fault, at its trigger if it has one, and return when that began."""
         aimed_s = self._await(when) if when else 0.0
         begin_s = lab_time.now_s()
-        self._timeline.note(_injecting(fault, name, self._target.plan))
+        noted = self._timeline.note(_injecting(fault, name, self._target.plan))
+        leaving = noted.effects.leave if noted.effects else noted.may_be_fenced
+        self._avoided.enter_context(avoiding(self._target, leaving))
         if hasattr(fault, "expects"):  # optional in a user's fault
             for line in fault.expects(self._target.plan):
                 self._timeline.note(line.model_copy(update={"fault": name}))

@@ -1,8 +1,10 @@
 """What a design promises for a schedule, and which schedules are drawn."""
 
 from collections import Counter
+from contextlib import ExitStack
 from functools import reduce
 from random import Random
+from unittest.mock import Mock
 
 import pytest
 import quorate as q
@@ -12,10 +14,14 @@ from quorate.explore.draw import draw
 from quorate.explore.source import source_of
 from quorate.explore.state import State
 from quorate.explore.store import Store
+from quorate.faults.inject import Injector
 from quorate.paths import CHECKOUT, FIXTURES
 from quorate.plan.load import load
+from quorate.record.timeline import Timeline
 from quorate.site.check import clusters
 from quorate.site.twin import folder, make
+
+from suites.checks.selftest.fakes import FakeShell, FakeTarget
 
 DESIGNS = ["", "two-nodes", "qdevice", "shared-disk", "live-migration", "three-hosts"]
 
@@ -106,3 +112,23 @@ def test_pairs_that_were_not_met_come_first(plan):
     title, *table = coverage(topology, covered)
     assert f"{len(covered)} of {len(covered) + 2} pairs" in title
     assert [row.split()[0] for row in table if "." in row] == ["freeze", "standby"]
+
+
+@pytest.mark.parametrize("design", DESIGNS)
+def test_no_command_goes_to_a_node_that_another_step_has_cut_off(design, tmp_path, monkeypatch):
+    """Each node still answers and has its Pacemaker, as in the first seconds after a fault."""
+    plan, overlaps = plan_of(design), 0
+    for seed in range(25):
+        target, state = FakeTarget(plan, tmp_path, FakeShell()), State.healthy(plan.topology)
+        inject = Injector(target, Timeline(), ready=lambda: None, expiry=Mock())
+        with ExitStack() as in_place:
+            for step in draw(plan.topology, Counter(), Random(seed)):
+                for act in ("inject", "bites", "lift", "gone"):
+                    monkeypatch.setattr(type(step.fault), act, lambda *_: True)
+                in_place.enter_context(inject(step.fault))
+                state = state.after(step)
+                if state.lost and (left := plan.topology.nodes.keys() - state.lost):
+                    overlaps += len(state.faults) > 1
+                    assert {fault.elsewhere(target).name for fault in state.faults} <= left
+        inject.close()
+    assert overlaps
