@@ -31,14 +31,16 @@ def avoiding(target: Target, nodes: Iterable[str]) -> Iterator[None]:
         del _avoided[key]
 
 
-def some_member(target: Target, victims: Collection[str] = ()) -> Node:
-    """Return a member whose Pacemaker runs, if possible no victim, and least one to avoid.
+def some_member(target: Target, victims: Collection[str] = (), *, but: Node | None = None) -> Node:
+    """Return a member whose Pacemaker runs. The last choices are victims, avoided nodes, `but`.
 
     If none answers, it is the first choice: a command then fails there, with its own message.
     """
     members = by_preference(target.topology, victims)
     for avoided in [names for of, names in _avoided.values() if of is target]:
         members.sort(key=lambda node: node.name in avoided)
+    if but:
+        members.sort(key=lambda node: node.name == but.name)
     for node in members:
         with suppress(Unreachable):
             if (

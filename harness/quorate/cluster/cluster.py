@@ -166,7 +166,7 @@ class Cluster(Expectations):
 
     def some_member(self, *, but: Node | None = None) -> Node:
         """Return a member that answers, for a command. If possible, no fault has hit it."""
-        return some_member(self.target, [but.name] if but else victims_so_far(self.timeline))
+        return some_member(self.target, () if but else victims_so_far(self.timeline), but=but)
 
     def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
         """Run a shell command as root, and return its output. If it fails, the test is invalid."""

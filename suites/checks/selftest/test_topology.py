@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 import quorate as q
-from quorate.cluster.asking import some_member
+from quorate.cluster.asking import avoiding, some_member
 from quorate.errors import InputError, Invalid, Unsupported
 from quorate.fixtures.stack.templating import render
 from quorate.observe.agent_control import watched_in
@@ -165,6 +165,13 @@ def test_a_command_goes_to_a_member_that_works_and_is_no_victim(target):
         trouble.add(ONE.name)
         assert some_member(target) == some_member(target, [TWO.name]) == TWO
         trouble.clear()
+
+
+def test_an_excluded_node_comes_after_one_that_a_fault_has_cut_off(target):
+    with avoiding(target, [TWO.name]):
+        assert some_member(target, [ONE.name]) == ONE
+        assert some_member(target, but=ONE) == TWO
+    assert some_member(target, [ONE.name]) == TWO
 
 
 @pytest.mark.parametrize(
