@@ -25,7 +25,7 @@ from quorate.report.history import summary, write_history
 from quorate.report.page import write_report
 from quorate.runs import night as nights
 from quorate.runs.comparison import verdicts
-from quorate.runs.gate import only_lists, run_module
+from quorate.runs.gate import NO_TESTS, only_lists, run_module, selects_none
 from quorate.runs.history import History
 from quorate.runs.results import by_name
 from quorate.runs.run_folder import PAGE, advice, check_run
@@ -39,8 +39,6 @@ CONFIRM = "--quorate-confirm=2"
 """The user's options come later, so they take precedence."""
 LAST_TEST_S, ENDING_S = 600, 60
 """Before the given time: no further test begins, and one that still runs is interrupted."""
-NO_TESTS = 5
-"""Pytest's exit status."""
 REFUSED = (Exit.USAGE, 4)
 ORDINARY = (Exit.OK, Exit.FAILED, Exit.INVALID, NO_TESTS)
 """Exit statuses of a run that came to its end."""
@@ -146,6 +144,8 @@ def _test(start: Launch, end_s: float | None, more: Sequence[str]) -> Iterator[t
         parts = {"suites": []}
     for part, marks in parts.items():
         words = ["--return", CONFIRM, *more, *marks, *start.arguments]
+        if part == "slow tests" and selects_none([*PLUGIN, *words]):
+            return
         if end_s:
             left_s = end_s - time.time()
             words.append(f"--session-timeout={max(left_s - LAST_TEST_S, left_s / 2):.0f}")

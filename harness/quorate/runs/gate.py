@@ -19,6 +19,8 @@ PYTEST = (sys.executable, "-m", "pytest")
 CLEANING_S = 45
 """An interrupted run has this long to take its lab down and write its page."""
 LISTS = {"--collect-only", "--collectonly", "--co", "--setup-plan", "--fixtures", "--markers"}
+NO_TESTS = 5
+"""Pytest's exit status."""
 JUDGED = (Exit.OK, Exit.FAILED, Exit.INVALID)
 """Exit statuses of a run that has verdicts."""
 
@@ -34,6 +36,14 @@ class Ended(Exception):
 def only_lists(arguments: Sequence[str]) -> bool:
     """Return whether pytest lists the tests with these arguments, and runs none."""
     return not LISTS.isdisjoint(arguments)
+
+
+def selects_none(arguments: Sequence[str]) -> bool:
+    """Return whether pytest finds no test with these arguments. It prints nothing."""
+    asked = subprocess.run(
+        [*PYTEST, *arguments, "--collect-only"], capture_output=True, check=False
+    )
+    return asked.returncode == NO_TESTS
 
 
 def run_in_turn(

@@ -65,6 +65,14 @@ def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here):
     assert "failed 1 of 3" in (here / "night.html").read_text()
 
 
+@pytest.mark.parametrize(("mark", "runs"), [("quick", 1), ("slow", 2)])
+def test_a_second_pytest_runs_only_for_slow_tests(quorate, here, mark, runs):
+    Path("test_own.py").write_text(f"{SUITE}\n@pytest.mark.{mark}\ndef test_more(timeline): ...")
+    done = quorate("night", "--tests", "test_own.py", "-k", "[b] or more")
+    assert done.out.startswith("Passed: 2 passed")
+    assert len([run for run in here.glob("*/night.json") if not run.parent.is_symlink()]) == runs
+
+
 def test_a_list_of_tonights_tests_changes_nothing(quorate, here):
     here.mkdir()
     for name in ("night.txt", "night.html"):
