@@ -8,7 +8,7 @@ resource mail {
         c-min-rate 30M;
     }
     net {
-        protocol A;
+        protocol B;
         ko-count 3;
         ping-int 2;
     }

@@ -63,9 +63,30 @@ class Options:
         return self.word("fencing") in ("resource-only", "resource-and-stonith")
 
     @property
+    def protocol(self) -> str:
+        """A, B or C."""
+        stated = self.word("protocol").upper()
+        return stated if stated in ("A", "B") else "C"
+
+    @property
     def is_asynchronous(self) -> bool:
         """Whether a write is acknowledged before it is on the peer's disk."""
-        return self.word("protocol").upper() in ("A", "B")
+        return self.protocol != "C"
+
+    @property
+    def against_protocol(self) -> str:
+        """The name of an option that the kernel refuses with the protocol, or "".
+
+        `drbdadm dump` accepts these. See _check_net_options() in DRBD 8.4 and 9.
+        """
+        refused = {
+            "allow-two-primaries": self.two_primaries and self.is_asynchronous,
+            "fencing": self.word("fencing") == "resource-and-stonith" and self.protocol == "A",
+            "on-congestion": self.word("on-congestion") not in ("", "block")
+            and self.tells("protocol")
+            and self.protocol != "A",
+        }
+        return next((name for name, is_refused in refused.items() if is_refused), "")
 
     @property
     def handler(self) -> Directive:

@@ -84,6 +84,21 @@ def two_primaries_go_on(site: Site) -> Hits:
             yield one["fencing"].place, one.stated("fencing")
 
 
+@rule("error")
+def protocol_refused(site: Site) -> Hits:
+    """DRBD refuses an option together with the protocol.
+
+    `drbdadm` accepts the file, but the replicas never connect. Two primaries need protocol C,
+    `resource-and-stonith` needs B or C, and `on-congestion` needs A.
+
+    Write `protocol C;` in `net`, and delete `on-congestion` there.
+    """
+    for drbd in site.drbds:
+        for one in drbd.connections or [drbd]:
+            if name := one.against_protocol:
+                yield one[name].place, f"{one.stated(name)}, with protocol {one.protocol}"
+
+
 @rule("warning")
 def replication_asynchronous(site: Site) -> Hits:
     """DRBD acknowledges a write before it is on the peer's disk.

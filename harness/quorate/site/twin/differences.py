@@ -29,7 +29,9 @@ def _compare_findings(original: Checked, twin: Checked, notes: Notes) -> None:
         elif after[rule] < places:
             notes.left_out.add("The twin has fewer of these findings of `quorate check`", rule)
         elif rule in errors:
-            notes.left_out.add("Certainty that a test fails for these errors, which the twin keeps", rule)
+            notes.left_out.add(
+                "Certainty that a test fails for these errors, which the twin keeps", rule
+            )
     if added := [rule for rule, places in after.items() if places > before.get(rule, 0)]:
         notes.replaced.add("The twin adds these findings of `quorate check`", *added)
 

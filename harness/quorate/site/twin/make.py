@@ -126,6 +126,10 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
     _verify(files, plan)
     sbd = {"sbd": f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}"} if "sbd" in plan.stack else {}
     twin = read_back(files | sbd)
+    for drbd in twin.drbds:
+        if name := drbd.against_protocol:
+            conflict = f"{name} of {drbd.name} with protocol {drbd.protocol}"
+            raise Refused(f"DRBD refuses {conflict}; {WHY}")
     if any(unsettled(twin, vms)):
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
         twin = read_back(files | sbd)

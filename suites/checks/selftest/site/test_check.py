@@ -17,7 +17,7 @@ from suites.checks.selftest.site.example import EXAMPLE, edited, found
 EDITS = (
     "crm.txt | enabled=true | enabled=false",
     "corosync.conf | sha256 | none",
-    "drbd.res | protocol C | protocol A",
+    "drbd.res | protocol C | protocol B",
     "mail.xml | none | unsafe",
     "corosync.conf | aes256 | none",
 )

@@ -89,6 +89,7 @@ REFUSED = {
     "mail would run nowhere": ["crm.txt | hv_memory=4096 | hv_memory=9999"],
     "on no file system": ["mail.xml | dev='/dev/drbd0' | file='/local/mail.img'"],
     "DRBD 8.4 refuses": ["drbd.res | ko-count 3 | ko-count 9999"],
+    "fencing of mail with protocol A": ["drbd.res | protocol C | protocol A"],
     "needs a host name": ["crm.txt | 1: east | 1: 11"],
 }
 STATEMENTS = crm_statements(
