@@ -17,15 +17,17 @@ from typing import Any
 
 from rich.console import Console
 from rich.markup import escape
-from rich.table import Table
+from rich.table import Column, Table
 
 from quorate.paths import CHECKOUT
-from quorate.runs.junit import durations
+from quorate.report import costs
+from quorate.runs.junit import SLOWEST, durations
 from quorate.runs.run_folder import runs
 from quorate.runs.wall_time import PARTS, of_runs
 
 LAB = "bench"
 LATEST_TESTS = 12
+COSTLIEST_WAITS = 3
 LIMITS = {
     "bare machine to first verdict [s]": 240.0,
     "no checkpoint, to a settled cluster [s]": 300.0,
@@ -57,6 +59,7 @@ def main() -> None:
     """
     if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
         _print_parts([test for run in named for test in _tests_of(run)])
+        _print_costs(named)
         return
     measured: dict[str, float] = {}
     if "--no-bare" not in sys.argv:
@@ -175,6 +178,20 @@ def _print_parts(tests: list[dict[str, float]]) -> None:
         share = mean_s / sum(means_s.values())
         table.add_row(part, str(len(by_part[part])), f"{mean_s:.1f} s", f"{share:.0%}", PARTS[part])
     Console().print(table)
+
+
+def _print_costs(named: list[Path]) -> None:
+    tests = costs.of_tests(named)
+    whole_s = sum(test.wall_s for test in tests)
+    table = Table(Column("costliest tests", overflow="fold"), "wall time", "longest wait")
+    for test in tests[:SLOWEST]:
+        longest = f"{test.longest.wall_s:.0f} s: {test.longest.name}"
+        table.add_row(escape(test.name.split("::")[-1]), f"{test.wall_s:.0f} s", escape(longest))
+    waits = Table("costliest kinds of wait", "tests", "wall time", "share")
+    for name, wall_s in costs.of_waits(tests)[:COSTLIEST_WAITS]:
+        having = sum(name in test.waits for test in tests)
+        waits.add_row(escape(name), str(having), f"{wall_s:.0f} s", f"{wall_s / whole_s:.0%}")
+    Console().print(table, waits)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,16 @@
 """Where a test's time goes, and how soon a wait looks again."""
 
+import lzma
+
 import pytest
 from quorate import bench, lab_time
 from quorate.cluster.pace import Pace
 from quorate.record.events import PowerChange, Read
+from quorate.report import costs
 from quorate.runs.wall_time import of_record
 
-from suites.checks.selftest.doctored import edited, honest
+from suites.checks.selftest.doctored import CAPTURED, edited, honest
+from suites.checks.selftest.verdicts import store_run
 
 
 def test_the_parts_of_a_real_power_cut_add_up_to_its_record():
@@ -27,6 +31,19 @@ def test_the_bench_refuses_what_is_no_run(monkeypatch, tmp_path):
     monkeypatch.setattr("sys.argv", ["bench", str(tmp_path / "report.html")])
     with pytest.raises(SystemExit, match="has no test with a fault"):
         bench.main()
+
+
+def test_the_bench_names_the_costliest_tests_and_waits(monkeypatch, tmp_path, capsys):
+    [record] = store_run(tmp_path).glob("*/timeline.jsonl")
+    record.write_bytes(lzma.decompress(CAPTURED.read_bytes()))
+    [test] = costs.of_tests([tmp_path])
+    assert test.wall_s == pytest.approx(honest().end_s - honest().opened.at_s, abs=2)
+    assert costs.of_waits([test, test])[0] == (test.longest.name, 2 * test.longest.wall_s)
+    assert [kind for kind in test.waits if "NODE" in kind]
+    assert not [kind for kind in test.waits if "alpha" in kind or "web" in kind]
+    monkeypatch.setattr("sys.argv", ["bench", str(tmp_path)])
+    bench.main()
+    assert capsys.readouterr().out.count(f" {test.longest.wall_s:.0f} s") == 2
 
 
 def pauses_s(pace, count):
