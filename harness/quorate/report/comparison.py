@@ -76,6 +76,11 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
 
 
 def _remarks(outcome: Outcome) -> Iterator[str]:
+    if outcome.comparable and Verdict.FAIL in outcome.before and not outcome.broken:
+        if Verdict.FAIL in outcome.after:
+            yield f"still fails, also with the change: {outcome.test}"
+        else:
+            yield f"fixed, fails only without the change: {outcome.test}"
     for gap in outcome.gaps:
         seen = f"{sentence(gap.finding)}; {gap.why}" if gap.why else sentence(gap.finding)
         yield f"known gap newly met, in {gap.times} of {gap.repeats}: {seen} ({outcome.test})"

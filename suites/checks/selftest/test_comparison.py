@@ -213,3 +213,18 @@ def test_a_broken_promise_comes_before_a_test_that_was_not_compared(tmp_path):
     after = run(tmp_path / "2", {"test_a": invalid, "test_b": NO_ANSWER})
     kinds = [line.partition(":")[0] for line in conclusions(compare([(before, after)]))]
     assert kinds[:2] == ["newly broken", "not compared"]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "words"),
+    [
+        ("fail", "pass", ["fixed, fails only without the change: test_a"]),
+        ("fail", "fail", ["still fails, also with the change: test_a"]),
+        ("fail", "invalid", []),
+        ("pass", "pass", []),
+    ],
+)
+def test_a_test_that_failed_before_the_change_is_named(tmp_path, before, after, words):
+    sides = {"before": before, "after": after}
+    pair = [run(tmp_path / s, {"test_a": verdict_of_reads(20, verdict=sides[s])}) for s in sides]
+    assert [line for line in conclusions(compare([pair])) if "fail" in line] == words
