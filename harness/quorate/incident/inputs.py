@@ -68,6 +68,13 @@ class Inputs:
 
     def hide(self, text: str, then: Site | None = None) -> str:
         """Return a logged text without secrets: those of today, and those of its time."""
+        return masked_log(self.hide_known(text, then))
+
+    def hide_known(self, text: str, then: Site | None = None) -> str:
+        """Return Quorate's own text without the secrets of the configuration.
+
+        What only looks like one stays, for example the name after `crm_resource -p`.
+        """
         for site in filter(None, {self.present, then}):
             text = self._secrets(site).hide(text)
-        return masked_log(text)
+        return text

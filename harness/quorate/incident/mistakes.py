@@ -36,7 +36,7 @@ def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str) -> C
                 r"^(?!Corosync|Pacemaker)[A-Z](?![A-Z])", lambda f: f[0].lower(), rule.title
             )
             text = f"{title.rstrip('.')} ({evidence.inputs.hide(remark.text, site)})"
-            fix = evidence.inputs.hide(filled(rule.instead, remark.names), site)
+            fix = evidence.inputs.hide_known(filled(rule.instead, remark.names), site)
             return configured(text, remark.place, f"{fix} See `quorate rules {rule.name}`.")
     return Chain()
 
