@@ -66,11 +66,20 @@ def _monitor(op: Values) -> Monitor:
 
 
 def _fence_delay_s(site: Site) -> float:
-    """Return the longest wait before a node is fenced, if each level is tried."""
-    delays = [
-        sum(fence_device.longest_delay_s(d, node) + sbd.msgwait_s(site, d) for d in how.devices)
-        for node, how in fencing.of_each(site).items()
-    ]
+    """Return the longest wait before a node is fenced, if each level is tried.
+
+    A node that no device can fence gets the wait of a device that fences nobody. So a change that
+    repairs the device is held to the same limit as the repaired cluster.
+    """
+
+    def wait_s(device: Resource, node: str) -> float:
+        return fence_device.longest_delay_s(device, node) + sbd.msgwait_s(site, device)
+
+    each = fencing.of_each(site)
+    used = {device.id for how in each.values() for device in how.devices}
+    idle = [device for device in fencing.devices(site) if device.id not in used]
+    delays = [sum(wait_s(device, node) for device in how.devices) for node, how in each.items()]
+    delays += (wait_s(one, node) for node, how in each.items() if not how.works for one in idle)
     by_priority_s = site.options["priority-fencing-delay"].seconds()
     return max(*delays, sbd.waited_s(site)) + by_priority_s if delays else 0
 
