@@ -25,8 +25,10 @@ WIDTH = 160
 def show(comparison: Comparison, page: Path | None = None, pairs: Sequence[Pair] = ()) -> None:
     """Print the comparison, and `write` it if a page is named."""
     console = Console(width=WIDTH)
-    console.print(*map(table, _tables(comparison).values()), sep="\n\n")
-    console.print("", *conclusions(comparison), sep="\n", markup=False)
+    for rows in _tables(comparison).values():
+        if rows[1:]:
+            console.print(table(rows), "")
+    console.print(*conclusions(comparison), sep="\n", markup=False, soft_wrap=True)
     if page:
         write(comparison, pairs, page)
 

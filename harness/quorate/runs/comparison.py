@@ -14,7 +14,7 @@ from quorate.errors import InputError
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.record.finding import Finding
 from quorate.runs.clock_rates import matching, mismatch, with_rates
-from quorate.runs.effect import Measure, compared
+from quorate.runs.effect import Measure, compared, cut_short
 from quorate.runs.junit import cases
 from quorate.runs.moments import from_fault
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name, valid
@@ -204,9 +204,11 @@ def margins(before: Iterable[Judgement], after: Iterable[Judgement]) -> Iterator
 def _worst(verdicts: Sequence[Judgement]) -> dict[tuple[str, float], float]:
     """Return the longest time by objective and limit."""
     worst: dict[tuple[str, float], float] = {}
-    for one in (one for verdict in valid(verdicts) for one in verdict.limits):
-        if one.value is not None and one.limit and not one.is_of("limit.lost_writes"):
-            what = one.facts.get("phase") or one.rule.removeprefix("limit.")
-            key = f"{one.facts['objective']} {what}", one.limit
-            worst[key] = max(worst.get(key, 0.0), one.value)
+    for verdict in valid(verdicts):
+        untimed = [f"limit.{what}" for what in ("lost_writes", *cut_short(verdict))]
+        for one in verdict.limits:
+            if one.value is not None and one.limit and not one.is_of(*untimed):
+                what = one.facts.get("phase") or one.rule.removeprefix("limit.")
+                key = f"{one.facts['objective']} {what}", one.limit
+                worst[key] = max(worst.get(key, 0.0), one.value)
     return worst

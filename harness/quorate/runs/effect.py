@@ -94,14 +94,23 @@ def _paired(before: Repeats, after: Repeats) -> Iterator[tuple[str, tuple[float,
                     yield name, (old_s[name], new_s[name])
 
 
+def cut_short(judged: Judgement) -> set[str]:
+    """Return `reads` and `writes` if one of their outages outlasted the test: it has no length."""
+    return {
+        access
+        for access, services in (("reads", judged.reads), ("writes", judged.writes))
+        if not all(outage.over for service in services.values() for outage in service.outages)
+    }
+
+
 def _longest(judged: Judgement) -> dict[str, float]:
     """Return each measure in `COMPARED`, of the guest or store that it took longest.
 
     They are not counted one by one, since one fault hits all of them.
     """
     found: dict[str, float] = {}
+    unknown = [f"{access}, longest" for access in cut_short(judged)]
     for name, length in measures(judged).items():
-        if COMPARED.search(name):
-            what = name.partition(" ")[2]
+        if COMPARED.search(name) and (what := name.partition(" ")[2]) not in unknown:
             found[what] = max(found.get(what, 0.0), length.seconds)
     return found

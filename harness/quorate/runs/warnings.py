@@ -16,6 +16,8 @@ CHANGING = re.compile(
 """Numbers and ids, which differ in each run."""
 TRACE = ("------------[ cut here", "---[ end trace")
 """The kernel's first and last line of a trace. Only the first tells something to a person."""
+OF_THE_LAB = " is tainted: custom-"
+"""libvirt says this whenever one of the lab's guests starts."""
 SOUGHT = (b'"priority":%d,' % WARNING, *(mark.encode() for mark in TRACE))
 """What the lines of a record contain that are needed here: one in sixty."""
 
@@ -73,7 +75,7 @@ def _sought(content: bytes) -> Iterator[tuple[int, bytes]]:
 def _warnings(lines: Iterable[JournalLine]) -> Iterator[str]:
     traced = False
     for line in lines:
-        if line.priority == WARNING and not traced:
+        if line.priority == WARNING and not traced and OF_THE_LAB not in line.text:
             yield CHANGING.sub("#", f"{line.who}: {line.text.strip()}")
         if line.who == "kernel":
             begins, ends = (line.text.startswith(mark) for mark in TRACE)

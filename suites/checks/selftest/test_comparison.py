@@ -143,6 +143,11 @@ def warned(folder, *texts, test="test_a"):
     return folder
 
 
+def test_the_start_of_a_guest_is_no_new_warning(tmp_path):
+    start = "Domain id=1 name='web' uuid=5 is tainted: custom-device"
+    assert not compare([(warned(tmp_path / "1"), warned(tmp_path / "2", start))]).warnings
+
+
 def test_a_warning_is_new_if_all_repeats_gave_it_only_after_the_change(tmp_path):
     trace = (CUT, "RIP: 0010:schedule+0x1", "---[ end trace 0 ]---")
     old = [warned(tmp_path / "1", "link 17 is slow"), warned(tmp_path / "2")]
@@ -228,3 +233,14 @@ def test_a_test_that_failed_before_the_change_is_named(tmp_path, before, after, 
     sides = {"before": before, "after": after}
     pair = [run(tmp_path / s, {"test_a": verdict_of_reads(20, verdict=sides[s])}) for s in sides]
     assert [line for line in conclusions(compare([pair])) if "fail" in line] == words
+
+
+def test_an_outage_that_outlasted_its_test_is_not_compared(tmp_path):
+    """A test ends early when the guest cannot come back, so that outage looks short."""
+    limits = ["cut.hit web reads: longest 5.0 s of 39 s, 0 further of 1"]
+    still_out = verdict_of_reads(5, reads={"web": service(outage(5, over=False))}, limits=limits)
+    after = run(tmp_path / "after", {"test_a": verdict_of_reads(24, limits=limits)})
+    for before, compared in ((still_out, False), (verdict_of_reads(5, limits=limits), True)):
+        found = compare([(run(tmp_path / str(compared), {"test_a": before}), after)])
+        assert ("reads, longest" in [one.name for one in found.measures]) is compared
+        assert bool(found.margins) is compared

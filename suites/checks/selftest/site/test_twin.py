@@ -123,6 +123,18 @@ def test_topology_has_the_names_and_addresses_of_the_site():
     assert topology.fencing.devices["fence-east"].delay_s == 15
 
 
+@pytest.mark.parametrize(
+    "edit",
+    [
+        "crm.txt | list=east | list=east.example.org",
+        "crm.txt | | primitive old stonith:fence_apc pcmk_host_list=gone pcmk_delay_base=60",
+    ],
+)
+def test_a_device_that_fences_nobody_counts_only_if_a_node_lacks_one(tmp_path, edit):
+    site = Site(*clusters([edited(tmp_path, edit)]))
+    assert topology_of(site, {}).timers.fence_delay_s == 15
+
+
 @pytest.mark.parametrize("case", KEPT)
 def test_twin_has(twin, case):
     edits, words = KEPT[case]
