@@ -58,8 +58,7 @@ def main() -> None:
     With the folders of runs as arguments, it only shows where their time went, and needs no lab.
     """
     if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
-        _print_parts([test for run in named for test in _tests_of(run)])
-        _print_costs(named)
+        _print_runs(named)
         return
     measured: dict[str, float] = {}
     if "--no-bare" not in sys.argv:
@@ -180,7 +179,8 @@ def _print_parts(tests: list[dict[str, float]]) -> None:
     Console().print(table)
 
 
-def _print_costs(named: list[Path]) -> None:
+def _print_runs(named: list[Path]) -> None:
+    _print_parts([test for run in named for test in _tests_of(run)])
     tests = costs.of_tests(named)
     whole_s = sum(test.wall_s for test in tests)
     table = Table(Column("costliest tests", overflow="fold"), "wall time", "longest wait")

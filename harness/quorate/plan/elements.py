@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from ipaddress import IPv4Address
-from typing import Annotated, Literal, Self, TypeVar
+from typing import Annotated, Any, Literal, Self, TypeVar
 
 from pydantic import Field, PrivateAttr, Strict
 
@@ -44,7 +44,9 @@ class Named(StrictModel):
     @property
     def name(self) -> str:
         """Its key in the plan or the topology."""
-        return self._name
+        private: Any = self.__pydantic_private__  # `self._name` takes twenty times as long
+        name: str = private["_name"]
+        return name
 
     def named(self, name: str, **defaults: object) -> Self:
         """Return a copy with that name, and with these values where it states none."""
@@ -54,7 +56,7 @@ class Named(StrictModel):
         return copy
 
     def __str__(self) -> str:
-        return self._name
+        return self.name
 
     __repr__ = __str__  # for reports and for explanations of assertions
 

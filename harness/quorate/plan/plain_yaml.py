@@ -163,7 +163,7 @@ def _decode(content: bytes) -> str:
     return text.replace("\N{NO-BREAK SPACE}", " ")
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=64)
 def _value(text: str) -> object:
     """Return the value in YAML 1.2: `1:30` and `yes` are texts, duplicate keys are errors.
 

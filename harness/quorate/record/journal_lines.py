@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, lru_cache
 
 from quorate.record.events import JournalLine
 from quorate.record.message_kinds import Kind
@@ -120,7 +120,13 @@ def device_results(record: Record) -> Iterator[tuple[JournalLine, str, str, bool
 
 
 def _stated(line: JournalLine, *kinds: Kind) -> re.Match[str] | None:
-    return next(filter(None, (row.search(line.text) for row in _patterns(kinds))), None)
+    return _first_match(line.text, kinds)
+
+
+@lru_cache(maxsize=2**14)
+def _first_match(text: str, kinds: tuple[Kind, ...]) -> re.Match[str] | None:
+    """Most lines are the same on each node, and in each test of a run."""
+    return next(filter(None, (row.search(text) for row in _patterns(kinds))), None)
 
 
 @cache

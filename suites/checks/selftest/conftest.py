@@ -22,6 +22,7 @@ from scipy import stats
 from suites.checks.selftest.command_line import Command
 from suites.checks.selftest.fake_lab import FakeHypervisor, FakeLab
 from suites.checks.selftest.fakes import FakeClock, FakeShell, FakeTarget
+from suites.checks.selftest.remembered import remember
 
 LOADED = (inject, living, run, settings, stats, Trial)
 """An inner run of pytest forgets the modules that it was the first to import. Another would then
@@ -57,6 +58,13 @@ def _compiled_templates(tmp_path_factory):
         patch.setattr(
             "quorate.report.rendering.Environment", partial(Environment, bytecode_cache=cache)
         )
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _remembered():
+    with pytest.MonkeyPatch.context() as patch:
+        remember(patch)
         yield
 
 

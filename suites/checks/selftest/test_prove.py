@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from functools import cache
 from subprocess import CompletedProcess
 
 import pytest
@@ -64,6 +65,11 @@ def test_each_broken_cluster_names_what_it_must_show(file):
     assert module.wanted_of(load_change(file.stem))
 
 
+@cache
+def collected(*selection, tests_of=module.tests_of):
+    return tests_of(selection)
+
+
 @pytest.fixture
 def runs(monkeypatch):
     """The clusters and tests that were run. All broken clusters but one are caught."""
@@ -77,6 +83,7 @@ def runs(monkeypatch):
         return ()
 
     monkeypatch.setattr(module, "prove", prove)
+    monkeypatch.setattr(module, "tests_of", lambda selection: [*collected(*selection)])
     monkeypatch.setattr(Proof, "missing", property(missing))
     return done
 

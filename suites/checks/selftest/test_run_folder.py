@@ -43,7 +43,7 @@ def test_it({0}): pass
 def test_only_tests_of_a_cluster_make_a_run(pytester, fixture, option, count):
     pytester.makeini("[pytest]\naddopts = -p quorate.pytest_plugin.plugin -p no:cacheprovider")
     pytester.makepyfile(USES.format(fixture))
-    pytester.runpytest_subprocess(option)
+    pytester.runpytest(option, "--assert=plain")
     assert len([*pytester.path.glob("reports/2*")]) == count
 
 

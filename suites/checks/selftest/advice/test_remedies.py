@@ -1,7 +1,6 @@
 """Each remedy of `check` and of docs/findings.md is applied to a running cluster, step by step."""
 
 import re
-from functools import cache
 
 import pytest
 from quorate.site import tools
@@ -21,15 +20,10 @@ NEEDS_A_NODE = re.compile(
 
 
 @pytest.fixture(scope="module", autouse=True)
-def _each_program_sees_an_input_once():
+def _parsed_at_once():
     cases = [(remedy.mistake, remedy.of("")) for remedy in RUN + HARMFUL]
-    texts = crm_statements(old + new[:end] for old, new in cases for end in range(len(new) + 1))
-    parse, run = cache(lambda: dict(zip(texts, crmsh(texts), strict=True))), cache(tools._run)
-    crmsh = tools.crmsh
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(tools, "crmsh", lambda statements: [parse()[text] for text in statements])
-        patch.setattr(tools, "_run", lambda words, given, **env: run((*words,), given, **env))
-        yield
+    edits = (old + new[:end] for old, new in cases for end in range(len(new) + 1))
+    tools.crmsh(crm_statements(edits))
 
 
 def unlike_the_printed(remedy, site):

@@ -13,12 +13,13 @@ from quorate.errors import Exit
 from quorate.explore.store import Result
 from quorate.report.history import news, summary, write_history
 from quorate.runs import night, test_file as files
-from quorate.runs.gate import Ended, run_module
+from quorate.runs.gate import NO_TESTS, Ended, run_module, selects_none
 from quorate.runs.history import History
 
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import verdict_of_reads as reads
 
+pytest_plugins = ["pytester"]
 FAILED, INVALID = reads(20, verdict="fail"), reads(900, verdict="invalid")
 SUITE = """
 import pathlib, pytest
@@ -46,12 +47,34 @@ def stored(reports, number, **verdicts):
 
 
 @pytest.fixture
-def here(tmp_path, monkeypatch):
+def here(tmp_path, monkeypatch, _pytest_in_this_process):
     monkeypatch.chdir(tmp_path)
     Path("test_own.py").write_text(SUITE)
     return tmp_path / "reports"
 
 
+@pytest.fixture(autouse=True)
+def _pytest_in_this_process(request, pytester, monkeypatch, capsys):
+    """Only a test with `own_process` waits a second for each start of pytest."""
+
+    def run_here(_, words, **__):
+        status = pytester.inline_run(*words, "--assert=plain").ret
+        capsys.readouterr()
+        return status
+
+    if "own_process" not in request.fixturenames:
+        monkeypatch.setattr(night_commands, "run_module", run_here)
+        monkeypatch.setattr(
+            night_commands, "selects_none", lambda words: run_here("", [*words, "--co"]) == NO_TESTS
+        )
+
+
+@pytest.fixture
+def own_process():
+    """Pytest runs as it does for a user."""
+
+
+@pytest.mark.usefixtures("own_process")
 def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here):
     Path("interrupt-b").touch()
     assert quorate(*OWN).code == Exit.INTERRUPTED
@@ -71,6 +94,11 @@ def test_a_second_pytest_runs_only_for_slow_tests(quorate, here, mark, runs):
     done = quorate("night", "--tests", "test_own.py", "-k", "[b] or more")
     assert done.out.startswith("Passed: 2 passed")
     assert len([run for run in here.glob("*/night.json") if not run.parent.is_symlink()]) == runs
+
+
+@pytest.mark.usefixtures("here")
+def test_pytest_says_whether_it_has_a_test_to_run():
+    assert [selects_none(["test_own.py", "-k", name]) for name in ("it", "other")] == [False, True]
 
 
 def test_a_list_of_tonights_tests_changes_nothing(quorate, here):

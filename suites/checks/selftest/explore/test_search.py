@@ -2,14 +2,14 @@
 
 import math
 import runpy
-import subprocess
-import sys
 
 import pytest
 import quorate as q
 from quorate.errors import InputError
 from quorate.explore.search import Search
 from quorate.explore.store import Result, Store
+
+pytest_plugins = ["pytester"]
 
 
 def kinds_in(file, plan):
@@ -109,11 +109,10 @@ def test_damaged_entry_is_named(plan, tmp_path):
         ("explore --profile none", "none"),
     ],
 )
-def test_refusal_is_one_line_before_anything_is_written(words, message, tmp_path):
-    (tmp_path / "site.yml").write_text("nodes: {east: 127.0.0.1, west: 127.0.0.2}")
-    command = [sys.executable, "-m", "quorate.cli", *words.split()]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    [line] = done.stderr.splitlines()
+def test_refusal_is_one_line_before_anything_is_written(words, message, pytester, quorate):
+    (pytester.path / "site.yml").write_text("nodes: {east: 127.0.0.1, west: 127.0.0.2}")
+    done = quorate(*words.split())
+    [line] = done.err.splitlines()
     assert message in line
-    assert done.returncode == 2
-    assert not (tmp_path / "reports").exists()
+    assert done.code == 2
+    assert not (pytester.path / "reports").exists()

@@ -13,8 +13,6 @@ from quorate.site.site import Site
 
 from suites.checks.selftest.site.collected import DECAYS, visits
 
-pytestmark = pytest.mark.usefixtures("each_program_sees_an_input_once")
-
 
 def report(health):
     health.checked.forecast_from(present(health.checked.site))

@@ -61,7 +61,7 @@ STATEMENTS = crm_statements(DESIGNS.values())
 
 
 @pytest.fixture(autouse=True)
-def _parsed_at_once(_remembering_crmsh):
+def _parsed_at_once():
     tools.crmsh(STATEMENTS)
 
 

@@ -20,7 +20,6 @@ from suites.checks.selftest.site.collected import visits
 
 NO_BRIDGE = "bravo/running/links.out | br-lan | br-old"
 SAMPLE = re.compile(r'(\w+)\{((?:\w+="(?:[^"\\\n]|\\.)*",?)+)\} ([\d.]+)')
-pytestmark = pytest.mark.usefixtures("each_program_sees_an_input_once")
 
 
 @pytest.fixture

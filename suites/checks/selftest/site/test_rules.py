@@ -20,7 +20,7 @@ STATEMENTS = crm_statements(one[2].splitlines()[:end] for one in MISTAKES for en
 
 
 @pytest.fixture(autouse=True)
-def _parsed_at_once(_remembering_crmsh):
+def _parsed_at_once():
     tools.crmsh(STATEMENTS)
 
 
