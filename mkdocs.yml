@@ -21,6 +21,7 @@ markdown_extensions:
 nav:
   - Start:
       - README.md
+      - tutorial.md
       - first-run.md
       - glossary.md
   - Your own cluster:

@@ -26,7 +26,7 @@ OTHER = r"(?m)\.venv/bin/(py|quo)|^    pytest "
 CAPTURED = CHECKOUT / "suites/checks/selftest/captured"
 NEEDS_LAB = ("ssh", "status", "console", "thaw", "down", "fault")
 NO_NODE = "no node in a self-test"
-FIRST_PAGES = ("README.md", "first-run.md")
+FIRST_PAGES = ("README.md", "first-run.md", "tutorial.md")
 """Their readers have no files yet."""
 
 

@@ -64,6 +64,18 @@ def test_the_summary_of_a_nightly_run(reports):
     assert [*summary(History(reports, began), [])] == block.splitlines()
 
 
+def test_the_steps_of_the_tutorial_that_need_no_lab(quorate, tmp_path, monkeypatch):
+    monkeypatch.chdir(CHECKOUT)
+    _, mistakes, twin, _, _, fixed = shown("tutorial.md")
+    example = "examples/cluster-with-mistakes"
+    assert_is_excerpt(mistakes, quorate("check", example).out)
+    assert_is_excerpt(twin, quorate("twin", example, "--into", tmp_path / "twin").out)
+    assert_is_excerpt(fixed, quorate("check", "examples/cluster").out)
+    assert "longest_s: 41" in (tmp_path / "twin/objectives.yml").read_text()
+    change = (CHECKOUT / "examples/changes/two-fixes.yml").read_text()
+    assert change in (CHECKOUT / "docs/tutorial.md").read_text("utf-8")
+
+
 def test_the_schedules():
     words, table, steps = shown("explore.md")
     topology = load().topology
