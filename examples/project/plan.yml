@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=plan.schema.json
 # The cluster that the tests of this folder run on. State only what differs from Quorate's reference
 # plan; these values are its own.
 version: 1

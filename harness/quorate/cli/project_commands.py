@@ -14,11 +14,13 @@ from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.files import write_text
-from quorate.paths import PACKAGE
+from quorate.paths import FIXTURES, PACKAGE
 from quorate.project import shipped_suites
 
 EXAMPLES = PACKAGE / "examples"
 """In a checkout, it is a link to `examples/`."""
+SCHEMA = FIXTURES / "lab.schema.json"
+IGNORED = "/.lab/\n/reports/\n__pycache__/\n"
 _FOLDER = typer.Argument(file_okay=False, help="Folder of the project.")
 _TESTS = typer.Argument(
     metavar="TESTS", help=f"Files or folders of your own, or suites: {', '.join(shipped_suites())}."
@@ -39,8 +41,9 @@ def init(folder: Annotated[Path, _FOLDER] = Path()) -> None:
     shutil.copytree(EXAMPLES, folder / "examples", ignore=ignore)
     for file in files:
         shutil.copy(file, folder)
-    if not os.path.lexists(folder / ".gitignore"):
-        write_text(folder / ".gitignore", "/.lab/\n/reports/\n__pycache__/\n")
+    for name, text in {".gitignore": IGNORED, "plan.schema.json": SCHEMA.read_text()}.items():
+        if not os.path.lexists(folder / name):
+            write_text(folder / name, text)
     write(f"A new project is in {folder}:", *names)
     write("Now type, as root:", f"cd {shlex.quote(str(folder))}", "quorate doctor", "quorate test")
 

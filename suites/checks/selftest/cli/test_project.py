@@ -7,6 +7,7 @@ import pytest
 from quorate.cli.launch import lab_defaults, launch
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
+from quorate.plan.schema import schema
 from quorate.runs.test_file import by_current_ids
 
 pytest_plugins = ["pytester"]
@@ -105,6 +106,11 @@ def test_a_renamed_test_runs_by_its_old_id(collected):
 def test_an_accepted_run_with_installed_names_still_matches(old):
     assert by_current_ids({old: 1, OWN: 2}, [CUT]) == {CUT: 1, OWN: 2}
     assert by_current_ids({old: 1}, [CUT, old]) == {old: 1}
+
+
+def test_an_editor_finds_the_schema_of_the_plan(project):
+    name = (project / "plan.yml").read_text().split("\n")[0].partition("$schema=")[2]
+    assert (project / name).read_text() == schema()
 
 
 def test_no_file_is_overwritten(tmp_path, quorate):
