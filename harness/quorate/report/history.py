@@ -1,9 +1,10 @@
 """What a night says in the morning: a summary for a mail, and the page of all nights."""
 
 import textwrap
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import cache
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from quorate.judge.judgement import Judgement, Verdict
@@ -19,6 +20,8 @@ NAMED = 3
 """Tests that a line of the summary names."""
 REASON = 80
 """Characters of a reason there."""
+NOT_RUN = "Not run"
+TROUBLED = "Failed or invalid at least once"
 
 
 class Trend(NamedTuple):
@@ -69,8 +72,8 @@ def news(history: History) -> dict[str, list[str]]:
             f"{one.test} ({one.service}: {one.after_s:.0f} s, was {one.before_s:.0f} s)"
             for one in history.slower()
         ],
-        "Newly invalid": history.newly(Verdict.INVALID),
-        "Not run": history.left,
+        "Newly invalid": [*map(with_reason, history.newly(Verdict.INVALID))],
+        NOT_RUN: history.left,
     }
 
 
@@ -83,7 +86,16 @@ def summary(history: History, problems: Sequence[str]) -> Iterator[str]:
     for title, tests in news(history).items():
         more = f", and {len(tests) - NAMED} more" if tests[NAMED:] else ""
         names = ", ".join(test.split("::", 1)[-1] for test in tests[:NAMED])
-        yield f"{title}: {names or 'none'}{more}"
+        if more and title == NOT_RUN:
+            yield f"{title}: {by_suite(tests)}"
+        else:
+            yield f"{title}: {names or 'none'}{more}"
+
+
+def by_suite(tests: Sequence[str]) -> str:
+    """Return how many of these tests each suite has."""
+    counts = ", ".join(f"{count} of {name}" for name, count in Counter(map(_suite, tests)).items())
+    return f"{len(tests)} tests ({counts})"
 
 
 def write_history(history: History, problems: Sequence[str], page: Path) -> None:
@@ -100,12 +112,47 @@ def write_history(history: History, problems: Sequence[str], page: Path) -> None
         headline=headline(history, problems),
         reference=_reference(history),
         news=news(history),
+        by_suite=by_suite,
+        suites=[*_suites(history)],
+        groups=_groups(history),
+        troubled=TROUBLED,
         trends={test: [*_trends(history, test)] for test in history.tests},
     )
 
 
+def _suite(test: str) -> str:
+    """Return the name of a test's folder, or else that of its file."""
+    file = PurePosixPath(test.partition("::")[0])
+    return file.parent.name or file.name
+
+
+def _suites(history: History) -> Iterator[tuple[str, ...]]:
+    """Yield the rows of a table with the counts of each suite in the last night."""
+    columns = {
+        "Passed": history.having(Verdict.PASS),
+        "With a known gap": [test for test, point in history.last.items() if point.has_gap],
+        "Failed": history.having(Verdict.FAIL),
+        "Invalid": history.having(Verdict.INVALID),
+        NOT_RUN: history.left,
+        "Skipped": sorted(history.skipped),
+    }
+    counts = [Counter(map(_suite, tests)) for tests in columns.values()]
+    yield "Suite", *columns
+    for suite in sorted({suite for column in counts for suite in column}):
+        yield suite, *(str(column[suite]) for column in counts)
+
+
+def _groups(history: History) -> dict[str, list[str]]:
+    """Return the tests of all nights: first those that have not always passed, then by suite."""
+    groups: dict[str, list[str]] = {TROUBLED: []}
+    for test in history.tests:
+        seen = {results[test].verdict for results in history.nights.values() if test in results}
+        groups.setdefault(_suite(test) if seen == {Verdict.PASS} else TROUBLED, []).append(test)
+    return {title: tests for title, tests in groups.items() if tests}
+
+
 def _reason(test: Path, judged: Judgement) -> str:
-    """Return the first words of why a test failed."""
+    """Return the first words of why a test failed, or was invalid."""
     statement = read_statement(test)
     whole = statement.what if statement else "".join(told(judged, f) for f in judged.reasons[:1])
     return textwrap.shorten(whole.partition(". ")[0].rstrip("."), REASON, placeholder=" …")

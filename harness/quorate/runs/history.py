@@ -125,14 +125,16 @@ class History:
 
 
 def points(runs: Iterable[Path]) -> dict[str, Point]:
-    """Return the worst result of each test in these runs."""
+    """Return the worst result of each test in these runs. A later one replaces an invalid one."""
     found: dict[str, Point] = {}
     for run in runs:
         for test, judged in verdicts(run).items():
             new = Point(
                 run, judged.verdict, _outages_s(judged), judged.clock_rate, bool(judged.gaps)
             )
-            found[test] = min(found.get(test, new), new, key=lambda one: WORST.index(one.verdict))
+            old = found.get(test, new)
+            old = new if old.verdict is Verdict.INVALID else old
+            found[test] = min(old, new, key=lambda one: WORST.index(one.verdict))
     return found
 
 

@@ -1,13 +1,15 @@
 """All results of several runs. None replaces another, so no failure is hidden."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
 from pathlib import Path
 
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.runs.comparison import verdicts
 from quorate.runs.junit import Case, cases
+from quorate.runs.night import night_of
 from quorate.runs.store import NoVerdict, judged_tests, read_verdict
 from quorate.runs.test_file import folder_name
 
@@ -26,7 +28,7 @@ class Result:
     case: Case | None
     """None if pytest was killed before it wrote junit.xml."""
     ran_again: bool = False
-    """Whether the test was invalid, and ran again in the same run."""
+    """Whether the test was invalid, and ran again in the same run or the same nightly run."""
 
 
 def by_name(runs: Iterable[Path]) -> dict[str, Path]:
@@ -46,13 +48,23 @@ def results(runs: Mapping[str, Path]) -> list[Result]:
     groups: dict[str, list[Result]] = {}
     for result in found:
         groups.setdefault(folder_name(result.test), []).append(result)
-    return [result for group in groups.values() for result in group]
+    nights = {run: night.began for run, folder in runs.items() if (night := night_of(folder))}
+    return [result for group in groups.values() for result in _continued(group, nights)]
+
+
+def _continued(of_test: Sequence[Result], nights: Mapping[str, datetime]) -> Iterator[Result]:
+    """A nightly run that continues after an interrupt runs its invalid tests again."""
+    for result in of_test:
+        parts = (one.run for one in of_test if nights.get(one.run) == nights.get(result.run))
+        goes_on = result.run in nights and result.run < max(parts)
+        is_invalid = result.judged.verdict is Verdict.INVALID
+        yield replace(result, ran_again=True) if goes_on and is_invalid else result
 
 
 def worst(results: Iterable[Result]) -> dict[str, Verdict]:
     """Return the worst verdict of each test in any run.
 
-    An invalid attempt does not count if the test ran again in the same run.
+    An invalid attempt does not count if the test ran again.
     """
     found: dict[str, Verdict] = {}
     for result in (result for result in results if not result.ran_again):

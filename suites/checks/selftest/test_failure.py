@@ -95,6 +95,15 @@ def test_the_page_leads_with_the_statement(broken):
     assert all(words in first for words in WORDS["promotion"])
 
 
+def test_the_page_tells_a_cause_once_for_all_tests_that_have_it(broken, tmp_path):
+    for name, step in {"a": "promotion", "b": "promotion", "c": "start"}.items():
+        write_verdict(unpacked(step, tmp_path).rename(tmp_path / name), broken[step][0])
+    write_report({"run": tmp_path}, tmp_path / "page.html")
+    failed = html.parse(tmp_path / "page.html").xpath("//main/article[p/b='Failed']")[:3]
+    assert ["are those of" in one.text_content() for one in failed] == [False, True, False]
+    assert [bool(one.xpath(".//dt[.='Fix']")) for one in failed] == [True, False, True]
+
+
 def test_without_evidence_the_step_is_still_known(broken, tmp_path):
     found = state(*broken["promotion"][:2], tmp_path)
     assert (found.step, found.cause) == (

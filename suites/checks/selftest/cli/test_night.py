@@ -15,6 +15,7 @@ from quorate.report.history import news, summary, write_history
 from quorate.runs import night, test_file as files
 from quorate.runs.gate import NO_TESTS, Ended, run_module, selects_none
 from quorate.runs.history import History
+from quorate.runs.results import by_name, results, worst
 
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import verdict_of_reads as reads
@@ -42,6 +43,7 @@ def day(number):
 
 def stored(reports, number, **verdicts):
     folder = run(reports / f"run{number}", verdicts)
+    folder.mkdir(exist_ok=True)
     night.Night(began=day(number)).write(folder)
     return folder
 
@@ -239,6 +241,39 @@ def test_the_summary_stays_short(tmp_path):
     stored(tmp_path, 1, **dict.fromkeys("abcdefghijkl", FAILED))
     lines = [*summary(History(tmp_path, day(1)), ["one", "two"])]
     assert (len(lines), re.sub(r" \(.*?\)", "", lines[3])) == (8, "Red: a, b, c, and 9 more")
+
+
+def test_a_night_of_many_tests_is_told_by_suite(tmp_path):
+    def ids(suite, number):
+        return [f"suites/{suite}/test_a.py::test_a[{each}]" for each in range(number)]
+
+    for number, last in ((1, FAILED), (2, reads(20))):
+        folder = stored(tmp_path, number)
+        for test in (*ids("failover", 30), *ids("links", 2)):
+            name = files.folder_name(test)
+            run(folder, {name: last if test.endswith("[29]") else reads(20)})
+            files.write(folder / name, files.About(id=test))
+    wanted = tuple(files.About(id=test) for test in (*ids("links", 5), *ids("rejoin", 40)))
+    files.write_selection(folder, files.Selection(selected=wanted))
+    history = History(tmp_path, day(2))
+    assert [*summary(history, [])][-1] == "Not run: 43 tests (3 of links, 40 of rejoin)"
+    write_history(history, [], tmp_path / "page.html")
+    page = html.parse(tmp_path / "page.html")
+    assert page.xpath("//tr[td='links']/td/text()") == ["links", *"200030"]
+    assert page.xpath("//details[@open]//h3/code/text()") == ids("failover", 30)[-1:]
+    assert len(page.xpath("//h3")) == 32
+
+
+@pytest.mark.parametrize(
+    ("first", "same_night", "counts"),
+    [(INVALID, True, "pass"), (FAILED, True, "fail"), (INVALID, False, "invalid")],
+)
+def test_a_test_that_was_cut_off_counts_by_its_later_result(tmp_path, first, same_night, counts):
+    runs = [stored(tmp_path, 1, a=first), stored(tmp_path, 2, a=reads(20))]
+    if same_night:
+        night.Night(began=day(1)).write(runs[1])
+    assert History(tmp_path, day(1)).last["a"].verdict == counts
+    assert worst(results(by_name(runs))) == {"a": counts}
 
 
 def test_only_old_nights_that_nobody_accepted_are_removed(tmp_path):
