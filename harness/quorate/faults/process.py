@@ -33,6 +33,10 @@ ENDED = (
     r"^(pacemakerd: .*(terminated with signal|exited with status|is unresponsive)"
     r"|systemd: (pacemaker|corosync)\.service: Failed with result 'signal')"
 )
+CONTROLLER_ENDS = (
+    r"^pacemaker-controld: +error: (Input I_(ERROR|TERMINATE) received in state "
+    r"|\d+ resources? (was|were) active at shutdown|Could not recover from internal error)"
+)
 QDEVICE_ENDED = r"^(corosync-qdevice: |systemd: .*corosync-qdevice\.service)"
 DISCONNECTED = r"^pacemaker\S*: +error: (.*(?i:connect)|Result of \S+ operation )"
 LIBVIRT = (
@@ -80,6 +84,7 @@ class ProcessFault(NodeFault):
             why = "corosync-qdevice ends without Corosync"
             yield self.logs(QDEVICE_ENDED, why, Alarm.CRASHED_DAEMON)
         if self.program in (*ENDS_CONTROLLER, "pacemaker-schedulerd"):  # that of a DC
+            yield self.logs(CONTROLLER_ENDS, "the controller ends without it, and is started again")
             yield from refused_promotion(self.node, plan)
         if self.program in ENDS_ATTRIBUTES:
             why = "a monitor of DRBD in that moment cannot set its score"

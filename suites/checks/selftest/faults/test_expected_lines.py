@@ -38,6 +38,7 @@ LINES = {
     "crit": ("alpha", "pacemaker-controld", "    crit: Lost connection to the CIB manager"),
     "twice": ("alpha", "pacemaker-schedulerd", " error: web might be active on 2 nodes"),
     "pacemaker": ("alpha", "pacemaker-controld", "   error: Lost connection to the CIB manager"),
+    "controller": ("alpha", "pacemaker-controld", "   error: 4 resources were active at shutdown"),
     "promotion": (
         *("bravo", "drbd(drbd-web)"),
         "ERROR: web: Called drbdadm -c /etc/drbd.conf primary web",
@@ -94,6 +95,7 @@ HERE: list[tuple[Fault, str]] = [
     (StalledReplica(PEER, GUEST), "peer"),
     (KilledProcess(HOST, "pacemaker-based"), "pacemaker"),
     (KilledProcess(HOST, "pacemaker-attrd"), "crit"),
+    (KilledProcess(HOST, "pacemaker-execd"), "controller"),
     (KilledProcess(HOST, "pacemaker-based"), "promotion"),
     (StoppedProcess(HOST, "corosync"), "promotion"),
     (RealTimeLoad(HOST), "promotion"),
@@ -106,6 +108,7 @@ ANYWHERE: list[tuple[Fault, str]] = [
 ]
 NOT_CAUSED: list[tuple[Fault, str]] = [
     (KilledProcess(HOST, "pacemaker-attrd"), "twice"),
+    (KilledProcess(HOST, "pacemaker-attrd"), "controller"),
     (KernelCrash(HOST, "reset"), "panic"),
     (GuestStress(HOST, GUEST, "processor"), "guest's memory"),
     (Stress(HOST, "processors"), "load"),
