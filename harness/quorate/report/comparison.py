@@ -20,6 +20,8 @@ from quorate.runs.comparison import Comparison, Outcome, Pair
 from quorate.runs.effect import LEVEL, Measure
 
 WIDTH = 160
+WARNINGS = 10
+"""More would hide the lines that decide."""
 
 
 def show(comparison: Comparison, page: Path | None = None, pairs: Sequence[Pair] = ()) -> None:
@@ -68,7 +70,9 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
         yield from (f"newly broken: {sentence(one)} ({outcome.test})" for one in outcome.broken)
     for outcome in comparison.outcomes:
         yield from _remarks(outcome)
-    yield from (f"new warning: {one}" for one in comparison.warnings)
+    yield from (f"new warning: {one}" for one in comparison.warnings[:WARNINGS])
+    if more := len(comparison.warnings[WARNINGS:]):
+        yield f"new warnings: {more} more; comparison.json or `quorate compare --json` has all"
     for one in comparison.measures:
         if one.real:
             yield f"differs: {one.name}: {_interval(one)}"

@@ -16,6 +16,9 @@ CHANGING = re.compile(
 """Numbers and ids, which differ in each run."""
 TRACE = ("------------[ cut here", "---[ end trace")
 """The kernel's first and last line of a trace. Only the first tells something to a person."""
+BEGINS = re.compile(rf"^{re.escape(TRACE[0])}| invoked oom-killer: |: page allocation failure: ")
+ENDS = re.compile(rf"^{re.escape(TRACE[1])}|^\d+ pages hwpoisoned")
+"""The same of any report of the kernel. One about memory differs each time in twenty lines."""
 OF_THE_LAB = " is tainted: custom-"
 """libvirt says this whenever one of the lab's guests starts."""
 SOUGHT = (b'"priority":%d,' % WARNING, *(mark.encode() for mark in TRACE))
@@ -73,10 +76,13 @@ def _sought(content: bytes) -> Iterator[tuple[int, bytes]]:
 
 
 def _warnings(lines: Iterable[JournalLine]) -> Iterator[str]:
-    traced = False
+    reporting: set[str] = set()
     for line in lines:
-        if line.priority == WARNING and not traced and OF_THE_LAB not in line.text:
+        is_kernel = line.who == "kernel"
+        is_detail = is_kernel and line.node in reporting
+        if line.priority == WARNING and not is_detail and OF_THE_LAB not in line.text:
             yield CHANGING.sub("#", f"{line.who}: {line.text.strip()}")
-        if line.who == "kernel":
-            begins, ends = (line.text.startswith(mark) for mark in TRACE)
-            traced = begins or (traced and not ends)
+        if is_kernel and BEGINS.search(line.text):
+            reporting.add(line.node)
+        elif is_kernel and ENDS.search(line.text):
+            reporting.discard(line.node)

@@ -148,6 +148,15 @@ def test_the_start_of_a_guest_is_no_new_warning(tmp_path):
     assert not compare([(warned(tmp_path / "1"), warned(tmp_path / "2", start))]).warnings
 
 
+def test_a_report_about_memory_is_one_warning_and_a_flood_is_counted(tmp_path):
+    report = ("a invoked oom-killer: order=0", "Node 0 DMA: 2*4kB (UM)", "0 pages hwpoisoned")
+    after = warned(tmp_path / "2", *report, *(f"disk {name}" for name in "ghijklmnopq"))
+    found = compare([(warned(tmp_path / "1"), after)])
+    assert found.warnings[0] == "kernel: a invoked oom-killer: order=# (test_a)"
+    assert len(found.warnings) == 12
+    assert [*conclusions(found)][10].startswith("new warnings: 2 more")
+
+
 def test_a_warning_is_new_if_all_repeats_gave_it_only_after_the_change(tmp_path):
     trace = (CUT, "RIP: 0010:schedule+0x1", "---[ end trace 0 ]---")
     old = [warned(tmp_path / "1", "link 17 is slow"), warned(tmp_path / "2")]
