@@ -77,9 +77,10 @@ def test_the_steps_of_the_tutorial_that_need_no_lab(quorate, tmp_path, monkeypat
 
 
 def test_the_schedules():
-    words, table, steps = shown("explore.md")
+    result, words, table, steps = shown("explore.md")
     topology = load().topology
     schedules = [draw(topology, Counter(), Random(seed)) for seed in (1, 2, 3)]
     assert [*map(in_words, schedules)] == words.splitlines()
+    assert result.splitlines()[0].endswith(f": {in_words(schedules[2])}")
     assert_is_excerpt(table, "\n".join(coverage(topology, Counter())))
     assert_is_excerpt(steps, source_of(schedules[0], "name", []))
