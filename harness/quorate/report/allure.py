@@ -15,7 +15,6 @@ from quorate.report.ending import figures
 from quorate.report.entry import Entry, parts, title_of
 from quorate.report.rendering import render
 from quorate.report.steps import steps
-from quorate.report.verdicts import why
 from quorate.runs.results import Result
 from quorate.runs.store import TIMELINE, NoVerdict, read_verdict
 from quorate.runs.test_file import About
@@ -94,7 +93,7 @@ def _steps(record: Record, epoch_ms: Callable[[float], int]) -> Iterator[model2.
 def _message(entry: Entry) -> str:
     """Return why a test did not pass, or the known gaps of one that did."""
     if entry.judged.verdict is Verdict.INVALID:
-        return why(entry.judged)
+        return "".join(map(entry.sentence_of, entry.judged.reasons[:1]))
     if entry.statement:
         return "\n".join(entry.statement.lines)
     gaps = dict.fromkeys(gap.why for gap in entry.judged.gaps)

@@ -65,5 +65,7 @@ def test_a_result_has_steps_figures_cause_and_evidence(pytester, monkeypatch):
     assert failed["statusDetails"]["message"].startswith("web ")
     assert "missed" in failed["descriptionHtml"]
     assert "This test is invalid. Repeat" in invalid["descriptionHtml"]
+    assert "<table" not in invalid["descriptionHtml"]
+    assert invalid["statusDetails"]["message"] == "no <b>lab</b>"
     assert "broken" in [step["status"] for step in invalid["steps"]]
     assert "Quorate=0." in (folder / "environment.properties").read_text()
