@@ -32,6 +32,7 @@ from quorate.record.events import (
     Versions,
 )
 from quorate.record.observers import FINAL_STATE
+from quorate.record.status import FAIL_COUNT
 from quorate.record.timeline import Timeline
 from quorate.storage.catalogue import replicated
 from quorate.target.shell import ShellError, Unreachable
@@ -166,8 +167,9 @@ def _states(answers: Mapping[str, Answer]) -> dict[str, NodeState]:
 
 
 def _unchanged(before: NodeState, after: NodeState) -> bool:
+    """A fail count is noted, but not waited for: in a settled cluster, it stays for minutes."""
     same = (before.elements, before.files) == (after.elements, after.files)
-    return same and set(after.traces) <= set(before.traces)
+    return same and all(one.startswith(FAIL_COUNT) for one in {*after.traces} - {*before.traces})
 
 
 def _none_differs(offsets: Mapping[str, int | None] | Unknown) -> bool:

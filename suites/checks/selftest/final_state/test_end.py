@@ -14,7 +14,7 @@ from suites.checks.selftest.final_state.observed import (
     start,
     traces,
 )
-from suites.checks.selftest.node_answers import node_answer
+from suites.checks.selftest.node_answers import cib, node_answer
 
 
 def test_without_a_recovery_there_is_no_end(lab, timeline):
@@ -58,6 +58,16 @@ def test_what_stays_changed_is_noted_as_it_was_last(started, lab, timeline, cloc
     assert all("cli-ban-web-on-alpha" in e for e in configurations(timeline, "end").values())
     assert traces(timeline, "end")["bravo"] == ("file /core",)
     assert len(configurations(timeline, "end")) == 3
+
+
+def test_a_fail_count_is_noted_at_once(started, lab, timeline, clock):
+    ping = '<nvpair id="status-1-pingd" name="pingd" value="1000"/>'
+    count = '<nvpair id="status-1-fail" name="fail-count-web#monitor_10000" value="2"/>'
+    lab.shell.answer(QUERY, node_answer(cib(ping, ping + count)))
+    begin_s = clock.now_s
+    started.collect()
+    assert clock.now_s == begin_s
+    assert traces(timeline, "end")["alpha"] == ("fail-count-web#monitor_10000 on alpha: 2",)
 
 
 def test_a_trace_that_has_gone_is_not_waited_for(lab, timeline, clock):
