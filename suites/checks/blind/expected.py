@@ -88,6 +88,8 @@ def expected(form: dict[str, object]) -> Expected:
     program = str(form.get("program", ""))[:15]  # the kernel knows no more letters
     if program.startswith("qemu"):
         return EXPECTED["killed_guest" if form["kind"] == "killed_process" else "paused_guest"]
+    if program == "pacemakerd":
+        program = r"pacemakerd?(?!-)\b"  # systemd names its unit
     resource = OF_RESOURCE.get(str(form.get("resource")), "")
     cause = row.cause.format(program=program, service=form.get("service"), resource=resource)
     is_watched = program.startswith("pacemaker-")  # pacemakerd logs that it does not answer
