@@ -4,11 +4,12 @@ import re
 from collections.abc import Iterator
 
 from quorate.incident import words
-from quorate.incident.chain import Chain, logged
+from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.complaints import OF_MACHINE, complaint, why_denied, why_killed
 from quorate.incident.drbd import why_frozen
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.messages import Fact, Kind
+from quorate.incident.signs import CARD_GONE, LIBVIRT_UNIT
 from quorate.incident.troubles import is_noise
 
 QEMU = ("qemu", "kvm")
@@ -37,6 +38,24 @@ def _is_ordered(evidence: Evidence, fact: Fact) -> bool:
     if is_moving and fact.line.agent_of:
         return True  # the target of a live migration is paused
     return bool(is_halted) or any(result.action in ENDING for result in results)
+
+
+def why_silently_failed(evidence: Evidence, failure: Fact) -> Chain:
+    """Return what the node shows about a failed operation of a VM, if its agent gave no reason."""
+    node, at_s = failure.node, failure.at_s
+    near = evidence.lines(node, at_s - 30, at_s + 30)
+    if not any(line.program == f"VirtualDomain({failure.resource})" for line in near):
+        return Chain()
+    changes = [e for e in evidence.lines(node, at_s - 3600, at_s) if LIBVIRT_UNIT.match(e.text)]
+    if changes and changes[-1].text.startswith("Stopped"):
+        fix = f"Put {node} into standby before you stop libvirt there."
+        return logged(f"libvirtd on {node} had been stopped", changes[-1], fix)
+    gone = [e for e in evidence.lines(node, at_s - 120, at_s) if CARD_GONE.search(e.text)]
+    ended = evidence.all(Kind.SUCCEEDED, at_s - 120, at_s, node=node)
+    if failure.action != "monitor" or not gone or any(one.action in ENDING for one in ended):
+        return Chain()
+    effect = logged(f"a VM on {node} had ended, though Pacemaker stopped none", gone[-1])
+    return effect.because(not_found(f"the log of that VM in /var/log/libvirt/qemu on {node}"))
 
 
 def why_lost_vm(evidence: Evidence, fact: Fact) -> Chain:

@@ -8,6 +8,7 @@ from quorate.incident.behind import GONE, behind
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.complaints import load_of
 from quorate.incident.evidence import SLACK_S, Evidence
+from quorate.incident.guests import why_silently_failed
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.troubles import advice, is_noise, trouble_of
@@ -58,6 +59,8 @@ def why_failed(evidence: Evidence, failure: Fact) -> Chain:
         return effect.because(
             cause.because(below) if below else words.with_warning(evidence, cause, line)
         )
+    if not (below or failure.is_timeout):
+        below = why_silently_failed(evidence, failure)
     if below:
         return effect.because(below)
     if failure.is_timeout:

@@ -90,6 +90,8 @@ def expected(form: dict[str, object]) -> Expected:
         return EXPECTED["killed_guest" if form["kind"] == "killed_process" else "paused_guest"]
     if program == "pacemakerd":
         program = r"pacemakerd?(?!-)\b"  # systemd names its unit
+    if form.get("kind") == "stopped_service" and form["service"] in ("pacemaker", "corosync"):
+        row = row._replace(is_incident="ordered")
     resource = OF_RESOURCE.get(str(form.get("resource")), "")
     cause = row.cause.format(program=program, service=form.get("service"), resource=resource)
     is_watched = program.startswith("pacemaker-")  # pacemakerd logs that it does not answer
