@@ -14,12 +14,12 @@ from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.files import write_text
-from quorate.paths import FIXTURES, PACKAGE
+from quorate.paths import PACKAGE
+from quorate.plan import schema
 from quorate.project import shipped_suites
 
 EXAMPLES = PACKAGE / "examples"
 """In a checkout, it is a link to `examples/`."""
-SCHEMA = FIXTURES / "lab.schema.json"
 IGNORED = "/.lab/\n/reports/\n__pycache__/\n"
 _FOLDER = typer.Argument(file_okay=False, help="Folder of the project.")
 _TESTS = typer.Argument(
@@ -41,7 +41,7 @@ def init(folder: Annotated[Path, _FOLDER] = Path()) -> None:
     shutil.copytree(EXAMPLES, folder / "examples", ignore=ignore)
     for file in files:
         shutil.copy(file, folder)
-    for name, text in {".gitignore": IGNORED, "plan.schema.json": SCHEMA.read_text()}.items():
+    for name, text in {".gitignore": IGNORED, "plan.schema.json": schema.FILE.read_text()}.items():
         if not os.path.lexists(folder / name):
             write_text(folder / name, text)
     write(f"A new project is in {folder}:", *names)

@@ -34,7 +34,7 @@ LIBVIRT_UNIT = re.compile(
     r"(Stopped|Start\w+) (?:libvirtd|virtqemud|Virtualization (?:qemu )?daemon)"
 )
 CARD_GONE = re.compile(r"\bvnet\d+\b.* left promiscuous mode")
-"""The only line that a killed QEMU is sure to leave."""
+"""A killed QEMU may leave no other line than this one about its network card."""
 USUAL = (
     *(Kind.SUCCEEDED, Kind.ABSENT, Kind.TRANSITION, Kind.MERGED, Kind.BEGUN, Kind.ATTRIBUTE),
     *(Kind.MEMBERS, Kind.LINK_UP, Kind.HALTED),

@@ -44,7 +44,7 @@ class Named(StrictModel):
     @property
     def name(self) -> str:
         """Its key in the plan or the topology."""
-        private: Any = self.__pydantic_private__  # `self._name` takes twenty times as long
+        private: Any = self.__pydantic_private__  # `self._name` goes through a slow __getattr__
         name: str = private["_name"]
         return name
 

@@ -85,7 +85,7 @@ def _remarks(outcome: Outcome) -> Iterator[str]:
     if outcome.comparable and Verdict.FAIL in outcome.before and not outcome.broken:
         if Verdict.FAIL in outcome.after:
             yield f"still fails, also with the change: {outcome.test}"
-        else:
+        elif Verdict.PASS not in outcome.before:  # else it may have passed by chance
             yield f"fixed, fails only without the change: {outcome.test}"
     for gap in outcome.gaps:
         seen = f"{sentence(gap.finding)}; {gap.why}" if gap.why else sentence(gap.finding)

@@ -19,6 +19,8 @@ TRACE = ("------------[ cut here", "---[ end trace")
 BEGINS = re.compile(rf"^{re.escape(TRACE[0])}| invoked oom-killer: |: page allocation failure: ")
 ENDS = re.compile(rf"^{re.escape(TRACE[1])}|^\d+ pages hwpoisoned")
 """The same of any report of the kernel. One about memory differs each time in twenty lines."""
+REPORT_S = 10
+"""A report whose last line is lost, as in a power cut, hides no warning after this time."""
 OF_THE_LAB = " is tainted: custom-"
 """libvirt says this whenever one of the lab's guests starts."""
 SOUGHT = (b'"priority":%d,' % WARNING, *(mark.encode() for mark in TRACE))
@@ -76,13 +78,13 @@ def _sought(content: bytes) -> Iterator[tuple[int, bytes]]:
 
 
 def _warnings(lines: Iterable[JournalLine]) -> Iterator[str]:
-    reporting: set[str] = set()
+    reports_until_s: dict[str, float] = {}
     for line in lines:
         is_kernel = line.who == "kernel"
-        is_detail = is_kernel and line.node in reporting
+        is_detail = is_kernel and line.at_s <= reports_until_s.get(line.node, -1)
         if line.priority == WARNING and not is_detail and OF_THE_LAB not in line.text:
             yield CHANGING.sub("#", f"{line.who}: {line.text.strip()}")
         if is_kernel and BEGINS.search(line.text):
-            reporting.add(line.node)
+            reports_until_s[line.node] = line.at_s + REPORT_S
         elif is_kernel and ENDS.search(line.text):
-            reporting.discard(line.node)
+            reports_until_s.pop(line.node, None)

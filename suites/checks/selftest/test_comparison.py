@@ -157,6 +157,19 @@ def test_a_report_about_memory_is_one_warning_and_a_flood_is_counted(tmp_path):
     assert [*conclusions(found)][10].startswith("new warnings: 2 more")
 
 
+def test_a_report_without_its_last_line_hides_no_later_warning(tmp_path):
+    after = warned(tmp_path / "2", CUT, *["a detail"] * 10, "disk g")
+    found = compare([(warned(tmp_path / "1"), after)])
+    assert found.warnings == (f"kernel: {CUT} (test_a)", "kernel: disk g (test_a)")
+
+
+def test_a_test_that_failed_only_sometimes_is_not_called_fixed(tmp_path):
+    failed = verdict_of_reads(1, verdict="fail")
+    before = run(tmp_path / "1", {"test_a[repeat1]": failed, "test_a[repeat2]": OF_1S})
+    after = run(tmp_path / "2", {"test_a[repeat1]": OF_1S, "test_a[repeat2]": OF_1S})
+    assert not [line for line in conclusions(compare([(before, after)])) if "fixed" in line]
+
+
 def test_a_warning_is_new_if_all_repeats_gave_it_only_after_the_change(tmp_path):
     trace = (CUT, "RIP: 0010:schedule+0x1", "---[ end trace 0 ]---")
     old = [warned(tmp_path / "1", "link 17 is slow"), warned(tmp_path / "2")]
