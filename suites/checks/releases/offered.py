@@ -25,7 +25,7 @@ SUITES = sorted(
     {f.parent for f in Path("suites").glob("*/test_*") if f.parent.name not in NO_SUITES}
 )
 IMPORT = re.compile(
-    rf"^ *(from (?:{'|'.join(OURS)})[\w.]* import (?:\([^)]*\)|[\w, ]+))", re.MULTILINE
+    rf"^ *(from (?:{'|'.join(OURS)})\b[\w.]* import (?:\([^)]*\)|[\w, ]+))", re.MULTILINE
 )
 Parameter = inspect.Parameter
 

@@ -1,5 +1,6 @@
 """What earlier releases offered still works."""
 
+import re
 import subprocess
 import sys
 from importlib import import_module
@@ -25,6 +26,12 @@ def python(*words, cwd):
 
 def test_names_signatures_options_and_test_ids_of_each_release_still_work():
     python(offered.__file__, "--check", cwd=CHECKOUT)
+
+
+def test_each_release_of_the_changelog_has_its_list():
+    released = re.findall(r"(?m)^## (\d+\.\d+\.\d+)", (CHECKOUT / "CHANGELOG.md").read_text())
+    lists = {file.stem for file in CHECKOUT.glob("suites/checks/releases/*.txt")}
+    assert lists == {"0.1.0", *released}
 
 
 def test_each_released_import_resolves_outside_the_checkout(tmp_path):
