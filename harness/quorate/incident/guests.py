@@ -9,7 +9,6 @@ from quorate.incident.complaints import OF_MACHINE, complaint, why_denied, why_k
 from quorate.incident.drbd import why_frozen
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.signs import CARD_GONE, LIBVIRT_UNIT
 from quorate.incident.troubles import is_noise
 
 QEMU = ("qemu", "kvm")
@@ -46,15 +45,15 @@ def why_silently_failed(evidence: Evidence, failure: Fact) -> Chain:
     near = evidence.lines(node, at_s - 30, at_s + 30)
     if not any(line.program == f"VirtualDomain({failure.resource})" for line in near):
         return Chain()
-    changes = [e for e in evidence.lines(node, at_s - 3600, at_s) if LIBVIRT_UNIT.match(e.text)]
-    if changes and changes[-1].text.startswith("Stopped"):
+    stops = evidence.all(Kind.LIBVIRT_STOPPED, at_s - 3600, at_s, node=node)
+    if stops and not evidence.first(Kind.LIBVIRT_STARTED, stops[-1].at_s, at_s, node=node):
         fix = f"Put {node} into standby before you stop libvirt there."
-        return logged(f"libvirtd on {node} had been stopped", changes[-1], fix)
-    gone = [e for e in evidence.lines(node, at_s - 120, at_s) if CARD_GONE.search(e.text)]
+        return logged(f"libvirtd on {node} had been stopped", stops[-1].line, fix)
+    gone = evidence.all(Kind.CARD_GONE, at_s - 120, at_s, node=node)
     ended = evidence.all(Kind.SUCCEEDED, at_s - 120, at_s, node=node)
     if failure.action != "monitor" or not gone or any(one.action in ENDING for one in ended):
         return Chain()
-    effect = logged(f"a VM on {node} had ended, though Pacemaker stopped none", gone[-1])
+    effect = logged(f"a VM on {node} had ended, though Pacemaker stopped none", gone[-1].line)
     return effect.because(not_found(f"the log of that VM in /var/log/libvirt/qemu on {node}"))
 
 

@@ -17,7 +17,7 @@ IDLE_S, BUSY_S = 60.0, 600.0
 """So long a silence ends an incident: if Pacemaker has finished, and if it may still be waiting."""
 BACKGROUND = (
     *(Kind.ATTRIBUTE, Kind.HALTED, Kind.MEMBERS, Kind.LINK_UP, Kind.ABSENT, Kind.STARTING),
-    Kind.QUORUM_IGNORED,
+    *(Kind.QUORUM_IGNORED, Kind.CARD_GONE, Kind.LIBVIRT_STOPPED, Kind.LIBVIRT_STARTED),
 )
 EVENTS = (
     *(Kind.LOST, Kind.FENCED, Kind.BEGUN, Kind.FAILED, Kind.DIED, Kind.SPLIT_BRAIN, Kind.DROPPED),

@@ -1,7 +1,5 @@
 """Which lines of a large log are worth reading. To find words is far quicker than to parse."""
 
-import re
-
 from quorate.incident.line import INFO, STACK, WARNING, Line
 from quorate.incident.messages import Fact, Kind, facts_of
 from quorate.incident.replicas import is_bad
@@ -30,14 +28,10 @@ SIGNS = (
 )
 """Each incident has a line with one of these."""
 BOOTS = (b"System Initialization",)
-LIBVIRT_UNIT = re.compile(
-    r"(Stopped|Start\w+) (?:libvirtd|virtqemud|Virtualization (?:qemu )?daemon)"
-)
-CARD_GONE = re.compile(r"\bvnet\d+\b.* left promiscuous mode")
-"""A killed QEMU may leave no other line than this one about its network card."""
 USUAL = (
     *(Kind.SUCCEEDED, Kind.ABSENT, Kind.TRANSITION, Kind.MERGED, Kind.BEGUN, Kind.ATTRIBUTE),
     *(Kind.MEMBERS, Kind.LINK_UP, Kind.HALTED),
+    *(Kind.CARD_GONE, Kind.LIBVIRT_STOPPED, Kind.LIBVIRT_STARTED),
 )
 
 
@@ -56,8 +50,6 @@ def may_tell(line: Line) -> bool:
     if line.level <= WARNING or "(" in line.program or " [ " in line.text:
         return True
     if line.program.startswith("corosync") or "drbd" in line.text[:12] or line.starts_unit:
-        return True
-    if LIBVIRT_UNIT.match(line.text) or CARD_GONE.search(line.text):
         return True
     is_detail = line.level >= INFO and line.program.startswith(STACK)
     return not is_detail and (line.is_complaint or bool(trouble_of(line)))

@@ -90,6 +90,10 @@ class Kind(Enum):
     UNCONSTRAINED = auto()
     VM_DIED = auto()
     VM_PAUSED = auto()
+    CARD_GONE = auto()
+    """The network card of some VM has left its bridge. A killed QEMU may leave no other line."""
+    LIBVIRT_STOPPED = auto()
+    LIBVIRT_STARTED = auto()
 
     # What only a test knows
     FAULT = auto()

@@ -29,6 +29,7 @@ FIELDS = {
     "{absent}": r"(?:\d+ \()?(?i:not running|not installed|invalid param)",
     "{daemon}": r"(?P<resource>pacemaker-\w+|crmd|cib|lrmd|attrd|pengine|stonith-ng|stonithd)",
     "{drbd}": DRBD,
+    "{libvirt}": r"(?:libvirtd|virtqemud|Virtualization (?:qemu )?daemon)",
 }
 RESULT = r"Result of {action} operation for {resource} on {node}: "
 FENCING = r"Operation {fence} (?:of|targeting) {node} (?:by|on) "
@@ -212,6 +213,9 @@ OF_SYSTEM: Table = {
     Kind.HANDLED: (r"{drbd}helper command: \S+ fence-peer.* exit code (?P<detail>\d+)",),
     Kind.HANDLER: (r"{drbd}helper command: \S+ fence-peer",),
     Kind.VM_PAUSED: (r"(?:kvm|KVM)(?: internal error|: entry failed)",),
+    Kind.CARD_GONE: (r"(?:device )?vnet\d+\b.* left promiscuous mode",),
+    Kind.LIBVIRT_STOPPED: (r"Stopped {libvirt}",),
+    Kind.LIBVIRT_STARTED: (r"Start\w+ {libvirt}",),
 }
 OF_HELPERS: Table = {
     Kind.DUMPING: (r"(?:\[debug\]: )?received valid message from",),
