@@ -12,6 +12,7 @@ from quorate.plan.load import load
 from quorate.record.finding import Finding
 from quorate.report.entry import Entry, Longest
 from quorate.runs.junit import cases
+from quorate.runs.night import night_of
 from quorate.runs.repeats import REPEAT
 from quorate.runs.results import WORST, results, worst
 from quorate.runs.run_folder import FACTS, PLAN, interruption, read_values, unfinished
@@ -43,6 +44,7 @@ class Run:
         self.facts = read_values(folder / FACTS)
         self.interruption = interruption(self.facts)
         self.cut_off = unfinished(self.facts)
+        self.night = night.began if (night := night_of(folder)) else None
         self.plan = read_values(folder / PLAN)
         self.has_hardware_timers = bool(self.plan.get("hardware_timers"))
         self.twin = twin if isinstance(twin := self.plan.pop("twin", {}), dict) else {}
@@ -86,6 +88,13 @@ class Overview:
         complete = self.verdicts and not self.unfinished and not self.empty
         whole = Verdict.PASS if complete else Verdict.INVALID
         return min([whole, *self.verdicts.values()], key=WORST.index)
+
+    @property
+    def interrupted(self) -> list[Run]:
+        """The runs that were interrupted, but for those whose nightly run has continued."""
+        last = {run.night: run for run in sorted(self.runs, key=lambda run: run.name) if run.night}
+        ends = (run for run in self.runs if not run.night or run is last[run.night])
+        return [run for run in ends if run.interruption]
 
     @property
     def covers_part(self) -> bool:
