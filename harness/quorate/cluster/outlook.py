@@ -70,6 +70,8 @@ class Outlook:
         if self._urgent and not view.dc:
             view = standstill.view_without_quorum(self._target, status)
         lost = standstill.lost_control(status, view, self._topology) if self._urgent else None
+        if missing and not lost and self._is_all_off(status):
+            lost = standstill.NO_POWER
         rests = bool(missing) and self._at_rest(status)
         if not (lost or rests or (self._urgent and self._is_left_alone(status, view))):
             self._last = None
@@ -102,6 +104,10 @@ class Outlook:
 
     def _guest(self, awaited: Awaited) -> Guest:
         return self._topology.guests[awaited.guest]
+
+    def _is_all_off(self, status: ClusterStatus) -> bool:
+        """Return whether no node is left that could switch another one on."""
+        return not status.reachable and all(map(self._target.is_off, self._topology.nodes.values()))
 
     def _at_rest(self, status: ClusterStatus) -> bool:
         """Return whether nothing is under way that could still change the cluster."""
@@ -165,7 +171,8 @@ class Outlook:
 
     def _out_of_control(self, lost: str, view: Pacemaker) -> str | None:
         """Return the loss of control, once it has outlasted an election."""
-        timers, elects = self._topology.timers, not view.dc and lost != standstill.NO_NODE
+        timers = self._topology.timers
+        elects = not view.dc and lost not in (standstill.NO_NODE, standstill.NO_POWER)
         election_s = timers.membership_s + timers.dc_deadtime_s if elects else 0
         return lost if self._quiet_s >= QUIET_S + election_s else None
 

@@ -12,6 +12,7 @@ from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 
 NO_NODE = "no node answers"
+NO_POWER = "no node has power"
 ACTS_S = 20.0
 """Time from the result of a monitor until a snapshot shows that Pacemaker acts on it."""
 IS_IDLE = "crmadmin --status {dc} 2>&1 | grep -q S_IDLE"

@@ -10,7 +10,7 @@ from quorate.cluster.conditions import runs_on, settled
 from quorate.cluster.outlook import Outlook
 from quorate.cluster.status import ClusterStatus
 from quorate.plan.load import load
-from quorate.record.status import Barred
+from quorate.record.status import Barred, Pacemaker
 from quorate.record.timeline import Timeline
 
 from suites.checks.selftest.fake_lab import run_with
@@ -128,6 +128,17 @@ def test_while_something_is_under_way_all_is_possible(ask, status, doctor):
 def test_a_node_without_power_is_not_on_its_way(ask, status, lab):
     lab.hypervisor.power_off("arbiter")
     assert ask(silent(status, "arbiter"), ON_BRAVO) == WHY
+
+
+@pytest.mark.parametrize(("booting", "why"), [(None, "no node has power"), ("bravo", None)])
+def test_no_guest_comes_if_all_nodes_stay_off(lab, clock, plan, booting, why):
+    for name in {*plan.nodes} - {booting}:
+        lab.hypervisor.power_off(name)
+    status = replace(silent(healthy(plan), *plan.nodes), view=Pacemaker())
+    outlook = Outlook(lab, Timeline(), awaiting(ANYWHERE), end_s=clock.now_s + PATIENCE_S)
+    assert outlook.impossible(status) is None  # a fence device may be about to switch one on
+    clock.now_s += 16
+    assert outlook.impossible(status) == why
 
 
 def test_a_failure_that_pacemaker_forgets_in_time_bars_nothing(ask, status, lab, plan):
