@@ -62,6 +62,12 @@ def test_a_shutdown_bites_from_its_beginning_until_the_node_is_on_again(site):
     assert fault.gone(site)
 
 
+def test_no_proof_waits_for_the_answer_of_a_node_that_is_off(site, machine):
+    site.power.power_off(HOST.name)
+    assert Shutdown(HOST).bites(site)
+    assert machine.asked == []
+
+
 @pytest.mark.usefixtures("clock")
 def test_a_shutdown_that_does_not_end_is_named(target):
     with pytest.raises(Timeout, match="alpha is off"):
