@@ -17,6 +17,8 @@ FAILURE = re.compile(
 )
 LOSS = re.compile(r"state is now lost|conn\( \w+ -> (?:NetworkFailure|Timeout|BrokenPipe)")
 """With `FAILURE`, the lines that prove harm. An orderly shutdown may log these."""
+MOVE = re.compile(r"Actions: (?:Move|Migrate|Demote) +(?!fence)")
+"""It is harm if the test has ordered nothing."""
 DOWN = re.compile(r"stayed down|did not run|was down|failed back")
 
 
@@ -48,7 +50,8 @@ def grade(case: Case, told: list[Told]) -> str:
     if sure := [fault for fault in faults if expected(fault.form).is_incident == "always"]:
         return max((_of_fault(case, fault, told) for fault in sure), key=GRADES.index)
     if not told:
-        return MISSED if FAILURE.search(logged) or LOSS.search(logged) else RIGHT
+        has_moved = faults == case.faults and MOVE.search(logged)
+        return MISSED if FAILURE.search(logged) or LOSS.search(logged) or has_moved else RIGHT
     return min((_of_fault(case, fault, told) for fault in faults), key=GRADES.index)
 
 
