@@ -11,7 +11,8 @@ from quorate.incident.messages import Kind, understood
 from quorate.incident.troubles import OF_DATA, Trouble, advice, is_denial, is_noise, trouble_of
 
 ANY = tuple(Trouble)
-OF_NETWORK = (Trouble.INTERFACE, Trouble.MTU, Trouble.NETWORK)
+OF_NETWORK = {Trouble.INTERFACE: 15, Trouble.TABLE: 60, Trouble.MTU: 900, Trouble.NETWORK: 60}
+"""Each with the seconds by which it may precede a broken connection."""
 OF_MACHINE = (Trouble.HARDWARE, Trouble.KERNEL, Trouble.MEMORY, Trouble.STORAGE, Trouble.BLOCKED)
 SLOWING = (*OF_MACHINE, Trouble.LOAD)
 HIGH_LOAD = 40
@@ -89,7 +90,7 @@ def complaints(
     usual: set[tuple[str, str]] | None = None
     for line in evidence.lines(node, from_s, until_s):
         trouble = trouble_of(line)
-        if not (trouble or _is_unknown(line)) or _is_of_boot(evidence, line):
+        if not (trouble or _is_unknown(line)) or is_of_boot(evidence, line):
             continue
         if not trouble and _has_worked_on(evidence, line, until_s):
             continue
@@ -117,6 +118,7 @@ def _has_worked_on(evidence: Evidence, line: Line, until_s: float) -> bool:
     return any(evidence.first(kind, line.at_s + SLACK_S, until_s, node=line.node) for kind in kinds)
 
 
-def _is_of_boot(evidence: Evidence, line: Line) -> bool:
+def is_of_boot(evidence: Evidence, line: Line) -> bool:
+    """Return whether the system below the stack has logged a line while it started."""
     boots = evidence.all(Kind.BOOTED, line.at_s - BOOT_S, line.at_s, node=line.node)
     return bool(boots) and not line.program.startswith(STACK)

@@ -19,7 +19,7 @@ from quorate.incident.read.periods import MOST_LINES, Periods
 from quorate.incident.read.times import DATED_S, moment
 from quorate.incident.read.unpack import Unpacked
 from quorate.incident.troubles import is_error
-from quorate.incident.unseen import unseen
+from quorate.incident.unseen import unseen, unseen_orders
 from quorate.site.read.source import Place
 from quorate.site.site import short
 from quorate.site.unchecked import named
@@ -117,6 +117,7 @@ def _search(
             _quote(found, periods, evidence, _places(incident))
         if not found.incidents:
             _set_aside(found, periods, evidence, asked)
+            found.unseen += unseen_orders(evidence, *asked)
 
 
 def _places(incident: Incident) -> dict[Place, float]:

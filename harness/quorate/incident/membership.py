@@ -157,7 +157,7 @@ def _split(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
 
 def of_network(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
     """Return what one of some nodes has noticed of its network, before a connection broke."""
-    for trouble, within_s in zip(OF_NETWORK, (15, 900, 60), strict=True):
+    for trouble, within_s in OF_NETWORK.items():
         for node in nodes:
             if found := complaint(evidence, node, at_s - within_s, at_s + 1, [trouble]):
                 return found

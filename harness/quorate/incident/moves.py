@@ -10,7 +10,7 @@ from typing import Literal
 from quorate.incident import words
 from quorate.incident.chain import Chain, configured, logged, not_found
 from quorate.incident.complaints import complaint
-from quorate.incident.evidence import Evidence
+from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.line import WARNING
 from quorate.incident.membership import shutdown_of
 from quorate.incident.messages import Fact, Kind
@@ -26,12 +26,22 @@ from quorate.site.site import Site
 RETURN_S = 180.0
 """A move so soon after a node has joined follows from that."""
 DAMPEN_S = 15.0
-"""From the change of an attribute to the scheduler's reaction."""
+"""From the change of an attribute to the scheduler's reaction, as most clusters have it."""
+LONGEST_DAMPEN_S = 300.0
+MONITOR_S = 120.0
+"""From trouble in the network until the monitor of an agent has noticed it."""
 
 
 def changed_attribute(evidence: Evidence, plan: Fact) -> Fact | None:
-    """Return what an agent has just reported about the node that a resource leaves."""
-    changes = evidence.all(Kind.ATTRIBUTE, plan.at_s - DAMPEN_S, plan.at_s + 0.5, node=plan.node)
+    """Return what an agent has just reported about the node that a resource leaves.
+
+    The log has a change at once, and the scheduler only after its `dampen`. So an older change
+    counts if the scheduler has not run since.
+    """
+    period = plan.at_s - LONGEST_DAMPEN_S, plan.at_s - DAMPEN_S
+    runs = (f.at_s for kind in (Kind.TRANSITION, Kind.PLANNED) for f in evidence.all(kind, *period))
+    from_s = min(max(runs, default=period[0]) + SLACK_S, period[1])
+    changes = evidence.all(Kind.ATTRIBUTE, from_s, plan.at_s + 0.5, node=plan.node)
     own = ("master-", "fail-count", "#", "shutdown", "terminate", "probe_complete")
     return next((fact for fact in changes[::-1] if not fact.resource.startswith(own)), None)
 
@@ -41,11 +51,12 @@ def reported(evidence: Evidence, change: Fact) -> Chain:
     value = evidence.inputs.hide(shown(change.resource, change.detail))
     fix = f"Check what sets {change.resource} on {change.node}, and the rule that reads it."
     effect = logged(f"{change.resource} of {change.node} became {value}", change.line, fix)
-    period = change.at_s - 60, change.at_s
+    period = change.at_s - MONITOR_S, change.at_s
     lines = evidence.lines(change.node, change.at_s - DAMPEN_S, change.at_s)
     if said := [line for line in lines if line.agent_of and line.level <= WARNING]:
         effect = effect.because(words.quoted(evidence, said[-1]))
-    return effect.because(complaint(evidence, change.node, *period, [Trouble.INTERFACE]))
+    below = complaint(evidence, change.node, *period, [Trouble.INTERFACE, Trouble.TABLE])
+    return effect.because(below)
 
 
 def is_in_standby(evidence: Evidence, node: str, at_s: float) -> bool:

@@ -12,6 +12,8 @@ SIGNS = (
     *(b"lack of quorum", b"Split-Brain", b"processor failed", b"leave message", b"timed out after"),
     *(b"ain process ", b" error: ", b" error : ", b"ERROR", b"crit: ", b"emerg: ", b"WARN: "),
     *(b"Kernel panic", b"lockup", b"BUG", b"Hardware Error", b"blocked for more", b"fs error"),
+    *(b" stall", b"Oops", b"LOCKUP", b"general protection", b"double fault", b"NMI received"),
+    *(b"achine check", b"achine Check", b"ncorrect", b"ritical temperature", b"not responding"),
     *(b" -> Failed", b"conn( ", b"quorum( ", b"is down", b"FAULTY", b"all cluster members"),
     *(b"monitor: ", b"qemu monitor", b"=crashed", b"internal error", b"inquisitor_", b"paused"),
     *(b"unable to form", b"exiting with", b"MTU misconf", b"Linux version"),

@@ -20,6 +20,7 @@ class Trouble(Enum):
     STORAGE = "Check the disks of {node}, and the paths to its storage."
     BLOCKED = "Find out what that waited for on {node}: a disk, a file server or a lock."
     INTERFACE = "Check that interface of {node}, its cable and its switch port."
+    TABLE = "Find out what fills that table on {node}, or raise nf_conntrack_max or gc_thresh3."
     MTU = "Give Corosync's links the same MTU on all nodes and switches, or lower `netmtu`."
     NETWORK = "Check the switches, firewalls and keys of Corosync's links, and their load."
     LOAD = "Find out what loaded {node} at that time (sar, atop), and limit it."
@@ -30,7 +31,9 @@ class Trouble(Enum):
 
 WORDS = {
     Trouble.HARDWARE: r"hardware error|machine check|nmi received|uncorrect|critical temperature",
-    Trouble.KERNEL: r"lockup|\bbug:|kernel bug|oops|rcu.*stall|^general protection|double fault",
+    Trouble.KERNEL: (
+        r"lockup|\bbug:|kernel bug|\boops|rcu.*detected.*stall|^general protection|double fault"
+    ),
     Trouble.MEMORY: r"out of memory|oom.kill|allocation (?:fail|stall)|cannot allocate memory",
     Trouble.STORAGE: (
         r"i/o error|medium error|target error|rejecting i/o|offlin\w+ device|device offlined"
@@ -44,10 +47,11 @@ WORDS = {
         r"link (?:is |status (?:definitely )?)?down|lost carrier|without any active interface"
         r"|netdev watchdog|unit hang|tx (?:timeout|hang)|lease (?:lost|expired)|interface is down"
     ),
+    Trouble.TABLE: r"table (?:full|overflow)",
     Trouble.MTU: r"mtu misconf|mtu.*(?:too|fail|exceed)|message too long",
     Trouble.NETWORK: (
         r"retransmit list|failed to receive$|unable to form a cluster|digest|unable to decrypt"
-        r"|packet rejected|invalid packet|sendmsg.*failed|table (?:full|overflow)"
+        r"|packet rejected|invalid packet|sendmsg.*failed"
     ),
     Trouble.LOAD: r"(?:high|extreme) .*load|not scheduled|pause detected|too many open files",
     Trouble.DAEMON: r"unresponsive|connection to .*(?:failed|lost)|lost connection to|assert",

@@ -1,4 +1,4 @@
-"""What the logs of an incident do not show."""
+"""What the logs do not show."""
 
 from collections.abc import Iterator
 
@@ -6,6 +6,7 @@ from quorate.incident.evidence import Evidence
 from quorate.incident.incidents import Incident
 from quorate.incident.line import STACK
 from quorate.incident.messages import Kind
+from quorate.incident.moves import moves, why_planned
 from quorate.incident.read.periods import Periods
 from quorate.incident.read.times import moment
 from quorate.site.site import short
@@ -29,3 +30,12 @@ def unseen(evidence: Evidence, incident: Incident, periods: Periods) -> Iterator
         yield "The decisions of the scheduler: only the DC logs them."
     elif not evidence.input_of(transition):
         yield "The scheduler's inputs, with the constraints: /var/lib/pacemaker/pengine of the DC."
+
+
+def unseen_orders(evidence: Evidence, from_s: float, until_s: float) -> Iterator[str]:
+    """Yield the doubt about logs without an incident, if they have a move without a reason."""
+    for move in moves(evidence, from_s, until_s):
+        site = evidence.input_of(evidence.before(Kind.TRANSITION, move.at_s + 1))
+        if not (site or evidence.is_fence_device(move) or why_planned(evidence, move)):
+            yield "Whether each move was ordered: add /var/lib/pacemaker/pengine of the DC."
+            return

@@ -45,3 +45,23 @@ def test_a_log_that_ends_with_a_denial_is_no_all_clear(tmp_path):
     denial = 'apparmor="DENIED" operation="open" name="/srv/erp.img" pid=7 comm="qemu-system-x86"'
     (tmp_path / "messages").write_text(log(f"0 a kernel: audit: type=1400 {denial}"))
     assert "AppArmor on a denied qemu-system-x86 /srv/erp.img" in explained(tmp_path)[2]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Oops: 0002 [#1] SMP NOPTI",
+        "NMI watchdog: Watchdog detected hard LOCKUP on cpu 3",
+        "general protection fault, probably for non-canonical address 0xdead: 0000 [#1] SMP",
+        "PANIC: double fault, error_code: 0x0",
+        "Uhhuh. NMI received for unknown reason 2d on CPU 0.",
+        "Machine check events logged",
+        "pcieport 0000:00:03.0: AER: Uncorrected (Fatal) error received: 0000:04:00.0",
+        "thermal thermal_zone0: critical temperature reached (105 C), shutting down",
+        "nfs: server filer not responding, still trying",
+    ],
+)
+def test_a_large_log_hides_no_grave_line_of_the_kernel(tmp_path, monkeypatch, text):
+    (tmp_path / "messages").write_text(f"Mar  8 02:00:00 a kernel: {text}\n")
+    monkeypatch.setattr(periods, "SMALL", 0)
+    assert explained(tmp_path)[0].startswith("1 incident")
