@@ -116,6 +116,10 @@ def advice(trouble: Trouble, line: Line) -> str:
         return f"SBD has lost Corosync, Pacemaker or the quorum on {line.node}. Find out why."
     if trouble is Trouble.NETWORK and OF_DATA.match(line.text):
         return f"Check the replication link of {line.node}: its cards, their offloading, its cable."
+    if trouble is Trouble.STORAGE and "no space left" in line.text.lower():
+        fix = f"Free space or inodes in that file system of {line.node}."
+        restart = " Then restart Pacemaker there, or it does not save the CIB any more."
+        return fix + restart if "/pacemaker/cib/" in line.text else fix
     if trouble is Trouble.STORAGE and (disk := DISK.search(line.text)):
         return f"Check the disk {disk[0]} of {line.node}, and the path to it."
     return trouble.value.format(node=line.node)
