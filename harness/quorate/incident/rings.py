@@ -11,6 +11,8 @@ from quorate.incident.messages import Fact, Kind
 FLAP_S = 30.0
 """A link that is back so soon has only flapped."""
 MOST_FLAPS = 3
+TOKEN_S = 15.0
+"""By so much the loss of a link may precede that of the token."""
 LEAVING = (
     Kind.LOST,
     Kind.LEFT,
@@ -35,8 +37,26 @@ def dropped_members(evidence: Evidence, from_s: float, until_s: float) -> Iterat
     pauses = (pause(evidence, first._replace(node=each), from_s) for each in nodes)
     slow = (complaint(evidence, each, token.at_s - 60, at_s, SLOWING) for each in nodes)
     cause = next(filter(None, pauses), None) or of_network(evidence, token.at_s, *nodes)
-    cause = cause or next(filter(None, slow), None) or _on_both_sides(evidence, token)
+    cause = cause or next(filter(None, slow), Chain())
+    cause = cause or _among_members(evidence, token) or _on_both_sides(evidence, token)
     yield logged(f"{node} lost {lost}", first.line).of(node).because(cause)
+
+
+def _among_members(evidence: Evidence, token: Fact) -> Chain:
+    """Return what the links show, if each node that they had lost is still a member."""
+    members = evidence.first(Kind.MEMBERS, token.at_s, token.at_s + DETECTION_S, node=token.node)
+    if not members:
+        return Chain()
+    downs = evidence.all(Kind.LINK_DOWN, token.at_s - TOKEN_S, members.at_s)
+    missed = {down.target for down in downs}
+    if not missed or missed - {*members.line.text.partition(":")[2].split()}:
+        return Chain()
+    first = downs[0]
+    if len(missed) == 1:
+        text = f"the node with the id {first.target} was cut off or frozen, and answered again"
+        return logged(text, first.line, "Check its network and its load, or raise the `token`.")
+    fix = f"Check the load, cables and switches of link {first.detail}."
+    return logged(f"link {first.detail} of Corosync went down between the members", first.line, fix)
 
 
 def _on_both_sides(evidence: Evidence, token: Fact) -> Chain:
