@@ -217,8 +217,6 @@ def succeeds(
     deadline: timedelta = DEFAULT_DEADLINE,
 ) -> bool:
     """Return whether a command succeeds on the node, or `silent` if the node does not answer."""
-    if silent and target.is_off(node):  # SSH would need its whole timeout to tell
-        return True
     try:
         return target.shell.run(node, command, deadline=deadline).ok
     except Unreachable:

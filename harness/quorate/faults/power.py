@@ -125,6 +125,10 @@ class Shutdown(NodeFault):
         why = "systemd ends the clients of libvirt's daemon before the daemon"
         yield self.logs(pattern, why)
 
+    def bites(self, target: Target) -> bool:
+        """Check the power first: SSH to a node that is off waits for its whole timeout."""
+        return not target.power.is_running(self.node.name) or super().bites(target)
+
     def gone(self, target: Target) -> bool:
         return target.power.is_running(self.node.name)
 

@@ -19,10 +19,10 @@ CHANGE_S = 60.0
 ORDERLY = (Kind.SHUTDOWN, Kind.HALTED, Kind.STOPPED)
 LEAST_RETRANSMITS, MOST_SOURCES = 10, 3
 OF_DISK = re.compile(r"(?i)local (?:disk|i/?o)|meta.data|(?:read|write): error")
-REPORT = re.compile(
-    r"\bBUG\b|\bOops|LOCKUP|\[Hardware Error\]|detected.*stall| fault|(?i:uncorrect|critical)"
+DETECTOR = re.compile(
+    r"(?i)command line|lockup detector|stall warnings|machine check (?:injector|architecture)"
 )
-"""How the kernel marks trouble that has happened. At a boot, it also names what it watches for."""
+"""A booting kernel names its options and detectors. Any other grave line is an incident."""
 
 
 def unexplained_errors(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
@@ -101,8 +101,7 @@ def _is_harmless(evidence: Evidence, error: Fact, errors: list[Fact]) -> bool:
     line, node, at_s = error.line, error.node, error.at_s
     trouble = trouble_of(line)
     if trouble in (Trouble.HARDWARE, Trouble.KERNEL):
-        boots_on = is_of_boot(evidence, line) and evidence.lines(node, at_s + SLACK_S)
-        return bool(boots_on) and not REPORT.search(line.text)
+        return is_of_boot(evidence, line) and bool(DETECTOR.search(line.text))
     if is_denial(line):  # healthy nodes have many, so it counts only at the very end of a log
         return bool(evidence.lines(node, at_s + SLACK_S))
     if "Retransmit List" in line.text:

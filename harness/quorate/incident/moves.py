@@ -26,7 +26,7 @@ from quorate.site.site import Site
 RETURN_S = 180.0
 """A move so soon after a node has joined follows from that."""
 DAMPEN_S = 15.0
-"""From the change of an attribute to the scheduler's reaction, as most clusters have it."""
+"""From the change of an attribute to the scheduler's reaction, with a short `dampen`."""
 LONGEST_DAMPEN_S = 300.0
 MONITOR_S = 120.0
 """From trouble in the network until the monitor of an agent has noticed it."""

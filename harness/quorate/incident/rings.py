@@ -12,7 +12,7 @@ FLAP_S = 30.0
 """A link that is back so soon has only flapped."""
 MOST_FLAPS = 3
 TOKEN_S = 15.0
-"""By so much the loss of a link may precede that of the token."""
+"""How long before a lost token a link may have gone down."""
 LEAVING = (
     Kind.LOST,
     Kind.LEFT,

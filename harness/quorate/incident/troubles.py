@@ -31,9 +31,7 @@ class Trouble(Enum):
 
 WORDS = {
     Trouble.HARDWARE: r"hardware error|machine check|nmi received|uncorrect|critical temperature",
-    Trouble.KERNEL: (
-        r"lockup|\bbug:|kernel bug|\boops|rcu.*detected.*stall|^general protection|double fault"
-    ),
+    Trouble.KERNEL: r"lockup|\bbug:|kernel bug|\boops|rcu.*stall|^general protection|double fault",
     Trouble.MEMORY: r"out of memory|oom.kill|allocation (?:fail|stall)|cannot allocate memory",
     Trouble.STORAGE: (
         r"i/o error|medium error|target error|rejecting i/o|offlin\w+ device|device offlined"
