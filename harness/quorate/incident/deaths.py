@@ -1,7 +1,5 @@
 """Why a daemon or a kernel has ended, or Corosync has hung."""
 
-from collections.abc import Iterator
-
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.complaints import (
@@ -112,19 +110,3 @@ def _of_services(evidence: Evidence, node: str, from_s: float, until_s: float) -
     kinds = (Kind.ERROR, Kind.FAILED, Kind.VM_DIED)
     found = (fact for kind in kinds for fact in evidence.all(kind, from_s, until_s, node=node))
     return [fact.line for fact in found if fact.line.node == node]
-
-
-def unannounced_boots(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
-    """Yield the chain of each node whose log breaks off, and goes on with a boot."""
-    for boot in evidence.all(Kind.BOOTED, from_s, until_s, detail="Linux"):
-        node, earlier = boot.node, (boot.at_s - 900, boot.at_s - 5)
-        lines = [line for line in evidence.lines(node, *earlier) if line.text]
-        if not lines:
-            continue
-        kinds = (Kind.HALTED, Kind.SHUTDOWN, Kind.STOPPED, Kind.FENCED, Kind.LOST, Kind.CRASHED)
-        period = lines[-1].at_s - 300, boot.at_s
-        if not any(evidence.first(k, *period, node=node) for k in (*kinds, Kind.FENCE_ASKED)):
-            effect = logged(f"{node} booted without a shutdown", boot.line)
-            death = death_of(evidence, node, lines[-1].at_s - LAST_S, boot.at_s)
-            cause = why_died(evidence, death) if death else Chain()
-            yield effect.of(node).because(cause or last_words(evidence, node, lines[-1].at_s))

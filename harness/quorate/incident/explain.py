@@ -106,7 +106,7 @@ def _search(
         is_costly = sum(log.parsed for log in periods.logs) > MOST_PARSED
         most = MOST_INCIDENTS if is_costly else MOST_COUNTED
         evidence = Evidence(periods.lines(*period), inputs)
-        for incident in incidents(evidence, *asked):
+        for incident in incidents(evidence, max(asked[0], period[0]), min(asked[1], period[1])):
             kinds.add(likeness(incident))
             if len(found.incidents) >= most or len(kinds) > MOST_INCIDENTS:
                 found.earlier_s = incident.until_s

@@ -24,6 +24,8 @@ TROUBLE = re.compile(
     r"|incompatible|mismatch|too (?:small|many)|unrelated|unexpected|\bhang\b|\bhung\b|stuck"
     r"|dumped"
 )
+NAMES = re.compile(r"\( \S+ -> |= \{ cs:|^Modules linked in:|(?:^| )(?:[a-z\d]+_\w+ ){4}")
+"""The kernel lists states of DRBD, or modules. A name such as Unknown or failover says nothing."""
 
 
 class Line(NamedTuple):
@@ -39,6 +41,8 @@ class Line(NamedTuple):
     @property
     def is_complaint(self) -> bool:
         """Whether it reports trouble. A log in plain text has lost the level of most lines."""
+        if self.program == "kernel" and NAMES.search(self.text):
+            return False
         return self.level <= ERROR or bool(TROUBLE.search(self.text.lower()))
 
     @property

@@ -30,7 +30,7 @@ class Fact(NamedTuple):
     target: str = ""
     """The node to which a resource moves, or the peer of a connection."""
     former: str = ""
-    """The value that a state of DRBD had before `detail`."""
+    """The value that an attribute or a state of DRBD had before `detail`."""
 
     @property
     def at_s(self) -> float:

@@ -43,7 +43,16 @@ def changed_attribute(evidence: Evidence, plan: Fact) -> Fact | None:
     from_s = min(max(runs, default=period[0]) + SLACK_S, period[1])
     changes = evidence.all(Kind.ATTRIBUTE, from_s, plan.at_s + 0.5, node=plan.node)
     own = ("master-", "fail-count", "#", "shutdown", "terminate", "probe_complete")
-    return next((fact for fact in changes[::-1] if not fact.resource.startswith(own)), None)
+    found = (fact for fact in changes[::-1] if not fact.resource.startswith(own))
+    return next((fact for fact in found if not _is_first_value(evidence, fact)), None)
+
+
+def _is_first_value(evidence: Evidence, change: Fact) -> bool:
+    """A node that joins gets its attributes anew, and logs those of the others as new."""
+    if change.former != "(unset)" or change.resource == "standby":
+        return False
+    nodes = change.node, change.line.node
+    return any(evidence.before(Kind.JOINED, change.at_s, MONITOR_S, node=node) for node in nodes)
 
 
 def reported(evidence: Evidence, change: Fact) -> Chain:

@@ -51,6 +51,8 @@ def why_failed(evidence: Evidence, failure: Fact) -> Chain:
     effect, line = _effect(evidence, failure), _words(evidence, failure)
     if earlier := _earlier(evidence, failure, has_words=bool(line)):
         return effect.because(why_failed(evidence, earlier))
+    if stopped := _stopped_before(evidence, failure):
+        return effect.because(stopped)
     below = behind(evidence, failure, line, _period(evidence, failure))
     if not (line or below or failure.is_timeout) and (line := _of_worker(evidence, failure)):
         return effect.because(words.quoted(evidence, line, _fix(evidence, failure, line)))
@@ -76,6 +78,19 @@ def why_failed(evidence: Evidence, failure: Fact) -> Chain:
             effect = effect.because(words.quoted(evidence, state))  # an agent logs that as INFO
         return effect.because(not_found(f"the log of {failure.resource} itself on {failure.node}"))
     return effect.because(not_found(f"the journal of {failure.node} from the time of that failure"))
+
+
+def _stopped_before(evidence: Evidence, failure: Fact) -> Chain:
+    """Return the stop behind which a monitor has waited. A new DC does not know of that stop."""
+    name, node, at_s = failure.resource, failure.node, failure.at_s
+    same = {"node": node, "resource": name}
+    if not (asked := evidence.all(Kind.BEGUN, -inf, at_s, **same)) or failure.action != "monitor":
+        return Chain()
+    done = evidence.all(Kind.SUCCEEDED, asked[-1].at_s, at_s, **same)
+    if asked[-1].action != "monitor" or not done or done[-1].action != "stop":
+        return Chain()
+    text = f"Pacemaker had ordered that monitor while it was still stopping {name}"
+    return logged(text, done[-1].line, f"Check that {name} runs again. {CLEAN_UP.format(name)}")
 
 
 def _of_worker(evidence: Evidence, failure: Fact) -> Line | None:

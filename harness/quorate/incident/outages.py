@@ -40,8 +40,17 @@ def interruptions(evidence: Evidence, from_s: float, until_s: float) -> Iterator
         back_s = next((fact.at_s for fact in later if fact.action in ARRIVALS), at_s)
         what = f"did not run for {back_s - stops[name].at_s:.0f} s"
         found = _grouped(evidence, down, what, from_s, at_s - 1.5)
-        is_primary = any(stops[each.resource].is_of_primary for each in down)
-        yield from (c for c in found if not c.intended and (c.cause or is_primary))
+        is_unasked = any(_is_unasked(evidence, stops[each.resource]) for each in down)
+        yield from (c for c in found if not c.intended and (c.cause or is_unasked))
+
+
+def _is_unasked(evidence: Evidence, stop: Fact) -> bool:
+    """A journal lacks the order to stop a service. But that takes no other one from its node."""
+    plans = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, node=stop.node)
+    moved = (plan for plan in plans if plan.target and not evidence.is_fence_device(plan))
+    promoted = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, action="Promote")
+    stopped = {plan.resource for plan in plans if plan.action == "Stop"}
+    return stop.is_of_primary or any(moved) or any(plan.resource in stopped for plan in promoted)
 
 
 def _returns(evidence: Evidence, from_s: float, until_s: float) -> dict[float, dict[str, Fact]]:
@@ -126,6 +135,7 @@ def _by_logs(
     primaries = {plan.resource for plan in plans if plan.is_of_primary}
     if own := {name for name in primaries if outcome.resource in name}:
         primaries = own
+    primaries -= {each.resource for each in outcomes(evidence, from_s, until_s) if each.target}
     for node in (node for node in others if primaries and not _is_gone(evidence, node, until_s)):
         if cause := why_unusable(evidence, node, until_s, primaries):
             return cause

@@ -29,10 +29,17 @@ SIGNS = (
     ),
 )
 """Each incident has a line with one of these."""
-BOOTS = (b"System Initialization",)
+BOOTS = (b"System Initialization", b"Multi-User", b"System is ", b"Journal stopped", b"signal 15")
+"""A boot, and the shutdown before it."""
+ENDS = (
+    *(Kind.HALTED, Kind.SHUTDOWN, Kind.STOPPED),
+    *(Kind.FENCE_ASKED, Kind.FENCED, Kind.LOST, Kind.CRASHED),
+)
+"""Each of these accounts for the next boot of its node, unless that logs on for `ENDING_S`."""
+ENDING_S = 300.0
 USUAL = (
     *(Kind.SUCCEEDED, Kind.ABSENT, Kind.TRANSITION, Kind.MERGED, Kind.BEGUN, Kind.ATTRIBUTE),
-    *(Kind.MEMBERS, Kind.LINK_UP, Kind.HALTED),
+    *(Kind.MEMBERS, Kind.LINK_UP, Kind.HALTED, Kind.REPAIRED),
     *(Kind.CARD_GONE, Kind.LIBVIRT_STOPPED, Kind.LIBVIRT_STARTED),
 )
 

@@ -3,9 +3,10 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from quorate.incident.boots import unannounced_boots
 from quorate.incident.chain import Chain, Link, logged
 from quorate.incident.copies import two_copies
-from quorate.incident.deaths import death_of, pause_s, unannounced_boots, why_died, why_paused
+from quorate.incident.deaths import death_of, pause_s, why_died, why_paused
 from quorate.incident.drbd import lost_redundancy
 from quorate.incident.errors import unexplained_errors
 from quorate.incident.evidence import SLACK_S, Evidence

@@ -120,14 +120,9 @@ def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> l
             continue
         if line.agent_of:
             found += [line] if line.agent_of == name and line.level < INFO else []
-        elif not (is_noise(line) or _is_drbd_state(line)):
+        elif not is_noise(line):
             others.append(line)
     return found + naming(evidence, failure, others)
-
-
-def _is_drbd_state(line: Line) -> bool:
-    """Words such as Unknown or Failed in it are no complaint."""
-    return line.program == "kernel" and bool(re.search(r"\( \S+ -> |= \{ cs:", line.text))
 
 
 def is_known(evidence: Evidence, failure: Fact) -> bool:

@@ -72,6 +72,8 @@ class Kind(Enum):
     """Corosync was told to end."""
     DIED = auto()
     BOOTED = auto()
+    REPAIRED = auto()
+    """A file system or a journal had not been closed."""
     HALTED = auto()
     """The system goes down in order."""
     CRASHED = auto()

@@ -155,7 +155,9 @@ OF_MEMBERSHIP: Table = {
         r"Setting shutdown\[{node}\].* -> [1-9]",
         r"Shutting down cluster resource manager|Requesting shutdown, upper limit",
     ),
-    Kind.ATTRIBUTE: (r"Setting (?!last-failure){resource}\[{node}\][^:]*: .* -> (?P<detail>\S+)",),
+    Kind.ATTRIBUTE: (
+        r"Setting (?!last-failure){resource}\[{node}\][^:]*: (?P<former>.*) -> (?P<detail>\S+)",
+    ),
     Kind.NO_QUORUM: (
         r"(?:Membership \d+: q|Q)uorum lost|\[QUORUM\] This node is within the non-primary",
         r"(?P<detail>Fencing and resource management disabled due to lack of quorum)",
@@ -195,6 +197,10 @@ OF_MEMBERSHIP: Table = {
 }
 OF_SYSTEM: Table = {
     Kind.BOOTED: (r"(?P<detail>Linux) version \d|Reached target .*System Initialization",),
+    Kind.REPAIRED: (
+        r"(?:EXT[34]-fs|XFS) \((?!drbd)\S+\): (?:recovery complete|Starting recovery)",
+        r"\S+: recovering journal|File \S+ corrupted or uncleanly shut down",
+    ),
     Kind.HALTED: (
         r"Stopped target .*Multi-User|Reached target .*(?:System Shutdown|Reboot|Power.Off)",
         r"System is (?:rebooting|powering)|Shutting down\.|Journal stopped|.*exiting on signal 15",

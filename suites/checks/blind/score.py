@@ -19,6 +19,8 @@ LOSS = re.compile(r"state is now lost|conn\( \w+ -> (?:NetworkFailure|Timeout|Br
 """With `FAILURE`, the lines that prove harm. An orderly shutdown may log these."""
 MOVE = re.compile(r"Actions: (?:Move|Migrate|Demote) +(?!fence)")
 """It is harm if the test has ordered nothing."""
+STOP = re.compile(r"Actions: Stop +(?!fence)[^\s:]+ ")
+"""No node takes that service. It is harm, whatever the test has ordered."""
 DOWN = re.compile(r"stayed down|did not run|was down|failed back")
 
 
@@ -43,6 +45,8 @@ def grade(case: Case, told: list[Told]) -> str:
     """Return the worst grade that a fault of the test gets."""
     logged = "".join(case.journals.values())
     faults = [fault for fault in case.faults if expected(fault.form).is_incident != "ordered"]
+    if not told and STOP.search(logged):
+        return MISSED
     if not faults:
         return _of_orders(case, told, has_failure=bool(FAILURE.search(logged)))
     if any(_is_false(case, chain) for chain in told):

@@ -13,7 +13,7 @@ from quorate.incident.read.hosts import name_hosts
 from quorate.incident.read.log import Log
 from quorate.incident.read.times import DATED_S, Calendar
 from quorate.incident.read.unpack import Stored
-from quorate.incident.signs import BOOTS, SIGNS, is_sign, may_tell
+from quorate.incident.signs import BOOTS, ENDING_S, ENDS, SIGNS, is_sign, may_tell
 from quorate.site.site import short
 
 BEFORE_S, AFTER_S, LONGEST_S = 900, 600, 6 * 3600
@@ -43,6 +43,7 @@ class Periods:
         self.crowded_s: list[float] = []
         self._minutes: set[tuple[Clock, int]] = set()
         self._boots: list[Line] = []
+        self._ends: dict[str, list[Line]] = {}
         self._repeated: set[int] = set()
         for log in self.logs:
             progress(f"reading {log.name}")
@@ -63,8 +64,10 @@ class Periods:
         kind = fact.kind if (fact := understood(line)) else Kind.ERROR
         if kind is Kind.BOOTED:
             self._boots.append(line)
+        if fact and kind in ENDS:
+            self._ends.setdefault(short(fact.node), []).append(line)
         if not is_sign(line):
-            return is_shared or kind is Kind.BOOTED
+            return is_shared or kind in (Kind.BOOTED, *ENDS)
         if kind in (Kind.FAILED_EARLIER, Kind.ERROR) and not line.text.startswith("Setting"):
             same = hash(line.text if fact else (line.shape, line.at_s // DAY_S))
             if same in self._repeated:
@@ -104,7 +107,7 @@ class Periods:
         return found
 
     def lines(self, from_s: float, until_s: float) -> list[Line]:
-        """Return the lines of a period that can matter, and the next boot of each node."""
+        """Return the lines of a period that can matter, and the ends and boots around it."""
         found: list[Line] = []
         files: dict[int, str] = {}
         for line in (line for log in self.used for line in self._wanted(log, from_s, until_s)):
@@ -119,7 +122,17 @@ class Periods:
         later = sorted(
             (boot for boot in self._boots if 0 <= boot.at_s - until_s < DAY_S), reverse=True
         )
-        return [*found, *{boot.node: boot for boot in later}.values()]
+        booted = {short(boot.node) for boot in self._boots if from_s <= boot.at_s < until_s}
+        ends = filter(None, (self._end(node, from_s) for node in booted))
+        return [*ends, *found, *{boot.node: boot for boot in later}.values()]
+
+    def _end(self, node: str, at_s: float) -> Line | None:
+        """Return the line by which a node had gone down, if it gave no sign until a moment."""
+        end = max((line for line in self._ends.get(node, ()) if line.at_s < at_s), default=None)
+        if not end or any(short(b.node) == node and end.at_s < b.at_s < at_s for b in self._boots):
+            return None
+        signs_s = (sign_s for clock, sign_s in self._minutes if clock.node == node)
+        return None if any(end.at_s + ENDING_S < sign_s < at_s for sign_s in signs_s) else end
 
     def _wanted(self, log: Log, from_s: float, until_s: float) -> Iterator[Line]:
         @cache

@@ -41,6 +41,8 @@ def test_it_knows_the_answer_for_each_fault_and_each_load():
         ("carrier_loss", "", "", "right"),
         ("carrier_loss", "Actions: Move       web ( a -> b )", "", "missed"),
         ("standby", "Actions: Move       web ( a -> b )", "", "right"),
+        ("standby", "Actions: Stop       web ( a )", "", "missed"),
+        ("standby", "Actions: Stop       ping:0 ( a )", "", "right"),
         ("standby", LOST, "", "right"),
         ("standby", "", "web moved, because a is in standby", "wrong"),
         ("standby", "", "web stayed down, because a is in standby", "right"),
