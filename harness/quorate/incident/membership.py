@@ -146,7 +146,7 @@ def _split(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
     text = (
         f"the network between {' and '.join(sorted((node, other)))} failed while both were running"
     )
-    if len(others := sorted({fact.node for fact in own})) > 1:
+    if len(others := sorted({fact.node for fact in own if fact.at_s >= token.at_s - SLACK_S})) > 1:
         text = f"the network between {node} and the others ({named(others)}) failed"
     fix = "Check the switches, cables and firewalls of Corosync's links."
     split = logged(text, mirrored[0].line, fix)

@@ -13,6 +13,7 @@ from quorate.incident.messages import Fact, Kind, understood
 from quorate.incident.moves import changed_attribute, is_in_standby, reported
 from quorate.incident.placement import why_down
 from quorate.incident.promotion import why_unusable
+from quorate.incident.quorum import why_no_quorum
 from quorate.site.scheduling import needed_by
 from quorate.site.unchecked import named
 
@@ -64,10 +65,19 @@ def _returns(evidence: Evidence, from_s: float, until_s: float) -> dict[float, d
             if stops[plan.resource].is_of_primary and not plan.is_of_primary:
                 continue
             stop = stops.pop(plan.resource)
-            if plan.at_s - stop.at_s >= LEAST_S:
+            if plan.at_s - stop.at_s >= LEAST_S or _for_quorum(evidence, stop, plan.at_s):
                 at_s = next((s for s in found if plan.at_s - s < LEAST_S), plan.at_s)
                 found.setdefault(at_s, {})[plan.resource] = stop
     return found
+
+
+def _for_quorum(evidence: Evidence, first: Fact, until_s: float) -> Chain:
+    """Return the loss of quorum for which a service was stopped. The quorum may be back since."""
+    same = {"resource": first.resource, "node": first.node}
+    for plan in evidence.all(Kind.PLANNED, first.at_s, until_s, **same):
+        if plan.action in ("Stop", "Demote") and plan.detail.endswith("no quorum"):
+            return why_no_quorum(evidence, plan.at_s, plan.line.node)
+    return Chain()
 
 
 def _grouped(
@@ -143,6 +153,9 @@ def _by_logs(
             if cause := _without_score(evidence, name, node, until_s):
                 return cause
     first = evidence.first(Kind.PLANNED, from_s, until_s, resource=outcome.resource)
+    runs_again = evidence.first(Kind.PLANNED, until_s, until_s + LEAST_S, resource=outcome.resource)
+    if first and runs_again and (cause := _for_quorum(evidence, first, until_s)):
+        return cause
     change = first and changed_attribute(evidence, first)
     return reported(evidence, change) if change and change.resource != "standby" else Chain()
 

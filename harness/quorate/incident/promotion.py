@@ -1,13 +1,46 @@
 """Why DRBD could not be promoted, or was promoted on both sides."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.drbd import failed_handler, last_break, why_detached
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.replicas import changes, is_same, may_be_disk_error, present
+from quorate.incident.replicas import UNCONNECTED, changes, is_same, may_be_disk_error, present
+
+WAIT_S = 60.0
+"""When a cluster starts, its replicas find each other within this time."""
+NOT_CURRENT = {
+    "Consistent": "only its peer can tell whether it has the newest data",
+    "Outdated": "its peer has newer data",
+    "Inconsistent": "its resync had not ended",
+}
+
+
+def lone_replicas(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
+    """Yield the chain of each replica that starts without its peer, and cannot serve alone.
+
+    After a cold start, no plan of the scheduler names the services that wait for it.
+    """
+    for disk in evidence.all(Kind.REPLICA, from_s, until_s, action="disk", former="Attaching"):
+        if disk.detail in NOT_CURRENT and (wait_s := _alone_s(evidence, disk)) >= WAIT_S:
+            name, node = disk.resource, disk.node
+            text = f"the replica of {name} on {node} waited {wait_s:.0f} s for its peer"
+            why = f"it was {disk.detail}, not UpToDate: {NOT_CURRENT[disk.detail]}"
+            fix = f"Start the other node of {name}, and check the replication link."
+            yield logged(text, disk.line).of(name).because(logged(why, disk.line, fix))
+
+
+def _alone_s(evidence: Evidence, disk: Fact) -> float:
+    """Return for how long the log shows neither a peer nor another state of that disk."""
+    from_s = disk.at_s
+    ends = [
+        *(each for each in changes(evidence, disk, "disk", from_s) if each.former == disk.detail),
+        *(e for e in changes(evidence, disk, "conn", from_s) if e.detail not in UNCONNECTED),
+        *evidence.all(Kind.BOOTED, from_s, node=disk.node, detail="Linux"),
+    ]
+    return min(each.at_s for each in ends or evidence.lines(disk.node, from_s)[-1:]) - from_s
 
 
 def why_unusable(evidence: Evidence, node: str, at_s: float, names: Collection[str]) -> Chain:

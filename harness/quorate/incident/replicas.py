@@ -30,6 +30,8 @@ def is_bad(change: Fact) -> bool:
     state, value = change.action, change.detail
     if state == "conn":
         return value in (*BROKEN, "StandAlone") or is_refusal(change)
+    if change.former == "Attaching":
+        return value != "UpToDate"
     return may_be_disk_error(change) or (state, value) in (("pdsk", "Failed"), ("quorum", "no"))
 
 

@@ -26,6 +26,7 @@ SIGNS = (
         b"error in device",
         b"out of sync!",
         b"disk( UpToDate",
+        b"disk( Attaching",
     ),
 )
 """Each incident has a line with one of these."""

@@ -18,6 +18,7 @@ from quorate.incident.misfires import misfire
 from quorate.incident.moves import moves, why_moved
 from quorate.incident.operations import failures, why_failed
 from quorate.incident.outages import interruptions, outages
+from quorate.incident.promotion import lone_replicas
 from quorate.incident.quorum import lasting_losses_of_quorum
 from quorate.incident.rings import dropped_members, lost_rings
 
@@ -47,7 +48,8 @@ def all_chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]
     """
     period = evidence, from_s, until_s
     grave = found = _distinct([*chains(*period), *interruptions(*period)])
-    for search in (lasting_losses_of_quorum, lost_vms, lost_redundancy, unannounced_boots):
+    searches = lasting_losses_of_quorum, lost_vms, lost_redundancy, lone_replicas, unannounced_boots
+    for search in searches:
         found = _distinct([*found, *(c for c in search(*period) if not _is_told(c, found))])
     for search in (dropped_members, lost_rings, _of_pauses, unexplained_errors):
         found = found or _distinct(search(*period))

@@ -105,9 +105,10 @@ def _is_false(case: Case, chain: Told) -> bool:
     """Return whether it has a node lost that never was, or a victim lost for another cause."""
     parties = {node for fault in case.faults for node in _parties(fault)}
     for node, rest in _losses(case, chain):
-        if node not in parties | case.went_off:
-            return True
         is_named = any(_names(fault, rest, case) for fault in case.faults)
+        is_other_side = is_named and rest.links[0].startswith("the network between")
+        if node not in parties | case.went_off and not is_other_side:
+            return True
         if node in parties and rest.links and chain.has_cause and not is_named:
             return True
     return False

@@ -38,6 +38,8 @@ def test_it_knows_the_answer_for_each_fault_and_each_load():
         ("killed_process", LOST, f"{LEFT}, because corosync on b died", "wrong"),
         ("killed_process", LOST, f"{LEFT}?", "not found"),
         ("killed_process", LOST, "", "missed"),
+        ("carrier_loss", LOST, "b left the cluster, because the network between a, b", "right"),
+        ("carrier_loss", LOST, "b left the cluster, because b lost its carrier", "wrong"),
         ("carrier_loss", "", "", "right"),
         ("carrier_loss", "Actions: Move       web ( a -> b )", "", "missed"),
         ("standby", "Actions: Move       web ( a -> b )", "", "right"),
