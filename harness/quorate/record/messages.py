@@ -199,7 +199,7 @@ OF_SYSTEM: Table = {
     Kind.BOOTED: (r"(?P<detail>Linux) version \d|Reached target .*System Initialization",),
     Kind.REPAIRED: (
         r"(?:EXT[34]-fs|XFS) \((?!drbd)\S+\): (?:recovery complete|Starting recovery)",
-        r"\S+: recovering journal|File \S+ corrupted or uncleanly shut down",
+        r"\S+: recovering journal|File /var/\S+/system\.journal corrupted or uncleanly",
     ),
     Kind.HALTED: (
         r"Stopped target .*Multi-User|Reached target .*(?:System Shutdown|Reboot|Power.Off)",
