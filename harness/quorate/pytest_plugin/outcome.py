@@ -93,6 +93,10 @@ def pytest_runtest_teardown(item: pytest.Item) -> Generator[None, None, None]:
         if trial := item.stash.get(TRIAL, None):
             trial.amend(_translate(error))
         raise
+    finally:
+        # pytest keeps each item. The probes wait while the garbage collector walks old records.
+        if TRIAL in item.stash:
+            del item.stash[TRIAL]
 
 
 def _has_injected(item: pytest.Item) -> bool:

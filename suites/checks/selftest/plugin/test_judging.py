@@ -146,3 +146,15 @@ def test_a_trial_may_find_that_its_failure_is_the_labs(suite):
     result = run(suite, f"{starved}\ndef test_it(): assert False", "-s", "-q")
     result.assert_outcomes(errors=1)
     result.stdout.fnmatch_lines(["*INVALID: the lab was starved*"])
+
+
+def test_a_run_does_not_keep_the_records_of_its_earlier_tests(suite):
+    code = f"""{STASH}
+import gc, weakref
+seen = []
+def test_first(request): seen.append(weakref.ref(request.node.stash[TRIAL]))
+def test_second():
+    gc.collect()
+    assert seen[0]() is None
+"""
+    run(suite, code).assert_outcomes(passed=2)
