@@ -11,6 +11,7 @@ from math import inf
 
 from quorate.judge import objectives
 from quorate.judge.beyond_load import is_beyond_load, setbacks_s
+from quorate.judge.doubts.load import CLIENT_STALL_S
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.known_gaps import gap_s, needs_journals
 from quorate.judge.measures.write_loss import guest_of
@@ -141,7 +142,18 @@ def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
 
 
 def _disturbs(doubt: Doubt, finding: Finding) -> bool:
-    return doubt.is_of("load", "suspended") and _meet(doubt, finding, AFTER_S)
+    is_of_cluster = doubt.is_of("load", "suspended") and not doubt.is_of("load.client")
+    return is_of_cluster and _meet(doubt, finding, AFTER_S)
+
+
+def _unasked_s(doubts: Sequence[Doubt], outage: Stretch) -> float:
+    """Return for how long a stalled client hid either end of an outage. Its middle is certain."""
+    stalls = (_period(doubt) for doubt in doubts if doubt.is_of("load.client"))
+    return outage.covered_s(
+        stall
+        for stall in stalls
+        if min(stall.from_s - outage.from_s, outage.until_s - stall.until_s) <= CLIENT_STALL_S
+    )
 
 
 def _delay_s(record: Record, doubt: Doubt, finding: Finding) -> float:
@@ -166,6 +178,7 @@ def _excused_s(record: Record, missed: Finding, doubts: Sequence[Doubt], period:
         excused_s += period.until_s - max(period.from_s, min(_period(d).from_s for d in hangs))
     if any(_period(doubt).has(period.until_s) for doubt in doubts if doubt.is_of("unsteady")):
         return period.length_s
+    excused_s += _unasked_s(doubts, period)
     loads = [d for d in doubts if _disturbs(d, outage) and not d.is_of("load.slow")]
     slow = [*too_slow(record, [outage])]
     excused_s += Stretch(period.from_s - AFTER_S, period.until_s).covered_s(map(_period, loads))

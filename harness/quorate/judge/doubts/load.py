@@ -8,12 +8,14 @@ time that the cluster's time-outs rely on.
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
 
 from quorate.judge.measures.slowness import needed
-from quorate.record.events import HostLoad, JournalLine
+from quorate.record.events import HostLoad, IcmpSample, JournalLine, Read
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import corosync_starts, memberships, not_scheduled
 from quorate.record.power import Stretch, suspended
+from quorate.record.rules import disturbed
 from quorate.record.timeline import Record
 
 MOST_STRANGERS = 0.4
@@ -33,6 +35,8 @@ node may have lost the token because of the lab."""
 RESUMED_S = 0.5
 """Time after a resume in which Corosync may report that it was not scheduled: the suspension was
 the fault."""
+CLIENT_STALL_S = 0.5
+"""Five periods of the pings, which go out whether or not a guest answers."""
 
 
 def lab_load(record: Record) -> Iterator[Doubt]:
@@ -41,6 +45,16 @@ def lab_load(record: Record) -> Iterator[Doubt]:
     yield from too_busy(loads, record.opened.token_s)
     yield from _stolen(record, loads)
     yield from corosync_not_scheduled(record)
+    yield from _client_stalled(record)
+
+
+def _client_stalled(record: Record) -> Iterator[Doubt]:
+    """Yield when no probe sent a request. One that was open then may time out, though answered."""
+    if pings_s := [ping.at_s for ping in record.of(IcmpSample) if ping.at_s >= record.settled_s]:
+        reads_s = (read.at_s for read in record.of(Read) if pings_s[0] < read.at_s < pings_s[-1])
+        for from_s, until_s in pairwise(sorted([*pings_s, *reads_s])):
+            if until_s - from_s > CLIENT_STALL_S:
+                yield disturbed.client("", (from_s, until_s), until_s - from_s)
 
 
 def busy_now(record: Record, now_s: float) -> Iterator[Doubt]:

@@ -44,6 +44,11 @@ def stalled(f: Finding) -> str:
     return f"{f.subject}'s CPU was stalled for {f.value:.1f} s, {limit}"
 
 
+@doubt("load.client")
+def client(f: Finding) -> str:
+    return f"Quorate itself was stalled for {f.value:.1f} s, and sent no request"
+
+
 @doubt("load.slow")
 def slow(f: Finding) -> str:
     slower = f"{f.value:.1f} times slower than the one on which the limits were measured"
