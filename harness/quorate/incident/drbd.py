@@ -9,6 +9,7 @@ from quorate.incident.complaints import SLOWING, complaint
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.membership import DETECTION_S, losses, of_network, why_lost
 from quorate.incident.messages import Fact, Kind
+from quorate.incident.paths import failed_link
 from quorate.incident.replicas import (
     BROKEN,
     CONNECTED,
@@ -107,7 +108,8 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
         effect = effect.because(words.quoted(evidence, first))
     nodes = sorted({*evidence.names.values()}, key=lambda each: each != node)
     slow = (complaint(evidence, each, at_s - 60, at_s + SLACK_S, SLOWING) for each in nodes)
-    if cause := of_network(evidence, at_s, *nodes) or next(filter(None, slow), None):
+    cause = of_network(evidence, at_s, *nodes) or next(filter(None, slow), None)
+    if cause := cause or failed_link(evidence, node, at_s):
         return effect.because(cause)
     if sides[1:] or (first and not ("by peer" in first.text or "PingAck" in first.text)):
         return effect

@@ -9,6 +9,7 @@ from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.misfires import misfire
 from quorate.incident.mistakes import mistake
+from quorate.incident.paths import two_apart
 from quorate.site.unchecked import named
 
 DETECTION_S = 90.0
@@ -132,6 +133,8 @@ def _misfire(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
 
 def _split(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
     """Both sides have lost each other, so both were running."""
+    if cut := two_apart(evidence, loss):
+        return cut.because(of_network(evidence, cut.links[0].at_s or loss.at_s, loss.node))
     node, other, until_s = loss.node, loss.line.node, loss.at_s + SLACK_S
     token = evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S, node=other) or loss
     from_s = max(from_s, token.at_s - 15)

@@ -7,12 +7,11 @@ from quorate.incident.complaints import SLOWING, complaint
 from quorate.incident.evidence import Evidence
 from quorate.incident.membership import DETECTION_S, of_network, pause
 from quorate.incident.messages import Fact, Kind
+from quorate.incident.paths import TOKEN_S, failed_link
 
 FLAP_S = 30.0
 """A link that is back so soon has only flapped."""
 MOST_FLAPS = 3
-TOKEN_S = 15.0
-"""How long before a lost token a link may have gone down."""
 LEAVING = (
     Kind.LOST,
     Kind.LEFT,
@@ -85,6 +84,7 @@ def lost_rings(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Ch
             fix = f"Check the cable, switch port and firewall of link {down.detail}."
             effect = logged(f"link {down.detail} of Corosync on {down.node} {what}", down.line, fix)
             cause = of_network(evidence, down.at_s, *sorted({each.node for each in downs}))
+            cause = cause or failed_link(evidence, down.node, down.at_s)
             yield effect.of(down.node).because(cause or not_found("the log of the switch"))
             return
 
