@@ -16,6 +16,8 @@ Progress = tuple[float, dict[str, float]] | None
 PROGRESS = "quorate_night"
 """Its key in `workerinput`."""
 AT_START = pytest.StashKey[Progress]()
+JUDGED = pytest.StashKey[int]()
+"""How many of the chosen tests this night has judged before."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -35,8 +37,15 @@ def pytest_collection_modifyitems(
     given = getattr(config, "workerinput", {})
     if progress := given[PROGRESS] if PROGRESS in given else _progress(config):
         began, last = progress
-        left = (item for item in items if last.get(item.nodeid) != began)
+        left = [item for item in items if last.get(item.nodeid) != began]
+        config.stash[JUDGED] = len(items) - len(left)
         items[:] = sorted(left, key=lambda item: last.get(item.nodeid, 0.0))
+
+
+def pytest_report_collectionfinish(config: pytest.Config, items: list[pytest.Item]) -> list[str]:
+    """Say why fewer tests run than were collected."""
+    judged = config.stash.get(JUDGED, 0)
+    return [f"the night continues: {judged} judged, {len(items)} left"] if judged else []
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -93,6 +93,14 @@ def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here):
     assert "was interrupted" in min(here.glob("*/report.html")).read_text()
 
 
+@pytest.mark.usefixtures("here", "own_process")
+def test_a_night_that_continues_says_how_many_tests_are_left(quorate, pytester):
+    Path("interrupt-b").touch()
+    quorate(*OWN)
+    listed = pytester.runpytest("-p", "quorate.pytest_plugin.night", "--co", "test_own.py")
+    assert "the night continues: 1 judged, 2 left" in listed.outlines
+
+
 @pytest.mark.parametrize(("mark", "runs"), [("quick", 1), ("slow", 2)])
 def test_a_second_pytest_runs_only_for_slow_tests(quorate, here, mark, runs):
     Path("test_own.py").write_text(f"{SUITE}\n@pytest.mark.{mark}\ndef test_more(timeline): ...")
