@@ -14,6 +14,7 @@ from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.line import WARNING
 from quorate.incident.membership import shutdown_of
 from quorate.incident.messages import Fact, Kind
+from quorate.incident.paths import failed_link
 from quorate.incident.placement import INPUTS
 from quorate.incident.settings import described
 from quorate.incident.troubles import Trouble
@@ -65,6 +66,8 @@ def reported(evidence: Evidence, change: Fact) -> Chain:
     if said := [line for line in lines if line.agent_of and line.level <= WARNING]:
         effect = effect.because(words.quoted(evidence, said[-1]))
     below = complaint(evidence, change.node, *period, [Trouble.INTERFACE, Trouble.TABLE])
+    if not below and "ping" in change.resource.lower():
+        below = failed_link(evidence, change.node, change.at_s, MONITOR_S)
     return effect.because(below)
 
 

@@ -29,9 +29,9 @@ def two_apart(evidence: Evidence, loss: Fact) -> Chain:
     return logged(text, last.line, f"{CHECK} between {pair}.")
 
 
-def failed_link(evidence: Evidence, node: str, at_s: float) -> Chain:
+def failed_link(evidence: Evidence, node: str, at_s: float, within_s: float = TOKEN_S) -> Chain:
     """Return the link of Corosync that a node and another one have just lost to each other."""
-    ends = _standing(evidence, at_s - TOKEN_S, at_s + SLACK_S)
+    ends = _standing(evidence, at_s - within_s, at_s + SLACK_S)
     if node not in ends or not any(_are_opposite(ends[node], each) for each in ends.values()):
         return Chain()
     most = max(map(len, ends.values()))
