@@ -9,7 +9,7 @@ from quorate.incident.complaints import SLOWING, complaint
 from quorate.incident.evidence import SLACK_S, Evidence
 from quorate.incident.membership import DETECTION_S, losses, of_network, why_lost
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.paths import failed_link
+from quorate.incident.paths import TOKEN_S, failed_link
 from quorate.incident.replicas import (
     BROKEN,
     CONNECTED,
@@ -111,6 +111,11 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
     cause = of_network(evidence, at_s, *nodes) or next(filter(None, slow), None)
     if cause := cause or failed_link(evidence, node, at_s):
         return effect.because(cause)
+    deaf = {line.node: line for line in said if "PingAck" in line.text}
+    if len(deaf) == 2 and abs(sides[1].at_s - at_s) <= TOKEN_S:
+        text = f"no packet of {name} was answered between {' and '.join(sorted(deaf))}"
+        fix = f"Check the replication link of {name}, and the firewall for its port."
+        return effect.because(logged(f"{text}, though both were running", deaf[sides[1].node], fix))
     if sides[1:] or (first and not ("by peer" in first.text or "PingAck" in first.text)):
         return effect
     return effect.because(not_found(f"the kernel log of {broken.target or 'the peer'}"))
