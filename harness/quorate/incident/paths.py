@@ -41,9 +41,10 @@ def failed_link(evidence: Evidence, node: str, at_s: float, within_s: float = TO
 
 
 def _are_opposite(one: list[Fact], other: list[Fact]) -> bool:
-    """Two nodes that miss the same nodes have not lost each other."""
+    """Of two nodes that have lost each other, each misses one that the other does not."""
     has_same_links = {down.detail for down in one} == {down.detail for down in other}
-    return has_same_links and {down.target for down in one} != {down.target for down in other}
+    first, second = ({down.target for down in each} for each in (one, other))
+    return has_same_links and bool(first - second and second - first)
 
 
 def _standing(evidence: Evidence, from_s: float, until_s: float) -> dict[str, list[Fact]]:
