@@ -12,9 +12,9 @@ from quorate.incident.signs import ENDING_S, ENDS
 EARLY_S = 5.0
 """Syslog logs its own start before the first lines of the kernel."""
 RESET_S = 900.0
-"""A node is back so soon after a reset."""
+"""A node is back within this time after a reset."""
 MOUNTS_S = 60.0
-"""So long a booting node mounts its own file systems."""
+"""A booting node mounts its own file systems within this time."""
 
 
 def unannounced_boots(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:

@@ -19,7 +19,7 @@ from quorate.incident.read.periods import MOST_LINES, Periods
 from quorate.incident.read.times import DATED_S, moment
 from quorate.incident.read.unpack import Unpacked
 from quorate.incident.troubles import is_error
-from quorate.incident.unseen import unseen, unseen_orders
+from quorate.incident.unseen import unseen, unseen_orders, unseen_shutdowns
 from quorate.site.read.source import Place
 from quorate.site.site import short
 from quorate.site.unchecked import named
@@ -106,7 +106,8 @@ def _search(
         is_costly = sum(log.parsed for log in periods.logs) > MOST_PARSED
         most = MOST_INCIDENTS if is_costly else MOST_COUNTED
         evidence = Evidence(periods.lines(*period), inputs)
-        for incident in incidents(evidence, max(asked[0], period[0]), min(asked[1], period[1])):
+        within = max(asked[0], period[0]), min(asked[1], period[1])
+        for incident in incidents(evidence, *within):
             kinds.add(likeness(incident))
             if len(found.incidents) >= most or len(kinds) > MOST_INCIDENTS:
                 found.earlier_s = incident.until_s
@@ -118,6 +119,7 @@ def _search(
         if not found.incidents:
             _set_aside(found, periods, evidence, asked)
             found.unseen += unseen_orders(evidence, *asked)
+            found.unseen += unseen_shutdowns(evidence, *within)
 
 
 def _places(incident: Incident) -> dict[Place, float]:

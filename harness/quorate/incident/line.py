@@ -24,7 +24,7 @@ TROUBLE = re.compile(
     r"|incompatible|mismatch|too (?:small|many)|unrelated|unexpected|\bhang\b|\bhung\b|stuck"
     r"|dumped"
 )
-NAMES = re.compile(r"\( \S+ -> |= \{ cs:|^Modules linked in:|(?:^| )(?:[a-z\d]+_\w+ ){4}")
+NAMES = re.compile(r"\( \S+ -> |= \{ cs:|^Modules linked in:")
 """The kernel lists states of DRBD, or modules. A name such as Unknown or failover says nothing."""
 
 

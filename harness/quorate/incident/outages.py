@@ -46,7 +46,7 @@ def interruptions(evidence: Evidence, from_s: float, until_s: float) -> Iterator
 
 
 def _is_unasked(evidence: Evidence, stop: Fact) -> bool:
-    """A journal lacks the order to stop a service. But that takes no other one from its node."""
+    """Return whether it stops a primary, or comes while other services leave the same node."""
     plans = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, node=stop.node)
     moved = (plan for plan in plans if plan.target and not evidence.is_fence_device(plan))
     promoted = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, action="Promote")

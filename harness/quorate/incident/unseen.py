@@ -9,6 +9,7 @@ from quorate.incident.messages import Kind
 from quorate.incident.moves import moves, why_planned
 from quorate.incident.read.periods import Periods
 from quorate.incident.read.times import moment
+from quorate.incident.signs import ENDS
 from quorate.site.site import short
 from quorate.site.unchecked import named
 
@@ -30,6 +31,14 @@ def unseen(evidence: Evidence, incident: Incident, periods: Periods) -> Iterator
         yield "The decisions of the scheduler: only the DC logs them."
     elif not evidence.input_of(transition):
         yield "The scheduler's inputs, with the constraints: /var/lib/pacemaker/pengine of the DC."
+
+
+def unseen_shutdowns(evidence: Evidence, from_s: float, until_s: float) -> Iterator[str]:
+    """Yield the doubt about logs without an incident, if they cannot show why a node booted."""
+    for boot in evidence.all(Kind.BOOTED, from_s, until_s, detail="Linux"):
+        if not any(evidence.all(kind, until_s=boot.at_s, node=boot.node) for kind in ENDS):
+            yield f"Whether {boot.node} was shut down before its boot: add its earlier journal."
+            return
 
 
 def unseen_orders(evidence: Evidence, from_s: float, until_s: float) -> Iterator[str]:
