@@ -132,9 +132,7 @@ class Guests:
     def examine_all(self) -> None:
         """Examine all processes from now on, for 1 s only: an emulated node has 150 of them."""
         born_s = time.monotonic() - YOUNG_S + ALIVE_S
-        known = {process.pid for process in self.processes}
-        found = {int(name) for name in os.listdir("/proc") if name.isdigit()}
-        self._young = dict.fromkeys(found - known, born_s) | self._young
+        self._young = dict.fromkeys(process_ids(), born_s) | self._young
 
     def sample(self) -> str:
         """Return which guests run, and which DRBD devices they hold open."""
@@ -156,8 +154,12 @@ class Guests:
     def _examine_young(self, now_s: float) -> None:
         """Examine the processes started since the last call, and those younger than `YOUNG_S`."""
         before, self._newest = self._newest, newest_process()
-        first = before + 1 if self._newest >= before else 1  # the ids wrapped around
-        self._young |= dict.fromkeys(range(first, self._newest + 1), now_s)
+        if self._newest < before:  # the ids wrapped around
+            self._young |= {pid: now_s for pid in process_ids() if pid > before}
+            before = 0
+        self._young |= dict.fromkeys(range(before + 1, self._newest + 1), now_s)
+        for known in self.processes:
+            self._young.pop(known.pid, None)
         for pid, born_s in list(self._young.items()):
             program = read(f"/proc/{pid}/comm")
             gone = not program and now_s - born_s > FORKING_S
@@ -323,6 +325,11 @@ def calculation_ms() -> float:
     began_s = time.thread_time()
     compile(CALCULATION, "", "exec")
     return (time.thread_time() - began_s) * 1e3
+
+
+def process_ids() -> list[int]:
+    """Return the ids of all processes."""
+    return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
 def newest_process() -> int:

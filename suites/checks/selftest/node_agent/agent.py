@@ -1,6 +1,7 @@
 """Lines of the node agent, and fakes of the programs on a node."""
 
 import subprocess
+import time
 from collections.abc import Callable, Iterator
 from itertools import islice
 
@@ -32,8 +33,9 @@ def processes(line):
 
 
 def runs(lines):
-    """Return the guests of the next sample."""
-    sample = next(line for line in lines if " runs=" in line)
+    """Return the guests of the next sample. Older ones may still wait in the pipe."""
+    now_s = time.time()
+    sample = next(line for line in lines if " runs=" in line and at_s(line) > now_s)
     return [process.partition("/")[0] for process in processes(sample)]
 
 

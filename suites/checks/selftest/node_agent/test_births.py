@@ -52,6 +52,20 @@ def test_numbers_of_processes_that_begin_anew_are_followed(births):
     assert births.after(1, guests) == [1, 2]
 
 
+def test_a_process_with_one_of_the_last_numbers_is_found_after_they_began_anew(births, monkeypatch):
+    guests = node_agent.Guests()
+    births.newest, births.programs = 2, {101: "web"}
+    monkeypatch.setattr("quorate.observe.node_agent.os.listdir", lambda _: ["101", "self"])
+    assert guests.sample() == "runs=web/101 open="
+
+
+def test_a_guest_is_not_counted_twice_after_the_numbers_began_anew(births):
+    guests = node_agent.Guests()
+    births.programs = {101: "web"}
+    for births.newest in (200, 2, 200):
+        assert guests.sample() == "runs=web/101 open="
+
+
 def test_a_new_process_is_given_three_seconds_to_become_qemu(births, monkeypatch):
     guests = node_agent.Guests()
     births.newest, births.programs = 101, {101: "libvirtd"}

@@ -1,5 +1,6 @@
 """The node agent on this machine: Python alone and /proc are all it needs."""
 
+import os
 import re
 import subprocess
 import time
@@ -42,6 +43,7 @@ def test_nobody_need_listen(agent, hypervisor):
 def test_a_guest_is_seen_when_its_process_is_born_and_not_when_it_is_gone(agent, program):
     lines = agent()
     assert "seen" not in runs(lines)
+    time.sleep(1.3)  # samples from before the birth pile up
     with qemu(program, "seen"):
         assert any("seen" in runs(lines) for _ in range(4))
     assert any("seen" not in runs(lines) for _ in range(4))
@@ -50,7 +52,7 @@ def test_a_guest_is_seen_when_its_process_is_born_and_not_when_it_is_gone(agent,
 def test_a_guest_that_ran_before_the_agent_is_seen_at_its_first_look(agent, program):
     with qemu(program, "old") as process:
         time.sleep(0.1)  # it becomes QEMU after its birth
-        assert "old" in runs(agent())
+        assert "old/" in next(agent())
         process.communicate()
 
 
@@ -60,8 +62,9 @@ def test_a_process_is_printed_with_its_number_and_its_birth_the_same_at_each_loo
     before_s = time.time()
     with qemu(program, "born") as process:
         after_s = time.time()
+        assert any("born" in runs(lines) for _ in range(4))
         looks = (processes(line) for line in lines if " runs=" in line)
-        mine = [p for p in next(look for look in looks if look) if p.startswith("born/")]
+        mine = [p for p in next(looks) if p.startswith("born/")]
         [(number, birth)] = [p.removeprefix("born/").split("@") for p in mine]
         assert int(number) == process.pid
         assert before_s - 0.02 <= float(birth) <= after_s + 0.02
@@ -99,7 +102,7 @@ def test_a_zombie_runs_no_guest(agent, program):
     runs(lines)
     command = [str(program), "-c", "exit", "-name", "guest=dead,debug-threads=on"]
     with subprocess.Popen(command) as process:
-        time.sleep(0.5)
+        os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
         runs(lines)
         assert not any("dead" in runs(lines) for _ in range(2))
         process.wait()
