@@ -4,6 +4,7 @@ from quorate.incident.line import INFO, STACK, WARNING, Line
 from quorate.incident.messages import Fact, Kind, facts_of
 from quorate.incident.replicas import is_bad
 from quorate.incident.troubles import is_error, trouble_of
+from quorate.site.site import short
 
 SIGNS = (
     *(b"is now lost", b"be fenced", b"is unclean", b"terminated ", b"peration '", b"ration reb"),
@@ -36,13 +37,19 @@ ENDS = (
     *(Kind.HALTED, Kind.SHUTDOWN, Kind.STOPPED),
     *(Kind.FENCE_ASKED, Kind.FENCED, Kind.LOST, Kind.CRASHED),
 )
-"""Each of these accounts for the next boot of its node, unless that logs on for `ENDING_S`."""
+"""Each of these accounts for the next boot of its node, unless that is back or logs for longer."""
 ENDING_S = 300.0
 USUAL = (
     *(Kind.SUCCEEDED, Kind.ABSENT, Kind.TRANSITION, Kind.MERGED, Kind.BEGUN, Kind.ATTRIBUTE),
     *(Kind.MEMBERS, Kind.LINK_UP, Kind.HALTED, Kind.REPAIRED),
     *(Kind.CARD_GONE, Kind.LIBVIRT_STOPPED, Kind.LIBVIRT_STARTED),
 )
+
+
+def is_back(fact: Fact) -> bool:
+    """Return whether a node says of itself that it, or its cluster stack, has started."""
+    is_own = short(fact.node) == short(fact.line.node)
+    return is_own and fact.kind in (Kind.BOOTED, Kind.STARTING, Kind.JOINED)
 
 
 def is_sign(line: Line) -> bool:

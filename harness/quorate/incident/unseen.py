@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from quorate.incident.boots import is_announced
 from quorate.incident.evidence import Evidence
 from quorate.incident.incidents import Incident
 from quorate.incident.line import STACK
@@ -9,7 +10,6 @@ from quorate.incident.messages import Kind
 from quorate.incident.moves import moves, why_planned
 from quorate.incident.read.periods import Periods
 from quorate.incident.read.times import moment
-from quorate.incident.signs import ENDS
 from quorate.site.site import short
 from quorate.site.unchecked import named
 
@@ -36,7 +36,7 @@ def unseen(evidence: Evidence, incident: Incident, periods: Periods) -> Iterator
 def unseen_shutdowns(evidence: Evidence, from_s: float, until_s: float) -> Iterator[str]:
     """Yield the doubt about logs without an incident, if they cannot show why a node booted."""
     for boot in evidence.all(Kind.BOOTED, from_s, until_s, detail="Linux"):
-        if not any(evidence.all(kind, until_s=boot.at_s, node=boot.node) for kind in ENDS):
+        if not is_announced(evidence, boot):
             yield f"Whether {boot.node} was shut down before its boot: add its earlier journal."
             return
 

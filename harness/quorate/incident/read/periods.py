@@ -7,13 +7,13 @@ from functools import cache, partial
 from statistics import median
 
 from quorate.incident.line import STACK, Line
-from quorate.incident.messages import Kind, understood
+from quorate.incident.messages import Kind, facts_of, understood
 from quorate.incident.read.clocks import VERSION, WORDS, Clock, Clocks
 from quorate.incident.read.hosts import name_hosts
 from quorate.incident.read.log import Log
 from quorate.incident.read.times import DATED_S, Calendar
 from quorate.incident.read.unpack import Stored
-from quorate.incident.signs import BOOTS, ENDING_S, ENDS, SIGNS, is_sign, may_tell
+from quorate.incident.signs import BOOTS, ENDING_S, ENDS, SIGNS, is_back, is_sign, may_tell
 from quorate.site.site import short
 
 BEFORE_S, AFTER_S, LONGEST_S = 900, 600, 6 * 3600
@@ -43,7 +43,7 @@ class Periods:
         self.crowded_s: list[float] = []
         self._minutes: set[tuple[Clock, int]] = set()
         self._boots: list[Line] = []
-        self._ends: dict[str, list[Line]] = {}
+        self._ends: dict[str, list[tuple[Clock, Line]]] = {}
         self._repeated: set[int] = set()
         for log in self.logs:
             progress(f"reading {log.name}")
@@ -65,7 +65,7 @@ class Periods:
         if kind is Kind.BOOTED:
             self._boots.append(line)
         if fact and kind in ENDS:
-            self._ends.setdefault(short(fact.node), []).append(line)
+            self._ends.setdefault(short(fact.node), []).append((clock, line))
         if not is_sign(line):
             return is_shared or kind in (Kind.BOOTED, *ENDS)
         if kind in (Kind.FAILED_EARLIER, Kind.ERROR) and not line.text.startswith("Setting"):
@@ -127,12 +127,20 @@ class Periods:
         return [*ends, *found, *{boot.node: boot for boot in later}.values()]
 
     def _end(self, node: str, at_s: float) -> Line | None:
-        """Return the line by which a node had gone down, if it gave no sign until a moment."""
-        end = max((line for line in self._ends.get(node, ()) if line.at_s < at_s), default=None)
-        if not end or any(short(b.node) == node and end.at_s < b.at_s < at_s for b in self._boots):
+        """Return the line by which a node had gone down, if it was silent until a moment."""
+        ends = (
+            line._replace(at_s=line.at_s - self.clocks.lead_s(clock, line.at_s))
+            for clock, line in self._ends.get(node, ())
+        )
+        if not (end := max((line for line in ends if line.at_s < at_s), default=None)):
             return None
-        signs_s = (sign_s for clock, sign_s in self._minutes if clock.node == node)
-        return None if any(end.at_s + ENDING_S < sign_s < at_s for sign_s in signs_s) else end
+        for log in (log for log in self.used if node in map(short, log.nodes)):
+            lead_s = self.clocks.lead_s(Clock(node, log.style), end.at_s)
+            lines = log.between(end.at_s + lead_s, at_s + lead_s, lambda _: False)
+            for line in (line for line in lines if short(line.node) == node):
+                if line.at_s - lead_s > end.at_s + ENDING_S or any(map(is_back, facts_of(line))):
+                    return None
+        return end
 
     def _wanted(self, log: Log, from_s: float, until_s: float) -> Iterator[Line]:
         @cache
