@@ -14,6 +14,7 @@ from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
 from quorate.record.events import Versions
 from quorate.record.finding import Finding
+from quorate.record.rules.promises import beside
 from quorate.record.timeline import Damaged, read
 from quorate.report.bars import Lanes
 from quorate.report.consoles import last_console_lines
@@ -58,6 +59,11 @@ class Longest(NamedTuple):
     limit_s: float
     """0 if the test states none."""
     over: bool
+
+    @property
+    def length(self) -> str:
+        """The seconds, as they are shown beside the limit."""
+        return beside(self.length_s, self.limit_s)
 
 
 @dataclass(frozen=True)

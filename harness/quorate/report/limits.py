@@ -1,9 +1,10 @@
 """Objectives in a customer's words: what was measured, its value, its limit."""
 
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from quorate.judge.recovery import Step
 from quorate.record.finding import Finding
+from quorate.record.rules.promises import beside
 from quorate.report.sentences import sentence
 
 STEPS: dict[str, Step] = {
@@ -44,9 +45,10 @@ def row(one: Finding) -> Row:
         return Row(sentence(one))
     if one.is_of("limit.lost_writes"):
         return Row(f"{one.subject}: {what}", f"{one.value:.0f}", f"{one.limit:.0f}")
-    measured, limit, facts = f"{one.value:.1f} s", f"{one.limit:.4g} s", one.facts
+    measured, limit, facts = f"{beside(one.value, one.limit)} s", f"{one.limit:.4g} s", one.facts
     if facts.get("further"):
-        measured += f", and {facts['further']} more of {facts['further_s']:.1f} s in all"
+        further = beside(*(cast(float, facts[key]) for key in ("further_s", "most_further_s")))
+        measured += f", and {facts['further']} more of {further} s in all"
         limit += f", and {facts['most_further']} more of {facts['most_further_s']:.4g} s in all"
     return Row(f"{one.subject}: {what}", measured, limit)
 

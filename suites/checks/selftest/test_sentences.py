@@ -9,6 +9,7 @@ from quorate.record.finding import Finding
 from quorate.record.rules import conduct, disturbed, notes, promises
 from quorate.record.rules.catalogue import RULES, sentence
 from quorate.record.rules.first_wording import first_wording
+from quorate.report.limits import missed
 
 NAMED = re.compile(r'"((?:I\d+|limit|load|unseen|unended|fault|cause|gave|untested)(?:\.\w+)+)"')
 
@@ -56,3 +57,12 @@ FIRST = {
 @pytest.mark.parametrize("text", FIRST)
 def test_programs_still_get_the_first_wording(text):
     assert first_wording(FIRST[text]) == text
+
+
+@pytest.mark.parametrize(
+    ("value_s", "shown"), [(1.504, "1.504"), (1.514, "1.51"), (1.56, "1.6"), (1.496, "1.5")]
+)
+def test_a_limit_that_is_barely_missed_shows_it(value_s, shown):
+    finding = promises.reads("web", 0, value_s, 1.5, objective="o")
+    assert f"outage {shown} s (limit 1.5 s)" in sentence(finding)
+    assert f"outage {shown} s (limit 1.5 s)" in missed(finding)

@@ -7,6 +7,14 @@ from quorate.record.finding import Finding
 from quorate.record.rules.rule import TIMING, By, rule, says
 
 
+def beside(value_s: float, limit_s: float | None) -> str:
+    """Return seconds with one decimal, or with more if they would hide that a limit is missed."""
+    digits = 1
+    while limit_s and round(value_s, digits) <= limit_s < value_s and digits < 6:
+        digits += 1
+    return f"{value_s:z.{digits}f}"
+
+
 @rule("expected", TIMING | By.FAULT_UNPROVED, period="lasted")
 def expected(f: Finding, *, reason: str) -> str:
     return reason
@@ -27,10 +35,10 @@ def reads(
     if f.value is None:
         no_store = _service(f) == "writes" and "." not in f.subject
         return f"{subject}: {'no store' if no_store else 'nothing asked'}"
-    text = f"longest outage {f.value:.1f} s (limit {f.limit:.4g} s)"
+    text = f"longest outage {beside(f.value, f.limit)} s (limit {f.limit:.4g} s)"
     text += f", other outages {further} (limit {most_further})"
     if further:
-        text += f", together {further_s:.1f} s (limit {most_further_s:.4g} s)"
+        text += f", together {beside(further_s, most_further_s)} s (limit {most_further_s:.4g} s)"
         moments = ", ".join(f"{moment:.0f}" for moment in after_s)
         text += f", beginning at {moments} s" if moments else ""
     return f"{subject}: {text}"
@@ -51,13 +59,15 @@ def lost_writes(f: Finding, *, objective: str, stores: dict[str, int] | None = N
 
 @rule("limit.phase", TIMING, period="lasted")
 def in_phase(f: Finding, *, objective: str, phase: str) -> str:
-    length = "not seen" if f.value is None else f"{f.value:.1f} s"
+    length = "not seen" if f.value is None else f"{beside(f.value, f.limit)} s"
     return f"{objective} {f.subject} {phase}: {length} (limit {f.limit:.4g} s)"
 
 
 @rule("limit.redundant", TIMING, period="lasted")
 def redundant(f: Finding, *, objective: str) -> str:
-    length = "not seen" if f.value is None else f"{f.value:.1f} s (limit {f.limit:.4g} s)"
+    length = (
+        "not seen" if f.value is None else f"{beside(f.value, f.limit)} s (limit {f.limit:.4g} s)"
+    )
     return f"{objective} {f.subject} redundant again: {length}"
 
 
