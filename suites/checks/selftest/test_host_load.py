@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 from datetime import timedelta
+from itertools import pairwise
 
 import psutil
 import pytest
@@ -184,11 +185,14 @@ def test_a_processor_that_does_not_run_is_noted_with_a_stall_that_grows(
     FakeProcess(tmp_path, 4000, "alpha").vcpu(1, waited_ms=0, state="R")
     init.write_text("4000")
     load.start()
-    first, second = later(timeline, 3), later(timeline, 3)
-    between_s = second.at_s - first.at_s
-    grown_s = second.stalled_s["alpha"] - first.stalled_s["alpha"]
-    assert grown_s == pytest.approx(between_s, abs=0.01)
-    assert first.waited["alpha"] == pytest.approx(0.5, abs=0.3)  # one of two processors
+    later(timeline, 20)
+    notes = timeline.of(events.HostLoad)[2:]
+    before, first, *_, last_but_one, last = notes
+    grown_s = last.stalled_s["alpha"] - first.stalled_s["alpha"]
+    # Each note has a sample that was taken since the note before it.
+    assert last_but_one.at_s - first.at_s <= grown_s <= last.at_s - before.at_s
+    waited_s = sum(b.waited["alpha"] * (b.at_s - a.at_s) for a, b in pairwise(notes[1:]))
+    assert waited_s == pytest.approx(grown_s / 2, rel=0.02)  # one of two processors
 
 
 def test_a_high_load_is_noted_with_the_busiest_stranger(load, timeline, monkeypatch):

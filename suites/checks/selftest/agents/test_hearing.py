@@ -86,9 +86,10 @@ def test_after_a_silence_of_all_agents_it_hears_on(agents, timeline):
 def test_the_end_does_not_wait_for_agents_that_are_silent(agents, timeline):
     begin(agents, timeline)
     agents._transport._socket.settimeout(None)
-    began_s = time.monotonic()
+    send("127.77.0.11", agents._transport._socket.getsockname(), BOTH.format("boot-of-alpha"))
+    wait_for_samples(timeline, 3)  # from now on, it listens without a timeout
     agents.stop()
-    assert time.monotonic() - began_s < 0.3
+    assert not agents._transport._listener.is_alive()
 
 
 def test_what_a_stranger_sends_is_not_heard(agents, timeline):
