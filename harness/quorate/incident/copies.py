@@ -26,6 +26,15 @@ def two_copies(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Ch
             yield effect.because(cause or not_found("what else starts it: systemd, libvirt, cron"))
 
 
+def unequal_replicas(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
+    """Yield the chain of each resource whose verification has found a difference."""
+    lasts = {fact.resource: fact for fact in evidence.all(Kind.UNEQUAL, from_s, until_s)}
+    for name, fact in lasts.items():
+        effect = logged(f"a verification found blocks of {name} out of sync", fact.line).of(name)
+        cause = not_found("the kernel logs since the last verification, and the disks' SMART data")
+        yield effect.because(cause).then("Find out which replica is right, and resync the other.")
+
+
 def started_outside(evidence: Evidence, twice: Fact) -> Chain:
     """Return why a probe found a resource running on a node that had just booted."""
     probe = evidence.before(Kind.SUCCEEDED, twice.at_s, 60, resource=twice.resource, action="probe")

@@ -50,7 +50,7 @@ def lost_redundancy(evidence: Evidence, from_s: float, until_s: float) -> Iterat
 
 
 def _unforeseen(evidence: Evidence, change: Fact) -> Chain:
-    is_broken = change.detail in BROKEN and change.former not in UNCONNECTED
+    is_broken = _is_break(change)
     is_refused = is_refusal(change)
     period = change.at_s - DETECTION_S, change.at_s + DETECTION_S
     if not (is_broken or is_refused) or any(evidence.first(kind, *period) for kind in LEAVING):
@@ -111,11 +111,12 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
     cause = of_network(evidence, at_s, *nodes) or next(filter(None, slow), None)
     if cause := cause or failed_link(evidence, node, at_s):
         return effect.because(cause)
-    deaf = {line.node: line for line in said if "PingAck" in line.text}
-    if len(deaf) == 2 and abs(sides[1].at_s - at_s) <= TOKEN_S:
-        text = f"no packet of {name} was answered between {' and '.join(sorted(deaf))}"
+    deaf = [line for line in said if "PingAck" in line.text]
+    if deaf and sides[1:] and abs(sides[1].at_s - at_s) <= (TOKEN_S if deaf[1:] else 1):
+        pair = " and ".join(sorted(side.node for side in sides))
+        text = f"no packet of {name} was answered between {pair}, though both were running"
         fix = f"Check the replication link of {name}, and the firewall for its port."
-        return effect.because(logged(f"{text}, though both were running", deaf[sides[1].node], fix))
+        return effect.because(logged(text, sides[1].line, fix))
     if sides[1:] or (first and not ("by peer" in first.text or "PingAck" in first.text)):
         return effect
     return effect.because(not_found(f"the kernel log of {broken.target or 'the peer'}"))
@@ -124,10 +125,21 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
 def last_break(evidence: Evidence, of: Fact) -> Chain:
     """Return why a replica was without its peer at the time of a fact."""
     earlier = changes(evidence, of, "conn", until_s=of.at_s + 0.5)
-    ends = [each for each in earlier if each.detail in BROKEN and each.former not in UNCONNECTED]
+    ends = [each for each in earlier if _is_break(each) or _is_parting(each)]
     if not ends or any(each.detail in CONNECTED and each.at_s > ends[-1].at_s for each in earlier):
         return Chain()
-    return why_disconnected(evidence, ends[-1])
+    if _is_break(end := ends[-1]):
+        return why_disconnected(evidence, end)
+    where = end.node if end.detail == "Disconnecting" else end.target or f"the peer of {end.node}"
+    return logged(f"a command on {where} had disconnected {end.resource}", end.line)
+
+
+def _is_break(change: Fact) -> bool:
+    return change.detail in BROKEN and change.former not in UNCONNECTED
+
+
+def _is_parting(change: Fact) -> bool:
+    return change.former in CONNECTED and change.detail in ("Disconnecting", "TearDown")
 
 
 def why_handled(evidence: Evidence, call: Fact) -> Chain:

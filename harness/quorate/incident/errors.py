@@ -55,7 +55,7 @@ def _why(evidence: Evidence, line: Line) -> Chain:
         return effect.because(why_denied(evidence, line))
     node, trouble = line.node, trouble_of(line)
     fix = advice(trouble, line) if trouble else words.what_is_missing(evidence, line, line.agent_of)
-    if PREFIX.match(line.text) and OF_DISK.search(line.text):
+    if _is_of_disk(line):
         fix = f"Check the disk below that device on {node}, and the free space of a thin pool."
     cause = words.quoted(evidence, line, fix or f"Correct that error on {node}.")
     cause = words.with_warning(evidence, cause, line)
@@ -66,6 +66,10 @@ def _why(evidence: Evidence, line: Line) -> Chain:
     if below and below.place != line.place and trouble not in OF_MACHINE[:3]:
         cause = cause.because(below)
     return _effect(evidence, line).because(cause)
+
+
+def _is_of_disk(line: Line) -> bool:
+    return bool(PREFIX.match(line.text) and OF_DISK.search(line.text))
 
 
 def _refusal(evidence: Evidence, fact: Fact) -> Chain:
@@ -106,6 +110,8 @@ def _is_harmless(evidence: Evidence, error: Fact, errors: list[Fact]) -> bool:
         return bool(evidence.lines(node, at_s + SLACK_S))
     if "Retransmit List" in line.text:
         return len(errors) < LEAST_RETRANSMITS
+    if _is_of_disk(line):  # no later success makes it good
+        return False
     if any(evidence.first(kind, at_s - 3 * CHANGE_S, at_s + SLACK_S) for kind in ORDERLY):
         return True
     if line.agent_of or line.is_of_vm or line.text.endswith("]") or line.program == "kernel":

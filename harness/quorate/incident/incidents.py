@@ -23,6 +23,7 @@ BACKGROUND = (
 EVENTS = (
     *(Kind.LOST, Kind.FENCED, Kind.BEGUN, Kind.FAILED, Kind.DIED, Kind.SPLIT_BRAIN, Kind.DROPPED),
     *(Kind.REPLICA, Kind.CRASHED, Kind.BOOTED, Kind.PAUSED, Kind.VM_DIED, Kind.LINK_DOWN),
+    Kind.UNEQUAL,
 )
 """Each of these is news, also if the same has happened before."""
 WAITING = (Kind.BEGUN, Kind.FENCE_ASKED, Kind.FENCE_DELAYED, Kind.UNCLEAN, Kind.TOKEN_LOST)

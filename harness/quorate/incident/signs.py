@@ -25,7 +25,7 @@ SIGNS = (
         b"orcing ",
         b"wait for fencing",
         b"error in device",
-        b"out of sync!",
+        b"ut of sync",
         b"disk( UpToDate",
         b"disk( Attaching",
     ),

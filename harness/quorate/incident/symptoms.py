@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from quorate.incident.boots import unannounced_boots
 from quorate.incident.chain import Chain, Link, logged
-from quorate.incident.copies import two_copies
+from quorate.incident.copies import two_copies, unequal_replicas
 from quorate.incident.deaths import death_of, pause_s, why_died, why_paused
 from quorate.incident.drbd import lost_redundancy
 from quorate.incident.errors import unexplained_errors
@@ -48,8 +48,8 @@ def all_chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]
     """
     period = evidence, from_s, until_s
     grave = found = _distinct([*chains(*period), *interruptions(*period)])
-    searches = lasting_losses_of_quorum, lost_vms, lost_redundancy, lone_replicas, unannounced_boots
-    for search in searches:
+    of_drbd = lost_redundancy, unequal_replicas, lone_replicas
+    for search in (lasting_losses_of_quorum, lost_vms, *of_drbd, unannounced_boots):
         found = _distinct([*found, *(c for c in search(*period) if not _is_told(c, found))])
     for search in (dropped_members, lost_rings, _of_pauses, unexplained_errors):
         found = found or _distinct(search(*period))

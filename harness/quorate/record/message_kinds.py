@@ -85,6 +85,8 @@ class Kind(Enum):
     REPLICA = auto()
     """A state of DRBD has changed."""
     SPLIT_BRAIN = auto()
+    UNEQUAL = auto()
+    """A verification has found blocks that differ."""
     HANDLER = auto()
     """DRBD has called its fence-peer handler."""
     HANDLED = auto()

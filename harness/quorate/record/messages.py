@@ -216,6 +216,7 @@ OF_SYSTEM: Table = {
     ),
     Kind.REPLICA: (r"{drbd}(?P<detail>[\w-]+\( \S+ -> .*)",),
     Kind.SPLIT_BRAIN: (r"{drbd}Split-Brain detected(?!, manually)",),
+    Kind.UNEQUAL: (r"{drbd}(?:Online verify found [1-9]|Out of sync: start)",),
     Kind.HANDLED: (r"{drbd}helper command: \S+ fence-peer.* exit code (?P<detail>\d+)",),
     Kind.HANDLER: (r"{drbd}helper command: \S+ fence-peer",),
     Kind.VM_PAUSED: (r"(?:kvm|KVM)(?: internal error|: entry failed)",),

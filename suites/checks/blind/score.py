@@ -14,6 +14,7 @@ UNKNOWN = "not counted"
 FAILURE = re.compile(
     r"Unexpected result|was (?:not )?terminated \(|will be fenced|terminated with signal"
     r"|(?:corosync|pacemaker|sbd)\.service: Main process exited|Local IO failed|Split-Brain"
+    r"|Online verify found"
 )
 LOSS = re.compile(r"state is now lost|conn\( \w+ -> (?:NetworkFailure|Timeout|BrokenPipe)")
 """With `FAILURE`, the lines that prove harm. An orderly shutdown may log these."""
