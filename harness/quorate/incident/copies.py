@@ -32,7 +32,8 @@ def unequal_replicas(evidence: Evidence, from_s: float, until_s: float) -> Itera
     for name, fact in lasts.items():
         effect = logged(f"a verification found blocks of {name} out of sync", fact.line).of(name)
         cause = not_found("the kernel logs since the last verification, and the disks' SMART data")
-        yield effect.because(cause).then("Find out which replica is right, and resync the other.")
+        fix = "Verify again. If the same blocks differ, find the bad replica and resync it."
+        yield effect.because(cause).then(fix)
 
 
 def started_outside(evidence: Evidence, twice: Fact) -> Chain:
