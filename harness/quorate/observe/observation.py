@@ -1,5 +1,6 @@
 """All observers of one trial. They start in groups; the harness stops and reads them together."""
 
+import gc
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
@@ -31,6 +32,9 @@ from quorate.waiting import wait_until
 
 Observers = Callable[[Target, Timeline, str], Iterable[Observer]]
 """Makes the observers for the trial of that name. A `ReadProbe` must be among them."""
+USUAL_GC = gc.get_threshold()
+YOUNG_GC = (*USUAL_GC[:2], 2**30)
+"""A full garbage collection stops all observers, for seconds if busy nodes come first."""
 
 
 def all_observers(target: Target, timeline: Timeline, run: str) -> list[Observer]:
@@ -131,6 +135,7 @@ class Observation:
             verify()
             _side_by_side(observer.start for observer in self._of_guests)
 
+        gc.set_threshold(*YOUNG_GC)
         for power in self._power:
             power.start()
         _side_by_side([*(observer.start for observer in self._of_nodes), verify_then_ask])
@@ -169,6 +174,7 @@ class Observation:
             self._stopped = True
             self._timeline.note(ObservationEnds())
             self._guarded(lambda: _side_by_side(o.stop for o in self._observers))
+            gc.set_threshold(*USUAL_GC)
 
     def read(self) -> None:
         """Stop the observers and note what they hold. The power log observes until that ends.

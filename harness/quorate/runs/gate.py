@@ -1,6 +1,7 @@
 """Runs of pytest in processes of their own, and those of a change gate in turn."""
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -16,6 +17,8 @@ from quorate.runs.comparison import Pair, rates_differ
 from quorate.signals import let_it_end, signals_interrupt
 
 PYTEST = (sys.executable, "-m", "pytest")
+WITH_PARENT = ("setpriv", "--pdeathsig", "KILL")
+"""A kill of the process group does not reach another session."""
 CLEANING_S = 45
 """An interrupted run has this long to take its lab down and write its page."""
 LISTS = {"--collect-only", "--collectonly", "--co", "--setup-plan", "--fixtures", "--markers"}
@@ -94,14 +97,21 @@ def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:
 def run_module(
     module: str, arguments: Sequence[str], *, cwd: Path | None = None, within_s: float | None = None
 ) -> int:
-    """Run a module as `run_pytest` does. When its time is over, interrupt it as a terminal does."""
-    command = [sys.executable, "-m", module, *arguments]
-    with signals_interrupt(), subprocess.Popen(command, cwd=cwd) as process:
+    """Run a module as `run_pytest` does. When its time is over, interrupt it as a terminal does.
+
+    Without a terminal it leads a session, so that it can take the same CPU priority as its lab.
+    """
+    apart = psutil.Process().terminal() is None and bool(shutil.which(WITH_PARENT[0]))
+    command = [*(WITH_PARENT if apart else ()), sys.executable, "-m", module, *arguments]
+    with (
+        signals_interrupt(),
+        subprocess.Popen(command, cwd=cwd, start_new_session=apart) as process,
+    ):
         try:
             return process.wait(within_s)
         except KeyboardInterrupt as interrupt:
             let_it_end()
-            if interrupt.args:  # a terminal interrupts the child itself, `systemctl stop` does not
+            if apart or interrupt.args:  # only a terminal interrupts the child itself
                 _signal(process.pid, signal.SIGINT)
             process.wait()
             raise
@@ -116,8 +126,8 @@ def run_module(
 
 def _signal(pid: int, number: signal.Signals) -> None:
     """Signal a process and its descendants, but not a lab: that has a session of its own."""
-    first = psutil.Process(pid)
+    first, session = psutil.Process(pid), os.getsid(pid)
     for process in (first, *first.children(recursive=True)):
         with suppress(ProcessLookupError, psutil.NoSuchProcess):
-            if os.getsid(process.pid) == os.getsid(0):
+            if os.getsid(process.pid) == session:
                 process.send_signal(number)

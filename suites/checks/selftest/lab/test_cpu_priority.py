@@ -1,6 +1,7 @@
 """A lab takes CPU priority for its own processes, and for no other one."""
 
 import os
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -23,6 +24,7 @@ group = [*cpu_priority.in_own_session(), "cut", "-d ", "-f3", "/proc/self/autogr
 subprocess.run(group, start_new_session=True)
 print(why)
 """
+NIGHT = "from quorate.runs.gate import run_module; run_module('run', [], cwd='{}')"
 CAPSULE = """
 import os, subprocess
 from quorate.lab import cpu_priority
@@ -45,6 +47,24 @@ def test_the_run_and_what_it_starts_come_first_but_not_the_users_session():
     thread, own_session, _, users_session = in_a_login(RUN)
     assert int(thread) == int(own_session) <= cpu_priority.NICE
     assert users_session == "0"
+
+
+def test_the_pytest_of_a_night_has_the_priority_of_its_lab(tmp_path):
+    own_session = "print(open('/proc/self/autogroup').read().split()[-1])"
+    (tmp_path / "run.py").write_text(RUN + own_session)
+    *_, session, users_session = in_a_login(NIGHT.format(tmp_path))
+    assert int(session) <= cpu_priority.NICE
+    assert users_session == "0"
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
+def test_a_signal_to_the_group_of_a_night_ends_its_pytest(tmp_path, number):
+    (tmp_path / "run.py").write_text("import time; print(flush=True); time.sleep(60); print('on')")
+    command = ["env", "--default-signal", sys.executable, "-c", NIGHT.format(tmp_path)]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, start_new_session=True) as night:
+        night.stdout.readline()
+        os.killpg(night.pid, number)
+        assert night.stdout.read() == b""
 
 
 def test_a_run_that_may_not_says_why():

@@ -1,5 +1,6 @@
 """Before a test's body: the record is opened, and the cluster is verified."""
 
+import gc
 import re
 
 import pytest
@@ -33,6 +34,18 @@ def test_the_cluster_counts_as_settled_when_all_observe_and_it_was_verified(tria
     assert stage.calls("status") == ["cluster"]
     assert found == [False] * (len(ALL) + 1)
     assert noted(stage)[-1] is Settled
+
+
+def test_no_full_garbage_collection_stops_the_observers(trial):
+    def full_collections():
+        before = gc.get_stats()[2]["collections"]
+        _ = [[] for _ in range(len(gc.get_objects()) + 300_000)]
+        return gc.get_stats()[2]["collections"] - before
+
+    trial.begin()
+    assert not full_collections()
+    trial.stop()
+    assert full_collections()
 
 
 def test_the_record_says_what_it_is_about(trial, stage):
