@@ -1,7 +1,8 @@
 """Why DRBD lost a disk or a connection, or froze its I/O."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged, not_found
@@ -18,6 +19,7 @@ from quorate.incident.replicas import (
     changes,
     is_frozen,
     is_refusal,
+    is_same,
     may_be_disk_error,
     present,
     remarks,
@@ -111,6 +113,11 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
     cause = of_network(evidence, at_s, *nodes) or next(filter(None, slow), None)
     if cause := cause or failed_link(evidence, node, at_s):
         return effect.because(cause)
+    if first and sides[1:] and "failed to finish a request" in first.text:
+        peer = next(side for side in sides if side.node != first.node)
+        text = f"{peer.node} was running, but a write to its replica of {name} had stalled"
+        fix = f"Check the disk below {name} on {peer.node}, and then the replication link."
+        return effect.because(logged(text, peer.line, fix))
     deaf = [line for line in said if "PingAck" in line.text]
     if deaf and sides[1:] and abs(sides[1].at_s - at_s) <= (TOKEN_S if deaf[1:] else 1):
         pair = " and ".join(sorted(side.node for side in sides))
@@ -148,9 +155,13 @@ def why_handled(evidence: Evidence, call: Fact) -> Chain:
     return logged(text, call.line).because(last_break(evidence, call))
 
 
-def failed_handler(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
-    """Return the chain of the last fence-peer handler of a period, if it has failed."""
-    ends = evidence.all(Kind.HANDLED, from_s, until_s, node=node)
+def failed_handler(
+    evidence: Evidence, node: str, from_s: float, until_s: float, is_own: Callable[[str], bool]
+) -> Chain:
+    """Return the chain of a replica's last fence-peer handler in this boot, if it has failed."""
+    boots = evidence.all(Kind.BOOTED, from_s, until_s, node=node)
+    ends = evidence.all(Kind.HANDLED, boots[-1].at_s if boots else from_s, until_s, node=node)
+    ends = [end for end in ends if is_own(end.resource)]
     if not ends or (end := ends[-1]).detail in PEER_IS_OUT:
         return Chain()
     text = f"the fence-peer handler of {end.resource} on {node} ended with code {end.detail}"
@@ -158,6 +169,7 @@ def failed_handler(evidence: Evidence, node: str, from_s: float, until_s: float)
     call = evidence.before(Kind.HANDLER, end.at_s, node=node) or end
     lines = evidence.lines(node, call.at_s, end.at_s)
     own = [e for e in lines if "fence" in e.program and not e.program.startswith("pacemaker")]
+    own = [line for line in own if not line.text.startswith("DRBD_")]  # its environment
     said = [line for line in own if line.is_complaint or line.text.startswith("WARNING")]
     effect = logged(text, end.line, fix)
     return effect.because(words.quoted(evidence, said[-1])) if said else effect
@@ -175,7 +187,9 @@ def why_frozen(evidence: Evidence, node: str, at_s: float, from_s: float = 0) ->
     for change in filter(is_frozen, present(evidence, node, at_s, "susp", "susp-io")):
         if change.at_s >= from_s:
             text = f"DRBD on {node} froze the I/O of {change.resource}"
-            cause = failed_handler(evidence, node, change.at_s, at_s)
+            cause = failed_handler(
+                evidence, node, change.at_s, at_s, partial(is_same, change.resource)
+            )
             effect = logged(text, change.line).of(change.resource)
             return effect.because(cause or last_break(evidence, change))
     return Chain()

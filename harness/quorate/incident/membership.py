@@ -168,13 +168,16 @@ def of_network(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
 
 
 def _quick_return(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
-    """It fell silent, and is back before a fencing or a boot could be over."""
+    """It fell silent, and is back too soon for a boot, or its own log goes on without one."""
     node, witness = loss.node, loss.line.node
     back = evidence.first(Kind.MERGED, loss.at_s, loss.at_s + 10, node=witness)
+    if not back and evidence.lines(node, until_s=loss.at_s):
+        back = evidence.first(Kind.MERGED, loss.at_s, loss.at_s + DETECTION_S, node=node)
     token = evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S, node=witness)
+    token = token or evidence.before(Kind.DROPPED, loss.at_s, SLACK_S, node=witness)
     if not (back and token) or any(
         evidence.before(kind, back.at_s, DETECTION_S, node=node)
-        for kind in (Kind.BOOTED, Kind.FENCED)
+        for kind in (Kind.BOOTED, Kind.STARTING, Kind.FENCED)
     ):
         return Chain()
     text = f"it was cut off or frozen, and answered again after {back.at_s - token.at_s:.0f} s"

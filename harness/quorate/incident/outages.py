@@ -51,7 +51,8 @@ def _is_unasked(evidence: Evidence, stop: Fact) -> bool:
     moved = (plan for plan in plans if plan.target and not evidence.is_fence_device(plan))
     promoted = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, action="Promote")
     stopped = {plan.resource for plan in plans if plan.action == "Stop"}
-    return stop.is_of_primary or any(moved) or any(plan.resource in stopped for plan in promoted)
+    has_primary = stop.is_of_primary or any(plan.action == "Demote" for plan in plans)
+    return has_primary or any(moved) or any(plan.resource in stopped for plan in promoted)
 
 
 def _returns(evidence: Evidence, from_s: float, until_s: float) -> dict[float, dict[str, Fact]]:
@@ -147,7 +148,8 @@ def _by_logs(
         primaries = own
     primaries -= {each.resource for each in outcomes(evidence, from_s, until_s) if each.target}
     for node in (node for node in others if primaries and not _is_gone(evidence, node, until_s)):
-        if cause := why_unusable(evidence, node, until_s, primaries):
+        cause = why_unusable(evidence, node, until_s, primaries)
+        if cause and not _is_too_late(evidence, cause, outcome, plans):
             return cause
         for name in sorted(primaries):
             if cause := _without_score(evidence, name, node, until_s):
@@ -158,6 +160,13 @@ def _by_logs(
         return cause
     change = first and changed_attribute(evidence, first)
     return reported(evidence, change) if change and change.resource != "standby" else Chain()
+
+
+def _is_too_late(evidence: Evidence, cause: Chain, outcome: Outcome, plans: list[Fact]) -> bool:
+    """What happened after a stop was planned does not tell why a member gave a service up."""
+    stop = next((p for p in plans if (p.resource, p.action) == (outcome.resource, "Stop")), None)
+    at_s = cause.links[0].at_s or 0
+    return bool(stop and at_s > stop.at_s + 1 and not _is_gone(evidence, stop.node, at_s))
 
 
 def _is_gone(evidence: Evidence, node: str, at_s: float) -> bool:

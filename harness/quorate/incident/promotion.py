@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Collection, Iterator
+from functools import partial
 
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.drbd import failed_handler, last_break, why_detached
@@ -47,15 +48,16 @@ def why_unusable(evidence: Evidence, node: str, at_s: float, names: Collection[s
     """Return what keeps DRBD on a node from being promoted for some resources of Pacemaker."""
     disks = present(evidence, node, at_s, "disk")
     stale = [d for d in disks if d.detail in ("Outdated", "Inconsistent") or d.former == "Failed"]
-    for disk in (disk for disk in stale if _serves(evidence, disk.resource, names)):
+    serves = partial(_serves, evidence, names=names)
+    for disk in (disk for disk in stale if serves(disk.resource)):
         if cause := _why_stale(evidence, disk, at_s):
             return cause
-    if cause := failed_handler(evidence, node, at_s - 120, at_s):
+    if cause := failed_handler(evidence, node, at_s - 120, at_s, serves):
         return cause
     for placed in evidence.all(Kind.CONSTRAINED, until_s=at_s)[::-1]:
         is_removed = evidence.first(Kind.UNCONSTRAINED, placed.at_s, at_s, detail=placed.detail)
         is_own = any(name in placed.detail for name in names)
-        if placed.node != node and not is_removed and (is_own or _serves(evidence, "", names)):
+        if placed.node != node and not is_removed and (is_own or serves("")):
             return _why_constrained(evidence, placed, node)
     return Chain()
 

@@ -66,7 +66,8 @@ def may_tell(line: Line) -> bool:
     """Return whether the search for a cause can use a line that is no fact."""
     if line.level <= WARNING or "(" in line.program or " [ " in line.text:
         return True
-    if line.program.startswith("corosync") or "drbd" in line.text[:12] or line.starts_unit:
+    is_of_drbd = "drbd" in line.text[:12] or "fence-peer" in line.program
+    if line.program.startswith("corosync") or is_of_drbd or line.starts_unit:
         return True
     is_detail = line.level >= INFO and line.program.startswith(STACK)
     return not is_detail and (line.is_complaint or bool(trouble_of(line)))

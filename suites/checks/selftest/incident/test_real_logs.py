@@ -8,7 +8,7 @@ import pytest
 from quorate.incident.explain import explain
 from quorate.site import tools
 
-from suites.checks.selftest.incident.logs import explained, unpack_incidents
+from suites.checks.selftest.incident.logs import HERE, explained, log, unpack_incidents
 from suites.checks.selftest.incident.test_obstacles import after_fix
 
 REPORTS = {
@@ -93,6 +93,19 @@ def test_with_the_printed_stickiness_it_does_not_fail_back(real, tmp_path):
     file = copy / chain.links[-1].place.file
     fixed = after_fix(chain.fix, bz2.decompress(file.read_bytes()).decode(), tmp_path / "cib.xml")
     assert b"WebSite_stop" not in tools.schedule(fixed.encode())[1]
+
+
+def test_stickiness_is_no_fix_if_a_primary_moves_before_its_vm_has_started(tmp_path):
+    story = """
+0 arbiter -controld: notice: Node alpha state is now member
+21 arbiter -schedulerd: notice: Actions: Promote drbd-web:0 ( Unpromoted -> Promoted alpha )
+21 arbiter -schedulerd: notice: Actions: Demote drbd-web:1 ( Promoted -> Unpromoted bravo )
+21 arbiter -schedulerd: notice: Calculated transition 14, saving inputs in /pengine/pe-warn-5.bz2
+"""
+    (tmp_path / "syslog").write_text(log(story))
+    shutil.copy(HERE.parent / "captured" / "pe-warn-5.bz2", tmp_path)
+    told = " ".join(explained(tmp_path))
+    assert re.search("web-prefers.*no running resource held.*Remove that preference", told)
 
 
 def test_without_a_scheduler_it_names_the_package(real, monkeypatch):
