@@ -3,12 +3,20 @@
 from datetime import timedelta
 
 import pytest
-from quorate import AlteredFile, PowerOff, disconnected, fenced, offline, runs_on
+from quorate import (
+    AlteredFile,
+    PowerOff,
+    disconnected,
+    fenced,
+    offline,
+    runs_on,
+    stopped_on,
+    wait_until,
+)
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.returns, pytest.mark.operations]
 
-JOINED = timedelta(seconds=75)
-"""A node needs 40 s to boot and join."""
+STARTED = "systemctl is-active --quiet pacemaker"
 NO_MEMBER = r"^corosync: .*(?i:crypt|authenticate)"
 NO_PEER = r"^kernel: drbd {guest}: (incompatible |conn\( Disconnecting -> StandAlone )"
 WHY = "both sides refuse to connect with different settings"
@@ -39,7 +47,13 @@ def test_node_with_other_settings_of_corosync_stays_out(
         with inject(PowerOff(host)):
             cluster.wait_until(fenced(host) & runs_on(guest, peer))
             probe.wait_until_answered()
-        cluster.holds(runs_on(guest, peer) & offline(host), throughout=JOINED)
+        wait_until(
+            f"the cluster stack has started on {host}",
+            lambda: cluster.succeeds(host, STARTED, may_be_down=True),
+            within=cluster.timings.rejoin_patience,
+            every=timedelta(seconds=2),
+        )
+        cluster.holds(runs_on(guest, peer) & offline(host) & stopped_on(guest, host))
 
 
 @pytest.mark.needs("drbd", "templates")
