@@ -27,6 +27,9 @@ pytestmark = [
 
 MOST_S = 200.0
 """Longest outage of a guest that was stopped and started again; 89 s were seen."""
+FIRMWARE = "echo 20 >/etc/quorate-booted && sync"
+"""The next boot waits like a server's. Else an emulated node may be back before a slow failover has
+ended, and then takes its guest again, as in test_quick_return.py."""
 NO_ANSWER = r"^kernel: (block drbd\d+|drbd \S+( drbd\d+)?): fence-peer helper broken, returned 1$"
 STOPS = (
     r"^(pacemaker\S*: .*(?i:allegedly|shut|exit|attrd|leav)"
@@ -63,7 +66,7 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
     when all CPUs of the host of a guest hang, and go on before the node is fenced,
     then the node is fenced all the same, and the guest fails over only then: it never runs twice,
     and no write that the host still acknowledges is lost. The other guest should not be disturbed,
-    but in one of two runs it was stopped and started again: when the host goes on, it takes the
+    but in most runs it is stopped and started again: when the host goes on, it takes the
     others for lost and deletes their transient attributes, among them DRBD's promotion scores.
     """
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
@@ -98,6 +101,7 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
             strict=False,
         )
     delay_s = cluster.timers.slow_fencing_s
+    cluster.run(host, FIRMWARE)
 
     with inject(FaultyFenceAgent(others, "slow", delay_s=delay_s)):
         with inject(FrozenNode(host)):
