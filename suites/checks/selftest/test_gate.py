@@ -31,6 +31,7 @@ def test_both_sides_run_in_turn_on_one_lab(monkeypatch, tmp_path):
 
 
 def test_an_interruption_ends_the_command_after_pytest_has_cleaned_up(monkeypatch):
+    monkeypatch.setattr("psutil.Process.terminal", lambda _: "/dev/pts/0")  # it interrupts both
     process = MagicMock()
     wait = process.__enter__.return_value.wait
     wait.side_effect = [KeyboardInterrupt, Exit.INTERRUPTED]
