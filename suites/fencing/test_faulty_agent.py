@@ -31,6 +31,11 @@ FIRMWARE = "echo 20 >/etc/quorate-booted && sync"
 """The next boot waits like a server's. Else an emulated node may be back before a slow failover has
 ended, and then takes its guest again, as in test_quick_return.py."""
 NO_ANSWER = r"^kernel: (block drbd\d+|drbd \S+( drbd\d+)?): fence-peer helper broken, returned 1$"
+ENDED = (
+    'test "$(systemctl is-active pacemaker)" = inactive'
+    ' && test "$(systemctl show -P InactiveEnterTimestampMonotonic pacemaker)" != 0'
+)
+"""Pacemaker has run in this boot and has ended in order, so systemd will not start it again."""
 STOPS = (
     r"^(pacemaker\S*: .*(?i:allegedly|shut|exit|attrd|leav)"
     r"|systemd: corosync\.service: Failed with result 'exit-code')"
@@ -170,7 +175,9 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
             sleep(cluster.timers.fence_delay_s)  # else the device would end its new boot
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
-        cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)
+        has_ended = cluster.succeeds(host, ENDED, may_be_down=True)
+        within = timedelta(seconds=5) if has_ended else timings.rejoin_patience / 8
+        cluster.wait_until(online([host]), within=within)
 
 
 def expect_held_writes(cluster, objectives, host, confirmation_s):
