@@ -92,7 +92,7 @@ def complaints(
         trouble = trouble_of(line)
         if not (trouble or _is_unknown(line)) or is_of_boot(evidence, line):
             continue
-        if not trouble and _has_worked_on(evidence, line, until_s):
+        if trouble in (None, Trouble.DAEMON) and _has_worked_on(evidence, line, until_s):
             continue
         if not trouble and usual is None:
             earlier = evidence.lines(node, from_s - 900, from_s - 120)

@@ -166,4 +166,26 @@ def _outcome(evidence: Evidence, first: Fact, until_s: float) -> Outcome:
     )
     is_planned = plan.action in ("Stop", "Demote", "") or "blocked" in plan.detail
     is_down = is_planned or waits or evidence.first(Kind.FAILED, plan.at_s, until_s)
+    is_down = is_down or is_dropped(evidence, plan, until_s)
     return Outcome(name, first.node, "", bool(is_down), plan.line)
+
+
+def is_dropped(evidence: Evidence, plan: Fact, until_s: float) -> bool:
+    """Return whether the next transition has given up the start of a service that is stopped.
+
+    The scheduler logs nothing about that. Only the target's own log shows that no start came.
+    """
+    name, at_s, target = plan.resource, plan.at_s, plan.target or plan.node
+    own = evidence.first(Kind.TRANSITION, at_s, at_s + SLACK_S)
+    later = own and evidence.first(Kind.TRANSITION, own.at_s + 0.001, until_s)
+    if not (own and later) or plan.action not in ("Start", "Move") or f"{name}:" in plan.line.text:
+        return False
+    has_log = evidence.programs(target) & {"pacemaker-controld", "crmd"}
+    is_renewed = evidence.first(Kind.PLANNED, own.at_s + 0.001, later.at_s, resource=name)
+    if is_renewed or not (has_log and evidence.lines(target, later.at_s)):
+        return False
+    period = at_s - SLACK_S, later.at_s + SLACK_S
+    kinds = Kind.BEGUN, Kind.SUCCEEDED
+    done = {fact.action for kind in kinds for fact in evidence.all(kind, *period, resource=name)}
+    has_left = "stop" in done or evidence.first(Kind.FENCED, *period, node=plan.node)
+    return done.isdisjoint((*ARRIVALS, "probe")) and bool(plan.action == "Start" or has_left)

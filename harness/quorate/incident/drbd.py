@@ -55,7 +55,9 @@ def _unforeseen(evidence: Evidence, change: Fact) -> Chain:
     is_broken = _is_break(change)
     is_refused = is_refusal(change)
     period = change.at_s - DETECTION_S, change.at_s + DETECTION_S
-    if not (is_broken or is_refused) or any(evidence.first(kind, *period) for kind in LEAVING):
+    is_heard = change.former == "WFReportParams"  # so the peer is there, whatever came before
+    excuses = (Kind.SPLIT_BRAIN,) if is_heard else LEAVING
+    if not (is_broken or is_refused) or any(evidence.first(kind, *period) for kind in excuses):
         return Chain()
     if is_broken:
         return why_disconnected(evidence, change)

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged
-from quorate.incident.course import ARRIVALS, Outcome, outcomes
+from quorate.incident.course import ARRIVALS, Outcome, is_dropped, outcomes
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import WARNING
 from quorate.incident.membership import shutdown_of
@@ -60,7 +60,7 @@ def _returns(evidence: Evidence, from_s: float, until_s: float) -> dict[float, d
     stops: dict[str, Fact] = {}
     found: dict[float, dict[str, Fact]] = {}
     for plan in evidence.all(Kind.PLANNED, from_s, until_s):
-        if plan.action in ("Stop", "Demote"):
+        if plan.action in ("Stop", "Demote") or is_dropped(evidence, plan, until_s):
             stops.setdefault(plan.resource, plan)
         elif "blocked" not in plan.detail and plan.resource in stops:
             if stops[plan.resource].is_of_primary and not plan.is_of_primary:

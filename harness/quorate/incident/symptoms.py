@@ -121,7 +121,8 @@ def _of_nodes(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Cha
     kinds = (Kind.FENCED, Kind.FENCE_ASKED)
     fenced = {fact.node for kind in kinds for fact in evidence.all(kind, from_s, until_s)}
     for loss in losses(evidence, from_s, until_s):
-        if fenced.isdisjoint((loss.node, loss.line.node)):
+        is_fenced = loss.node in fenced and not _has_rejoined(evidence, loss, until_s)
+        if not is_fenced and loss.line.node not in fenced:
             yield why_lost(evidence, loss).then(fencing_is_off(evidence, loss.at_s).fix)
     gone = fenced | {loss.node for loss in losses(evidence, from_s, until_s)}
     for node in sorted({*evidence.names.values()} - fenced):
@@ -134,6 +135,13 @@ def _of_nodes(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Cha
         if not is_told and gone.isdisjoint((fact.node, fact.line.node)):
             gone.add(fact.node)
             yield why_lost(evidence, fact)
+
+
+def _has_rejoined(evidence: Evidence, loss: Fact, until_s: float) -> bool:
+    """Return whether a node has joined between its last fencing and a loss."""
+    kinds = (Kind.FENCED, Kind.FENCE_ASKED)
+    last_s = max(f.at_s for k in kinds for f in evidence.all(k, until_s=until_s, node=loss.node))
+    return bool(evidence.first(Kind.JOINED, last_s + SLACK_S, loss.at_s, node=loss.node))
 
 
 def _of_outcasts(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
