@@ -165,8 +165,8 @@ def _outcome(evidence: Evidence, first: Fact, until_s: float) -> Outcome:
         Kind.FENCED, plan.at_s, until_s
     )
     is_planned = plan.action in ("Stop", "Demote", "") or "blocked" in plan.detail
+    is_planned = is_planned or is_dropped(evidence, plan, until_s)
     is_down = is_planned or waits or evidence.first(Kind.FAILED, plan.at_s, until_s)
-    is_down = is_down or is_dropped(evidence, plan, until_s)
     return Outcome(name, first.node, "", bool(is_down), plan.line)
 
 

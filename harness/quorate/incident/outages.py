@@ -1,6 +1,6 @@
 """The services that did not run. That somebody has ordered the move or the standby is no excuse."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.incident import words
@@ -25,7 +25,7 @@ MOST_RETURNS = 3
 def outages(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
     """Yield one chain for all resources that are down for one reason at the end of a period."""
     down = [outcome for outcome in outcomes(evidence, from_s, until_s) if outcome.is_down]
-    return _grouped(evidence, down, "stayed down", from_s, until_s)
+    return _grouped(evidence, dict.fromkeys(down, "stayed down"), from_s, until_s)
 
 
 def interruptions(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
@@ -36,13 +36,16 @@ def interruptions(evidence: Evidence, from_s: float, until_s: float) -> Iterator
         down = [each for each in then if each.is_down and each.resource in stops.keys() - still]
         if not down:
             continue
-        name = down[0].resource
-        later = evidence.all(Kind.SUCCEEDED, at_s, until_s, resource=name)
-        back_s = next((fact.at_s for fact in later if fact.action in ARRIVALS), at_s)
-        what = f"did not run for {back_s - stops[name].at_s:.0f} s"
-        found = _grouped(evidence, down, what, from_s, at_s - 1.5)
+        texts = {each: _pause(evidence, stops[each.resource], at_s, until_s) for each in down}
+        found = _grouped(evidence, texts, from_s, at_s - 1.5)
         is_unasked = any(_is_unasked(evidence, stops[each.resource]) for each in down)
         yield from (c for c in found if not c.intended and (c.cause or is_unasked))
+
+
+def _pause(evidence: Evidence, stop: Fact, planned_s: float, until_s: float) -> str:
+    later = evidence.all(Kind.SUCCEEDED, planned_s, until_s, resource=stop.resource)
+    back_s = next((fact.at_s for fact in later if fact.action in ARRIVALS), planned_s)
+    return f"did not run for {back_s - stop.at_s:.0f} s"
 
 
 def _is_unasked(evidence: Evidence, stop: Fact) -> bool:
@@ -82,19 +85,20 @@ def _for_quorum(evidence: Evidence, first: Fact, until_s: float) -> Chain:
 
 
 def _grouped(
-    evidence: Evidence, down: Iterable[Outcome], what: str, from_s: float, until_s: float
+    evidence: Evidence, down: dict[Outcome, str], from_s: float, until_s: float
 ) -> Iterator[Chain]:
     last = evidence.before(Kind.TRANSITION, until_s) or evidence.before(Kind.PLANNED, until_s)
     if last and shutdown_of(evidence, last.line.node, until_s + 30):
         return  # the whole cluster was stopped
-    by_cause: dict[Chain, list[Outcome]] = {}
+    by_cause: dict[tuple[Chain, str], list[Outcome]] = {}
     for outcome in down:
-        by_cause.setdefault(_why(evidence, outcome, from_s, until_s), []).append(outcome)
-    for cause, same in by_cause.items():
+        cause = _why(evidence, outcome, from_s, until_s)
+        by_cause.setdefault((cause, "" if cause else outcome.source), []).append(outcome)
+    for (cause, _), same in by_cause.items():
         if not cause and all(_may_be_second_primary(evidence, each) for each in same):
             continue
         names = [outcome.resource for outcome in same]
-        yield logged(f"{named(names)} {what}", same[0].line).of(*names).because(cause)
+        yield logged(f"{named(names)} {down[same[0]]}", same[0].line).of(*names).because(cause)
 
 
 def _may_be_second_primary(evidence: Evidence, outcome: Outcome) -> bool:
@@ -164,7 +168,10 @@ def _by_logs(
 
 def _is_too_late(evidence: Evidence, cause: Chain, outcome: Outcome, plans: list[Fact]) -> bool:
     """What happened after a stop was planned does not tell why a member gave a service up."""
-    stop = next((p for p in plans if (p.resource, p.action) == (outcome.resource, "Stop")), None)
+    own = (plan for plan in plans if plan.resource == outcome.resource)
+    stop = next(
+        (p for p in own if p.action in ("Stop", "Demote") and p.node == outcome.source), None
+    )
     at_s = cause.links[0].at_s or 0
     return bool(stop and at_s > stop.at_s + 1 and not _is_gone(evidence, stop.node, at_s))
 
