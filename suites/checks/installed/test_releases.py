@@ -11,7 +11,13 @@ from suites.checks.releases.offered import NO_SUITES
 
 pytestmark = pytest.mark.slow
 
-COMMITS = {"0.1.0": "30e56b2", "0.2.0": "b33f5a6", "0.3.0": "2165132", "0.4.0": "6d78bfe"}
+COMMITS = {
+    "0.1.0": "30e56b2",
+    "0.2.0": "b33f5a6",
+    "0.3.0": "2165132",
+    "0.4.0": "6d78bfe",
+    "0.5.0": "4fcce4a0",
+}
 EXAMPLES = {
     "own-fault": "--objectives=examples/own-fault/objectives.yml",
     "own-service": "--profile=examples/own-service/etcd.yml",
