@@ -123,10 +123,15 @@ def _has_second_primary(evidence: Evidence, plan: Fact, others: Iterable[Outcome
     return plan.is_of_primary and any(outcome.target for outcome in others)
 
 
+def is_of_service(plan: Fact) -> bool:
+    """Return whether a plan is about a plain resource, or about the promoted role of a clone."""
+    return plan.is_of_primary or f"{plan.resource}:" not in plan.line.text
+
+
 def _disturbances(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Fact]:
     plans = evidence.all(Kind.PLANNED, from_s, until_s)
     for plan in plans:
-        if plan.is_of_primary or f"{plan.resource}:" not in plan.line.text:
+        if is_of_service(plan):
             yield plan._replace(node="") if plan.action in ("Start", "Promote") else plan
     planned = {plan.resource for plan in plans}
     yield from (f for f in _abandoned(evidence, from_s, until_s) if f.resource not in planned)

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged
-from quorate.incident.course import ARRIVALS, Outcome, is_dropped, outcomes
+from quorate.incident.course import ARRIVALS, Outcome, is_dropped, is_of_service, outcomes
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import WARNING
 from quorate.incident.membership import shutdown_of
@@ -63,11 +63,11 @@ def _returns(evidence: Evidence, from_s: float, until_s: float) -> dict[float, d
     stops: dict[str, Fact] = {}
     found: dict[float, dict[str, Fact]] = {}
     for plan in evidence.all(Kind.PLANNED, from_s, until_s):
+        if not is_of_service(plan):
+            continue
         if plan.action in ("Stop", "Demote") or is_dropped(evidence, plan, until_s):
             stops.setdefault(plan.resource, plan)
         elif "blocked" not in plan.detail and plan.resource in stops:
-            if stops[plan.resource].is_of_primary and not plan.is_of_primary:
-                continue
             stop = stops.pop(plan.resource)
             if plan.at_s - stop.at_s >= LEAST_S or _for_quorum(evidence, stop, plan.at_s):
                 at_s = next((s for s in found if plan.at_s - s < LEAST_S), plan.at_s)
