@@ -50,6 +50,8 @@ def _pause(evidence: Evidence, stop: Fact, planned_s: float, until_s: float) -> 
 
 def _is_unasked(evidence: Evidence, stop: Fact) -> bool:
     """Return whether it stops a primary, or comes while other services leave the same node."""
+    if stop.action == "Start":  # the scheduler has given it up
+        return True
     plans = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, node=stop.node)
     moved = (plan for plan in plans if plan.target and not evidence.is_fence_device(plan))
     promoted = evidence.all(Kind.PLANNED, stop.at_s - 0.5, stop.at_s + 0.5, action="Promote")

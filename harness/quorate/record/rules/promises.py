@@ -12,7 +12,7 @@ def beside(value_s: float, limit_s: float | None) -> str:
     digits = 1
     while limit_s and round(value_s, digits) <= limit_s < value_s and digits < 6:
         digits += 1
-    return f"{value_s:z.{digits}f}"
+    return f"{value_s:.{digits}f}"
 
 
 @rule("expected", TIMING | By.FAULT_UNPROVED, period="lasted")
