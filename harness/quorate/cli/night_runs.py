@@ -3,6 +3,7 @@
 import time
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
+from math import inf
 from pathlib import Path
 
 import typer
@@ -12,7 +13,7 @@ from quorate.cli.launch import Launch
 from quorate.cli.night_cluster import Origin
 from quorate.cli.nightly import Nightly
 from quorate.cli.output import write
-from quorate.errors import Exit
+from quorate.errors import Exit, InputError
 from quorate.gate.choice import Candidate
 from quorate.night import clusters
 from quorate.night.blame import Blames
@@ -20,7 +21,7 @@ from quorate.night.hours import ENDING_S, Hours
 from quorate.night.order import fitting
 from quorate.paths import project_at
 from quorate.progress import reporter
-from quorate.project import has_option, options_of
+from quorate.project import has_option, option_name, options_of
 from quorate.report.history import Cluster
 from quorate.runs import night as nights
 from quorate.runs.gate import (
@@ -46,6 +47,9 @@ REFUSED = (Exit.USAGE, 4)
 
 def list_tests(start: Launch, more: Sequence[str], hours: Hours) -> int:
     """List the tests for the cluster as it is, and estimate their time."""
+    if (origin := Origin.of(start)) and not origin.twin.exists():
+        why = "the first nightly run makes it; to list tests before, write it with `quorate twin`"
+        raise InputError(f"{origin.twin}: there is no twin yet; {why}")
     nightly, tests, lines = _nightly(start, more), list[str](), list[str]()
     if nightly.may_order:
         nightly.put_in_order(nights.Night(), hours.left_s)
@@ -111,7 +115,10 @@ def run_tests(
 def _parts(
     nightly: Nightly, tests: Sequence[Candidate], hours: Hours, more: Sequence[str]
 ) -> Iterator[tuple[str, int]]:
-    """Run the tests, and then those that need a lab of their own. Without any, pytest chooses."""
+    """Run the tests, and then those that need a lab of their own. Without any, pytest chooses.
+
+    Three runs of each red test would fill the minutes of a cluster that has two old mistakes.
+    """
     start = nightly.start
     parts = {"suites": ["-m", "not slow"], "slow tests": ["-m", "slow"]}
     for part, marks in (parts if _all_marks(start) else {"suites": []}).items():
@@ -120,6 +127,8 @@ def _parts(
         if not own and (tests or (part != "suites" and selects_none([*PLUGIN, *words]))):
             continue
         options, is_of_minutes = hours.timeout(own[-1].seconds if own else 0)
+        if hours.fit_s < inf and "confirm" not in map(option_name, start.arguments):
+            options += (f"--quorate-once={one.id}" for one in own if one.id not in nightly.passed)
         status = run("pytest", [*words, *options, *chosen([one.id for one in own])], hours.end_s)
         yield part, Exit.OK if status == Exit.OUT_OF_TIME and is_of_minutes else status
 

@@ -34,6 +34,8 @@ class Nightly(Collecting):
         self.options: list[str] = []
         """For each run on tonight's cluster."""
         self.order: dict[Candidate, str] = {}
+        self.passed: set[str] = set()
+        """The tests whose last valid result is a pass."""
         self.start_s = self.blame_s = 0.0
         self._image: Image | None = None
 
@@ -80,6 +82,7 @@ class Nightly(Collecting):
         history, good = History(self.reports, tonight.began), nights.last_good(self.reports)
         old = clusters.by_name(self.reports, good.cluster if good and self.is_here else "")
         judged_s = {test: began.timestamp() for test, (began, _) in history.judged.items()}
+        self.passed = {*history.judged} - {*history.reds}
         tests = [*self.candidates(returns=True, skipped=True)]
         new, last = clusters.by_name(self.reports, tonight.cluster), self._last(tonight.began)
         if self.needs_lab:

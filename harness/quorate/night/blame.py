@@ -45,12 +45,13 @@ class Blames:
         return bool(history.having(Verdict.PASS)) and not history.new_lines and all(harmless)
 
     def by_test(self) -> dict[str, Blame]:
-        """Return the blame for each red test."""
+        """Return the blame for each red test, those of the changes first."""
         if not (self.good and self.cluster):
             return {}
         reds, there = self._history.having(Verdict.FAIL), self._results_there()
         found = {test: self._of(test, there.get(test)) for test in reds}
-        return {test: found.get(self._served.get(test, test), found[test]) for test in reds}
+        found = {test: found.get(self._served.get(test, test), found[test]) for test in reds}
+        return dict(sorted(found.items(), key=lambda one: one[1] is not Blame.CHANGES))
 
     def _of(self, test: str, there: Point | None) -> Blame:
         """A new red needs a result of tonight: this machine or Quorate may have changed."""
@@ -61,8 +62,7 @@ class Blames:
         is_new = test in self._history.newly(Verdict.FAIL)
         if there is None or (is_new and there.run not in self._runs_there_tonight):
             return Blame.UNKNOWN
-        has_passed = there.verdict is Verdict.PASS or test in self._only_raced(there.run, there.run)
-        return Blame.CHANGES if has_passed else Blame.OLD
+        return Blame.CHANGES if self._history.is_worse(test, there) else Blame.OLD
 
     @property
     def _runs_there_tonight(self) -> list[Path]:

@@ -18,9 +18,10 @@ def pytest_runtest_makereport(
     """Note that a failed test will run again, so that the lab stays up."""
     report = yield
     failed = call.when == "call" and report.failed and not is_lab_failure(report)
+    once = item.nodeid in (item.config.getoption("quorate_once", None) or ())
     if CONFIRMS in item.stash:
         allure.dynamic.parameter("confirmation", item.stash[CONFIRMS])  # or a pass would replace it
-    elif failed and TRIAL in item.stash and settings(item.config).confirm:
+    elif failed and TRIAL in item.stash and settings(item.config).confirm and not once:
         item.stash[RUNS_AGAIN] = "failed"
     return report
 

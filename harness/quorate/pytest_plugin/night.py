@@ -21,8 +21,9 @@ JUDGED = pytest.StashKey[int]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let `quorate night` say that it has no --tests, and name the plan of an earlier night."""
+    """Let `quorate night` name an earlier plan and tests without repeats, or add the suites."""
     parser.addoption("--quorate-kept-plan", help=argparse.SUPPRESS)
+    parser.addoption("--quorate-once", action="append", help=argparse.SUPPRESS)
     parser.addoption("--quorate-beside-suites", action="store_true", help=argparse.SUPPRESS)
 
 

@@ -45,7 +45,7 @@ class Cluster:
     """The last good night before it."""
     changes: Changes | None = None
     blames: Mapping[str, str] = field(default_factory=dict)
-    """By red test."""
+    """For each red test, in the order in which to read them."""
 
     def changed(self, most: int | None = None) -> dict[str, list[str]]:
         """Return the settings and the packages that differ from those of the last good night."""
@@ -84,7 +84,8 @@ def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
 
 def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
     """Return the tests to look at, by what has happened to them."""
-    red = history.newly(Verdict.FAIL)
+    reds, new = [*cluster.blames] or history.having(Verdict.FAIL), history.newly(Verdict.FAIL)
+    red = [test for test in reds if test in new]
     logged = [f"{test} (new in the log: {line})" for line, test in history.new_lines.items()]
 
     of_run = cache(verdicts)
@@ -95,7 +96,7 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
         notes = "; ".join(filter(None, parts))
         return f"{test} ({notes})" if notes else test
 
-    still = [test for test in history.having(Verdict.FAIL) if test not in red]
+    still = [test for test in reds if test not in new]
     is_compared = bool(history.accepted) or len(history.nights) > 1
     return {
         "Newly red" if is_compared else "Red": [*map(with_reason, red), *logged],

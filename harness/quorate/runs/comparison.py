@@ -152,6 +152,13 @@ def compare(
     )
 
 
+def breaking_more(before: Path, after: Path) -> set[str]:
+    """Return the plain names of the tests that break a promise which they had kept before."""
+    if has_hardware_timers(before) != has_hardware_timers(after):
+        return set()
+    return {plain_name(one.test) for one in compare([(before, after)]).outcomes if one.broken}
+
+
 def _sides(pair: Pair, unchanged: Timers | None) -> tuple[Verdicts, Verdicts]:
     """Return the verdicts of both runs as they were judged, and without the races of both."""
     before, after = pair

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 from typing import NamedTuple
 
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.runs.clock_rates import same
-from quorate.runs.comparison import verdicts
+from quorate.runs.comparison import breaking_more, verdicts
 from quorate.runs.junit import cases
 from quorate.runs.night import accepted, nights
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name
@@ -53,6 +53,7 @@ class History:
     def __init__(self, reports: Path, last: datetime, in_turn: Sequence[str] = ()) -> None:
         found = {began: runs for began, runs in nights(reports).items() if began <= last}
         self.began, self._in_turn = last, in_turn
+        self._breaking_more = cache(breaking_more)
         self.runs = found.setdefault(last, [])
         self.accepted = accepted(reports)
         self.last = points(self.runs)
@@ -82,9 +83,19 @@ class History:
         return [test for test, point in self.last.items() if point.verdict is verdict]
 
     def newly(self, verdict: Verdict) -> list[str]:
-        """Return those of them that had another one before, or none."""
+        """Return those of them that had another one before, or none, or that now break more."""
         pairs = ((test, self.before(test)) for test in self.having(verdict))
-        return [test for test, old in pairs if not old or old.verdict is not verdict]
+        return [
+            test
+            for test, old in pairs
+            if not old or old.verdict is not verdict or self.is_worse(test, old)
+        ]
+
+    def is_worse(self, test: str, old: Point) -> bool:
+        """Return whether a test of the last night is red for a reason that another result lacks."""
+        if (new := self.last[test]).verdict is not Verdict.FAIL or old.verdict is Verdict.PASS:
+            return new.verdict is Verdict.FAIL
+        return plain_name(test) in self._breaking_more(old.run, new.run)
 
     def slower(self) -> Iterator[Slower]:
         """Yield the outage of each passed test that has grown most, if it is newly slow."""

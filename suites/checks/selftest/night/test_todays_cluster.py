@@ -142,3 +142,32 @@ def test_a_night_that_is_quicker_than_its_estimate_takes_further_tests(night, mo
     monkeypatch.setattr("quorate.gate.estimate.LOOK_S", 200)
     assert night("--minutes=6").out.startswith("Passed: 3 passed")
     assert len(all_runs(Path("reports"))) == 3
+
+
+def test_a_list_of_tests_needs_the_twin(night):
+    project("twin", "quorate_files = cluster")
+    night("--collect-only").refuses("there is no twin yet")
+    assert not Path("twin").exists()
+
+
+def test_a_red_test_that_breaks_more_is_newly_red_and_blamed(night, quorate):
+    Path("test_own.py").write_text(
+        "def test_it(timeline, plan):\n"
+        "    assert plan.pacemaker.resource_stickiness, 'it fails back'\n"
+        "    raise AssertionError('it is slow')\n"
+    )
+    night()
+    quorate("accept", "reports/latest")
+    assert "also on the last good" in line(night("--set=corosync.token_ms=4000"), "Still red")
+    done = night("--set=pacemaker.resource_stickiness=0")
+    assert re.search("it fails back.*; since these changes", line(done, "Newly red"))
+
+
+def test_minutes_are_spent_only_on_repeats_of_a_test_that_had_passed(night, monkeypatch):
+    night("--minutes=60", "-k", "sticks")
+    asked = []
+    monkeypatch.setattr(night_runs, "run_module", lambda _, words, **__: asked.append(words) or 0)
+    for more in (["--minutes=60"], ["--minutes=60", "--confirm=1"], []):
+        night(*more)
+    once = [sorted(w.split("::")[1] for w in run if "-once=" in w) for run in asked]
+    assert once == [["test_other", "test_weather"], [], []]

@@ -88,3 +88,9 @@ def test_a_failure_begins_with_its_statement(suite, verbose):
     result.stdout.fnmatch_lines(["selftest/test_one.py:*: late", "Evidence: *"], consecutive=True)
     assert "outcome.py" not in result.stdout.str()
     assert not [*suite.path.glob("run/*/confirm-*")]
+
+
+def test_a_nightly_run_can_spare_a_test_its_repeats(suite):
+    once = ["-p", "quorate.pytest_plugin.night", "--quorate-once=selftest/test_one.py::test_it"]
+    run(suite, "fail pass", "--confirm=1", *once).assert_outcomes(failed=1)
+    assert not [*suite.path.glob("run/*/confirm-*")]
