@@ -28,6 +28,8 @@ from quorate.runs.versions import Package, packages_of
 from quorate.runs.warnings import new_warnings
 
 FIGURE = re.compile(r"\b\d[\d.]*")
+NOISE = 1.25
+"""Two power cuts in emulation differ by a quarter."""
 Promise = tuple[str, str, str]
 """Its rule, its subject, and the objective or the sentence."""
 Verdicts = tuple[dict[str, Judgement], dict[str, Judgement]]
@@ -219,6 +221,7 @@ def _outcome(
     rules = {rule for rule, _, _ in known}
     of_new = {key: one for key, one in _broken(after).items() if guest_of(key[1]) in new_guests}
     known |= {key: one for key, one in of_new.items() if key[0] in rules}
+    known |= _missed_by_others(before, after)
     untimed = {key: one for key, one in _broken(after).items() if one.rule.startswith("I")}
     return Outcome(
         test,
@@ -230,6 +233,25 @@ def _outcome(
         gaps=tuple(_new_gaps(valid(before), alike)),
         new_lines=tuple(sorted(lines_of_all(after) - seen)),
     )
+
+
+def _missed_by_others(
+    before: Sequence[Judgement], after: Sequence[Judgement]
+) -> dict[Promise, Finding]:
+    """Return the limits that other guests had missed as far, when the fault had hit those.
+
+    After a change of the placement, the same test cuts another node.
+    """
+    held = {_promise(limit) for one in valid(before) for limit in one.limits}
+    worst: dict[tuple[str, str], float] = {}
+    for (rule, _, objective), one in _broken(before).items():
+        if one.is_of("limit") and one.value and not one.is_of("limit.lost_writes"):
+            worst[rule, objective] = max(one.value, worst.get((rule, objective), 0))
+    return {
+        key: one
+        for key, one in _broken(after).items()
+        if key not in held and one.value and one.value <= NOISE * worst.get((key[0], key[2]), 0)
+    }
 
 
 def _new_gaps(before: Sequence[Judgement], after: Sequence[Judgement]) -> Iterator[NewGap]:

@@ -6,6 +6,9 @@ from itertools import pairwise
 from random import Random
 
 import pytest
+from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.results import Measured
+from quorate.record.finding import Finding
 from quorate.record.timeline import Timeline
 from quorate.report.comparison import conclusions
 from quorate.runs import test_file
@@ -266,3 +269,29 @@ def test_an_outage_that_outlasted_its_test_is_not_compared(tmp_path):
         found = compare([(run(tmp_path / str(compared), {"test_a": before}), after)])
         assert ("reads, longest" in [one.name for one in found.measures]) is compared
         assert bool(found.margins) is compared
+
+
+def redundant(**seconds):
+    found = [
+        Finding(rule="limit.redundant", subject=vm, limit=70, value=s, facts={"objective": "cut"})
+        for vm, s in seconds.items()
+    ]
+    limits = tuple(Measured(**one.model_dump(), met=one.value <= 70) for one in found)
+    broken = tuple(one for one in found if one.value > 70)
+    return Judgement(verdict=Verdict.FAIL if broken else Verdict.PASS, broken=broken, limits=limits)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "newly"),
+    [
+        ({"db": 87, "wiki": 99}, {"erp": 85, "dc": 96, "wiki": 98}, []),
+        ({"db": 87, "wiki": 99}, {"erp": 85, "dc": 300}, ["dc"]),
+        ({"db": 20, "wiki": 99}, {"db": 85, "wiki": 99}, ["db"]),
+        ({"db": 69}, {"erp": 71}, ["erp"]),
+    ],
+)
+def test_a_limit_that_the_former_vms_of_a_fault_had_missed_is_old(tmp_path, before, after, newly):
+    sides = {"1": before, "2": after}
+    pair = [run(tmp_path / side, {TEST: redundant(**times)}) for side, times in sides.items()]
+    [outcome] = compare([(pair[0], pair[1])]).outcomes
+    assert [one.subject for one in outcome.broken] == newly
