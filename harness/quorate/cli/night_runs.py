@@ -15,6 +15,7 @@ from quorate.cli.nightly import Nightly
 from quorate.cli.output import write
 from quorate.errors import Exit, InputError
 from quorate.gate.choice import Candidate
+from quorate.gate.estimate import LOOK_S
 from quorate.night import clusters
 from quorate.night.blame import Blames
 from quorate.night.hours import ENDING_S, Hours
@@ -126,7 +127,8 @@ def _parts(
         words = ["--return", CONFIRM, *more, *marks, *start.arguments, *nightly.options]
         if not own and (tests or (part != "suites" and selects_none([*PLUGIN, *words]))):
             continue
-        options, is_of_minutes = hours.timeout(own[-1].seconds if own else 0)
+        long_s = [one.seconds for one in own if one.seconds > LOOK_S]  # those with a fault
+        options, is_of_minutes = hours.timeout(long_s[-1] if long_s else 0)
         if hours.fit_s < inf and "confirm" not in map(option_name, start.arguments):
             options += (f"--quorate-once={one.id}" for one in own if one.id not in nightly.passed)
         status = run("pytest", [*words, *options, *chosen([one.id for one in own])], hours.end_s)
