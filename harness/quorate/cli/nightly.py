@@ -93,7 +93,10 @@ class Nightly(Collecting):
             self.blame_s = min(whole_s if self.needs_lab else 0, seconds / 4)
         concerns = clusters.concerns(old, self.sides.unchanged, new.versions if new else {})
         left_s = seconds - self.start_s - self.blame_s
-        order = in_order(tests, concerns, judged_s=judged_s, reds=history.reds, seconds=left_s)
+        reds, accepted = history.reds, history.accepted_reds
+        order = in_order(
+            tests, concerns, judged_s=judged_s, reds=reds, accepted=accepted, seconds=left_s
+        )
         done = {test for test, at_s in judged_s.items() if at_s == tonight.began.timestamp()}
         self.order = {test: why for test, why in order.items() if test.id not in done}
 

@@ -86,10 +86,10 @@ class Estimate:
         )
 
     def test_s(self, test: str, marks: Collection[str], *, has_fault: bool) -> float:
-        """Return the time of a test that passes."""
+        """Return the time of a test that passes, or that is known to fail late in its return."""
         if "slow" in marks and not has_fault:
             return self.start_s(builds=True)
-        if stored := self._stored_s.get(self._for_any_guest(test)):
+        if stored := self._stored_s.get((self._for_any_guest(test), Verdict.PASS)):
             return AROUND_S + median(stored) / self.rate
         is_quick, timers = self._has_kvm or self.plan.hardware_timers, self._timers
         fault_s, returns_s, minutes_s = GUESSES_S[is_quick]
@@ -99,6 +99,8 @@ class Estimate:
         )
         if "fast resync" in self.plan.twin.lacks and {"returns", "power"} <= {*marks}:
             lab_s += SLOW_RESYNC_S
+        if "returns" in marks:
+            lab_s = max([lab_s, *self._stored_s.get((self._for_any_guest(test), Verdict.FAIL), [])])
         return AROUND_S + lab_s / self.rate if has_fault else LOOK_S
 
     @cached_property
@@ -110,16 +112,16 @@ class Estimate:
         return re.sub(rf"\[({names})(?=[-\]])", "[", test)
 
     @cached_property
-    def _stored_s(self) -> dict[str, list[float]]:
-        """The seconds of the lab that each passed test took in the last runs of such a cluster."""
-        found: dict[str, list[float]] = {}
+    def _stored_s(self) -> dict[tuple[str, Verdict], list[float]]:
+        """The seconds of the lab that each test took in the last runs of such a cluster."""
+        found: dict[tuple[str, Verdict], list[float]] = {}
         for run in [*runs(self.reports)][-RUNS:]:
             with suppress(InputError, ValueError):  # it is damaged, or had several rates
                 rate = self._rate_of(run)
                 for case in durations(run) if rate else ():
-                    if case.result and case.result.verdict is Verdict.PASS and case.cluster_s:
-                        name = self._for_any_guest(case.test)
-                        found.setdefault(name, []).append(case.cluster_s * rate)
+                    if case.result and case.cluster_s:
+                        key = self._for_any_guest(case.test), case.result.verdict
+                        found.setdefault(key, []).append(case.cluster_s * rate)
         return found
 
     def _rate_of(self, run: Path) -> float:

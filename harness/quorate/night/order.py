@@ -8,6 +8,7 @@ from quorate.gate.choice import CORE, Candidate, Reasons, by_importance
 from quorate.gate.concerns import Concerns
 
 SMOKE, RED, IN_TURN = "smoke", "red in its last night", "in turn"
+OLD_RED = "red, and accepted"
 FIRST_SHARE = 2 / 3
 """Of a night's time, for the core and for what has changed. The other tests would never get their
 turn on a cluster whose core alone fills the night."""
@@ -19,16 +20,18 @@ def in_order(
     *,
     judged_s: Mapping[str, float],
     reds: Collection[str],
+    accepted: Collection[str] = (),
     seconds: float = inf,
 ) -> dict[Candidate, str]:
     """Return all tests of a night, each with its reason. `judged_s` is when each last ran.
 
-    A test that the fault of another one serves follows that one, and takes no time.
+    A test that the fault of another one serves follows that one, and takes no time. The reds
+    that a person has `accepted` are no news, so they must fit into the first share.
     """
     by_age = sorted(tests, key=lambda test: judged_s.get(test.id, 0.0))
     faults: dict[tuple[str, str], tuple[Candidate, str]] = {}
     left_s = FIRST_SHARE * seconds
-    for test, why in _by_urgency(by_age, concerns, reds):
+    for test, why in _by_urgency(by_age, concerns, reds, accepted):
         if test.fault not in faults and (why in (SMOKE, RED, IN_TURN) or test.seconds <= left_s):
             faults[test.fault] = test, why
             left_s -= test.seconds
@@ -42,12 +45,15 @@ def in_order(
     }
 
 
-def _by_urgency(tests: Sequence[Candidate], concerns: Concerns, reds: Collection[str]) -> Reasons:
+def _by_urgency(
+    tests: Sequence[Candidate], concerns: Concerns, reds: Collection[str], accepted: Collection[str]
+) -> Reasons:
     usual = [test for test in tests if test.is_usual]
     quick = (test for test in usual if "slow" not in test.marks)
     yield from ((test, SMOKE) for test in quick if test.id.startswith("suites/smoke/"))
-    yield from ((test, RED) for test in tests if test.id in reds)
+    yield from ((test, RED) for test in tests if test.id in reds and test.id not in accepted)
     yield from by_importance(tests, concerns)
+    yield from ((test, OLD_RED) for test in tests if test.id in accepted)
     nightly = {test.function: test for test in reversed(usual) if "nightly" in test.marks}
     yield from ((test, CORE) for test in usual if nightly.get(test.function) is test)
     yield from ((test, IN_TURN) for test in usual)

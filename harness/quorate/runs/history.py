@@ -93,9 +93,12 @@ class History:
 
     def is_worse(self, test: str, old: Point) -> bool:
         """Return whether a test of the last night is red for a reason that another result lacks."""
-        if (new := self.last[test]).verdict is not Verdict.FAIL or old.verdict is Verdict.PASS:
+        return self._is_worse(test, old, self.last[test])
+
+    def _is_worse(self, test: str, old: Point, new: Point) -> bool:
+        if new.verdict is not Verdict.FAIL or old.verdict is Verdict.PASS:
             return new.verdict is Verdict.FAIL
-        return plain_name(test) in self._breaking_more(old.run, new.run)
+        return old.run != new.run and plain_name(test) in self._breaking_more(old.run, new.run)
 
     def slower(self) -> Iterator[Slower]:
         """Yield the outage of each passed test that has grown most, if it is newly slow."""
@@ -150,6 +153,16 @@ class History:
     def reds(self) -> list[str]:
         """The tests whose last valid result is a failure."""
         return [test for test, (_, one) in self.judged.items() if one.verdict is Verdict.FAIL]
+
+    @property
+    def accepted_reds(self) -> list[str]:
+        """Those of them that break no more than in their accepted result."""
+        pairs = ((test, self.before(test), self.judged[test][1]) for test in self.reds)
+        return [
+            test
+            for test, old, new in pairs
+            if old and old.run in self.accepted and not self._is_worse(test, old, new)
+        ]
 
     @cached_property
     def skipped(self) -> set[str]:

@@ -33,6 +33,14 @@ def test_a_night_begins_with_smoke_reds_the_core_and_what_has_changed():
     assert ids(order) == [*first, "other2", "other3", "other4", "other1", "other0", "ring[a]"]
 
 
+def test_accepted_reds_leave_time_for_the_other_tests():
+    reds = ["other0", "other1", "other2", "other3"]
+    judged_s = dict.fromkeys(reds, 1)
+    order = in_order(TESTS, NOTHING, judged_s=judged_s, reds=reds, accepted=reds[1:], seconds=50)
+    first = ["suites/smoke/a", "other0", "cut[x]", "cut[y]", "other1", "other4"]
+    assert ids(fitting([*order], 50)) == first
+
+
 def test_one_fault_takes_its_time_once():
     order = [*in_order(TESTS, NOTHING, judged_s={}, reds=[])]
     assert ids(fitting(order, 11)) == ["suites/smoke/a", "cut[x]", "cut[y]"]

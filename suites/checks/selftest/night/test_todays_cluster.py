@@ -1,12 +1,14 @@
 """Several nights in a project. Its tests read the plan, so pytest is real and no lab starts."""
 
 import re
+from datetime import datetime
 from pathlib import Path
 
 import pytest
 from quorate.cli import night_runs
 from quorate.errors import Exit
 from quorate.plan.load import load
+from quorate.runs.history import History
 from quorate.runs.night import all_runs, night_of
 
 from suites.checks.selftest.gate.company import company
@@ -52,6 +54,10 @@ def project(plan, *lines):
 
 def line(done, title):
     return next(one for one in done.out.splitlines() if one.startswith(title))
+
+
+def accepted_reds():
+    return History(Path("reports").resolve(), datetime.now().astimezone()).accepted_reds
 
 
 def test_the_summary_names_an_edit_of_the_files_and_blames_it(night):
@@ -159,8 +165,10 @@ def test_a_red_test_that_breaks_more_is_newly_red_and_blamed(night, quorate):
     night()
     quorate("accept", "reports/latest")
     assert "also on the last good" in line(night("--set=corosync.token_ms=4000"), "Still red")
+    assert accepted_reds() == ["test_own.py::test_it"]
     done = night("--set=pacemaker.resource_stickiness=0")
     assert re.search("it fails back.*; since these changes", line(done, "Newly red"))
+    assert accepted_reds() == []
 
 
 def test_minutes_are_spent_only_on_repeats_of_a_test_that_had_passed(night, monkeypatch):

@@ -1,0 +1,39 @@
+"""What earlier runs tell about the time of a test."""
+
+import json
+
+import pytest
+from quorate.gate.estimate import AROUND_S, Estimate
+from quorate.plan.load import load
+
+TEST = "test_own.py::test_cut[web]"
+JUNIT = """<testsuite><testcase classname="test_own" name="test_cut[web]" time="1">
+<properties><property name="cluster_s" value="{}"/></properties>{}</testcase></testsuite>"""
+
+
+def minutes(reports, marks, seconds, *, failed):
+    (run := reports / "2026-01-01_000000").mkdir(exist_ok=True)
+    (run / (folder := "test_own.py.test_cut[web]")).mkdir(exist_ok=True)
+    (run / folder / "test.json").write_text(json.dumps({"id": TEST}))
+    (run / "run.json").write_text(json.dumps({"profile": "tcg", "clock_rate": "0.5"}))
+    (run / "plan.json").write_text(json.dumps({"hardware_timers": False}))
+    (run / "junit.xml").write_text(JUNIT.format(seconds, '<failure message="late"/>' * failed))
+    plan = load().model_copy(update={"clock_rate": 0.5})
+    return (
+        Estimate(plan, None, "tcg", reports).test_s(TEST, marks, has_fault=True) - AROUND_S
+    ) / 60
+
+
+@pytest.mark.parametrize(
+    ("marks", "seconds", "failed", "expected"),
+    [
+        ((), 30, False, 0.5),
+        (("returns",), 1200, True, 20),
+        (("returns",), 30, True, 128 / 60),
+        ((), 1200, True, 100 / 60),
+    ],
+)
+def test_a_failure_counts_only_if_it_came_late_in_a_return(
+    tmp_path, marks, seconds, failed, expected
+):
+    assert minutes(tmp_path, marks, seconds, failed=failed) == pytest.approx(expected)
