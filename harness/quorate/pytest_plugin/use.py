@@ -14,7 +14,7 @@ PLUGIN = ".pytest_plugin.plugin"
 STARTS_LAB = {"lab", "living_cluster"}
 UNMISTAKABLE = {"living_cluster", "lab_cluster", "own_cluster", "node_host", "bystander"}
 """Fixtures with names that no other project is likely to use."""
-RECORDED = {"living_cluster", "timeline"}
+RECORDED = {"living_cluster", "timeline", "bare_machines"}
 """Fixtures of a test that leaves something in the folder of its run."""
 COLLECTED = pytest.StashKey[set[str]]()
 """The ids of all named tests, also of those that a hook has removed."""

@@ -96,8 +96,12 @@ def unpack(
 
 
 def download_hook(packages: Iterable[str], target: Path) -> str:
-    """Return a hook that downloads packages with their dependencies to the folder `target`."""
-    fetch = f'chroot "$1" apt-get install --download-only -y {" ".join(packages)}'
+    """Return a hook that downloads packages with their dependencies to the folder `target`.
+
+    It uses this machine's apt, because the image cannot read a folder of packages.
+    """
+    apt = 'APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get'
+    fetch = f"{apt} install --download-only -y {' '.join(packages)}"
     return f'{fetch} && mkdir -p {target} && mv "$1"/var/cache/apt/archives/*.deb {target}'
 
 

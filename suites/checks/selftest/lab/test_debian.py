@@ -49,7 +49,7 @@ def test_the_recipes_own_script_runs_last(recipe, command, tmp_path, variant, mo
 
 def test_packages_are_fetched_with_what_they_need():
     assert debian.download_hook(["corosync", "crmsh"], Path("/repo")) == (
-        'chroot "$1" apt-get install --download-only -y corosync crmsh '
+        'APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get install --download-only -y corosync crmsh '
         '&& mkdir -p /repo && mv "$1"/var/cache/apt/archives/*.deb /repo'
     )
 
