@@ -90,6 +90,7 @@ class Collecting:
                     node=guest.prefers if guest and "per_node" in marks else "",
                     is_usual=is_usual(item),
                     marks=marks,
+                    can_run=can_run,
                 )
 
     def second_lab(self, purpose: str) -> State:

@@ -14,7 +14,7 @@ OWN, CORE = "the project's own", "core"
 
 @dataclass(frozen=True)
 class Candidate:
-    """A test that this cluster can run."""
+    """A test that a gate or a nightly run may take."""
 
     id: str
     seconds: float
@@ -29,6 +29,8 @@ class Candidate:
     is_usual: bool = True
     """False if only a gate runs it: it has the mark `one_guest`, and is for another guest."""
     marks: frozenset[str] = frozenset()
+    can_run: bool = True
+    """False if it will be skipped: the cluster lacks what it needs."""
 
     @property
     def function(self) -> str:

@@ -10,7 +10,6 @@ from quorate.night.clusters import by_name
 from quorate.runs import night as nights
 from quorate.runs.comparison import verdicts
 from quorate.runs.history import History, Point, points
-from quorate.runs.junit import cases
 from quorate.runs.races import but_for_races, timers_of
 
 
@@ -35,7 +34,7 @@ class Blames:
     def to_run(self) -> list[str]:
         """The red tests that must still run on the last good cluster."""
         found = self.by_test()
-        return [t for t in found if found[t] is Blame.UNKNOWN and t not in self._served]
+        return [t for t in found if found[t] is Blame.UNKNOWN and t not in self._history.served]
 
     @property
     def is_good(self) -> bool:
@@ -50,7 +49,8 @@ class Blames:
             return {}
         reds, there = self._history.having(Verdict.FAIL), self._results_there()
         found = {test: self._of(test, there.get(test)) for test in reds}
-        found = {test: found.get(self._served.get(test, test), found[test]) for test in reds}
+        served = self._history.served
+        found = {test: found.get(served.get(test, test), found[test]) for test in reds}
         return dict(sorted(found.items(), key=lambda one: one[1] is not Blame.CHANGES))
 
     def _of(self, test: str, there: Point | None) -> Blame:
@@ -91,9 +91,3 @@ class Blames:
         if any(one.verdict is Verdict.FAIL for one in judged.values()):
             again = but_for_races(run, judged, timers_of(good))
             yield from (test for test, one in again.items() if one.verdict is Verdict.PASS)
-
-    @cached_property
-    def _served(self) -> dict[str, str]:
-        """For a test that had no fault of its own, the one in which it was judged."""
-        found = (case for run in self._history.runs for case in cases(run) if case.judged_in)
-        return {case.test: f"{case.test.rpartition('::')[0]}::{case.judged_in}" for case in found}

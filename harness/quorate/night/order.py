@@ -8,7 +8,8 @@ from quorate.gate.choice import CORE, Candidate, Reasons, by_importance
 from quorate.gate.concerns import Concerns
 
 SMOKE, RED, IN_TURN = "smoke", "red in its last night", "in turn"
-OLD_RED = "red, and accepted"
+OLD_RED, SKIPPED = "red, and accepted", "skipped on this cluster"
+ALWAYS = (SMOKE, SKIPPED, RED, IN_TURN)
 FIRST_SHARE = 2 / 3
 """Of a night's time, for the core and for what has changed. The other tests would never get their
 turn on a cluster whose core alone fills the night."""
@@ -32,7 +33,7 @@ def in_order(
     faults: dict[tuple[str, str], tuple[Candidate, str]] = {}
     left_s = FIRST_SHARE * seconds
     for test, why in _by_urgency(by_age, concerns, reds, accepted):
-        if test.fault not in faults and (why in (SMOKE, RED, IN_TURN) or test.seconds <= left_s):
+        if test.fault not in faults and (why in ALWAYS or test.seconds <= left_s):
             faults[test.fault] = test, why
             left_s -= test.seconds
     served: dict[tuple[str, str], list[Candidate]] = {}
@@ -51,6 +52,7 @@ def _by_urgency(
     usual = [test for test in tests if test.is_usual]
     quick = (test for test in usual if "slow" not in test.marks)
     yield from ((test, SMOKE) for test in quick if test.id.startswith("suites/smoke/"))
+    yield from ((test, SKIPPED) for test in usual if not test.can_run)  # or they would wait
     yield from ((test, RED) for test in tests if test.id in reds and test.id not in accepted)
     yield from by_importance(tests, concerns)
     yield from ((test, OLD_RED) for test in tests if test.id in accepted)

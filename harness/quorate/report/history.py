@@ -85,6 +85,7 @@ def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
 def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
     """Return the tests to look at, by what has happened to them."""
     reds, new = [*cluster.blames] or history.having(Verdict.FAIL), history.newly(Verdict.FAIL)
+    reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
     red = [test for test in reds if test in new]
     logged = [f"{test} (new in the log: {line})" for line, test in history.new_lines.items()]
 

@@ -157,12 +157,15 @@ class History:
     @property
     def accepted_reds(self) -> list[str]:
         """Those of them that break no more than in their accepted result."""
-        pairs = ((test, self.before(test), self.judged[test][1]) for test in self.reds)
-        return [
-            test
-            for test, old, new in pairs
-            if old and old.run in self.accepted and not self._is_worse(test, old, new)
-        ]
+        old = {test: one for run in self.accepted for test, one in points([run]).items()}
+        reds = (test for test in self.reds if test in old and old[test].verdict is Verdict.FAIL)
+        return [test for test in reds if not self._is_worse(test, old[test], self.judged[test][1])]
+
+    @cached_property
+    def served(self) -> dict[str, str]:
+        """For a test that had no fault of its own, the one in which it was judged."""
+        found = (case for run in self.runs for case in cases(run) if case.judged_in)
+        return {case.test: f"{case.test.rpartition('::')[0]}::{case.judged_in}" for case in found}
 
     @cached_property
     def skipped(self) -> set[str]:

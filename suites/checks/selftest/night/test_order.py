@@ -65,3 +65,8 @@ def test_the_list_estimates_the_time_and_the_nights_of_the_reference(quorate, mo
     assert 170 <= int(re.search(r"tests, about (\d+) minutes", done.out)[1]) <= 180
     assert int(re.search(r"within about (\d+) nights", done.out)[1]) <= 5
     assert not Path("reports").exists()
+
+
+def test_a_test_that_is_skipped_does_not_wait_for_a_turn():
+    tests = [*TESTS, Candidate("qdevice", 1, can_run=False)]
+    assert ids(in_order(tests, NOTHING, judged_s={}, reds=[]))[:2] == ["suites/smoke/a", "qdevice"]

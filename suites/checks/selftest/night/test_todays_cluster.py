@@ -179,3 +179,13 @@ def test_minutes_are_spent_only_on_repeats_of_a_test_that_had_passed(night, monk
         night(*more)
     once = [sorted(w.split("::")[1] for w in run if "-once=" in w) for run in asked]
     assert once == [["test_other", "test_weather"], [], []]
+
+
+def test_the_summary_names_a_red_test_before_those_that_its_fault_has_served(night):
+    Path("test_own.py").write_text(
+        "def test_a(timeline, request):\n"
+        "    request.node.user_properties.append(('judged_in', 'test_b'))\n"
+        "    raise AssertionError('the same')\n"
+        "def test_b(timeline): raise AssertionError('late')\n"
+    )
+    assert re.match(r"Red: test_b \(.*late\), test_a", line(night(), "Red"))
