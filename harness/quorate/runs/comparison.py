@@ -240,8 +240,11 @@ def _missed_by_others(
 ) -> dict[Promise, Finding]:
     """Return the limits that other guests had missed as far, when the fault had hit those.
 
-    After a change of the placement, the same test cuts another node.
+    After a change of the placement, the same test cuts another node. An outage that never ended
+    has no length to compare.
     """
+    if any(any(cut_short(one)) for one in (*before, *after)):
+        return {}
     held = {_promise(limit) for one in valid(before) for limit in one.limits}
     worst: dict[tuple[str, str], float] = {}
     for (rule, _, objective), one in _broken(before).items():

@@ -295,3 +295,10 @@ def test_a_limit_that_the_former_vms_of_a_fault_had_missed_is_old(tmp_path, befo
     pair = [run(tmp_path / side, {TEST: redundant(**times)}) for side, times in sides.items()]
     [outcome] = compare([(pair[0], pair[1])]).outcomes
     assert [one.subject for one in outcome.broken] == newly
+
+
+def test_a_vm_that_stays_down_is_not_excused_by_the_former_ones(tmp_path):
+    down = verdict_of_reads(0, reads={"erp": service(outage(85, over=False))}).reads
+    sides = {"1": redundant(db=87), "2": redundant(erp=85).model_copy(update={"reads": down})}
+    pair = [run(tmp_path / side, {TEST: judged}) for side, judged in sides.items()]
+    assert compare([(pair[0], pair[1])]).outcomes[0].worse
