@@ -18,6 +18,7 @@ from quorate.record.finding import Finding
 from quorate.runs.clock_rates import matching, mismatch, with_rates
 from quorate.runs.effect import Measure, compared, cut_short
 from quorate.runs.junit import cases
+from quorate.runs.margins import Margin, margins
 from quorate.runs.moments import from_fault
 from quorate.runs.races import but_for_races, has_lines, timers_of
 from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name, valid
@@ -75,22 +76,6 @@ class Outcome:
 
 
 @dataclass(frozen=True)
-class Margin:
-    """The worst values that were measured against a limit."""
-
-    objective: str
-    """As `power_cut.hit reads`, for all guests and stores."""
-    limit_s: float
-    before_s: float
-    after_s: float
-
-    @property
-    def left(self) -> float:
-        """The share of the limit that is left after the change. Below 0, the limit is missed."""
-        return 1 - self.after_s / self.limit_s
-
-
-@dataclass(frozen=True)
 class Comparison:
     """What a change did to the cluster."""
 
@@ -121,6 +106,12 @@ def compare(
         if one and has_hardware_timers(one) != has_hardware_timers(other):
             why = "only one has the profile hardware-timers; run both with it, or without it"
             raise InputError(f"{one} and {other}: {why}")
+    return _compare(pairs, new_guests, once, unchanged)
+
+
+def _compare(
+    pairs: Sequence[Pair], new_guests: Collection[str], once: bool, unchanged: Timers | None
+) -> Comparison:
     as_judged, sides = zip(*(_sides(pair, unchanged) for pair in pairs), strict=True)
     names = {plain_name(test): REPEAT.sub("", test) for side in chain(*sides) for test in side}
     old = _by_test(before for before, _ in sides)
@@ -156,9 +147,8 @@ def compare(
 
 def breaking_more(before: Path, after: Path) -> set[str]:
     """Return the plain names of the tests that break a promise which they had kept before."""
-    if has_hardware_timers(before) != has_hardware_timers(after):
-        return set()
-    return {plain_name(one.test) for one in compare([(before, after)]).outcomes if one.broken}
+    outcomes = _compare([(before, after)], (), False, None).outcomes  # other timers are a change
+    return {plain_name(one.test) for one in outcomes if one.broken}
 
 
 def _sides(pair: Pair, unchanged: Timers | None) -> tuple[Verdicts, Verdicts]:
@@ -283,23 +273,3 @@ def _promise(finding: Finding) -> Promise:
     names = ("objective", "phase") if "objective" in finding.facts else ("reason", "text")
     details = (finding.facts.get(name) for name in names)
     return rule, finding.subject, FIGURE.sub("", " ".join(str(one) for one in details if one))
-
-
-def margins(before: Iterable[Judgement], after: Iterable[Judgement]) -> Iterator[Margin]:
-    """Yield the limits that both sides were measured against, the smallest margin first."""
-    old, new = _worst([*before]), _worst([*after])
-    found = (Margin(*key, old[key], new[key]) for key in old.keys() & new.keys())
-    yield from sorted(found, key=lambda margin: (margin.left, margin.objective))
-
-
-def _worst(verdicts: Sequence[Judgement]) -> dict[tuple[str, float], float]:
-    """Return the longest time by objective and limit."""
-    worst: dict[tuple[str, float], float] = {}
-    for verdict in valid(verdicts):
-        untimed = [f"limit.{what}" for what in ("lost_writes", *cut_short(verdict))]
-        for one in verdict.limits:
-            if one.value is not None and one.limit and not one.is_of(*untimed):
-                what = one.facts.get("phase") or one.rule.removeprefix("limit.")
-                key = f"{one.facts['objective']} {what}", one.limit
-                worst[key] = max(worst.get(key, 0.0), one.value)
-    return worst
