@@ -22,6 +22,8 @@ from quorate.runs.gate import CHOSEN
 ONLY_COLLECTS = ("--collect-only", "--assert=plain", "-p", "no:cacheprovider")
 OF_A_LAB = {"lab", "living_cluster", "bare_machines"}
 """Fixtures."""
+CHANGING = {"trial", "cluster"}
+"""Fixtures of a test that changes the cluster, so that it is restored."""
 
 
 class Collecting:
@@ -78,7 +80,7 @@ class Collecting:
                 raise InputError(f"{item.nodeid}: concerns {wrong!r}: unknown, {way_out}")
             can_run = all(has(topology, feature) for feature in _arguments(item, "needs"))
             if can_run or skipped:
-                has_fault = can_run and "trial" in getattr(item, "fixturenames", ())
+                has_fault = can_run and not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
                 timed = marks | {"returns"} if returns else marks
                 yield Candidate(
                     item.nodeid,
