@@ -1,8 +1,10 @@
 """Injection of faults: register the undo, inject, prove the effect, lift, prove the end."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import timedelta
+from functools import partial
 from typing import Protocol
 
 from quorate import lab_time
@@ -72,29 +74,33 @@ class Injector:
         """Outlasts each lift: a node that returns has a Pacemaker before it is a member."""
 
     @contextmanager
-    def __call__(self, fault: Fault, *, when: Trigger | None = None) -> Iterator[None]:
+    def __call__(self, fault: Fault, *more: Fault, when: Trigger | None = None) -> Iterator[None]:
         """Inject the fault, run the body, and lift the fault.
 
         With `when` it waits for that trigger first, and injects the fault at once when it comes.
+        Several faults are injected at one moment, and lifted at one moment.
 
         Raises:
             Unsupported: the target lacks a capability that the fault needs.
             Invalid: the trigger does not come, or the fault does not bite, ended by itself, or is
                 not gone after the lift.
         """
-        self._require_target(fault)
+        target = self._target
+        for one in (fault, *more):
+            self._require_target(one)
         self._ready()
-        name = self._name(fault)
-        undo = self._register_undo(fault, name)
-        begin_s = self._inject(fault, name, when)
-        self._prove(name, "bites", lambda: fault.bites(self._target), BITE)
+        undos = [self._register_undo(one, self._name(one)) for one in (fault, *more)]
+        begin_s = self._inject(undos, when)
+        _each(undos, lambda u: self._prove(u.name, "bites", partial(u.fault.bites, target), BITE))
         yield
-        if fault.ends_with_boot and self._lost_power(fault, begin_s):
-            undo.forget()  # to wait until the node has booted would prove nothing more
-            return
-        self._prove(name, "still bites", lambda: fault.bites(self._target), timedelta())
-        undo.lift()
-        self._prove_gone(fault, name)
+        for undo in (u for u in undos if u.fault.ends_with_boot):
+            if self._lost_power(undo.fault, begin_s):
+                undo.forget()  # to wait until the node has booted would prove nothing more
+        left = [undo for undo in undos if not undo.is_done]
+        for undo in left:
+            self._prove(undo.name, "still bites", partial(undo.fault.bites, target), timedelta())
+        _each(left, _Undo.lift)
+        _each(left, lambda undo: self._prove_gone(undo.fault, undo.name))
 
     def close(self) -> None:
         """Lift every fault that is still in place, the last one first."""
@@ -116,10 +122,21 @@ class Injector:
                 raise Invalid(str(lacking)) from None
             raise
 
-    def _inject(self, fault: Fault, name: str, when: Trigger | None) -> float:
-        """Inject the fault, at its trigger if it has one, and return when that began."""
+    def _inject(self, undos: Sequence["_Undo"], when: Trigger | None) -> float:
+        """Inject the faults, at their trigger if they have one, and return when that began."""
         aimed_s = self._await(when) if when else 0.0
         begin_s = lab_time.now_s()
+        for undo in undos:
+            self._announce(undo.fault, undo.name)
+        _each(undos, lambda undo: undo.fault.inject(self._target))
+        late_s = lab_time.now_s() - aimed_s
+        for undo in undos if when else ():
+            self._timeline.note(
+                Triggered(fault=undo.name, trigger=str(when), aimed_s=aimed_s, late_s=late_s)
+            )
+        return begin_s
+
+    def _announce(self, fault: Fault, name: str) -> None:
         noted = self._timeline.note(_injecting(fault, name, running_plan(self._target)))
         leaving = noted.effects.leave if noted.effects else noted.may_be_fenced
         self._avoided.enter_context(avoiding(self._target, leaving))
@@ -128,13 +145,6 @@ class Injector:
                 self._timeline.note(line.model_copy(update={"fault": name}))
         if isinstance(fault, ShellFault) and fault.deadline > DEFAULT_DEADLINE:
             reporter.say(f"injecting (at most {fault.deadline.total_seconds():.0f} s) {name}")
-        fault.inject(self._target)
-        if when:
-            late_s = lab_time.now_s() - aimed_s
-            self._timeline.note(
-                Triggered(fault=name, trigger=str(when), aimed_s=aimed_s, late_s=late_s)
-            )
-        return begin_s
 
     def _await(self, trigger: Trigger) -> float:
         try:
@@ -188,15 +198,15 @@ class _Undo:
     def __init__(
         self, fault: Fault, name: str, target: Target, timeline: Timeline, expiry: Expire
     ) -> None:
-        self._fault, self._name = fault, name
+        self.fault, self.name = fault, name
         self._target, self._timeline = target, timeline
         self._expiry = expiry(target, fault)
-        self._done = False
+        self.is_done = False
 
     def lift(self) -> None:
         """Lift the fault, if that was not done before."""
-        if not self._done:
-            self._fault.lift(self._target)
+        if not self.is_done:
+            self.fault.lift(self._target)
             self._end("lifted")
 
     def forget(self) -> None:
@@ -204,9 +214,18 @@ class _Undo:
         self._end("ended")
 
     def _end(self, step: Step) -> None:
-        self._done = True
+        self.is_done = True
         self._expiry.cancel()
-        self._timeline.note(FaultStep(fault=self._name, step=step))
+        self._timeline.note(FaultStep(fault=self.name, step=step))
+
+
+def _each(undos: Sequence[_Undo], act: Callable[[_Undo], None]) -> None:
+    """Act on several faults in parallel. All have ended before the first error is raised."""
+    if len(undos) == 1:
+        act(undos[0])
+    elif undos:
+        with ThreadPoolExecutor(len(undos), thread_name_prefix="fault") as threads:
+            [*threads.map(act, undos)]
 
 
 def _effects(fault: Fault, plan: Plan) -> Effects | None:

@@ -1,5 +1,6 @@
 """A fault's undo is owed before it is injected; its bite and its end are proved, on record."""
 
+from threading import Barrier
 from unittest.mock import Mock
 
 import pytest
@@ -277,3 +278,23 @@ def test_a_fault_written_for_the_first_release_states_no_lines(inject, fault, mo
     monkeypatch.delattr(FakeFault, "expects")
     with inject(fault):
         assert fault.there
+
+
+def test_several_faults_begin_at_one_moment_and_end_at_one_moment(inject, plan, timeline):
+    together = Barrier(2, timeout=30)
+    faults = [FakeFault((node,), name=node.name) for node in plan.data_nodes]
+    for one in faults:
+        one.at_injection = together.wait
+        one.lift = lambda target, lift=one.lift: (together.wait(), lift(target))
+    with inject(*faults):
+        assert [one.there for one in faults] == [True, True]
+    each = ["bites"] * 2 + ["still bites"] * 2 + ["lifted"] * 2 + ["gone"] * 2
+    assert [step for _, step in steps(timeline)] == each
+
+
+def test_if_one_of_several_faults_fails_all_are_reverted(inject, fault, plan):
+    other = FakeFault(plan.data_nodes[1:], name="other", breaks_at="inject")
+    with pytest.raises(OSError, match="inject went wrong"), inject(fault, other):
+        pass
+    inject.close()
+    assert ["lift" in one.done for one in (fault, other)] == [True, True]
