@@ -92,7 +92,8 @@ def detections_s(record: Record) -> Mapping[str, float]:
     """
     found = {}
     for node in record.opened.nodes:
-        faults_s = [fault.at_s for fault in record.faults if fault.victims == (node,)]
+        own = (fault for fault in record.faults if fault.victims == (node,))
+        faults_s = [fault.at_s for fault in own if not _is_harmless(fault)]
         for line in exclusions(record, node):
             before_s = [at_s for at_s in faults_s if at_s <= line.at_s]
             if before_s and line.node != node:
@@ -109,10 +110,15 @@ def exclusions(record: Record, node: str) -> Iterator[JournalLine]:
 def _superseded(
     outages: Iterable[Outage], fault: FaultInjecting, following: FaultInjecting
 ) -> bool:
-    """Return whether the next fault hit the same victims before any outage began."""
+    """Return whether the next fault came before any outage, and this one was only its setting."""
     outage = outage_of_fault(outages, fault.at_s)
     late_s = outage.began_s + outage.resolution.total_seconds() if outage else following.at_s
-    return fault.victims == following.victims and late_s >= following.at_s
+    is_setting = fault.victims == following.victims or _is_harmless(fault)
+    return is_setting and late_s >= following.at_s
+
+
+def _is_harmless(fault: FaultInjecting) -> bool:
+    return not (fault.disturbs_guests or fault.may_be_fenced)
 
 
 def _at_start(outages: Iterable[Outage], moments: Iterable[Moment]) -> Outage | None:
