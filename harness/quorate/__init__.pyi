@@ -28,6 +28,7 @@ from quorate.faults.block_device import (
     FailedReplica as FailedReplica,
     StalledReplica as StalledReplica,
 )
+from quorate.faults.boot import BrokenBoot as BrokenBoot
 from quorate.faults.fault import Fault as Fault, NodeFault as NodeFault
 from quorate.faults.guest import (
     GuestStress as GuestStress,
@@ -74,6 +75,7 @@ from quorate.faults.replication import (
     SlowResync as SlowResync,
     SplitBrain as SplitBrain,
 )
+from quorate.faults.resolver import SilentResolver as SilentResolver
 from quorate.faults.shared_disk import LostSharedDisk as LostSharedDisk
 from quorate.faults.storage import (
     ExhaustedInodes as ExhaustedInodes,
@@ -85,6 +87,7 @@ from quorate.faults.stress import (
     Pressure as Pressure,
     Stress as Stress,
 )
+from quorate.faults.thin_pool import FullThinPool as FullThinPool
 from quorate.faults.trigger import (
     Trigger as Trigger,
     members as members,

@@ -1,9 +1,13 @@
 """A shared disk with SBD: no device switches power, so a node must reset itself."""
 
+from datetime import timedelta
+
 import pytest
-from quorate import KernelCrash, LostSharedDisk, fenced, runs_on
+from quorate import BrokenBoot, KernelCrash, LostSharedDisk, PowerOff, fenced, runs_on, settled
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.needs("shared disk", "watchdog")]
+
+LATE = timedelta(minutes=2)
 
 
 @pytest.mark.returns
@@ -33,3 +37,20 @@ def test_hung_node_is_reset_by_its_watchdog(cluster, guest, probe, bystander, in
         assert cluster.watchdog_fired(victim), f"{victim} counts as fenced, but no watchdog fired"
         cluster.wait_until(runs_on(guest, *cluster.peers_of(victim, guest)))
         probe.wait_until_answered()
+
+
+@pytest.mark.power
+@pytest.mark.minutes
+@pytest.mark.concerns("disks")
+def test_guests_start_when_the_disk_is_late_after_a_blackout(cluster, clients, inject):
+    """Given a blackout of all nodes and of their storage,
+    when the nodes boot two minutes before the shared disk is back,
+    then all guests start without a cleanup, and no acknowledged write is lost.
+    """
+    with inject(*(BrokenBoot(node, "shared disk") for node in cluster.nodes)):
+        with inject(*map(PowerOff, cluster.nodes)):
+            pass
+        clients[cluster.guests[0].name].wait_while_asking(LATE)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
+    for client in clients.values():
+        client.wait_until_answered()

@@ -6,6 +6,8 @@ from math import ceil
 
 from quorate import Cluster, FaultyFenceAgent, NodePlan
 
+PORT = 1229
+"""TCP port of the fence device on the management network (fence_virt.conf(5))."""
 FAILOVER = timedelta(seconds=45)
 """`failover_time` of the reference plan in emulation, where a guest starts within 28 s."""
 AGENTS_S = 8

@@ -5,15 +5,13 @@ from contextlib import ExitStack
 import pytest
 from quorate import DroppedTraffic, PowerOff, fenced, not_fenced, runs_on, stopped_on
 from quorate.suites.fencing.failed_fencing import (
+    PORT,
     expect_failed_fencing,
     expect_failed_start,
     failover_time,
 )
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.needs("fence device")]
-
-PORT = 1229
-"""TCP port of the fence device on the management network (fence_virt.conf(5))."""
 
 
 @pytest.mark.parametrize("cut_off", ["arbitrator", "peer"])

@@ -6,7 +6,7 @@ from quorate import CarrierLoss, SlowResync
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
 
 
-@pytest.mark.needs("drbd", "one primary", "second ring", "arbitrator")
+@pytest.mark.needs("drbd", "one primary", "second ring", "arbitrator", "fast resync")
 def test_each_step_refuses_a_degraded_cluster(cluster, guest, runbook, inject):
     """Given a cluster in which all guests serve, and Pacemaker shows nothing wrong,
     when a replica is inconsistent, and a link of Corosync is down,

@@ -6,6 +6,7 @@ from typing import NamedTuple
 from quorate.errors import Unsupported
 from quorate.explore.state import State, states
 from quorate.explore.step import Moment, Schedule, Step
+from quorate.faults.block_device import FailedReplica, StalledReplica
 from quorate.faults.consequences import impact_of, lost_by
 from quorate.faults.fault import Fault, ShellFault
 from quorate.faults.guest import KilledGuest
@@ -90,6 +91,10 @@ def _of_guests(state: State) -> Iterator[tuple[str, ShellFault]]:
                 yield "replication cut", DroppedTraffic(peer, link, ports=(guest.port,))
                 if has(topology, "one primary") and has(topology, "fast resync"):
                     yield "full resync", SlowResync(peer, guest)
+                if has(topology, "one primary"):
+                    yield "disk stalled", StalledReplica(peer, guest)
+        if name in replicated(topology) and has(topology, "one primary"):
+            yield from (("disk failed", FailedReplica(n, guest)) for n in topology.nodes_of(guest))
 
 
 def _fits(state: State, fault: ShellFault) -> bool:
@@ -115,7 +120,7 @@ def _clash(old: Fault, new: Fault) -> bool:
     """Return whether a new fault would undo an old one, or both together are a third one."""
     if isinstance(old, CarrierLoss) and isinstance(new, CarrierLoss):
         return old.node == new.node or {*old.networks}.isdisjoint(new.networks)
-    is_fragile = isinstance(old, KilledGuest | SlowResync)
+    is_fragile = isinstance(old, KilledGuest | SlowResync | StalledReplica | FailedReplica)
     return old.victims == new.victims and (is_fragile or type(old) is type(new))
 
 

@@ -2,14 +2,14 @@
 
 from collections.abc import Iterable
 from dataclasses import KW_ONLY
-from typing import Any, Literal
+from typing import Any, ClassVar, Literal
 
 from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault, of_moving
 from quorate.faults.impact import GUESTS_MOVE, HARMLESS, Impact
 from quorate.plan.plan import Plan
-from quorate.plan.references import Guest, Name
+from quorate.plan.references import Guest, Name, Node
 from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
@@ -23,6 +23,7 @@ SWAP = f"dmsetup load $device && {SUSPEND} && dmsetup resume $device"
 KEPT = "/run/quorate.table-$volume"
 KEEP = f"dmsetup table $device > {KEPT}.new && mv {KEPT}.new {KEPT} || exit"
 DETACHED = "drbdadm dstate $volume | grep -q ^Diskless/"
+READER = r"^kernel: Buffer I/O error on dev dm-\d+, logical block \d+, async page read"
 SLOW_MS = 200
 """Time that each I/O of a slow disk takes longer. A write of a guest needs several."""
 TABLES = {
@@ -36,7 +37,7 @@ for no second and down for a day: it confirms each write and drops it."""
 class ReplicaFault(NodeFault):
     """What faults of a replica's device have in common: `$device` is its name."""
 
-    features = ("drbd",)
+    features: ClassVar[tuple[str, ...]] = ("drbd",)
 
     def words(self, plan: Plan) -> dict[str, Any]:
         fields = super().words(plan)
@@ -68,9 +69,7 @@ class StalledReplica(ReplicaFault):
     disturbs_guests = False
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        pattern = rf"^kernel: {drbd(self.guest)}: Remote failed to finish a request within "
-        peers = tuple(node.name for node in plan.topology.data_nodes if node != self.node)
-        yield ExpectedError(pattern=pattern, why="DRBD drops the stalled peer", machines=peers)
+        yield stalled_peer_of(self.guest, self.node, plan)
 
 
 @dataclass(frozen=True)
@@ -108,14 +107,8 @@ rm {KEPT}"""
         return of_moving(self.guest, plan)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        failed = r"(-> Failed |Failed -> |error=|(?i:\b(IO error|IO failed|local|disk)\b))"
-        reader = r"^kernel: Buffer I/O error on dev dm-\d+, logical block \d+, async page read"
-        yield ExpectedError(
-            pattern=rf"^kernel: {drbd(self.guest)}: .*{failed}",
-            why="DRBD reports the failed disk under its replica",
-            alarms=(Alarm.IO_ERROR,),
-        )
-        yield self.logs(reader, "udev reads each device whose table has changed", Alarm.IO_ERROR)
+        yield failed_disk_of(self.guest)
+        yield self.logs(READER, "udev reads each device whose table has changed", Alarm.IO_ERROR)
 
 
 @dataclass(frozen=True)
@@ -147,6 +140,7 @@ echo "0 $sectors $table" | {{ {SWAP}; }}"""
 test -e {KEPT} || exit 0
 {{ {SWAP}; }} < {KEPT} && rm {KEPT}"""
 
+    features = ("drbd", "linear volumes")
     disturbs_guests = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
@@ -155,6 +149,21 @@ test -e {KEPT} || exit 0
 
     def impact(self, topology: Topology) -> Impact | None:
         return HARMLESS if self.how == "slow" else None
+
+
+def failed_disk_of(guest: Guest) -> ExpectedError:
+    """Return what DRBD logs when the disk under a replica fails."""
+    failed = r"(-> Failed |Failed -> |error=|(?i:\b(IO error|IO failed|local|disk)\b))"
+    why = "DRBD reports the failed disk under its replica"
+    pattern = rf"^kernel: {drbd(guest)}: .*{failed}"
+    return ExpectedError(pattern=pattern, why=why, alarms=(Alarm.IO_ERROR,))
+
+
+def stalled_peer_of(guest: Guest, node: Node, plan: Plan) -> ExpectedError:
+    """Return what DRBD logs elsewhere when the disk under a node's replica stalls."""
+    pattern = rf"^kernel: {drbd(guest)}: Remote failed to finish a request within "
+    peers = tuple(other.name for other in plan.topology.data_nodes if other != node)
+    return ExpectedError(pattern=pattern, why="DRBD drops the stalled peer", machines=peers)
 
 
 def device_of(volume_group: str, guest: Guest) -> str:

@@ -6,6 +6,7 @@ from pydantic import Field, JsonValue, TypeAdapter
 
 from quorate.faults import (
     block_device,
+    boot,
     guest,
     hanging_node,
     links,
@@ -14,9 +15,11 @@ from quorate.faults import (
     power,
     process,
     replication,
+    resolver,
     shared_disk,
     storage,
     stress,
+    thin_pool,
 )
 from quorate.faults.fault import Fault
 from quorate.plan.plan import Plan
@@ -38,9 +41,11 @@ AnyFault = (
     | links.SlowTraffic
     | packets.LostPingTarget
     | packets.FullConnectionTable
+    | resolver.SilentResolver
     | storage.FullFilesystem
     | storage.ExhaustedInodes
     | storage.FullVolumeGroup
+    | thin_pool.FullThinPool
     | block_device.StalledReplica
     | block_device.FailedReplica
     | block_device.BadReplica
@@ -52,6 +57,7 @@ AnyFault = (
     | stress.Pressure
     | guest.GuestStress
     | operations.AlteredFile
+    | boot.BrokenBoot
     | operations.Move
     | operations.MemoryNeed
     | operations.Standby

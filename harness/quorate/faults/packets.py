@@ -31,6 +31,8 @@ PORTS = ("th sport {port} ", "th dport {port} ")
 Port = Annotated[int, Field(ge=1, le=65535)]
 PING = "ping -c 1 -W 1 $gateway > /dev/null"
 TRACKED = "inet quorate"
+DISCARD = 9
+"""A port at which nothing listens."""
 
 
 @dataclass(frozen=True)
@@ -38,8 +40,9 @@ class DroppedTraffic(NodeFault):
     """Packets of a node are lost on some networks, in both directions or in one.
 
     Neither sender nor receiver notices. By default all are lost. With `peer` only those from or to
-    that node are, with `ports` only those of some TCP or UDP ports, and with `percent` a random
-    share of them. The links keep their carrier. A reboot of the node ends the fault.
+    that node are, with `ports` only those of some TCP or UDP ports, with `larger_than` only large
+    ones, and with `percent` a random share of them. The links keep their carrier. A reboot of the
+    node ends the fault.
 
     Example:
         with inject(DroppedTraffic(node, ("backplane",), "in")):
@@ -52,9 +55,13 @@ class DroppedTraffic(NodeFault):
     peer: Node | None = None
     ports: tuple[Port, ...] = ()
     percent: Annotated[int, Field(ge=1, le=100)] = 100
+    larger_than: Annotated[int, Field(ge=0, le=1400)] = 0
+    """Bytes. Smaller packets pass, as on a path whose MTU is too low."""
+    for_ms: Annotated[int, Field(ge=0, le=60_000)] = 0
+    """The node ends the loss by itself after this time, sooner than a revert could. 0 is never."""
     kind: Literal["dropped_traffic"] = "dropped_traffic"
 
-    INJECT = "nft -f - <<'end'\n$rules\nend"
+    INJECT = "nft -f - <<'end'\n$rules\nend$at_once"
     """All rules in one transaction."""
     BITES = f"${{stimulus}}{LOST}"
     GONE = f"! nft list table {TABLE}"
@@ -67,7 +74,9 @@ class DroppedTraffic(NodeFault):
         between = f" with {self.peer}" if self.peer else ""
         port = f", port {' and '.join(map(str, self.ports))}" if self.ports else ""
         where = " and ".join(self.networks)
-        return f"{share}{way} packets of {self.node}{between} dropped on {where}{port}"
+        size = f" above {self.larger_than} bytes" if self.larger_than else ""
+        time = f", for {self.for_ms} ms" if self.for_ms else ""
+        return f"{share}{way} packets{size} of {self.node}{between} dropped on {where}{port}{time}"
 
     @property
     def may_be_fenced(self) -> tuple[Node, ...]:
@@ -78,27 +87,35 @@ class DroppedTraffic(NodeFault):
         return of_links(plan.topology, self.may_be_fenced, self.networks, self.ports)
 
     def impact(self, topology: Topology) -> Impact | None:
+        if self.for_ms:
+            return None
         if self.percent < 100:
             return Impact("lossy_link", guests="wait")
         return impact_of_cut(topology, self.may_be_fenced, self.networks, self.ports)
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        return {"rules": "\n".join(self._rules()), "stimulus": self._stimulus(plan)}
+        stimulus = self._stimulus(plan)
+        at_once = f"\ncode=$?; {stimulus}exit $code" if self.for_ms else ""  # before it has ended
+        return {"rules": "\n".join(self._rules()), "stimulus": stimulus, "at_once": at_once}
 
     def _stimulus(self, plan: Plan) -> str:
         """Return a command that sends a packet which must be dropped, where that is possible.
 
         A port may be quiet for minutes: a fence device is asked every 6.
         """
-        if not self.ports or self.way == "in":
+        if not (self.ports or self.larger_than) or self.way == "in":
             return ""
         network = self.networks[0]
         known = self.peer.addresses[network] if self.peer else None
         address = known or neighbour(plan.topology, self.node, network)
-        return f"echo > /dev/udp/{address}/{self.ports[0]}; "
+        text = f"printf %{self.larger_than}s ." if self.larger_than else "echo"
+        return f"{text} > /dev/udp/{address}/{(*self.ports, DISCARD)[0]}; "
 
     def _rules(self) -> Iterator[str]:
         yield f"add table {TABLE}"
+        if self.for_ms:
+            yield f"add set {TABLE} meanwhile {{ type mark; flags timeout; }}"
+            yield f"add element {TABLE} meanwhile {{ 0 timeout {self.for_ms}ms }}"
         for network in self.networks:
             card = card_of(self.node, network)
             for hook in HOOKS[self.way]:
@@ -112,8 +129,10 @@ class DroppedTraffic(NodeFault):
         address = self.peer.addresses[network] if self.peer else None
         peer = PEER[hook].format(address=address) if address else ""
         share = "" if self.percent == 100 else f"numgen random mod 100 < {self.percent} "
+        size = f"meta length > {self.larger_than} " if self.larger_than else ""
+        time = "meta mark @meanwhile " if self.for_ms else ""
         ports = [match.format(port=port) for port in self.ports for match in PORTS]
-        yield from (f"{peer}{port}{share}" for port in ports or [""])
+        yield from (f"{peer}{port}{size}{time}{share}" for port in ports or [""])
 
 
 @dataclass(frozen=True)

@@ -135,6 +135,9 @@ class SplitBrain(NodeFault):
         yield ExpectedError(
             pattern=pattern, why="DRBD reports the split brain", alarms=(Alarm.SPLIT_BRAIN,)
         )
+        ends = r"(\[connect-failed\]|Can not disconnect a StandAlone|StandAlone -> Disconnecting)"
+        why = "DRBD 9 ends the connection that it has refused"
+        yield ExpectedError(pattern=rf"^kernel: {drbd(self.guest)}: .*{ends}", why=why)
 
     def inject(self, target: Target) -> None:
         """Stop the guest, write to each replica on its own, and connect them."""

@@ -18,6 +18,8 @@ from quorate.target.target import Capability, Needs
 
 DRIVER = "/sys/bus/virtio/drivers/virtio_blk"
 KEPT = "/run/quorate.shared-disk"
+FIND = f"disk=$(realpath -e {DISK}) && slot=$(realpath -e /sys/block/${{disk##*/}}/device)"
+READABLE = f"dd if={DISK} of=/dev/null iflag=direct count=1"
 UNREADABLE = (
     r"^sbd: .*(Short IO|Failed to submit IO|Unable to read header|No longer found a valid header"
     r"|read failed in servant)"
@@ -40,10 +42,8 @@ class LostSharedDisk(NodeFault):
     kind: Literal["lost_shared_disk"] = "lost_shared_disk"
 
     NAME = "loss of the shared disk on $node"
-    INJECT = f"""
-disk=$(realpath -e {DISK}) && card=$(realpath -e /sys/block/${{disk##*/}}/device) &&
-echo ${{card##*/}} > {KEPT} && echo ${{card##*/}} > {DRIVER}/unbind"""
-    GONE = f"dd if={DISK} of=/dev/null iflag=direct count=1"
+    INJECT = f"{FIND} && echo ${{slot##*/}} > {KEPT} && echo ${{slot##*/}} > {DRIVER}/unbind"
+    GONE = READABLE
     BITES = f"! {GONE}"
     LIFT = f"""
 read -r card < {KEPT} || exit 0

@@ -199,6 +199,10 @@ class Objectives:
         default_factory=partial(_shipped, "converted_power_cut")
     )
     """The node of a converted machine loses power."""
+    full_thin_pool: FaultObjectives = field(
+        default_factory=partial(_shipped, "full_thin_pool"), kw_only=True
+    )
+    """The thin pool below the replicas of a node is full."""
     own: Mapping[str, FaultObjectives] = field(default_factory=dict)
     """The classes that your file of objectives has under `own`."""
 

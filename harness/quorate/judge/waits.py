@@ -34,6 +34,7 @@ def waits(timers: Timers) -> Waits:
     for part in ("hit", "bystander"):  # the second loss holds the writes again
         yield f"flapping_node.{part}.writes.further_s", fencing
     yield from _down("planned_move", starts_s)
+    yield from _down("full_thin_pool", starts_s)
     yield from _down("guest_crash", timers.guest_monitor_s)
     yield from _down("lan_loss", timers.lan_loss_s, starts_s)
     yield "stalled_disk.hit.writes.longest_s", (timers.stalled_peer_s,)

@@ -12,9 +12,11 @@ import psutil
 
 from quorate.lab.capsule import Capsule
 from quorate.lab.hypervisor import Hypervisor
-from quorate.lab.images.disk import extract, first_difference
+from quorate.lab.images.disk import BLOCK, extract, first_difference
 from quorate.lab.state import State
 from quorate.plan.plan import Plan
+from quorate.storage import thin
+from quorate.storage.thin import SECTOR
 from quorate.target.target import Shell
 
 LOGS = ("expiry.log", "fence_virtd.log", "libvirtd.log")
@@ -81,9 +83,9 @@ class Cables:
 
 VOLUMES = "dmsetup table"
 DATA = "vdb"
-SECTOR = 512
-Pieces = dict[int, int]
-"""By the offset in a volume at which a piece begins: its offset on the disk. Both in bytes."""
+Pieces = dict[int, int | None]
+"""By the offset in a volume at which a piece begins: its offset on the disk. Both in bytes. A piece
+of a thin volume that was never written has none."""
 
 
 def compare_copies(
@@ -95,20 +97,26 @@ def compare_copies(
 ) -> dict[str, int | None]:
     """Return by volume the first offset in bytes at which its replicas differ, or None.
 
-    One that is not linear or too small on a node is left out. The machines are paused only
-    while their disks' files are copied. The comparison reads the copies.
+    One that is too small on a node, or neither linear nor thin, is left out. The machines are
+    paused only while their disks' files are copied. The comparison reads the copies.
 
     Raises:
         ShellError: a data node does not list its volumes.
         LabError, OSError: this machine cannot copy the disks, for lack of space for instance.
     """
     tables = shell.each(plan.data_nodes, lambda node: shell.check(node, VOLUMES))
+    with_pool = (node for node in plan.data_nodes if " thin-pool " in tables[node.name])
+    dumps = shell.each(with_pool, lambda node: shell.check(node, thin.DUMP))
     differ = {}
     with tempfile.TemporaryDirectory(dir=disks.parent) as folder:
         copies = _copy_disks(plan, hypervisor, disks, Path(folder))
         for name, volume in plan.volumes.items():
             size = (sizes_mib or {}).get(name, volume.size_mib) << 20
-            found = {node: parse_volumes(tables[node], size=size) for node in volume.nodes}
+            found = {
+                node: parse_volumes(tables[node], size=size)
+                | (thin_volumes(tables[node], dumps[node]) if node in dumps else {})
+                for node in volume.nodes
+            }
             if all(name in offsets for offsets in found.values()):
                 differ[name] = _compare(copies, {n: found[n][name] for n in found}, size=size)
     return differ
@@ -127,11 +135,28 @@ def parse_volumes(table: str, *, size: int) -> dict[str, Pieces]:
     for line in table.splitlines():
         match line.split():
             case [name, first, sectors, "linear" | "delay" | "flakey", _, offset, *_]:
-                volume = name.rstrip(":").replace("--", "\0").rpartition("-")[2].replace("\0", "-")
+                volume = _volume(name)
                 if (begin := int(first) * SECTOR) in (0, ends.get(volume)):
                     pieces.setdefault(volume, {})[begin] = int(offset) * SECTOR
                     ends[volume] = begin + int(sectors) * SECTOR
     return {volume: pieces[volume] for volume in pieces if ends[volume] >= size}
+
+
+def thin_volumes(table: str, dump: str) -> dict[str, Pieces]:
+    """Return the pieces of each thin volume. The pool's data must be one linear piece."""
+    lines = [line.split() for line in table.splitlines()]
+    data = [int(words[5]) * SECTOR for words in lines if words[0].endswith("_tdata:")]
+    found: dict[str, Pieces] = {}
+    for words in (words for words in lines if words[3:4] == ["thin"] and len(data) == 1):
+        pieces = found[_volume(words[0])] = {0: None}
+        for begin, offset, length in thin.extents(dump, words[5]):
+            pieces[begin] = data[0] + offset
+            pieces.setdefault(begin + length, None)
+    return found
+
+
+def _volume(device: str) -> str:
+    return device.rstrip(":").replace("--", "\0").rpartition("-")[2].replace("\0", "-")
 
 
 def _copy_disks(plan: Plan, hypervisor: Hypervisor, disks: Path, folder: Path) -> dict[str, Path]:
@@ -145,12 +170,25 @@ def _copy_disks(plan: Plan, hypervisor: Hypervisor, disks: Path, folder: Path) -
 
 
 def _compare(disks: dict[str, Path], pieces: dict[str, Pieces], *, size: int) -> int | None:
-    files = {node: disks[node].with_suffix(".raw") for node in pieces}
-    begins = sorted({begin for own in pieces.values() for begin in own if begin < size})
-    for begin, end in pairwise([*begins, size]):
-        for node, own in pieces.items():
-            first = max(first for first in own if first <= begin)
-            extract(disks[node], files[node], offset=own[first] + begin - first, size=end - begin)
-        if (difference := first_difference(*files.values())) is not None:
-            return begin + difference
-    return None
+    files = [_assembled(disks[node], own, size) for node, own in pieces.items()]
+    return first_difference(*files)
+
+
+def _assembled(disk: Path, pieces: Pieces, size: int) -> Path:
+    """Return a sparse file with a volume. One call of qemu-img gets all of its pieces."""
+    bounds = pairwise([*sorted(begin for begin in pieces if begin < size), size])
+    used = [(at, begin, end - begin) for begin, end in bounds if (at := pieces[begin]) is not None]
+    first = min((at for at, _, _ in used), default=0)
+    last = max((at + length for at, _, length in used), default=SECTOR)
+    region, volume = disk.with_suffix(".raw"), disk.with_suffix(".volume")
+    extract(disk, region, offset=first, size=last - first)
+    if used == [(first, 0, size)]:
+        return region
+    with region.open("rb") as source, volume.open("wb") as target:
+        target.truncate(size)
+        for at, begin, length in used:
+            source.seek(at - first)
+            target.seek(begin)
+            for done in range(0, length, BLOCK):
+                target.write(source.read(min(BLOCK, length - done)))
+    return volume

@@ -152,7 +152,7 @@ class FinalState(Observer):
         differ = {name: differ[v.name] for name, v in topology.disks.items() if v.name in differ}
         self._timeline.note(CopiesCompared(differ=differ))
         for guest in topology.disks.keys() - differ.keys():
-            self._note_blind(guest, "it has no linear volume on both data nodes")
+            self._note_blind(guest, "it has no linear or thin volume on both data nodes")
 
     def _differences(self) -> dict[str, int | None] | Unknown:
         sizes = [change.topology.sizes_mib for change in self._timeline.of(TopologyChanged)]

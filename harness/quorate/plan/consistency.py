@@ -211,8 +211,8 @@ def _check_tiebreaker(plan: Plan) -> Iterator[str]:
     for name, volume in plan.volumes.items():
         if volume.diskless not in ((), plan.third_machines):
             yield f"volumes.{name}.diskless: write [{', '.join(plan.third_machines)}]"
-    if plan.storage != "drbd" and any(one.diskless for one in plan.volumes.values()):
-        yield "storage: a tiebreaker is for DRBD; write drbd"
+    if plan.storage != "drbd" and any(one.diskless or one.thin for one in plan.volumes.values()):
+        yield "storage: a tiebreaker and thin volumes are for DRBD; write drbd"
 
 
 def _check_migration(plan: Plan) -> Iterator[str]:

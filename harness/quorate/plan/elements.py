@@ -93,6 +93,8 @@ class Volume(Named):
     """The data nodes that have it. By default all; in a plan with DRBD, two of them."""
     diskless: NodeNames = Field(default=(), description="the third machine, as [arbiter]")
     """The tiebreakers of DRBD's quorum: hosts without a disk. They need DRBD 9."""
+    thin: Switch = False
+    """Whether its replicas are thin volumes, which take their space from one pool on each node."""
     _storage: StorageKind = PrivateAttr("drbd")
 
     @property

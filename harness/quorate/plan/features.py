@@ -35,6 +35,14 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
         "DRBD's quorum with a diskless tiebreaker",
         lambda t: any(volume.diskless for volume in t.volumes.values()),
     ),
+    "thin pool": (
+        "thin volumes below DRBD",
+        lambda t: t.volumes and all(volume.thin for volume in t.volumes.values()),
+    ),
+    "linear volumes": (
+        "replicas that are no thin volumes",
+        lambda t: not any(volume.thin for volume in t.volumes.values()),
+    ),
     "one primary": (
         "volumes with one primary",
         lambda t: all(volume.primaries == 1 for volume in t.volumes.values()),

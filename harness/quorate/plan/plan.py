@@ -158,6 +158,7 @@ class Plan(Partial):
                 size_mib=self.guest_disk_mib,
                 nodes=pair if self.storage == "drbd" else (),
                 diskless=self.third_machines if self.drbd.tiebreaker else (),
+                thin=self.drbd.thin,
             )
 
     @property

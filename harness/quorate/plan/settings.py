@@ -101,6 +101,8 @@ class Drbd(Partial):
     """How many replicas may be primary at once, for each volume that does not state it."""
     tiebreaker: Switch = False
     """Whether DRBD has its own quorum, with the third machine as a diskless host (DRBD 9)."""
+    thin: Switch = False
+    """Whether the replicas are thin volumes, for each volume that does not state it."""
 
     @model_validator(mode="before")
     @classmethod

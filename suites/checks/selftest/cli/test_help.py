@@ -69,6 +69,8 @@ def test_a_fault_lists_its_values():
         "PEER: a node",
         "PORTS: 1 to 65535; several with commas",
         "PERCENT: 1 to 100 (default: 100)",
+        "LARGER_THAN: 0 to 1400 (default: 0)",
+        "FOR_MS: 0 to 60000 (default: 0)",
     ]
 
 

@@ -98,7 +98,7 @@ def test_a_passed_test_says_what_it_has_not_tested(tmp_path):
 def test_the_schedules():
     result, words, table, steps = shown("explore.md")
     topology = load().topology
-    schedules = [draw(topology, Counter(), Random(seed)) for seed in (1, 2, 3)]
+    schedules = [draw(topology, Counter(), Random(seed)) for seed in (1, 2, 14047)]
     assert [*map(in_words, schedules)] == words.splitlines()
     assert result.splitlines()[0].endswith(f": {in_words(schedules[2])}")
     assert_is_excerpt(table, "\n".join(coverage(topology, Counter())))

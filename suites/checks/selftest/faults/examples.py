@@ -3,6 +3,7 @@
 from quorate import (
     AlteredFile,
     BadReplica,
+    BrokenBoot,
     CarrierLoss,
     DroppedTraffic,
     ExhaustedInodes,
@@ -14,6 +15,7 @@ from quorate import (
     FrozenNode,
     FullConnectionTable,
     FullFilesystem,
+    FullThinPool,
     FullVolumeGroup,
     GuestStress,
     KernelCrash,
@@ -31,6 +33,7 @@ from quorate import (
     RealTimeLoad,
     RestartedService,
     Shutdown,
+    SilentResolver,
     SlowResync,
     SlowTraffic,
     SplitBrain,
@@ -88,6 +91,9 @@ BEARABLE: dict[str, Fault] = {
     "page cache of alpha used up": Stress(HOST, "page_cache"),
     "memory of alpha: 75 MiB left": Pressure(HOST, "memory", 75),
     "/etc/a.conf altered on alpha": AlteredFile(HOST, "/etc/a.conf", "s/3000/500/"),
+    "boot of alpha without its bridge": BrokenBoot(HOST, "bridge"),
+    "silent DNS server of alpha": SilentResolver(HOST),
+    "thin pool full on alpha": FullThinPool(HOST),
     "move of web to bravo": Move(GUEST, PEER, source=HOST),
     "standby of alpha": Standby(HOST),
 }

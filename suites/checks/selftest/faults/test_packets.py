@@ -40,6 +40,8 @@ def test_packets_are_lost_at_the_card_of_each_network(site, machine, way, rules)
         ("out", {"peer": PEER}, ["ip daddr 10.77.2.12 "]),
         ("in", {"ports": (5405,)}, ["th sport 5405 ", "th dport 5405 "]),
         ("in", {"percent": 30}, ["numgen random mod 100 < 30 "]),
+        ("in", {"larger_than": 1200}, ["meta length > 1200 "]),
+        ("in", {"for_ms": 700}, ["meta mark @meanwhile "]),
     ],
 )
 def test_only_the_chosen_packets_are_lost(site, machine, way, chosen, matches):
@@ -52,6 +54,7 @@ def test_only_the_chosen_packets_are_lost(site, machine, way, chosen, matches):
     [
         (DroppedTraffic(HOST, ("mgmt",), "out", ports=(1229,)), "10.77.0.1/1229"),
         (DroppedTraffic(HOST, ports=(5405,), peer=PEER), "10.77.1.12/5405"),
+        (DroppedTraffic(HOST, peer=PEER, larger_than=1200), "10.77.1.12/9"),
         (DroppedTraffic(HOST, ("lan",), "in", ports=(5406,)), None),
     ],
 )

@@ -77,7 +77,7 @@ def test_a_guest_without_a_volume_is_blindness_for_it_alone(recovered, lab, time
     lab.shell.answer("^dmsetup table$", TABLE.splitlines()[0], on="bravo")
     recovered.collect()
     assert differ(timeline) == {"shop": None}
-    assert blind(timeline) == {"web": "it has no linear volume on both data nodes"}
+    assert blind(timeline) == {"web": "it has no linear or thin volume on both data nodes"}
 
 
 def test_volumes_that_a_node_does_not_tell_are_blindness_for_every_guest(recovered, lab, timeline):

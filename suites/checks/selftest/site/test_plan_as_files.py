@@ -39,6 +39,8 @@ def in_files(topology):
     for node in found["nodes"].values():
         del node["interfaces"]
         node["addresses"].pop("mgmt", None)
+    for volume in found["volumes"].values():
+        del volume["thin"]  # only LVM knows it
     for guest in found["guests"].values():
         del guest["services"]
         if topology.storage == "shared-disk":  # Pacemaker does not know its partitions

@@ -1,0 +1,77 @@
+"""The thin pool below the replicas of a node is full."""
+
+from collections.abc import Iterable
+from dataclasses import KW_ONLY
+from datetime import timedelta
+from typing import Any, Literal
+
+from pydantic.dataclasses import dataclass
+
+from quorate.faults.block_device import failed_disk_of, stalled_peer_of
+from quorate.faults.fault import NodeFault
+from quorate.faults.impact import Impact
+from quorate.plan.plan import Plan
+from quorate.plan.references import Name
+from quorate.record.events import ExpectedError
+from quorate.record.events.effects import Effects
+from quorate.record.expected_lines import Alarm
+from quorate.storage.thin import POOL
+
+STATUS = f"dmsetup status $device-{POOL}-tpool"
+IS_FULL = f"{STATUS} | grep -q out_of_data_space"
+WRITE = "dd if=/dev/zero of=/dev/$group/quorate_fill bs=64k oflag=direct status=none"
+"""The pool's blocks have 64 KiB."""
+FULL = r"^(kernel: (device-mapper: thin: |.*I/O error.* dm-\d+)|lvm: |dmeventd: )"
+
+
+@dataclass(frozen=True)
+class FullThinPool(NodeFault):
+    """Each replica of a node has a snapshot, and another volume takes all space of their pool.
+
+    Each write to a replica then needs a new block. The pool holds it for 60 s, and then fails it
+    (`no_space_timeout` in lvmthin(7)). The revert removes the snapshots and that volume, and
+    attaches the replicas again.
+
+    Example:
+        outcome.verify(FullThinPool(cluster.host_of(guest)))
+    """
+
+    group: Name = "vg_guests"
+    _: KW_ONLY
+    kind: Literal["full_thin_pool"] = "full_thin_pool"
+
+    IMPACT = Impact("full_thin_pool", guests="leave")
+    NAME = "thin pool full on $node"
+    INJECT = f"""set -e
+lvcreate -q -y --addtag quorate --thinpool {POOL} -V 1T -n quorate_fill $group 2> /dev/null
+read -r _ _ _ _ _ blocks _ < <({STATUS})
+free=$((${{blocks#*/}} - ${{blocks%/*}} - 32))
+{WRITE} count=$free
+for volume in $volumes; do lvcreate -q --addtag quorate -s -n quorate_$volume $group/$volume; done
+nohup {WRITE} seek=$free > /dev/null 2>&1 &
+"""
+    """The last blocks are taken in the background, because that write hangs too."""
+    BITES = IS_FULL
+    GONE = f"! test -e /dev/$group/quorate_fill && ! {IS_FULL}"
+    LIFT = """pkill -f '^dd .*quorate_fill'
+lvremove -q -y @quorate || exit
+for volume in $volumes; do
+  ! drbdadm dstate $volume | grep -q ^Diskless/ || drbdadm attach $volume || exit
+done"""
+
+    features = ("thin pool",)
+    ends_with_boot = False
+    deadline = timedelta(minutes=5)
+
+    def effects(self, plan: Plan) -> Effects:
+        return Effects(leave=())
+
+    def words(self, plan: Plan) -> dict[str, Any]:
+        volumes = " ".join(volume.name for volume in plan.topology.volumes_on(self.node))
+        return {**super().words(plan), "volumes": volumes, "device": self.group.replace("-", "--")}
+
+    def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        yield self.logs(FULL, "the pool has no free block", Alarm.IO_ERROR)
+        for guest in (one for one in plan.topology.guests.values() if self.node.name in one.nodes):
+            yield failed_disk_of(guest)
+            yield stalled_peer_of(guest, self.node, plan)
