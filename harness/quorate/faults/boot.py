@@ -57,7 +57,8 @@ LACKS = {
         "systemctl is-active --quiet emergency.target",
         f"cp -p {KEPT}/fstab /etc/fstab && systemctl daemon-reload && "
         "{ ! systemctl is-active --quiet emergency.target || systemctl --no-block default; }",
-        r"^systemd: (.*by\\x2dlabel-backup|Timed out waiting for device|Dependency failed for )",
+        r"^systemd: (.*by\\x2dlabel-backup|Timed out waiting for device|Dependency failed for )"
+        r"|^sshd\S*: error: mm_reap: ",  # the revert ends the emergency's sshd during a login
     ),
     "bridge": Lack(
         "the bridge of its guests",
