@@ -22,7 +22,8 @@ BOOT_ID = "/proc/sys/kernel/random/boot_id"
 NETWORK = "/etc/systemd/network"
 LINK = f"{NETWORK}/10-quorate.link"
 MISSING, RENAMED = "/dev/disk/by-label/backup", "enp9s0"
-CLEAN_UP = "{ ! systemctl is-active --quiet pacemaker || crm_resource --cleanup --node $node; }"
+CONNECT = "{ ! systemctl is-active --quiet pacemaker || drbdadm adjust all; }"
+"""DRBD stays StandAlone if its address was missing at its start. Its agent reports no failure."""
 
 
 def _at_boot(command: str, settings: str) -> str:
@@ -73,9 +74,9 @@ LACKS = {
         f"test -e /sys/class/net/{RENAMED}",
         f"rm -f {LINK}; udevadm control --reload; ! test -e /sys/class/net/{RENAMED} || "
         f"{{ ip link set {RENAMED} name $card && networkctl reconfigure $card && "
-        f"until ip -4 address show $card | grep -q inet; do sleep 1; done && {CLEAN_UP}; }}",
+        f"until ip -4 address show $card | grep -q inet; do sleep 1; done && {CONNECT}; }}",
         r"^(corosync|drbd\(\S+\)|kernel: drbd|pacemaker-(controld|execd)): ?",
-        ("backplane",),
+        ("backplane", "drbd"),
     ),
     "shared disk": Lack(
         "the shared disk",
@@ -129,9 +130,8 @@ rm -f {UNIT} /etc/systemd/system/*.wants/quorate-boot.service
 
     def words(self, plan: Plan) -> dict[str, Any]:
         cards = {"lan": card_of(self.node, "lan"), "card": self.node.interfaces.get("backplane")}
-        names = {"node": self.node, **cards}
         texts = LACKS[self.lacks]._asdict().items()
-        return {key: Template(str(text)).safe_substitute(names) for key, text in texts}
+        return {key: Template(str(text)).safe_substitute(cards) for key, text in texts}
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         why = f"{self.node} has booted without {self.words(plan)['what']}"
