@@ -93,7 +93,9 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
 
     def with_reason(test: str) -> str:
         folder = (run := history.last[test].run) / folder_name(test)
-        parts = _reason(folder, of_run(run)[test]), how_often(folder), cluster.blames.get(test)
+        other = history.served.get(test, "").rpartition("::")[2]
+        reason = f"the same fault as {other}" if other else _reason(folder, of_run(run)[test])
+        parts = reason, how_often(folder), cluster.blames.get(test)
         notes = "; ".join(filter(None, parts))
         return f"{test} ({notes})" if notes else test
 
@@ -125,10 +127,9 @@ def summary(history: History, problems: Sequence[str], cluster: Cluster = UNKNOW
         yield f"{_since(cluster.good)}: {'; '.join(kinds) or nothing}"
     for title, tests in news(history, cluster).items():
         names = _first([test.split("::", 1)[-1] for test in tests], NAMED)
-        if tests[NAMED:] and title == NOT_RUN:
-            yield f"{title}: {by_suite(tests)}"
-        else:
-            yield f"{title}: {', '.join(names) or 'none'}"
+        shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)
+        reds = len({*tests} & {*history.reds}) if title == NOT_RUN else 0
+        yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
     if history.waiting:
         yield _waiting(history)
 
@@ -145,7 +146,8 @@ def _waiting(history: History) -> str:
     """Return how many tests wait their turn, and how old their results are."""
     nights = [history.judged[test][0] for test in history.waiting if test in history.judged]
     days = round((history.began - min(nights, default=history.began)).total_seconds() / 86400)
-    ages = [f"the oldest result is {days} day{'s' * (days != 1)} old"] if nights else []
+    age = f"{days} day{'s' * (days != 1)}" if days else "less than a day"
+    ages = [f"the oldest result is {age} old"] if nights else []
     if never := len(history.waiting) - len(nights):
         ages.append(f"{never} without a result yet")
     return f"Waiting for their turn: {len(history.waiting)}; {', '.join(ages)}"

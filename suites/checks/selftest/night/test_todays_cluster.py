@@ -136,12 +136,13 @@ def test_tests_that_wait_their_turn_do_not_spoil_a_night_but_a_red_one_does(nigh
     assert (first.code, third.code) == (Exit.OK, Exit.OK)
     assert first.out.startswith("Passed: 1 passed, 0 failed, 0 invalid, 0 not run, 2 waiting")
     assert line(first, "Waiting") == "Waiting for their turn: 2; 2 without a result yet"
-    assert line(third, "Waiting") == "Waiting for their turn: 2; the oldest result is 0 days old"
+    assert line(third, "Waiting").endswith("turn: 2; the oldest result is less than a day old")
     Path("storm").touch()
     night("--set=pacemaker.resource_stickiness=0")
     Path("storm").unlink()
     done = night("--minutes=1")
-    assert (done.code, line(done, "Not run")) == (Exit.INVALID, "Not run: test_weather")
+    assert done.code == Exit.INVALID
+    assert line(done, "Not run") == "Not run: test_weather; 1 red when last run"
 
 
 def test_a_night_that_is_quicker_than_its_estimate_takes_further_tests(night, monkeypatch):
@@ -188,4 +189,6 @@ def test_the_summary_names_a_red_test_before_those_that_its_fault_has_served(nig
         "    raise AssertionError('the same')\n"
         "def test_b(timeline): raise AssertionError('late')\n"
     )
-    assert re.match(r"Red: test_b \(.*late\), test_a", line(night(), "Red"))
+    assert re.match(
+        r"Red: test_b \(.*late\), test_a \(the same fault as test_b", line(night(), "Red")
+    )
