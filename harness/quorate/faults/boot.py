@@ -88,7 +88,7 @@ LACKS = {
         ),
         f"! {READABLE}",
         f"test -e {DRIVER}/$(cat {KEPT}/card) || cat {KEPT}/card > {DRIVER}/bind",
-        r"^(sbd|udevadm): ",
+        r"^(sbd: |udevadm: |lvm: (Cannot access device|No device set up for arg) )",
         ("shared disk",),
     ),
 }
