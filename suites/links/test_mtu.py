@@ -34,6 +34,7 @@ def test_guests_stay_when_the_backplane_loses_large_packets(cluster, clients, in
         subject=r"replication_loss\.hit .+",
         lengthens="fault",
     )
+    cluster.expects("^kernel: drbd .*Remote failed to finish a request", "no block arrives")
     assert cluster.succeeds(node, large_ping)
 
     with inject(DroppedTraffic(node, (backplane,), larger_than=MTU)):
