@@ -9,7 +9,8 @@ from quorate.suites.designs.lone_node import wait_until_own_dc
 
 pytestmark = [pytest.mark.operations, pytest.mark.minutes]
 
-REQUESTS = "journalctl --boot -1 --identifier pacemaker-fenced | grep 'wants to fence' || true"
+FENCER = "journalctl --quiet --boot -1 --identifier pacemaker-fenced"
+"""Pacemaker's history of fencing does not outlast a shutdown of all nodes."""
 
 
 @pytest.mark.parametrize("first", [0, -1], ids=["the first node", "the last node"])
@@ -37,5 +38,9 @@ def test_all_guests_come_back_after_the_site_is_shut_down(cluster, clients, inje
     cluster.check(nobody_fenced_but())
     for client in clients.values():
         client.wait_until_answered()
-    assert [cluster.run(node, REQUESTS) for node in cluster.nodes] == [""] * len(cluster.nodes)
-    assert {end for vm in cluster.plan.vms for end in cluster.ends_of(vm)} <= {"Stopped Shutdown"}
+    for node in cluster.nodes:
+        lines = cluster.run(node, FENCER)
+        assert lines.strip(), f"{node} has no journal of its last boot"
+        assert "wants to fence" not in lines
+    for vm in cluster.plan.vms:
+        assert {*cluster.ends_of(vm)} == {"Stopped Shutdown"}
