@@ -1,11 +1,10 @@
 """A node boots, but not as before: an earlier edit shows only now."""
 
-from datetime import timedelta
-
 import pytest
-from quorate import BrokenBoot, Condition, PowerOff, every, fenced, runs_on, wait_until
+from quorate import BrokenBoot, Condition, PowerOff, every, fenced, runs_on
 from quorate.suites.monitors import reaction_time
 from quorate.suites.quorum.joined_node import JOINED
+from quorate.suites.rejoin.booting import wait_until_active
 
 pytestmark = [
     pytest.mark.one_guest,
@@ -13,9 +12,6 @@ pytestmark = [
     pytest.mark.minutes,
     pytest.mark.needs("two hosts"),
 ]
-
-BOOTED = "systemctl is-active --quiet multi-user.target emergency.target"
-"""Succeeds if one of them is active."""
 
 
 @pytest.mark.parametrize("lacks", ["mount", "bridge", "card"])
@@ -37,10 +33,5 @@ def test_survivor_keeps_all_guests_when_a_node_boots_without_its(
         with inject(PowerOff(host)):
             cluster.wait_until(fenced(host) & kept)
             probe.wait_until_answered()
-        wait_until(
-            f"{host} has booted",
-            lambda: cluster.succeeds(host, BOOTED, may_be_down=True),
-            within=cluster.timings.rejoin_patience,
-            every=timedelta(seconds=2),
-        )
+        wait_until_active(cluster, host, "multi-user.target", "emergency.target")
         cluster.holds(kept & once, throughout=max(JOINED, reaction_time(cluster, "drbd")))

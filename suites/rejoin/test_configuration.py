@@ -1,22 +1,11 @@
 """A node returns with a configuration that differs from that of the others."""
 
-from datetime import timedelta
-
 import pytest
-from quorate import (
-    AlteredFile,
-    PowerOff,
-    disconnected,
-    fenced,
-    offline,
-    runs_on,
-    stopped_on,
-    wait_until,
-)
+from quorate import AlteredFile, PowerOff, disconnected, fenced, offline, runs_on, stopped_on
+from quorate.suites.rejoin.booting import wait_until_active
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.returns, pytest.mark.operations]
 
-STARTED = "systemctl is-active --quiet pacemaker"
 NO_MEMBER = r"^corosync: .*(?i:crypt|authenticate)"
 NO_PEER = r"^kernel: drbd {guest}: (incompatible |conn\( Disconnecting -> StandAlone )"
 WHY = "both sides refuse to connect with different settings"
@@ -47,12 +36,7 @@ def test_node_with_other_settings_of_corosync_stays_out(
         with inject(PowerOff(host)):
             cluster.wait_until(fenced(host) & runs_on(guest, peer))
             probe.wait_until_answered()
-        wait_until(
-            f"the cluster stack has started on {host}",
-            lambda: cluster.succeeds(host, STARTED, may_be_down=True),
-            within=cluster.timings.rejoin_patience,
-            every=timedelta(seconds=2),
-        )
+        wait_until_active(cluster, host, "pacemaker")
         cluster.holds(runs_on(guest, peer) & offline(host) & stopped_on(guest, host))
 
 
