@@ -198,8 +198,11 @@ show which of both it was."""
 
 _DEVICE = r"(?:block drbd\d+|drbd \S+(?: drbd\d+)?(?: [\w.-]+)?)"
 """Linux 6.1 names only a device, Linux 6.12 its resource and volume as well. DRBD 9 adds a peer."""
-_CONNECTION = r"drbd \S+(?: [\w.-]+)?"
-_GONE = "DRBD logs this when it drops a peer that no longer answers or has lost its kernel"
+_GONE = (
+    r"((PingAck did not arrive in time|meta connection shut down by peer)\."
+    r"|(sock_recvmsg|\w+_sendmsg) returned -\d+)$"
+)
+_DROPS = "logs this when it drops a peer that no longer answers or has lost its kernel"
 _LEAVING = (
     "DRBD 8.4 with fencing refuses when a secondary that is taken down leaves its primary, and "
     "lets it leave as outdated"
@@ -216,17 +219,8 @@ EXPECTED = (
         "DRBD 8.4 drops an unacknowledged write that was being received when the peer was lost",
         _IN_FAULT,
     ),
-    Expected(
-        rf"^kernel: {_CONNECTION}: "
-        r"(PingAck did not arrive in time|meta connection shut down by peer)\.$",
-        _GONE,
-        _IN_FAULT,
-    ),
-    Expected(
-        rf"^kernel: {_CONNECTION}: (sock_recvmsg|\w+_sendmsg) returned -\d+$",
-        _GONE,
-        _IN_FAULT,
-    ),
+    Expected(rf"^kernel: drbd \S+: {_GONE}", f"DRBD 8.4 {_DROPS}", _IN_FAULT),
+    Expected(rf"^kernel: drbd \S+ [\w.-]+: {_GONE}", f"DRBD 9 {_DROPS}", _IN_FAULT),
     Expected(
         r"^kernel: drbd \S+: Error receiving initial packet$",
         "DRBD 8.4 drops a connection on which a peer that hung sent nothing, and makes another one",

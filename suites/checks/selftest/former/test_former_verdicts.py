@@ -84,14 +84,15 @@ def test_a_record_of_an_earlier_format_opens_whole_and_passes(tmp_path, number, 
     assert judged_anew(tmp_path).verdict is Verdict.PASS
 
 
-def test_a_record_of_format_6_has_volumes_without_tiebreakers_and_pools(tmp_path):
-    """A real record of format 5 stands for it: that has only keys of format 6."""
-    stored = lzma.decompress((CAPTURED / "power-cut-gfs2.jsonl.xz").read_bytes())
-    (tmp_path / "timeline.jsonl").write_bytes(stored.replace(b'"format":5', b'"format":6', 1))
-    opened = read(tmp_path / "timeline.jsonl").opened
-    assert (opened.format, judged_anew(tmp_path).verdict) == (6, Verdict.PASS)
-    volumes = read(tmp_path / "timeline.jsonl").topology.volumes.values()
-    assert {(one.diskless, one.thin) for one in volumes} == {((), False)}
+def test_a_record_of_format_6_opens_whole_and_fails_as_before(tmp_path):
+    """Its cluster expected four votes of three nodes. Its volumes have no keys of format 7."""
+    stored = lzma.decompress((CAPTURED / "power-cut-four-votes.jsonl.xz").read_bytes())
+    (tmp_path / "timeline.jsonl").write_bytes(stored)
+    record = read(tmp_path / "timeline.jsonl")
+    assert (record.opened.format, len(record.events)) == (6, stored.count(b"\n"))
+    assert {(one.diskless, one.thin) for one in record.topology.volumes.values()} == {((), False)}
+    assert former(6).verdict is Verdict.FAIL
+    assert differences(former(6), judge(record)) == []
 
 
 def test_a_newer_record_with_new_keys_is_not_called_damaged(tmp_path):
