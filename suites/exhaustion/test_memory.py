@@ -5,6 +5,9 @@ from quorate import Stress, nobody_fenced_but, runs_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.exhaustion]
 
+SPARE = "choom --adjust -1000 --pid $(cat /run/libvirt/qemu/{}.pid)"
+"""The OOM killer takes the largest VM of a node, which may be another one than the test's."""
+
 
 @pytest.mark.needs("vm", "restart in place")
 @pytest.mark.nightly
@@ -26,6 +29,9 @@ def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
         subject=rf"(fail-count-)?{guest.resource}[_#]monitor.*",
         evidence=r"^kernel: Out of memory: Killed process \d+ \(qemu",
     )
+    for other in cluster.guests:
+        if other != guest and other.kind == "vm" and cluster.host_of(other) == host:
+            cluster.run(host, SPARE.format(other.domain))
 
     with inject(Stress(host, "protected_memory")):
         pass  # the fault is in place once the kernel has ended a program

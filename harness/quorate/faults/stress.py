@@ -66,7 +66,15 @@ OPEN_FILES = (
 BUSY = "sh -c 'for _ in $(seq {programs}); do while :; do :; done & done; wait'"
 """These need little memory, and start at once. A program of stress-ng takes 2.5 MiB, and the OOM
 killer may not end it: 100 of them made it end services of the arbitrator."""
-MORE_THAN_FREE = "$(awk '/^MemAvailable/ {printf \"%dK\", $2 * 1.05}' /proc/meminfo)"
+UNTIL_A_KILL = (
+    "python3 -c 'import mmap, signal, sys\n"
+    "take = lambda kib: mmap.mmap(-1, kib * 1024, mmap.MAP_PRIVATE | mmap.MAP_POPULATE)\n"
+    'kills = lambda: [line for line in open("/proc/vmstat") if "oom_kill" in line]\n'
+    "before, kept = kills(), [take(int(sys.argv[1]))]\n"
+    "while kills() == before: kept.append(take(32768))\n"
+    "signal.pause()' $(awk '/^MemAvailable/ {printf \"%d\", $2 * 1.05}' /proc/meminfo)"
+)
+"""It takes more until the kernel kills. A large node has reserves that MemAvailable leaves out."""
 REPLICA_DISK = "$(echo $(pvs --noheadings --options=pv_name))"
 READ_REPLICAS = f'sh -c "while dd if={REPLICA_DISK} of=/dev/null bs=1M iflag=direct; do :; done"'
 DISKS = "$(lsblk --nodeps --noheadings --paths --output=NAME | paste -sd ' ')"
@@ -76,8 +84,7 @@ LOADS: dict[Resource, Load] = {
     "memory": Load("stress-ng --bigheap 1", KILLED, ("OOMPolicy=continue",), "stress-ng"),
     # The OOM killer may not end it, so it ends the guest, which takes the most memory.
     "protected_memory": Load(
-        "stress-ng --no-oom-adjust --vm 1 --vm-populate --vm-keep --vm-hang 0 "
-        f"--vm-bytes {MORE_THAN_FREE}",
+        UNTIL_A_KILL,
         "grep -q '^oom_kill [1-9]' /proc/vmstat",
         ("OOMScoreAdjust=-1000",),
         "qemu-system",

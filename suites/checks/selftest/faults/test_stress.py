@@ -60,7 +60,7 @@ def test_a_load_bites_while_it_takes_enough_in_a_second(site, machine, case):
     ("fault", "words"),
     [
         (Stress(HOST, "memory"), ["--property=OOMPolicy=continue", "stress-ng", "--bigheap", "1"]),
-        (Stress(HOST, "protected_memory"), ["--vm-bytes", "840000K"]),
+        (Stress(HOST, "protected_memory"), ["signal.pause()", "840000"]),
         (
             Stress(HOST, "processors"),
             ["sh", "-c", "for _ in $(seq 300); do while :; do :; done & done; wait"],
@@ -90,3 +90,18 @@ def test_a_part_of_the_replicas_disk_is_limited_by_systemd(site, machine):
 def test_the_page_cache_is_filled_from_all_disks(site, machine):
     Stress(HOST, "page_cache").inject(site)
     assert "while cat /dev/vda /dev/vdb; do :; done" in machine.read("started")
+
+
+def test_protected_memory_is_taken_until_the_kernel_has_killed(site, machine, monkeypatch):
+    """On a node of 3 GiB, 105 % of the available memory still fitted."""
+    machine.write(MEMINFO, MEMORY(1000))
+    Stress(HOST, "protected_memory").inject(site)
+    *program, first_kib = machine.read("started").partition("\n-c\n")[2].splitlines()
+    taken = []
+    monkeypatch.setattr("mmap.mmap", lambda _file, size, _flags: taken.append(size))
+    monkeypatch.setattr("signal.pause", lambda: None)
+    monkeypatch.setattr("sys.argv", ["-c", first_kib])
+
+    exec("\n".join(program), {"open": lambda _path: [f"oom_kill {4 + (len(taken) > 2)}"]})
+
+    assert taken == [1050 * 2**10, 2**25, 2**25]
