@@ -144,7 +144,7 @@ def blame(
         return Cluster(stale)
     new, blames = nightly.keep(), Blames(nightly.reports, history, tonight)
     if (old := blames.cluster) and (tests := blames.to_run) and hours.left_s > 0:
-        reporter.say("what is newly red now runs on the last good cluster")
+        reporter.say("the red tests now run on the last good cluster")
         take_down(nightly.settings.state)
         there = {"proves": True, "cluster": old.folder.name}
         tonight.model_copy(update=there).write(nightly.reports)

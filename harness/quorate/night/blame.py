@@ -32,9 +32,10 @@ class Blames:
 
     @property
     def to_run(self) -> list[str]:
-        """The red tests that must still run on the last good cluster."""
-        found = self.by_test()
-        return [t for t in found if found[t] is Blame.UNKNOWN and t not in self._history.served]
+        """The red tests that must still run on the last good cluster, the new reds first."""
+        found, new = self.by_test(), self._history.newly(Verdict.FAIL)
+        tests = (t for t in found if found[t] is Blame.UNKNOWN and t not in self._history.served)
+        return sorted(tests, key=lambda test: test not in new)
 
     @property
     def is_good(self) -> bool:

@@ -172,6 +172,21 @@ def test_a_red_test_that_breaks_more_is_newly_red_and_blamed(night, quorate):
     assert accepted_reds() == []
 
 
+def test_a_new_red_runs_on_the_last_good_cluster_before_an_old_one(night, quorate):
+    """The time may be enough for one of them only."""
+    Path("test_own.py").write_text(
+        "def test_a(timeline): raise AssertionError('old')\n"
+        "def test_b(timeline, plan): assert plan.pacemaker.resource_stickiness\n"
+        "def test_c(timeline): ...\n"
+    )
+    night()
+    quorate("accept", "reports/latest")
+    night("--set=corosync.token_ms=4000", "-k", "test_c")
+    night("--set=pacemaker.resource_stickiness=0")
+    [there] = [run / "junit.xml" for run in all_runs(Path("reports")) if night_of(run).proves]
+    assert re.findall(r' name="(test_.)"', there.read_text()) == ["test_b", "test_a"]
+
+
 def test_minutes_are_spent_only_on_repeats_of_a_test_that_had_passed(night, monkeypatch):
     night("--minutes=60", "-k", "sticks")
     asked = []
