@@ -179,6 +179,7 @@ GOOD = {OWN: True, PEER: True}
 Disks = dict[str, bool | None]
 
 
+@once
 def redundant_again(record: Record, guest: str) -> timedelta | None:
     """Return the time from the last lift until both replicas were good for the rest of the test.
 
@@ -194,12 +195,14 @@ def redundant_again(record: Record, guest: str) -> timedelta | None:
     disk = record.topology.disks.get(guest)
     lives = (life_of(sample) for sample in samples if not disk or sample.node in disk.nodes)
     known: dict[Life, Disks] = {life: dict(GOOD) for life in lives}
-    good_since_s: float | None = record.settled_s
+    good_since_s: float | None = record.settled_s if known else None
     for event in record.events:
         if isinstance(event, ReplicaChange) and event.guest == guest:
             known.setdefault(life_of(event), {}).update(storage_of(record.topology).disks(event))
         elif isinstance(event, PowerChange) and event.change in POWER_LOST:
             known = {life: disks for life, disks in known.items() if life.node != event.node}
+        else:
+            continue
         good_s = event.at_s if good_since_s is None else good_since_s
         good_since_s = good_s if any(map(_all_good, known.values())) else None
     until_s = record.observed_until_s if good_since_s is None else good_since_s
