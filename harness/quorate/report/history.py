@@ -15,6 +15,7 @@ from quorate.runs.comparison import verdicts
 from quorate.runs.confirmation import how_often
 from quorate.runs.history import History
 from quorate.runs.night import Changes, Night
+from quorate.runs.repeats import REPEAT
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import folder_name, suite_of
 
@@ -87,7 +88,8 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
     reds, new = [*cluster.blames] or history.having(Verdict.FAIL), history.newly(Verdict.FAIL)
     reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
     red = [test for test in reds if test in new]
-    logged = [f"{test} (new in the log: {line})" for line, test in history.new_lines.items()]
+    lines, named = history.new_lines.items(), {REPEAT.sub("", test) for test in red}
+    logged = [f"{test} (new in the log: {line})" for line, test in lines if test not in named]
 
     of_run = cache(verdicts)
 

@@ -29,6 +29,7 @@ def judged(length_s=29, **changed):
 PLAIN, SLOW = judged(), judged(12, clock_rate=0.4)
 GAP = judged(65, gaps=(Gap(finding=LATE, why="a race", remedy="wait"),))
 LOGGED = judged(new_lines=(LINE,))
+RED = judged(new_lines=(LINE,), verdict=Verdict.FAIL, broken=(LATE,))
 
 
 def pair(folder, *sides):
@@ -91,6 +92,7 @@ def test_the_gate_repeats_a_round_in_which_the_rate_changed(tmp_path, monkeypatc
     ("accepted", "tonight", "words"),
     [
         ([PLAIN], [LOGGED, LOGGED], ("Failed", "red: test_cut (new in the log: cron: error #)")),
+        ([PLAIN], [RED], ("Failed", "(65 s of 45 s)\nStill red: none")),
         ([PLAIN], [LOGGED, PLAIN], ("Passed", "Newly red: none")),
         ([LOGGED], [LOGGED], ("Passed", "Newly red: none")),
         ([SLOW], [PLAIN], ("Passed", "Newly slow: none")),
