@@ -64,11 +64,18 @@ def test_the_comparison(reports, quorate):
 
 
 def test_the_summary_of_a_nightly_run(reports):
+    """The manual's is of a twin, whose records are too large to store."""
     block = shown("night.md")[0]
     began = datetime.fromisoformat(re.findall(r"\(Quorate, (.*)\)", block)[0]).astimezone()
     night.accept(reports / "RUN")
     night.Night(began=began).write(reports / "RUN2")
-    assert [*summary(History(reports, began), [])] == block.splitlines()
+    printed = dict(line.split(": ", 1) for line in summary(History(reports, began), []))
+    titles = [line.split(": ")[0] for line in block.splitlines()]
+    assert [title for title in titles if title in printed] == [*printed]
+    assert printed["Failed"].endswith(" invalid, 0 not run (Quorate, 2027-01-01 07:55)")
+    assert printed["Newly red"] == (
+        "test_one_node_survives_a_split (web ran on alpha and bravo at 9.6 s, for 4.1 s (I1))"
+    )
 
 
 def test_the_steps_of_the_tutorial_that_need_no_lab(quorate, tmp_path, monkeypatch):
