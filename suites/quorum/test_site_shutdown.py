@@ -43,4 +43,4 @@ def test_all_guests_come_back_after_the_site_is_shut_down(cluster, clients, inje
         assert lines.strip(), f"{node} has no journal of its last boot"
         assert "wants to fence" not in lines
     for vm in cluster.plan.vms:
-        assert {*cluster.ends_of(vm)} == {"Stopped Shutdown"}
+        assert {*cluster.ends_of(vm)} == {"Stopped Shutdown"}, f"{vm} was not shut down in order"

@@ -1,5 +1,7 @@
 """Why a daemon or a kernel has ended, or Corosync has hung."""
 
+import re
+
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.complaints import OF_MACHINE, SLOWING, complaint, complaints, why_killed
@@ -9,6 +11,7 @@ from quorate.incident.spans import LAST_S, NOTICE_S, REPLY_S, SLACK_S, TOKEN_S
 from quorate.incident.troubles import Trouble
 
 DUMP = "Read the crash dump of {} in /var/crash."
+STOP_TIMEOUT = re.compile(r"pacemaker\.service:? (State 'stop-sigterm'|stop-sigterm) timed out")
 
 
 def death_of(evidence: Evidence, node: str, from_s: float, until_s: float) -> Fact | None:
@@ -26,6 +29,8 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
     death = evidence.before(Kind.DIED, at_s, REPLY_S, node=node, resource="corosync") or death
     if death.kind is Kind.CRASHED:
         return _why_reset(evidence, death)
+    if cause := stop_timed_out(evidence, node, at_s - REPLY_S, at_s + SLACK_S):
+        return cause
     name = death.resource
     fix = f"Find out what ended {name} on {node}; look for a core dump."
     effect = logged(f"{name} on {node} died", death.line, fix)
@@ -44,6 +49,16 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
     if "KILL" not in death.line.text and (last := words.most_telling(own)):
         return stated.because(words.quoted(evidence, last, f"Correct that error on {node}."))
     return stated.because(complaint(evidence, node, at_s - LAST_S, at_s, OF_MACHINE))
+
+
+def stop_timed_out(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
+    """Return that systemd has killed Pacemaker while it stopped its resources."""
+    for line in evidence.lines(node, from_s, until_s):
+        if line.program == "systemd" and STOP_TIMEOUT.match(line.text):
+            text = f"systemd killed Pacemaker on {node} before it had stopped its resources"
+            fix = "Raise TimeoutStopSec of pacemaker.service above the time that all stops take."
+            return logged(f"{text} (the unit's stop timed out)", line, fix)
+    return Chain()
 
 
 def _why_reset(evidence: Evidence, reset: Fact) -> Chain:

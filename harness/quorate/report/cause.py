@@ -10,6 +10,7 @@ from quorate.incident import words
 from quorate.incident.chain import Chain, configured, logged, not_found
 from quorate.incident.copies import started_outside
 from quorate.incident.course import outcomes
+from quorate.incident.deaths import stop_timed_out
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing import fencing_is_off, why_late
 from quorate.incident.line import Line
@@ -162,6 +163,9 @@ class Inquiry:
             yield self._mistake(f"{VOTES} quorum-device-silent")
         if re.search(EARLY_PROMOTION, f"{broken.subject}: {broken.facts.get('text')}"):
             yield self._early_promotion()
+        if broken.is_of("expected", "I9"):
+            for node in self.record.topology.nodes:
+                yield stop_timed_out(self.evidence, node, self.record.settled_s, self.record.end_s)
         if broken.is_of("I10"):
             rules = "order-missing order-after-start colocation-missing dependency-optional"
             yield self._mistake(rules, subject)
