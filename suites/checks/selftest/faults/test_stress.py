@@ -93,7 +93,7 @@ def test_the_page_cache_is_filled_from_all_disks(site, machine):
 
 
 def test_protected_memory_is_taken_until_the_kernel_has_killed(site, machine, monkeypatch):
-    """On a node of 3 GiB, 105 % of the available memory still fitted."""
+    """A large node has room for more than its MemAvailable."""
     machine.write(MEMINFO, MEMORY(1000))
     Stress(HOST, "protected_memory").inject(site)
     *program, first_kib = machine.read("started").partition("\n-c\n")[2].splitlines()
