@@ -1,7 +1,8 @@
 """A fenced node boots without the delay of a server's firmware, as a virtual one does."""
 
 import pytest
-from quorate import Fencing, fenced, nobody_fenced_but
+from quorate import Fencing, fenced, nobody_fenced_but, online
+from quorate.suites.fencing.own_fencing import expect_to_stay_out
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.returns]
 
@@ -15,15 +16,18 @@ def test_guest_serves_again_when_its_fenced_node_returns_at_once(
 ):
     """Given a data node that boots within seconds,
     when it is fenced, so that it may be back before its guest has failed over,
-    then the guest serves again in time on either node, no acknowledged write is lost, and no other
-    node is fenced.
+    then the guest serves again in time on either node, no acknowledged write is lost, no other
+    node is fenced, and the node joins.
     """
     victim = cluster.host_of(guest)
     probe.require(objectives.planned_move.hit)
     bystander.require(objectives.power_cut.bystander)
+    if cluster.plan.twin:  # the lab's own cluster has the remedy
+        expect_to_stay_out(cluster, victim, "delay the start of Corosync at boot", strict=False)
     cluster.run(victim, BOOT_AT_ONCE)
 
     with inject(Fencing(victim)):
         cluster.wait_until(fenced(victim))
         probe.wait_until_answered()
         cluster.wait_until(nobody_fenced_but(victim))
+    cluster.wait_until(online([victim]), within=cluster.timings.rejoin_patience)
