@@ -17,6 +17,7 @@ from quorate import (
     stopped_on,
 )
 from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time
+from quorate.suites.fencing.own_fencing import expect_to_stay_out
 
 pytestmark = [
     pytest.mark.one_guest,
@@ -31,15 +32,6 @@ FIRMWARE = "echo 20 >/etc/quorate-booted && sync"
 """The next boot waits like a server's. Else an emulated node may be back before a slow failover has
 ended, and then takes its guest again, as in test_quick_return.py."""
 NO_ANSWER = r"^kernel: (block drbd\d+|drbd \S+( drbd\d+)?): fence-peer helper broken, returned 1$"
-ENDED = (
-    'test "$(systemctl is-active pacemaker)" = inactive'
-    ' && test "$(systemctl show -P InactiveEnterTimestampMonotonic pacemaker)" != 0'
-)
-"""Pacemaker has run in this boot and has ended in order, so systemd will not start it again."""
-STOPS = (
-    r"^(pacemaker\S*: .*(?i:allegedly|shut|exit|attrd|leav)"
-    r"|systemd: corosync\.service: Failed with result 'exit-code')"
-)
 
 
 @pytest.mark.parametrize("how", ["slow", "slow to confirm"])
@@ -157,17 +149,8 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     timings = cluster.timings
     confirmation_s = timings.stonith_timeout_s * 2 // 3
     expect_failed_fencing(cluster)
-    cluster.expects(
-        STOPS, "a fenced node stops Pacemaker and Corosync", alarms="crit crashed_daemon", on=[host]
-    )
-    cluster.known_gap(
-        "expected",
-        "a node that is told of its own fencing after it has booted stops Pacemaker for good "
-        '("We were allegedly just fenced")',
-        "a fence agent that confirms as soon as the power is off; systemctl start pacemaker",
-        subject=rf"not in \d+ s: {host} is online.*",
-        evidence="We were allegedly just fenced",
-    )
+    remedy = "a fence agent that confirms as soon as the power is off"
+    expect_to_stay_out(cluster, host, remedy, strict=True)
     expect_held_writes(cluster, objectives, host, confirmation_s)
 
     with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=confirmation_s)):
@@ -176,9 +159,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
             sleep(cluster.timers.fence_delay_s)  # else the device would end its new boot
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
-        has_ended = cluster.succeeds(host, ENDED, may_be_down=True)
-        within = timedelta(seconds=5) if has_ended else timings.rejoin_patience / 8
-        cluster.wait_until(online([host]), within=within)
+        cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)
 
 
 def expect_held_writes(cluster, objectives, host, confirmation_s):

@@ -36,6 +36,8 @@ class Condition:
     """Whether it needs a snapshot with the votes and the links."""
     of_clients: bool = False
     """Whether it is about clients: it may come true while Pacemaker is idle and a guest boots."""
+    joins: tuple[str, ...] = ()
+    """The nodes that must be members."""
 
     def __and__(self, other: "Condition") -> "Condition":
         return every(f"{self.sentence}, and {other.sentence}", [self, other])
@@ -81,4 +83,5 @@ def every(sentence: str, parts: Iterable[Condition]) -> Condition:
         awaits,
         fences=fences,
         membership=any(part.membership for part in chosen),
+        joins=tuple(node for part in chosen for node in part.joins),
     )

@@ -119,7 +119,8 @@ def online(nodes: Iterable[Node]) -> Condition:
         members = status.view.members
         return all(n in status.reachable and n in members and members[n].well for n in names)
 
-    return Condition(f"{', '.join(names)} {'are' if names[1:] else 'is'} online", holds)
+    sentence = f"{', '.join(names)} {'are' if names[1:] else 'is'} online"
+    return Condition(sentence, holds, joins=tuple(names))
 
 
 def links_up(topology: Topology) -> Condition:

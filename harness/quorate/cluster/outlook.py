@@ -55,7 +55,7 @@ class Outlook:
         self._target, self._timeline, self._topology = target, timeline, target.topology
         self._condition, self._end_s, self._urgent = condition, end_s, urgent
         self._last: str | ClusterStatus | None = None
-        self._quiet_since_s = self._taken_over_s = inf
+        self._quiet_since_s = self._taken_over_s = self._absent_since_s = inf
         self._asked = False
         self.stands_still = False
         """Whether the reason is that nothing moves any more."""
@@ -66,6 +66,8 @@ class Outlook:
             return fenced
         if not self._urgent and (late := overdue(self._timeline, self._topology, lambda: status)):
             return late
+        if not self._urgent and (out := self._stays_out(status)):
+            return out
         awaits, view = self._condition.awaits, status.view
         missing = [one for one in awaits if not _runs(self._guest(one), one, view)]
         if unfenced := self._unfenced(status, moved=bool(awaits) and not missing):
@@ -104,6 +106,19 @@ class Outlook:
         self._taken_over_s = min(self._taken_over_s, now_s) if reasons else inf
         is_due = now_s - self._taken_over_s >= SERVES_S
         return f"STONITH is off, so {reasons[0]}" if is_due else None
+
+    def _stays_out(self, status: ClusterStatus) -> str | None:
+        """Return which node will not join. An unclean one may yet be fenced, and boot."""
+        view, now_s = status.view, lab_time.now_s()
+        gone = {name for name, one in view.members.items() if not (one.online or one.unclean)}
+        absent = [n for n in self._condition.joins if n in gone and n in status.reachable]
+        rests = bool(absent) and not standstill.is_acting(view)
+        self._absent_since_s = min(self._absent_since_s, now_s) if rests else inf
+        if now_s - self._absent_since_s < QUIET_S:
+            return None
+        self._absent_since_s = now_s
+        ended = next((name for name in absent if standstill.has_ended(self._target, name)), None)
+        return ended and f"Pacemaker on {ended} has stopped after a fatal error"
 
     def _guest(self, awaited: Awaited) -> Guest:
         return self._topology.guests[awaited.guest]

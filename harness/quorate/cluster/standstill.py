@@ -17,6 +17,11 @@ ACTS_S = 20.0
 """Time from the result of a monitor until a snapshot shows that Pacemaker acts on it."""
 IS_IDLE = "crmadmin --status {dc} 2>&1 | grep -q S_IDLE"
 """The DC has run its scheduler on the present state, and has no action left that it can take."""
+HAS_ENDED = (
+    'test "$(systemctl is-active pacemaker)" = inactive'
+    ' && test "$(systemctl show -P ExecMainStatus pacemaker)" = 100'
+)
+"""Pacemaker has ended with its status for a fatal error, after which systemd does not start it."""
 
 
 def is_acting(view: Pacemaker) -> bool:
@@ -36,6 +41,13 @@ def dc_is_idle(target: Target, view: Pacemaker) -> bool:
     with suppress(Unreachable):
         if dc := target.topology.nodes.get(view.dc or ""):
             return target.shell.run(dc, IS_IDLE.format(dc=dc)).ok
+    return False
+
+
+def has_ended(target: Target, name: str) -> bool:
+    """Ask a node whether its Pacemaker stays down until a person starts it."""
+    with suppress(Unreachable):
+        return target.shell.run(target.topology.nodes[name], HAS_ENDED).ok
     return False
 
 

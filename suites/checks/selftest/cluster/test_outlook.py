@@ -141,6 +141,25 @@ def test_no_guest_comes_if_all_nodes_stay_off(lab, clock, plan, booting, why):
     assert outlook.impossible(status) == why
 
 
+@pytest.mark.parametrize(
+    ("ended", "unclean", "why"),
+    [
+        (True, False, "Pacemaker on bravo has stopped after a fatal error"),
+        (True, True, None),
+        (False, False, None),
+    ],
+    ids=["for good", "to be fenced", "still booting"],
+)
+def test_a_node_whose_pacemaker_has_ended_does_not_join(lab, clock, plan, ended, unclean, why):
+    lab.shell.answer("ExecMainStatus", code=0 if ended else 1)
+    out = {"bravo": replace(IN_ORDER, online=False, unclean=unclean)}
+    status = seen(healthy(plan), members=healthy(plan).view.members | out)
+    outlook = Outlook(lab, Timeline(), settled(plan), end_s=clock.now_s + PATIENCE_S)
+    assert outlook.impossible(status) is None
+    clock.now_s += 16
+    assert outlook.impossible(status) == why
+
+
 def test_a_failure_that_pacemaker_forgets_in_time_bars_nothing(ask, status, lab, plan):
     assert ask(status, ON_BRAVO, within_s=plan.pacemaker.failure_timeout_s) is None
     run_with(lab, ('"failure-timeout" value="600s"', '"failure-timeout" value="0"'))
