@@ -14,6 +14,8 @@ from quorate.storage.catalogue import STORAGES, replicated
 
 CONTRADICTED_S = 5.0
 """Period before and after a survey in which the agent's samples are compared with it."""
+REOPEN_S = 5.0
+"""How long an agent waits before it opens a stream again."""
 STREAMS = (*(storage.name for storage in STORAGES.values()), "libvirt")
 """The programs whose events an agent reports."""
 
@@ -31,9 +33,9 @@ def unreliable_agents(record: Record) -> Iterator[Doubt]:
 def _ended_streams(record: Record) -> Iterator[Blind]:
     """Yield each stream of events that ended while its node had power.
 
-    A fault may end a daemon of its victim, and with it a stream, if the agent opened it again or
-    the node lost its power afterwards: it was shutting down. The agent's samples of the guests'
-    processes do not depend on the streams.
+    A fault may end a daemon of its victim, and with it a stream, if the agent opened it again, or
+    the test ended before that was due, or the node lost its power afterwards: it was shutting down.
+    The agent's samples of the guests' processes do not depend on the streams.
     """
     for event in record.of(Blind):
         in_time = record.settled_s <= event.at_s <= record.observed_until_s
@@ -43,9 +45,11 @@ def _ended_streams(record: Record) -> Iterator[Blind]:
 
 
 def _intended(record: Record, event: Blind) -> bool:
-    """Return whether a fault's victim ended a stream and opened it again, or shut down."""
+    """Return whether a fault's victim ended a stream and opened it when due, or shut down."""
     if not any(f.at_s <= event.at_s and event.part in f.victims for f in record.faults):
         return False
+    if record.observed_until_s <= event.at_s + REOPEN_S:
+        return True
     reopened = any(
         (opened.node, opened.stream) == (event.part, event.observer) and opened.at_s > event.at_s
         for opened in record.of(StreamOpened)

@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.judge.doubts.reliability import unreliable
+from quorate.observe import node_agent
 from quorate.record.events import Closed, JournalRead, ObservationEnds, Settled, StreamOpened
 from quorate.record.timeline import Record
 
@@ -95,6 +96,14 @@ def test_a_stream_may_end_for_a_fault_of_its_node_if_it_opens_again(
     again = StreamOpened(at_s=opened_s, node="alpha", boot="1", stream=stream)
     found = reasons(cut(fault_s, victim), blind(50, "libvirt", "alpha"), again)
     assert len(found) == counts
+
+
+@pytest.mark.parametrize(
+    ("victim", "early_s", "counts"), [("alpha", -0.4, 0), ("alpha", 0.4, 1), ("bravo", -0.4, 1)]
+)
+def test_a_quick_test_may_end_before_the_stream_opens_again(victim, early_s, counts):
+    ended = blind(END_S - node_agent.REOPEN_S - early_s, "libvirt", "alpha")
+    assert len(reasons(cut(40, victim), ended)) == counts
 
 
 @pytest.mark.parametrize(("fault_s", "counts"), [(40, 0), (51, 1)])
