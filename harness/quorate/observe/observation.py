@@ -2,8 +2,8 @@
 
 import gc
 from collections.abc import Callable, Iterable
-from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
+from threading import Thread
 from typing import cast
 
 from quorate import lab_time
@@ -207,9 +207,24 @@ class Observation:
 
 
 def _side_by_side(acts: Iterable[Callable[[], None]]) -> None:
-    """Call all functions, each in a thread. Raise the first error when all have ended."""
-    all_acts = list(acts)
-    with ThreadPoolExecutor(len(all_acts), thread_name_prefix="observers") as threads:
-        done = [threads.submit(act) for act in all_acts]
-    for act in done:
-        act.result()
+    """Call all functions, each in a thread. Raise the first error when all have ended.
+
+    Python would wait at its exit for the threads of a pool, also after Ctrl-C.
+    """
+    errors: dict[int, BaseException] = {}
+
+    def call(number: int, act: Callable[[], None]) -> None:
+        try:
+            act()
+        except BaseException as error:  # noqa: BLE001  it is raised below
+            errors[number] = error
+
+    threads = [
+        Thread(target=call, args=one, name="observers", daemon=True) for one in enumerate(acts)
+    ]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    if errors:
+        raise errors[min(errors)]
