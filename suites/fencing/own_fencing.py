@@ -1,4 +1,4 @@
-"""The known gap of a node that has joined again when the result of its fencing arrives."""
+"""The known gaps of a fencing whose result arrives late."""
 
 from quorate import Cluster, NodePlan
 
@@ -6,6 +6,22 @@ STOPS = (
     r"^(pacemaker\S*: .*(?i:allegedly|shut|exit|attrd|leav)"
     r"|systemd: corosync\.service: Failed with result 'exit-code')"
 )
+TOO_LATE = r"^pacemaker-controld: +notice: Transition \d+ aborted: External Fencing Operation"
+"""The DC logs this as a notice only if it has already acted on the loss of the node."""
+
+
+def expect_second_fencing(cluster: Cluster, node: NodePlan) -> None:
+    """State that Pacemaker may fence a node again that a person has just fenced."""
+    cluster.known_gap(
+        "I6.power I6.fenced",
+        "the result of a fencing by hand waits for Corosync's next membership, and a fast DC has "
+        "asked for its own fencing by then",
+        "none is needed; the node boots twice",
+        subject=node.name,
+        most=2,
+        strict=False,
+        evidence=TOO_LATE,
+    )
 
 
 def expect_to_stay_out(cluster: Cluster, node: NodePlan, remedy: str, *, strict: bool) -> None:

@@ -1,6 +1,9 @@
 """A known gap, load, a lifted fault and an allowed fencing cover their cause, and nothing else."""
 
+from types import SimpleNamespace
+
 import pytest
+from quorate.cluster.expectations import Expectations
 from quorate.judge.invariants.fencing import only_intended_nodes_lose_power
 from quorate.judge.known_gaps import gap_of
 from quorate.record.events import Failure, FencingAllowed, KnownGap
@@ -15,6 +18,7 @@ from suites.checks.selftest.judge.test_excuses import beside, unexplained
 from suites.checks.selftest.judge.test_kinds import both, busy
 from suites.checks.selftest.node_events import fenced, journal, line, members, power, quorum
 from suites.checks.selftest.records import cut, fault, record, step
+from suites.fencing.own_fencing import expect_second_fencing
 
 TOTEM = r"^corosync: +\[TOTEM \]"
 STOP = " notice: Requesting local execution of stop operation for web on bravo"
@@ -128,3 +132,24 @@ def test_a_fencing_may_be_allowed_only_after_a_stop_that_did_not_succeed(texts, 
     allows = FencingAllowed(at_s=1, node="bravo", why="so", when="a stop fails")
     lines = [line(20, "bravo", "pacemaker-controld", text) for text in texts]
     assert of_bravo(allows, lines, is_fenced(60)) == expected
+
+
+@pytest.mark.parametrize(
+    ("resets_s", "reason", "is_gap"),
+    [
+        ([11, 18], "External Fencing Operation", True),
+        ([11, 18], "Stonith failed", False),
+        ([11, 18, 30], "External Fencing Operation", False),
+    ],
+)
+def test_one_more_reset_is_a_gap_if_the_dc_was_faster_than_a_persons_fencing(
+    resets_s, reason, is_gap
+):
+    cluster, gaps = Expectations(), []
+    cluster.timeline = SimpleNamespace(note=gaps.append)
+    expect_second_fencing(cluster, SimpleNamespace(name="bravo"))
+    told = line(18, "arbiter", "pacemaker-controld", f" notice: Transition 6 aborted: {reason}")
+    resets = [[power(at_s, "bravo"), power(at_s + 1, "bravo", "started")] for at_s in resets_s]
+    read = record(gaps[0].model_copy(update={"at_s": 1}), fault(10, "bravo"), told, *resets)
+    [finding] = only_intended_nodes_lose_power(read)
+    assert (gap_of(read, finding) is not None) == is_gap
