@@ -138,6 +138,20 @@ def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, out
     outcome.verify(KilledProcess(cluster.host_of(guest), program))
 
 
+def expect_monitor_timeout(cluster, node):
+    """State that a monitor of DRBD may time out on the node, and that nothing else may fail."""
+    names = "|".join(volume.resource for volume in cluster.topology.volumes.values())
+    one = rf"({names})_monitor_\d+ on {node}: [^/;]*(not complete|Timed .ut)[^/;]*"
+    cluster.known_gap(
+        "expected",
+        "DRBD's monitor waits for the attribute daemon, which Pacemaker replaces only after 35 s",
+        "crm_resource --cleanup; a longer timeout of the monitor prevents it",
+        subject=rf"not in \d+ s: nothing has failed; [^;]*, failed: {one}(/ {one})*;.*",
+        evidence=r"^pacemakerd: .*pacemaker-attrd\S* is unresponsive",
+        strict=False,
+    )
+
+
 @pytest.mark.parametrize("program", [*RECOVERS, *ENDS_CONTROLLER, "pacemaker-attrd"])
 def test_guest_recovers_when_a_daemon_stands_still(
     cluster, guest, probe, bystander, inject, objectives, program
@@ -152,6 +166,8 @@ def test_guest_recovers_when_a_daemon_stands_still(
     host = cluster.host_of(guest)
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.lost_daemon.bystander)
+    if program == "pacemaker-attrd" and cluster.topology.storage == "drbd":
+        expect_monitor_timeout(cluster, host)
 
     with inject(StoppedProcess(host, program)):
         cluster.holds(nobody_fenced_but(host), throughout=REPLACED)

@@ -1,5 +1,7 @@
 """A known gap is strict only where the placement lets it appear."""
 
+import re
+
 import pytest
 from quorate.cluster.cluster import Cluster
 from quorate.cluster.held_writes import expect_failed_stop
@@ -7,6 +9,7 @@ from quorate.judge.verdict import judge
 from quorate.record.events import KnownGap
 from quorate.record.timeline import Timeline
 from quorate.report.failure import state
+from quorate.suites.failover.test_daemons import expect_monitor_timeout
 from quorate.suites.fencing.failed_fencing import expect_failed_start
 
 from suites.checks.selftest.doctored import at, with_events
@@ -61,3 +64,26 @@ def test_a_closed_gap_has_no_cause_and_no_fix_for_the_cluster(tmp_path):
 
     assert (judged.verdict, judged.causes) == ("fail", ())
     assert [*statement.lines] == ["a known gap has closed, remove it from the test: it stays."]
+
+
+TIMED_OUT = "drbd-web_monitor_10000 on alpha: Resource agent did not complete within 20s"
+
+
+@pytest.mark.parametrize(
+    ("failures", "is_gap"),
+    [
+        ([TIMED_OUT], True),
+        ([TIMED_OUT, TIMED_OUT.replace("web", "shop")], True),
+        ([TIMED_OUT.replace("alpha", "bravo")], False),
+        ([TIMED_OUT.replace("drbd-", "")], False),
+        ([TIMED_OUT, "web_start_0 on alpha: Error"], False),
+        (["web_start_0 on alpha: Error", TIMED_OUT], False),
+    ],
+)
+def test_a_hanging_attribute_daemon_excuses_only_drbds_monitors(lab, plan, failures, is_gap):
+    status = seen(healthy(plan), failures=tuple(failures))
+    cluster = cluster_in(lab, status)
+    expect_monitor_timeout(cluster, plan.nodes["alpha"])
+    [gap] = cluster.timeline.of(KnownGap)
+    reason = f"not in 120 s: nothing has failed; last seen: {status}"
+    assert bool(re.fullmatch(gap.subject, reason)) is is_gap
