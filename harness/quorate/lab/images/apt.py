@@ -3,7 +3,7 @@
 import base64
 import re
 import shutil
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path
 from urllib.parse import quote
 
@@ -60,10 +60,20 @@ def in_folders(sources: Sources) -> dict[str, str]:
     Raises:
         LabError: a file is no package.
     """
-    debs = (deb for source in sources.values() for deb in source.debs)
-    show = ("dpkg-deb", "--show", "--showformat=${Package} ${Version}")
-    fields = (run([*show, deb], hint="remove that file").split() for deb in debs)
-    return {name: version for name, version, *_ in fields}
+    return {name: version for name, version, *_ in _fields(sources, "${Version}")}
+
+
+def needed_by(packages: Container[str], sources: Sources) -> list[str]:
+    """Return the words of the dependencies of those packages that are in the folders."""
+    each = (words for name, *words in _fields(sources, "${Depends}") if name in packages)
+    return [word.rstrip(",") for words in each for word in words]
+
+
+def _fields(sources: Sources, field: str) -> Iterator[list[str]]:
+    """Yield the name of each package in the folders, and the words of one field."""
+    show = ("dpkg-deb", "--show", f"--showformat=${{Package}} {field}")
+    for deb in (deb for source in sources.values() for deb in source.debs):
+        yield run([*show, deb], hint="remove that file").split()
 
 
 def installed(status: str) -> dict[str, str]:

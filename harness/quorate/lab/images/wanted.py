@@ -35,10 +35,16 @@ class Wanted:
 
     @classmethod
     def by(cls, plan: Plan) -> Self:
-        """Return those of a plan. All nodes have one image, so an exact version holds for all."""
+        """Return those of a plan. All nodes have one image, so an exact version holds for all.
+
+        A module in a folder brings the kernel that it was built for, unless the plan names one.
+        """
         packages: dict[str, str] = {}
         for own in plan.packages.values():
             packages |= own | apt.exact(packages)
+        if not any(name.startswith(KERNEL) for name in packages):
+            needed = apt.needed_by(packages, plan.sources)
+            packages |= dict.fromkeys(filter(BOOTS.match, needed), "*")
         has_kernel = any(name.startswith(KERNEL) for name in packages)
         stated = {*apt.exact(packages), *apt.in_folders(plan.sources)}
         collected = {

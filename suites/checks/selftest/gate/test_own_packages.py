@@ -141,3 +141,23 @@ def test_a_version_of_the_plan_wins_and_must_be_in_the_archive(twin):
     assert (wanted.kernels, [*wanted.collected]) == (["linux-image-amd64"], ["pacemaker"])
     with pytest.raises(LabError, match=r"no source has corosync 3\.1\.7-9; write 3\.1\.7-1, or"):
         wanted.check({"corosync": "3.1.7-1"})
+
+
+@pytest.mark.parametrize(
+    ("packages", "kernel"),
+    [
+        ("module: '*'", "linux-image-6.12.1+deb13-cloud-amd64"),
+        ("module: '*', linux-image-amd64: '*'", "linux-image-amd64"),
+        ("jq: '*'", "linux-image-cloud-amd64"),
+    ],
+)
+def test_a_module_in_a_folder_brings_its_kernel(tmp_path, packages, kernel):
+    (control := tmp_path / "source" / "DEBIAN").mkdir(parents=True, mode=0o755)
+    (control / "control").write_text(
+        "Package: module\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: none\n"
+        "Depends: linux-image-6.12.1+deb13-cloud-amd64, kmod (>= 1)\n"
+    )
+    subprocess.run(["dpkg-deb", "-b", control.parent, tmp_path], check=True, capture_output=True)
+    profile = tmp_path / "own.yml"
+    profile.write_text(f"sources: {{own: {{folder: .}}}}\npackages: {{data: {{{packages}}}}}\n")
+    assert Wanted.by(load(profiles=[str(profile)])).kernels == [kernel]
