@@ -54,10 +54,12 @@ nohup {WRITE} seek=$free > /dev/null 2>&1 &
     BITES = IS_FULL
     GONE = f"! test -e /dev/$group/quorate_fill && ! {IS_FULL}"
     LIFT = """pkill -f '^dd .*quorate_fill'
+blkdiscard -f -l 64M /dev/$group/quorate_fill 2> /dev/null
 lvremove -q -y @quorate || exit
 for volume in $volumes; do
   ! drbdadm dstate $volume | grep -q ^Diskless/ || drbdadm attach $volume || exit
 done"""
+    """A pool without a timeout lets go of its writes, and so of that volume, only with space."""
 
     features = ("thin pool",)
     ends_with_boot = False

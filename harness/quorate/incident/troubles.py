@@ -126,6 +126,8 @@ def advice(trouble: Trouble, line: Line) -> str:
         return f"SBD has lost Corosync, Pacemaker or the quorum on {line.node}. Find out why."
     if trouble is Trouble.NETWORK and OF_DATA.match(line.text):
         return f"Check the replication link of {line.node}: its cards, their offloading, its cable."
+    if trouble is Trouble.STORAGE and "out-of-data-space" in line.text:
+        return f"Extend that thin pool of {line.node}, or remove its snapshots."
     if trouble is Trouble.STORAGE and "no space left" in line.text.lower():
         fix = f"Free space or inodes in that file system of {line.node}."
         restart = " Then restart Pacemaker there, or it does not save the CIB any more."

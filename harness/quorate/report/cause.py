@@ -8,6 +8,7 @@ from itertools import islice
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, configured, logged, not_found
+from quorate.incident.complaints import held_by_pool
 from quorate.incident.copies import started_outside
 from quorate.incident.course import outcomes
 from quorate.incident.deaths import stop_timed_out
@@ -163,9 +164,12 @@ class Inquiry:
             yield self._mistake(f"{VOTES} quorum-device-silent")
         if re.search(EARLY_PROMOTION, f"{broken.subject}: {broken.facts.get('text')}"):
             yield self._early_promotion()
-        if broken.is_of("expected", "I9"):
-            for node in self.record.topology.nodes:
-                yield stop_timed_out(self.evidence, node, self.record.settled_s, self.record.end_s)
+        for node in self.record.topology.nodes:
+            where = self.evidence, node, self.record.settled_s, self.record.end_s
+            if broken.is_of("expected", "I9"):
+                yield stop_timed_out(*where)
+            if broken.is_of("expected", "limit.writes", "unended.writes"):
+                yield held_by_pool(*where)
         if broken.is_of("I10"):
             rules = "order-missing order-after-start colocation-missing dependency-optional"
             yield self._mistake(rules, subject)

@@ -36,6 +36,7 @@ from suites.checks.selftest.doctored import (
     with_events,
 )
 from suites.checks.selftest.incident.logs import unpack_incidents
+from suites.checks.selftest.judge.variations import journal
 
 WORDS = {
     "fencing": ("alpha was detected, but it was not fenced", "No fence device", "device-missing"),
@@ -254,3 +255,12 @@ def test_a_vm_that_the_oom_killer_ends_after_a_failover_has_the_memory_as_its_ca
     found = state(judge(record), record, tmp_path)
     assert found.cause.startswith("bravo has too little memory for web, shop, so its OOM killer")
     assert found.fix.startswith("Give bravo more memory")
+
+
+@pytest.mark.parametrize(("fails_s", "is_cause"), [(None, True), (150, True), (64, False)])
+def test_a_thin_pool_is_the_cause_if_it_holds_writes_beyond_a_minute(tmp_path, fails_s, is_cause):
+    full = "device-mapper: thin: 253:2: switching pool to out-of-data-space ({} IO) mode"
+    modes = [(4, "queue"), *([(fails_s, "error")] if fails_s else []), (180, "")]
+    lines = [journal(s, "alpha", "kernel", full.format(how) if how else "") for s, how in modes]
+    judged, ended = waited_in_vain(honest(), *lines)
+    assert ("thin pool of alpha" in state(judged, ended, tmp_path).cause) is is_cause
