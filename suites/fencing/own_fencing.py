@@ -6,7 +6,7 @@ STOPS = (
     r"^(pacemaker\S*: .*(?i:allegedly|shut|exit|attrd|leav)"
     r"|systemd: corosync\.service: Failed with result 'exit-code')"
 )
-TOO_LATE = r"^pacemaker-controld: +notice: Transition \d+ aborted: External Fencing Operation"
+ABORTED = r"^pacemaker-controld: +notice: Transition \d+ aborted: External Fencing Operation"
 """The DC logs this as a notice only if it has already acted on the loss of the node."""
 
 
@@ -20,7 +20,7 @@ def expect_second_fencing(cluster: Cluster, node: NodePlan) -> None:
         subject=node.name,
         most=2,
         strict=False,
-        evidence=TOO_LATE,
+        evidence=ABORTED,
     )
 
 

@@ -59,7 +59,7 @@ lvremove -q -y @quorate || exit
 for volume in $volumes; do
   ! drbdadm dstate $volume | grep -q ^Diskless/ || drbdadm attach $volume || exit
 done"""
-    """A pool without a timeout lets go of its writes, and so of that volume, only with space."""
+    """Without a timeout, `dd` hangs and keeps that volume open until `blkdiscard` frees space."""
 
     features = ("thin pool",)
     ends_with_boot = False

@@ -27,7 +27,7 @@ HIGH_LOAD = 40
 """Below this, a busy node may well do its work."""
 BOOT_S = 20.0
 """For so long a booting kernel reports what it has tried in vain."""
-POOL_S = 60.0
+NO_SPACE_TIMEOUT_S = 60.0
 """By default a full thin pool holds a write for so long, and then fails it (lvmthin(7))."""
 
 
@@ -53,12 +53,12 @@ def of_network(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
     return Chain()
 
 
-def held_by_pool(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
+def thin_pool_blocks_writes(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
     """Return that a full thin pool has held writes for longer than it does by default."""
     lines = evidence.lines(node, from_s, until_s)
     modes = [line for line in lines if line.program == "kernel" and "switching pool" in line.text]
     for line, end_s in zip(modes, [*(later.at_s for later in modes[1:]), until_s], strict=False):
-        if "(queue IO)" in line.text and end_s - line.at_s > POOL_S + SLACK_S:
+        if "(queue IO)" in line.text and end_s - line.at_s > NO_SPACE_TIMEOUT_S + SLACK_S:
             text = f"the full thin pool of {node} held all writes, so DRBD did not drop its disk"
             fix = f"Give the module dm_thin_pool on {node} its default no_space_timeout of 60 s."
             return logged(text, line, fix)

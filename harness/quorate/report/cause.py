@@ -8,7 +8,7 @@ from itertools import islice
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, configured, logged, not_found
-from quorate.incident.complaints import held_by_pool
+from quorate.incident.complaints import thin_pool_blocks_writes
 from quorate.incident.copies import started_outside
 from quorate.incident.course import outcomes
 from quorate.incident.deaths import stop_timed_out
@@ -169,7 +169,7 @@ class Inquiry:
             if broken.is_of("expected", "I9"):
                 yield stop_timed_out(*where)
             if broken.is_of("expected", "limit.writes", "unended.writes"):
-                yield held_by_pool(*where)
+                yield thin_pool_blocks_writes(*where)
         if broken.is_of("I10"):
             rules = "order-missing order-after-start colocation-missing dependency-optional"
             yield self._mistake(rules, subject)

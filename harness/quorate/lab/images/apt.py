@@ -63,7 +63,7 @@ def in_folders(sources: Sources) -> dict[str, str]:
     return {name: version for name, version, *_ in _fields(sources, "${Version}")}
 
 
-def needed_by(packages: Container[str], sources: Sources) -> list[str]:
+def dependencies(packages: Container[str], sources: Sources) -> list[str]:
     """Return the words of the dependencies of those packages that are in the folders."""
     each = (words for name, *words in _fields(sources, "${Depends}") if name in packages)
     return [word.rstrip(",") for words in each for word in words]

@@ -43,7 +43,7 @@ class Wanted:
         for own in plan.packages.values():
             packages |= own | apt.exact(packages)
         if not any(name.startswith(KERNEL) for name in packages):
-            needed = apt.needed_by(packages, plan.sources)
+            needed = apt.dependencies(packages, plan.sources)
             packages |= dict.fromkeys(filter(BOOTS.match, needed), "*")
         has_kernel = any(name.startswith(KERNEL) for name in packages)
         stated = {*apt.exact(packages), *apt.in_folders(plan.sources)}
