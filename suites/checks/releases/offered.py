@@ -27,6 +27,7 @@ SUITES = sorted(
 IMPORT = re.compile(
     rf"^ *(from (?:{'|'.join(OURS)})\b[\w.]* import (?:\([^)]*\)|[\w, ]+))", re.MULTILINE
 )
+LABEL = re.compile(r'(\w+)="(?:[^"\\]|\\.)*"')
 Parameter = inspect.Parameter
 
 
@@ -151,12 +152,31 @@ def words():
     yield from (f"exit {end.name} {end.value}" for end in resolve_name(f"{PACKAGE}.errors:Exit"))
 
 
+def monitored():
+    """Yield what Nagios and Prometheus get from `monitor`, for a cluster that lacks a bridge."""
+    from quorate.report import site_monitor
+    from quorate.site import monitor, monitor_setup
+
+    from suites.checks.selftest.site.collected import visits
+
+    health = monitor.judged(visits("bravo/running/links.out | br-lan | br-old"))
+    yield from (f"status {status.name} {status.value}" for status in monitor.Status)
+    counts = site_monitor.line(health).rpartition("|")[2]
+    yield from (f"perfdata {name}" for name in re.findall(r"(\w+)=", counts))
+    samples = re.findall(r"(?m)^(\w+)\{(.*)\}", site_monitor.metrics(health, "prod", 0, 0))
+    yield from sorted(
+        {f"metric {name} {label}" for name, labels in samples for label in LABEL.findall(labels)}
+    )
+    rules = (monitor_setup.FOLDER / monitor_setup.RULES).read_text()
+    yield from (f"alert {name}" for name in re.findall(r"- alert: (\w+)", rules))
+
+
 def broken():
     """Yield each listed thing that no longer works, and why."""
     from quorate.former.tests import current_id
     from quorate.pytest_plugin.options import MARKS
 
-    today = {*words(), *(f"mark {re.split('[(:]', mark)[0]}" for mark in MARKS)}
+    today = {*words(), *monitored(), *(f"mark {re.split('[(:]', mark)[0]}" for mark in MARKS)}
     for line in listed():
         kind, name, *signature = line.split()
         try:
@@ -175,4 +195,4 @@ if __name__ == "__main__":
         import_module("harness")
         sys.exit("\n".join(broken()) or None)
     known = {*listed()}
-    print(*(line for line in (*words(), *names()) if line not in known), sep="\n")
+    print(*(line for line in (*words(), *monitored(), *names()) if line not in known), sep="\n")
