@@ -117,5 +117,13 @@ def test_each_command_works_after_those_above_it(page, collected, quorate):
         type_in(shlex.split(re.split(r" [>|] ", line)[0], comments=True), collected)
 
 
+@pytest.mark.usefixtures("_no_node")
+def test_the_gate_of_the_readme_has_time_for_an_exhaustion_test(collected):
+    collect_cluster("cluster")
+    [words] = re.findall(r"(?m)^    quorate (gate .*)", (CHECKOUT / "README.md").read_text("utf-8"))
+    _, done = collected(*words.split(), "--collect-only")
+    assert re.search(r"(?m)^suites/exhaustion/.*memory", done.out), done.out
+
+
 def test_the_manual_has_one_spelling():
     assert [p.name for p in PAGES if re.search(OTHER, p.read_text("utf-8"))] == []
