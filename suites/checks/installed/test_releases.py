@@ -17,6 +17,7 @@ COMMITS = {
     "0.3.0": "2165132",
     "0.4.0": "6d78bfe",
     "0.5.0": "4fcce4a0",
+    "0.6.0": "c61b64d1",
 }
 EXAMPLES = {
     "own-fault": "--objectives=examples/own-fault/objectives.yml",
