@@ -29,6 +29,10 @@ def commands() -> Iterator[str]:
     load()
     top = typer.main.get_command(app)
     context = typer.Context(top, info_name="quorate", terminal_width=88, **top.context_settings)
+    rows = ["| to | commands |", "|---|---|"]
+    for title, names in GROUPS.items():
+        rows.append(f"| {title} | {', '.join(f'[{one}](#quorate-{one})' for one in names)} |")
+    yield "\n".join(rows)
     for title, names in GROUPS.items():
         yield f"## {title}"
         for name in names:

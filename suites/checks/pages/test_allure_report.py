@@ -1,12 +1,11 @@
 """The manual's command for Allure, with the real Allure. It needs Node.js and npm's registry."""
 
 import json
-import re
 import subprocess
 
 import pytest
-from quorate.paths import CHECKOUT
 
+from suites.checks.selftest.manual import sample
 from suites.checks.selftest.plugin.test_allure import TESTS
 
 pytest_plugins = ["pytester"]
@@ -18,8 +17,7 @@ def test_two_runs_give_the_report_of_the_second_and_a_trend(pytester, monkeypatc
     runs, then the report shows the second run by suite, and each test has its earlier result.
     """
     monkeypatch.setattr("quorate.pytest_plugin.reruns.RUNS", 1)
-    page = (CHECKOUT / "docs/report.md").read_text()
-    command = re.search(r"```sh\n(.*?)```", page, re.DOTALL)[1]
+    command = sample("allure")
     pytester.makepyfile(test_own=TESTS)
     report = pytester.path / "reports/allure"
     for chosen, count in (("passed", 1), ("", 3)):

@@ -41,7 +41,7 @@ def imported():
     """Yield the package's names, and what suites, examples and manual import."""
     yield from (f"{PACKAGE}:{name}" for name in import_module(PACKAGE).__all__)
     code = (file for folder in (*SUITES, Path("examples")) for file in folder.rglob("*.py"))
-    for file in (*code, Path("README.md"), *Path("docs").glob("*.md")):
+    for file in (*code, Path("README.md"), *Path("docs").rglob("*.md")):
         for statement in ast.parse("\n".join(IMPORT.findall(file.read_text()))).body:
             yield from (f"{statement.module}:{alias.name}" for alias in statement.names)
 

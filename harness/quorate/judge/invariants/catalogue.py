@@ -1,7 +1,6 @@
 """The list of all invariants, I1 to I13. They must hold in every test, whatever it tests.
 
-This is the one source of their numbers and sentences. docs/verdicts.md repeats them, and a
-self-test keeps it in step.
+This is the one source of their numbers and sentences, also for docs/reference/rules.md.
 """
 
 from collections.abc import Iterable, Iterator

@@ -34,12 +34,6 @@ def test_each_command_has_a_group_a_whole_line_and_an_example_that_it_accepts(qu
         command.make_context(name, words)
 
 
-def test_the_manual_lists_the_commands_as_the_help_does():
-    table = (CHECKOUT / "docs/commands.md").read_text("utf-8").split("\n\n")[1]
-    rows = [(*re.findall(r"`(.*?)`", row),) for row in table.splitlines()[2:]]
-    assert rows == [*GROUPS.values()]
-
-
 def test_no_help_names_a_type_of_python(reference):
     helps = reference["reference/commands.md"]
     assert "Usage: quorate check [OPTIONS] PATH...\n" in helps

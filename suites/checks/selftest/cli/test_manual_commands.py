@@ -16,7 +16,8 @@ import pytest
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
 
-from suites.checks.selftest.project.test_manual import PAGES, commands
+from suites.checks.selftest.manual import PAGES, name_of, sample
+from suites.checks.selftest.project.test_manual import commands
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import store_run, verdict_of_reads
 
@@ -57,8 +58,7 @@ def prepare_project(quorate):
     Path("kernel.yml").write_text("title: a kernel\nupgrade: [linux-image-amd64=6.1.195-1]\n")
     Path("debs").mkdir()
     Path("debs/drbd-utils.deb").touch()
-    designs = (CHECKOUT / "docs/designs.md").read_text("utf-8")
-    Path("drbd-9.yml").write_text(re.findall(r"(?s)```yaml\n(sources:.*?)```", designs)[0])
+    Path("drbd-9.yml").write_text(sample("drbd-9"))
     Path("change.sh").write_text("pcs property set stonith-timeout=90s\n")
     shutil.copy(CAPTURED / "cib-settled-alpha.xml", "new.xml")
 
@@ -105,7 +105,7 @@ def _no_node(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "page", [p for p in PAGES if COMMAND.search(p.read_text("utf-8"))], ids=lambda page: page.name
+    "page", [p for p in PAGES if COMMAND.search(p.read_text("utf-8"))], ids=name_of
 )
 @pytest.mark.usefixtures("_no_node")
 def test_each_command_works_after_those_above_it(page, collected, quorate):
@@ -120,8 +120,7 @@ def test_each_command_works_after_those_above_it(page, collected, quorate):
 @pytest.mark.usefixtures("_no_node")
 def test_the_gate_of_the_readme_has_time_for_an_exhaustion_test(collected):
     collect_cluster("cluster")
-    [words] = re.findall(r"(?m)^    quorate (gate .*)", (CHECKOUT / "README.md").read_text("utf-8"))
-    _, done = collected(*words.split(), "--collect-only")
+    _, done = collected(*sample("first-gate").split()[1:], "--collect-only")
     assert re.search(r"(?m)^suites/exhaustion/.*memory", done.out), done.out
 
 

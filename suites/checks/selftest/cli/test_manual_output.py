@@ -24,19 +24,10 @@ from quorate.runs.history import History
 from quorate.runs.store import TIMELINE, judged_anew, write_verdict
 
 from suites.checks.selftest.doctored import at, with_events
+from suites.checks.selftest.manual import assert_is_excerpt, sample
 
 CAPTURED = CHECKOUT / "suites/checks/selftest/captured"
 SPLIT = "suites/designs/test_split.py::test_one_node_survives_a_split"
-
-
-def shown(page):
-    return re.findall(r"(?s)```text\n(.*?)```", (CHECKOUT / "docs" / page).read_text("utf-8"))
-
-
-def assert_is_excerpt(block, output):
-    """A line of three dots stands for any lines."""
-    printed = "".join(f"{line.rstrip()}\n" for line in output.splitlines())
-    assert re.search("(?s:.*)".join(map(re.escape, block.split("...\n"))), printed), printed
 
 
 @pytest.fixture(scope="module")
@@ -59,20 +50,19 @@ def reports(tmp_path_factory):
 def test_the_comparison(reports, quorate):
     done = quorate("compare", str(reports / "RUN"), str(reports / "RUN2"))
     assert done.code == 1
-    [block] = (one for one in shown("changes.md") if SPLIT in one)
-    assert_is_excerpt(block, done.out)
+    assert_is_excerpt(sample("comparison"), done.out)
 
 
 def test_the_summary_of_a_nightly_run(reports):
     """The manual's is of a twin, whose records are too large to store."""
-    block = shown("night.md")[0]
+    block = sample("night-mail")
     began = datetime.fromisoformat(re.findall(r"\(Quorate, (.*)\)", block)[0]).astimezone()
     night.accept(reports / "RUN")
     night.Night(began=began).write(reports / "RUN2")
     printed = dict(line.split(": ", 1) for line in summary(History(reports, began), []))
     titles = [line.split(": ")[0] for line in block.splitlines()]
     assert [title for title in titles if title in printed] == [*printed]
-    assert printed["Failed"].endswith(" invalid, 0 not run (Quorate, 2027-01-01 07:55)")
+    assert printed["Failed"].endswith(f" invalid, 0 not run (Quorate, {began:%F %R})")
     assert printed["Newly red"] == (
         "test_one_node_survives_a_split (web ran on alpha and bravo at 9.6 s, for 4.1 s (I1))"
     )
@@ -80,33 +70,33 @@ def test_the_summary_of_a_nightly_run(reports):
 
 def test_the_steps_of_the_tutorial_that_need_no_lab(quorate, tmp_path, monkeypatch):
     monkeypatch.chdir(CHECKOUT)
-    _, mistakes, twin, _, _, fixed = shown("tutorial.md")
     example = "examples/cluster-with-mistakes"
-    assert_is_excerpt(mistakes, quorate("check", example).out)
-    assert_is_excerpt(twin, quorate("twin", example, "--into", tmp_path / "twin").out)
-    assert_is_excerpt(fixed, quorate("check", "examples/cluster").out)
+    assert_is_excerpt(sample("tutorial-check"), quorate("check", example).out)
+    assert_is_excerpt(
+        sample("tutorial-twin"), quorate("twin", example, "--into", tmp_path / "twin").out
+    )
+    assert_is_excerpt(sample("tutorial-fixed"), quorate("check", "examples/cluster").out)
     assert "longest_s: 41" in (tmp_path / "twin/objectives.yml").read_text()
     change = (CHECKOUT / "examples/changes/two-fixes.yml").read_text()
-    assert change in (CHECKOUT / "docs/tutorial.md").read_text("utf-8")
+    assert change == sample("tutorial-change")
 
 
 def test_a_passed_test_says_what_it_has_not_tested(tmp_path):
     packed = (CAPTURED / "power-cut-with-hardware-timers.jsonl.xz").read_bytes()
     (tmp_path / TIMELINE).write_bytes(lzma.decompress(packed))
     schedule = with_events(JudgedInvariants(at_s=at(0), numbers=SAFETY_AND_RETURN))
-    for page, judged in {
-        "tutorial.md": judged_anew(tmp_path),
-        "explore.md": judge(schedule),
+    for block, judged in {
+        sample("tutorial-gate"): judged_anew(tmp_path),
+        sample("explore-result"): judge(schedule),
     }.items():
         [untested] = (one for one in figures(judged) if "invariants" in one)
-        assert re.findall(r"\d+ of \d+ invariants.*", "".join(shown(page))) == [untested]
+        assert re.findall(r"\d+ of \d+ invariants.*", block) == [untested]
 
 
 def test_the_schedules():
-    result, words, table, steps = shown("explore.md")
     topology = load().topology
     schedules = [draw(topology, Counter(), Random(seed)) for seed in (1, 2, 14047)]
-    assert [*map(in_words, schedules)] == words.splitlines()
-    assert result.splitlines()[0].endswith(f": {in_words(schedules[2])}")
-    assert_is_excerpt(table, "\n".join(coverage(topology, Counter())))
-    assert_is_excerpt(steps, source_of(schedules[0], "name", []))
+    assert [*map(in_words, schedules)] == sample("explore-schedules").splitlines()
+    assert sample("explore-result").splitlines()[0].endswith(f": {in_words(schedules[2])}")
+    assert_is_excerpt(sample("explore-coverage"), "\n".join(coverage(topology, Counter())))
+    assert_is_excerpt(sample("explore-steps"), source_of(schedules[0], "name", []))

@@ -1,7 +1,6 @@
 """The scripts of examples/ci, as they are typed in a project that `quorate init` has made."""
 
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -10,7 +9,8 @@ from pathlib import Path
 
 import pytest
 from quorate.errors import Exit
-from quorate.paths import CHECKOUT
+
+from suites.checks.selftest.manual import sample
 
 pytest_plugins = ["pytester"]
 OWN = """
@@ -202,7 +202,7 @@ def test_the_report_of_allure_is_never_that_of_an_earlier_call():
 
 def test_the_manuals_command_for_allure_shows_the_latest_run():
     program("npx", NPX)
-    command = re.search(r"(?s)```sh\n(.*?)```", (CHECKOUT / "docs/report.md").read_text())[1]
+    command = sample("allure")
     assert typed(command).returncode == Exit.OK
     assert typed(command.replace("latest/allure", "night-allure")).returncode == Exit.OK
     assert Path("reports/allure/index.html").read_text().endswith(" reports/night-allure\n")

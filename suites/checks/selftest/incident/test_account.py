@@ -14,13 +14,13 @@ from quorate.report.incidents import text
 
 from suites.checks.selftest.incident.logs import (
     BEGIN_S,
-    HERE,
     ISO,
     STORIES,
     SYSLOG,
     log,
     unpack_incidents,
 )
+from suites.checks.selftest.manual import sample
 
 BUSY = STORIES["a busy mount, Pacemaker 2.0.1"]
 QUIET = "0 a -controld: notice: Result of monitor operation for fs on a: ok\n"
@@ -149,7 +149,7 @@ def test_a_refusal_shows_the_line_or_names_the_other_command(tmp_path, quorate):
 def test_the_manual_shows_real_output(tmp_path, monkeypatch):
     (unpack_incidents(tmp_path) / "stop_times_out").rename(tmp_path / "incident")
     monkeypatch.chdir(tmp_path)
-    shown = (HERE.parents[3] / "docs/explain.md").read_text().split("```text\n")[1].split("```")[0]
+    shown = sample("explain")
     assert "\n".join(text(explain([Path("incident")]))).startswith(shown)
 
 

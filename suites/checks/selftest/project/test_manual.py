@@ -14,7 +14,8 @@ from quorate.paths import CHECKOUT
 from quorate.plan.plan import Acceleration
 from quorate.pytest_plugin.options import OPTIONS
 
-PAGES = sorted([*CHECKOUT.glob("*.md"), *CHECKOUT.glob("docs/*.md")])
+from suites.checks.selftest.manual import PAGES, name_of, sample, samples
+
 CHECKS = CHECKOUT / "suites/checks/README.md"
 BROKEN = sorted(CHECKOUT.glob("fixtures/changes/broken/*"))
 LINK = re.compile(r"\]\((?!https?:)([^)#]*)#?([^)]*)\)")
@@ -34,7 +35,7 @@ def anchors(page):
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("page", [*PAGES, CHECKS, *BROKEN], ids=lambda page: page.name)
+@pytest.mark.parametrize("page", [*PAGES, CHECKS, *BROKEN], ids=name_of)
 def test_each_link_path_and_target_of_make_exists(page):
     text, makefile = page.read_text(encoding="utf-8"), (CHECKOUT / "Makefile").read_text()
     for link, anchor in LINK.findall(text):
@@ -45,7 +46,7 @@ def test_each_link_path_and_target_of_make_exists(page):
     assert [name for name in TARGET.findall(text) if f"\n{name}:" not in makefile] == []
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+@pytest.mark.parametrize("page", PAGES, ids=name_of)
 def test_a_command_in_a_sentence_has_the_options_that_it_names(page):
     for name, rest in re.findall(r"`quorate ([a-z][\w-]*)([^`]*)`", page.read_text("utf-8")):
         command = commands()[name]
@@ -54,6 +55,14 @@ def test_a_command_in_a_sentence_has_the_options_that_it_names(page):
         if name in ("test", "gate", "night"):
             known |= {f"--{option}" for option in (*OPTIONS, "collect-only")}
         assert {*re.findall(r"--\w[\w-]*", rest)} <= {*known, "--help"}
+
+
+def test_each_marked_sample_has_a_test():
+    files = CHECKS.parent.rglob("test_*.py")
+    read = {
+        name for file in files for name in re.findall(r'sample\("(.*?)"', file.read_text("utf-8"))
+    }
+    assert [name for name, _ in samples() if name not in read] == []
 
 
 def test_the_reference_is_current_and_gives_each_key_a_meaning(monkeypatch):
@@ -69,15 +78,11 @@ def test_the_reference_is_current_and_gives_each_key_a_meaning(monkeypatch):
 
 @pytest.mark.parametrize("accel", Acceleration)
 def test_limits_as_the_manual_shows_them_have_an_effect(tmp_path, accel):
-    example = re.search(
-        r"(?s)```yaml\n(.*?)```", (CHECKOUT / "docs/verdicts.md").read_text("utf-8")
-    )
-    (tmp_path / "limits.yml").write_text(example[1])
+    (tmp_path / "limits.yml").write_text(sample("own-limits"))
     found = limits.load(accel, tmp_path / "limits.yml")
     assert (found.power_cut.hit.limits.reads.longest_s, [*found.own]) == (60, ["backup"])
 
 
 def test_the_script_in_the_place_of_a_role_is_a_change(tmp_path):
-    section = (CHECKOUT / "docs/plans.md").read_text("utf-8").partition("## Your own roles")[2]
-    (tmp_path / "role.yml").write_text(re.findall(r"(?s)```yaml\n(.*?)```", section)[0])
+    (tmp_path / "role.yml").write_text(sample("role"))
     assert "sysctl -p" in load_change(str(tmp_path / "role.yml")).nodes

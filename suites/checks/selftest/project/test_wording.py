@@ -2,16 +2,16 @@
 
 import ast
 import re
-import runpy
 
 import pytest
 from quorate.paths import CHECKOUT
 from quorate.pytest_plugin.options import OPTIONS
 from quorate.report.entry import title_of
 
+from suites.checks.selftest.manual import PAGES, name_of
+
 INSTEAD = {
     "living cluster": "running cluster",
-    "(the|a) night": "nightly run",
     "a person": "the administrator",
     "text for crm": "crmsh configuration",
     "mend(s|ed)?": "fix",
@@ -42,15 +42,11 @@ def advice(text):
 
 
 def manual():
-    pages = [CHECKOUT / "README.md", CHECKOUT / "CONTRIBUTING.md", *CHECKOUT.glob("docs/*.md")]
-    return {page.name: page.read_text("utf-8") for page in pages}
+    return {name_of(p): p.read_text("utf-8") for p in PAGES if p.name != "CHANGELOG.md"}
 
 
-def references_and_help():
-    with pytest.MonkeyPatch.context() as patch:
-        patch.syspath_prepend(CHECKOUT / "docs/site")
-        pages = runpy.run_path(str(CHECKOUT / "docs/site/reference.py"))["pages"]()
-    return pages | {name: option["help"] for name, option in OPTIONS.items()}
+def help_of_options():
+    return {name: option["help"] for name, option in OPTIONS.items()}
 
 
 def titles_and_promises():
@@ -62,7 +58,7 @@ def titles_and_promises():
     }
 
 
-@pytest.mark.parametrize("texts", [manual, references_and_help, titles_and_promises])
+@pytest.mark.parametrize("texts", [manual, help_of_options, titles_and_promises])
 def test_users_read_the_usual_words(texts):
     assert {name: found for name, text in texts().items() if (found := advice(text))} == {}
 

@@ -15,6 +15,7 @@ from quorate.site.check import clusters
 from quorate.site.simulation import present
 from quorate.site.site import Site
 
+from suites.checks.selftest.manual import assert_is_excerpt, sample
 from suites.checks.selftest.site.example import EXAMPLE, THIRD, edited
 
 NOTHING = ["Nothing stops, restarts or moves"]
@@ -142,8 +143,6 @@ def test_each_side_is_one_cluster(tmp_path, quorate):
 
 def test_the_manual_shows_real_output(quorate, monkeypatch):
     monkeypatch.chdir(CHECKOUT)
-    example = r"(?s)check (?:FILES=)?(examples/[^\n]*)\n\n```text\n(.*?)```"
-    plain, against = re.findall(example, Path("docs/check.md").read_text(encoding="utf-8"))
-    for words, shown in (plain, against):
-        real = quorate("check", *words.split()).out
-        assert [part for part in shown.split("...\n") if part not in real] == []
+    words = "check", "examples/cluster-with-mistakes"
+    assert_is_excerpt(sample("check"), quorate(*words).out)
+    assert_is_excerpt(sample("check-against"), quorate(*words, "--against", "examples/cluster").out)

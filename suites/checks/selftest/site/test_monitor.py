@@ -7,7 +7,6 @@ from functools import cache
 
 import pytest
 from quorate import machine
-from quorate.paths import CHECKOUT
 from quorate.report import site_monitor
 from quorate.site import collect, monitor, questions
 from quorate.site.collect import Visit, as_files
@@ -17,6 +16,7 @@ from quorate.site.rules import boot, lacking, running, state, survivor
 from quorate.site.rules.rule import Rule
 from quorate.site.site import Site
 
+from suites.checks.selftest.manual import sample
 from suites.checks.selftest.site.collected import visits
 
 NO_BRIDGE = "bravo/running/links.out | br-lan | br-old"
@@ -253,5 +253,4 @@ def test_the_manual_shows_real_output(call):
     status = "\\n".join(f"fence-{node}\\t{node}\\t0\\tStatus: ON" for node in nodes)
     more = f"{edits[2]} | | 9: br1: <UP>", f"*/running/fence-status.out | | {status}"
     read = visits(*(f"{file} | br-lan | br1" for file in edits[:2]), *more)
-    page = (CHECKOUT / "docs/monitoring.md").read_text()
-    assert f"```text\n{call(read, 'alpha', '-v').out}```" in page
+    assert sample("monitor") == call(read, "alpha", "-v").out

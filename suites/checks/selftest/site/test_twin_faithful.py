@@ -9,7 +9,6 @@ from quorate.build.component import load_stack
 from quorate.cluster.node_state import parse_node_state
 from quorate.faults.operations import Maintenance, Move, Standby
 from quorate.judge import limits
-from quorate.paths import CHECKOUT
 from quorate.plan.features import has
 from quorate.plan.load import load
 from quorate.plan.names import LVM_WORDS
@@ -19,6 +18,7 @@ from quorate.site.twin import make, overrides
 from quorate.site.twin.disks import disk_of
 from quorate.site.twin.make import read_back
 
+from suites.checks.selftest.manual import sample
 from suites.checks.selftest.site.example import EXAMPLE, edited
 from suites.checks.selftest.site.twins import reported, succeeds, twin_of
 
@@ -221,8 +221,8 @@ def test_a_vm_on_lvm_gets_a_logical_volume_that_lvm_takes(tmp_path):
 
 def test_the_manual_shows_what_the_command_prints_and_the_limit_that_it_writes(tmp_path):
     made, _ = twin_of(tmp_path)
-    shown = re.search(r"(?s)```text\n(.*?)```", (CHECKOUT / "docs/twin.md").read_text("utf-8"))[1]
+    shown = sample("twin")
     told = {*made.told, *(line for lines in made.told.values() for line in lines)}
     assert {line.strip() for line in shown.splitlines() if line} <= told
     limit_s = made.objectives["kvm"]["power_cut"]["hit"]["reads"]["longest_s"]
-    assert f"**{limit_s:g} s**" in (CHECKOUT / "docs/verdicts.md").read_text("utf-8")
+    assert f"= {limit_s:g} s" in sample("limit-sum")
