@@ -72,23 +72,27 @@ def options_of(project: Path | None) -> list[str]:
     Raises:
         InputError: the file has a mistake.
     """
-    return [*anchored(setting_of(project, "addopts"), project)] if project else []
+    if project is None:
+        return []
+    try:
+        words = shlex.split(ini_of(project).get("pytest", "addopts", fallback=""))
+    except ValueError as error:
+        raise InputError(f"{project / INI}: {error}; correct it") from None
+    return [*anchored(words, project)]
 
 
-def setting_of(project: Path | None, key: str) -> list[str]:
-    """Return the words of a key in a project's pytest.ini.
+def ini_of(project: Path) -> configparser.ConfigParser:
+    """Return the content of a project's pytest.ini.
 
     Raises:
         InputError: the file has a mistake.
     """
-    if project is None:
-        return []
     parser = configparser.ConfigParser(interpolation=None)
     try:
         parser.read(project / INI, encoding="utf-8-sig")
-        return shlex.split(parser.get("pytest", key, fallback=""))
     except (configparser.Error, ValueError) as error:
         raise InputError(f"{project / INI}: {str(error).splitlines()[0]}; correct it") from None
+    return parser
 
 
 def has_option(words: Iterable[str], *short_options: str) -> bool:

@@ -16,7 +16,8 @@ from quorate.paths import INI, project_at
 from quorate.plan.plan import Plan
 from quorate.plan.twin import PLAN
 from quorate.progress import reporter
-from quorate.project import option_name, options_of, setting_of
+from quorate.project import option_name, options_of
+from quorate.project_keys import keys_of
 from quorate.runs.night import Night
 from quorate.site.check import clusters
 from quorate.site.collect import Login, fetch
@@ -45,16 +46,14 @@ class Origin:
             InputError: its settings have a mistake.
         """
         project = project_at(start.home)
-        nodes, files, guests = (
-            setting_of(project, f"quorate_{name}") for name in ("nodes", "files", "guests")
-        )
+        keys = keys_of(project)
+        nodes, files, guests, sudo = keys.nodes, keys.files, keys.guests, keys.sudo
         has_other = {*map(option_name, start.arguments)} & {"plan", "inventory"}
         if not (project and (nodes or files)) or has_other or os.environ.get("QUORATE_PLAN"):
             return None
         if nodes and files:
             raise InputError(f"{project / INI}: write quorate_nodes or quorate_files, not both")
-        ssh = setting_of(project, "quorate_ssh") or login_command(SSH, nodes)
-        sudo = setting_of(project, "quorate_sudo") in (["true"], ["True"], ["yes"], ["1"])
+        ssh = keys.ssh or login_command(SSH, nodes)
         paths = [project / name for name in files] or [start.reports / COLLECTED]
         return cls(nodes, Login(ssh, sudo), paths, guests, _twin_of(project))
 
