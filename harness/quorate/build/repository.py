@@ -16,11 +16,14 @@ INSTALL_DEADLINE = timedelta(minutes=30)
 """Unpacking the stack is slow on an emulated node. Hardware needs one minute."""
 
 
-def install_from(url: str, lab: Lab, node: Node, packages: Iterable[str]) -> None:
+def install_from(
+    url: str, lab: Lab, node: Node, packages: Iterable[str], *, anew: bool = False
+) -> None:
     """Install packages with apt from one repository alone, without starting services.
 
     The scripts of libvirt-guests and drbd are disabled: they would start guests and replicas
     without Pacemaker. Debian's initrd is not built, because the nodes have their own.
+    `anew` also installs a version that the node has.
     """
     lab.shell.put(node, "/etc/apt/sources.list", f"deb [trusted=yes] {url} ./\n")
     lab.shell.put(node, "/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101\n", mode=0o755)
@@ -28,7 +31,8 @@ def install_from(url: str, lab: Lab, node: Node, packages: Iterable[str]) -> Non
         node,
         "export DEBIAN_FRONTEND=noninteractive INITRD=No; apt-get update -q && "
         "apt-get install -q -y -o Dpkg::Options::=--force-confold --no-install-recommends "
-        f"--allow-downgrades {' '.join(packages)}; code=$?; rm /usr/sbin/policy-rc.d; "
+        f"--allow-downgrades {'--reinstall ' * anew}{' '.join(packages)}; "
+        "code=$?; rm /usr/sbin/policy-rc.d; "
         "systemctl disable -q libvirt-guests drbd; exit $code",
         deadline=INSTALL_DEADLINE,
     )

@@ -1,5 +1,6 @@
 """Where the nodes get packages from beside Debian: a folder of .deb files, or an apt source."""
 
+import base64
 import hashlib
 import re
 from collections.abc import Iterator, Mapping
@@ -12,8 +13,16 @@ from quorate.plan.strict_yaml import StrictModel
 
 SourceName = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9-]{0,30}$")]
 SOURCES = "sources by name, as `own: {folder: debs}`"
-APT = re.compile(r"(?:deb +)?(https?://[\w.:\[\]-]+(?:/[\w./%+~=:-]*)?(?: +[\w./+~-]+)+)")
-"""A line of sources.list without options. A login in it would get into reports."""
+OPTIONS = re.compile(r"\s*(?:deb\s+)?(?:\[([^]]*)\]\s*)?")
+"""What comes before the URL in a line of sources.list."""
+EXPIRED = "check-valid-until=no"
+APT = re.compile(r"(https?://[\w.:\[\]-]+(?:/[\w./%+~=:-]*)?(?: +[\w./+~-]+)+)")
+"""The rest of that line. A login in it would get into reports."""
+ARMORED = re.compile(
+    rb"(?ms)-----BEGIN PGP PUBLIC KEY BLOCK-----.*?^[ \t]*([A-Za-z0-9+/]{12}).*-----END PGP"
+)
+PUBLIC_KEY = re.compile(rb"(?s)[\x98-\x9a\xc6].{1,5}[\x03-\x06]")
+"""The packet's type in the old or the new format, its length, and the key's version."""
 
 
 class PackageSource(StrictModel):
@@ -22,7 +31,8 @@ class PackageSource(StrictModel):
     folder: str = Field(default="", description="a folder with .deb files")
     """Its packages take the place of Debian's, also of newer ones."""
     apt: str = Field(default="", description="a URL, a suite and components, as in sources.list")
-    """An apt source. The newest version in any source is installed."""
+    """An apt source. The newest version in any source is installed. Begin with
+    `deb [check-valid-until=no]` for a source that has expired, such as a snapshot."""
     key: str = Field(default="", description="a file with a public key")
     """The key that has signed it, as `.asc` or `.gpg`."""
 
@@ -34,8 +44,18 @@ class PackageSource(StrictModel):
     @property
     def line(self) -> str:
         """The URL, the suite and the components of its apt source."""
-        found = APT.fullmatch(self.apt.strip())
+        found = APT.fullmatch(OPTIONS.sub("", self.apt, count=1).strip())
         return found[1] if found else ""
+
+    @property
+    def options(self) -> set[str]:
+        """The words in the brackets of its apt source."""
+        return {*OPTIONS.findall(self.apt)[0].split()}
+
+    @property
+    def may_have_expired(self) -> bool:
+        """Whether apt shall take its lists after their last day."""
+        return EXPIRED in self.options
 
 
 Sources = Mapping[str, PackageSource]
@@ -49,11 +69,27 @@ def wrong_sources(sources: Sources) -> Iterator[str]:
             yield f"{key}: write `folder`, or `apt` and `key`"
         elif source.folder and not source.debs:
             yield f"{key}.folder: no .deb file in {source.folder}; name a folder that has some"
+        elif source.options - {EXPIRED}:
+            way_out = "leave out the brackets, and name the key's file in `key`"
+            yield f"{key}.apt: {way_out}; the only option that it takes is [{EXPIRED}]"
         elif source.apt and not source.line:
             example = "https://packages.example.com/debian trixie main"
             yield f"{key}.apt: write a URL without a login, a suite and components, as {example}"
         elif source.apt and not Path(source.key).is_file():
             yield f"{key}.key: {'no such file' if source.key else 'missing'}; name the source's key"
+        elif source.apt and (why := _why_no_key(Path(source.key))):
+            yield f"{key}.key: {source.key}: {why}; name the source's public key, as .asc or .gpg"
+
+
+def _why_no_key(file: Path) -> str:
+    """Return "" if a file begins with the packet of a public key (RFC 9580), also in armor."""
+    try:
+        content = file.read_bytes()
+        if armored := ARMORED.search(content):
+            content = base64.b64decode(armored[1])
+    except OSError as error:
+        return str(error.strerror)
+    return "" if PUBLIC_KEY.match(content) else "this is no public key of OpenPGP"
 
 
 def anchored(content: dict[str, Any], file: Path) -> dict[str, Any]:

@@ -20,13 +20,17 @@ PIN = "Package: /./\nPin: version {}\nPin-Priority: 1001\n\n"
 def configure(etc: Path, sources: Sources, versions: Iterable[str]) -> None:
     """Write the sources and the versions into a folder that stands for /etc/apt.
 
+    Between equal versions, apt takes the first source. So the folders come first, that of a change
+    before that of the plan, and the caller puts Debian's sources into `debian.LAST_SOURCES`.
+
     Raises:
         LabError: a file in a folder is no package.
     """
     for name in ("sources.list.d", "preferences.d", "own"):
         shutil.rmtree(etc / name, ignore_errors=True)
         (etc / name).mkdir(parents=True)
-    entries = [_entry(source, etc / "own" / name) for name, source in sources.items()]
+    ordered = sorted(sources, key=lambda name: bool(sources[name].folder))[::-1]
+    entries = [_entry(sources[name], etc / "own" / name) for name in ordered]
     (etc / "sources.list.d" / "quorate.sources").write_text("".join(entries))
     pinned = dict.fromkeys([*versions, *in_folders(sources).values()])
     (etc / "preferences.d" / "quorate").write_text("".join(map(PIN.format, pinned)))
@@ -37,6 +41,7 @@ def _entry(source: PackageSource, place: Path) -> str:
     if source.apt:
         url, suite, *components = source.line.split()
         more = f"Components: {' '.join(components)}\n" if components else ""
+        more += "Check-Valid-Until: no\n" * source.may_have_expired
         key = "".join(f" {line or '.'}\n" for line in _armored(Path(source.key).read_bytes()))
         return f"Types: deb\nURIs: {url}\nSuites: {suite}\n{more}Signed-By:\n{key}\n"
     place.mkdir()
@@ -73,7 +78,7 @@ def _fields(sources: Sources, field: str) -> Iterator[list[str]]:
     """Yield the name of each package in the folders, and the words of one field."""
     show = ("dpkg-deb", "--show", f"--showformat=${{Package}} {field}")
     for deb in (deb for source in sources.values() for deb in source.debs):
-        yield run([*show, deb], hint="remove that file").split()
+        yield run([*show, deb], hint="remove that file").splitlines()[-1].split()  # after warnings
 
 
 def installed(status: str) -> dict[str, str]:

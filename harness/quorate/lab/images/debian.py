@@ -31,6 +31,8 @@ recipe of the nodes removes it from the image: a node may lose its power."""
 
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 TRUSTED = Path("/etc/apt/trusted.gpg.d")
+LAST_SOURCES = "sources.list.d/zz-debian.list"
+"""In /etc/apt: the place of Debian's sources beside further ones. apt reads sources.list first."""
 
 
 def keyrings() -> list[Path]:
@@ -68,7 +70,9 @@ def unpack(
     if apt:
         folders = (shlex.quote(str(apt / name)) for name in ("sources.list.d", "preferences.d"))
         setup = [f'--setup-hook=cp -r {" ".join(folders)} "$1"/etc/apt']
-        hooks = [*hooks, 'rm "$1"/etc/apt/*.d/quorate*']
+        first, last = '"$1"/etc/apt/sources.list', f'"$1"/etc/apt/{LAST_SOURCES}'
+        setup.append(f"--setup-hook=mv {first} {last}")
+        hooks = [*hooks, 'rm "$1"/etc/apt/*.d/quorate*', f"mv {last} {first}"]
     excluded = ("man", "locale", "doc", "info")
     run(
         [

@@ -19,6 +19,16 @@ from quorate.progress import reporter
 
 REFUSED = "refused.json"
 """In an image: the offers that its build did not take, as for a dependency. They are no news."""
+NO_SECURITY = (
+    "the lab gets no security updates, because its image is from QUORATE_MIRROR; "
+    "add your mirror of debian-security to the plan's `sources`"
+)
+
+
+def lacks_security(plan: Plan, built: Image) -> bool:
+    """Return whether no source has Debian's security updates. With a mirror, a build adds none."""
+    lines = [built.sources.read_text(), *(source.line for source in plan.sources.values())]
+    return not any("-security" in line for line in lines)
 
 
 def renewed(state: State, plan: Plan) -> Image:
@@ -28,6 +38,8 @@ def renewed(state: State, plan: Plan) -> Image:
         LabError: a source does not answer, or the image cannot be built.
     """
     current = image.for_nodes(state, plan)
+    if lacks_security(plan, current):
+        reporter.say(f"warning: {NO_SECURITY}")
     with reporter.step("asking the package sources"):
         offered = _offered(state, plan, current)
     refused = current.folder / REFUSED

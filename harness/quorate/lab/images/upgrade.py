@@ -13,7 +13,7 @@ from pathlib import Path
 
 from quorate.command import run
 from quorate.lab.images import debian
-from quorate.lab.images.apt import LOG, configure
+from quorate.lab.images.apt import LOG, configure, in_folders
 from quorate.lab.images.debian import TRUSTED, keyrings
 from quorate.plan.sources import Sources
 
@@ -43,6 +43,7 @@ def download(
     """
     release = sources.splitlines()[0].split()[-2]
     pinned = [one.partition("=")[2] for one in packages if "=" in one]
+    _forget(folder, own or {})
     options = refreshed(folder, _with_suites(sources, release, packages), status, pinned, own or {})
     apt = ["apt-get", "--yes", "--allow-downgrades", *options]
     names = [package.replace("/", f"/{release}-") for package in packages]
@@ -52,6 +53,14 @@ def download(
         run([*install, "--download-only"], hint=LOG)
         debian.index(folder / "archives")
     return [f"{name}={version}" for name, version in found]
+
+
+def _forget(folder: Path, own: Sources) -> None:
+    """Remove the kept packages that a folder has, or had last time. apt compares only the size."""
+    listed = "".join(index.read_text("utf-8") for index in folder.glob("own/*/Packages"))
+    for name in {*in_folders(own), *re.findall(r"(?m)^Package: (.*)", listed)}:
+        for file in folder.glob(f"archives/{name}_*.deb"):
+            file.unlink()
 
 
 def refreshed(
@@ -64,9 +73,10 @@ def refreshed(
     """
     for inner in ("lists", "archives"):
         (folder / inner / "partial").mkdir(parents=True, exist_ok=True)
-    (folder / "sources.list").write_text(sources)
+    (folder / "sources.list").write_text("" if own else sources)
     (folder / "status").write_text(status)
     configure(folder, own, pinned)
+    (folder / debian.LAST_SOURCES).write_text(sources if own else "")
     # Without the option, apt would go on with old lists if an archive is out of reach.
     run(
         ["apt-get", *_own_folder(folder), "update", "--error-on=any"],

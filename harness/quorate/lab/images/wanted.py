@@ -38,15 +38,18 @@ class Wanted:
         """Return those of a plan. All nodes have one image, so an exact version holds for all.
 
         A module in a folder brings the kernel that it was built for, unless the plan names one.
+        Otherwise, the kernel of the real nodes comes from a folder that has it.
         """
         packages: dict[str, str] = {}
         for own in plan.packages.values():
             packages |= own | apt.exact(packages)
+        in_folders = apt.in_folders(plan.sources)
         if not any(name.startswith(KERNEL) for name in packages):
-            needed = apt.dependencies(packages, plan.sources)
-            packages |= dict.fromkeys(filter(BOOTS.match, needed), "*")
+            needed = [*filter(BOOTS.match, apt.dependencies(packages, plan.sources))]
+            real = filter(BOOTS.match, plan.twin.versions.keys() & in_folders.keys())
+            packages |= dict.fromkeys(needed or real, "*")
         has_kernel = any(name.startswith(KERNEL) for name in packages)
-        stated = {*apt.exact(packages), *apt.in_folders(plan.sources)}
+        stated = {*apt.exact(packages), *in_folders}
         collected = {
             name: version
             for name, version in plan.twin.versions.items()

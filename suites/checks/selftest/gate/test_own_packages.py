@@ -13,7 +13,7 @@ from quorate.lab.images import apt, debian
 from quorate.lab.images.upgrade import download
 from quorate.lab.images.wanted import Wanted, differences
 from quorate.plan.load import load
-from quorate.plan.sources import PackageSource, digest_of_sources
+from quorate.plan.sources import PackageSource, digest_of_sources, wrong_sources
 
 from suites.checks.selftest.gate.company import company, twin_of
 
@@ -25,7 +25,8 @@ for key in other vendor; do
   gpg --armor --export $key > ../$key.asc
   gpg --export $key > ../$key.gpg
 done
-printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" \\
+printf 'Date: %s\\nValid-Until: %s\\nSHA256:\\n %s %s Packages\\n' \\
+  "$(date -Rud -9days)" "$(date -Rud "$0")" \\
   $(sha256sum < Packages | cut -c -64) $(wc -c < Packages) | gpg -u vendor --clearsign > InRelease
 """
 STATUS = "Package: tool\nStatus: install ok installed\nArchitecture: all\nVersion: 2.0\n"
@@ -67,21 +68,35 @@ def test_the_packages_of_a_folder_win_over_newer_ones(fetch, tmp_path):
     assert digest_of_sources(sources) != digest
 
 
-def test_an_apt_source_is_trusted_only_with_its_key(fetch, tmp_path):
+def test_a_patched_rebuild_of_the_same_version_is_taken_and_not_kept(fetch, tmp_path):
+    def fetched(**own):
+        assert "tool=2.0" in fetch(["tool=2.0"], action=["install", "--reinstall"], own=own)
+        return (tmp_path / "my lab/archives/tool_2.0_all.deb").read_bytes()
+
+    debians = fetched()
+    patched = debians.replace(b"100644", b"100640", 1)  # apt tells only other sizes apart
+    (tmp_path / "tool.deb").write_bytes(patched)
+    assert fetched(own=PackageSource(folder=str(tmp_path))) == patched != debians
+    assert fetched() == debians
+
+
+@pytest.mark.parametrize(("ends", "options"), [("1day", ""), ("-1day", "[check-valid-until=no] ")])
+def test_an_apt_source_is_trusted_only_with_its_key(fetch, tmp_path, ends, options):
     debian.index(vendor := archive(tmp_path / "vendor", "4.0"))
-    subprocess.run(["sh", "-c", SIGN], cwd=vendor, check=True, capture_output=True)
+    subprocess.run(["sh", "-c", SIGN, ends], cwd=vendor, check=True, capture_output=True)
     handler = partial(SimpleHTTPRequestHandler, directory=vendor)
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
 
         def source(key):
-            line = f"deb http://127.0.0.1:{server.server_port}/ ./"
+            line = f"deb {options}http://127.0.0.1:{server.server_port}/ ./"
             return {"vendor": PackageSource(apt=line, key=str(tmp_path / key))}
 
         with pytest.raises(LabError, match="their keys right"):
             fetch(["tool"], own=source("other.asc"))
         for key in ("vendor.asc", "vendor.gpg"):
             shutil.rmtree(tmp_path / "my lab")
+            assert not [*wrong_sources(source(key))]
             assert "tool=4.0" in fetch(["tool"], own=source(key))
         server.shutdown()
 
@@ -92,6 +107,9 @@ def test_an_apt_source_is_trusted_only_with_its_key(fetch, tmp_path):
         ("{folder: nowhere}", "no .deb file in"),
         ("{apt: 'https://me:secret@example.com/debian trixie main'}", "a URL without a login"),
         ("{apt: 'https://example.com/debian trixie main'}", "key: missing"),
+        ("{apt: 'deb [signed-by=/k.gpg] https://example.com a main'}", "leave out the brackets"),
+        ("{apt: '[ trusted=yes ] https://example.com a main'}", "leave out the brackets"),
+        ("{apt: 'https://example.com a main', key: plan.yml}", "this is no public key"),
         ("{}", "write `folder`, or `apt` and `key`"),
     ],
 )
@@ -125,6 +143,15 @@ def test_a_twin_begins_with_the_collected_kernel_and_versions(twin, tmp_path):
     ]
     with wanted.configured(tmp_path / "apt") as etc:
         assert "Pin: version 3.1.7-1\n" in (etc / "preferences.d/quorate").read_text()
+
+
+def test_the_collected_kernel_comes_from_a_folder_that_has_it(twin, tmp_path):
+    (control := tmp_path / "source" / "DEBIAN").mkdir(parents=True, mode=0o755)
+    kernel = "linux-image-6.1.0-30-amd64"
+    (control / "control").write_text(f"Package: {kernel}\nVersion: 1\nArchitecture: all\n")
+    subprocess.run(["dpkg-deb", "-b", control.parent, tmp_path], check=True, capture_output=True)
+    wanted = Wanted.by(load(twin, settings=[f"sources.own.folder={tmp_path}"]))
+    assert (wanted.kernels, wanted.hooks) == ([kernel], [])
 
 
 def test_each_version_that_the_archive_lacks_is_named(twin):

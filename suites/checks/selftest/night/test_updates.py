@@ -9,6 +9,7 @@ from quorate.lab.images import debian, image, node, updates
 from quorate.lab.state import State
 from quorate.night import clusters
 from quorate.plan.load import load
+from quorate.plan.sources import PackageSource
 from quorate.runs.night import Night
 
 from suites.checks.selftest.gate.test_own_packages import STATUS, archive
@@ -97,3 +98,16 @@ def test_an_image_that_was_never_built_does_not_count_as_unchanged(tmp_path, pla
     old = clusters.keep(tmp_path, plan, f"node-image-{'1' * 12}", {"tool": "1.0"})
     new = clusters.keep(tmp_path, plan, f"node-image-{'2' * 12}", {})
     assert [one.after for one in clusters.changes(old, new).packages] == [new.image]
+
+
+@pytest.mark.usefixtures("offer")
+def test_a_mirror_without_security_updates_is_named(state, plan, monkeypatch):
+    said = []
+    monkeypatch.setattr(updates.reporter, "say", said.append)
+    built = updates.renewed(state, plan)
+    assert f"warning: {updates.NO_SECURITY}" in said
+    line = "http://mirror.example.com/updates trixie-security main"
+    own = plan.model_copy(update={"sources": {"own": PackageSource(apt=line)}})
+    assert not updates.lacks_security(own, built)
+    built.sources.write_text(f"deb {line}\n")
+    assert not updates.lacks_security(plan, built)

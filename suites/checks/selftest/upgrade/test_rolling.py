@@ -32,7 +32,8 @@ def done(lab, monkeypatch, tmp_path):
         done.append(f"wait: {condition}")
         return status
 
-    def install(_, __, node, packages):
+    def install(_, __, node, packages, *, anew):
+        assert anew
         done.append(f"{node}: install {' '.join(packages)}")
 
     def host_of(cluster, _):
