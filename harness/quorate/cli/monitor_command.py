@@ -11,7 +11,7 @@ import typer
 
 from quorate.cli.options import app
 from quorate.cli.output import write
-from quorate.cli.site_commands import SSH, SUDO, login_command
+from quorate.cli.site_commands import NO_STATUS, SSH, SUDO, login_command
 from quorate.errors import InputError, LabError
 from quorate.files import write_text
 from quorate.machine import own_path
@@ -34,9 +34,6 @@ _TIMEOUT = typer.Option(min=1, max=3600, metavar="SECONDS", help="How long the n
 _VERBOSE = typer.Option(
     "--verbose", "-v", help="Add each alert with its remedy, and what was not tested."
 )
-_NO_STATUS = typer.Option(
-    "--no-fence-status", help="Let no node log in to a fence device, to ask for the power."
-)
 _SETUP = typer.Option(
     metavar="FOLDER", help="Read nothing, but write a systemd timer for this call, and alert rules."
 )
@@ -54,7 +51,7 @@ def monitor(
     timeout: Annotated[int, _TIMEOUT] = TIMEOUT_S,
     verbose: Annotated[bool, _VERBOSE] = False,
     setup: Annotated[Path | None, _SETUP] = None,
-    no_fence_status: Annotated[bool, _NO_STATUS] = False,
+    no_fence_status: Annotated[bool, NO_STATUS] = False,
 ) -> None:
     """Say whether a running cluster would fail over now, for Nagios or Prometheus.
 

@@ -55,7 +55,7 @@ class Origin:
             raise InputError(f"{project / INI}: write quorate_nodes or quorate_files, not both")
         ssh = keys.ssh or login_command(SSH, nodes)
         paths = [project / name for name in files] or [start.reports / COLLECTED]
-        return cls(nodes, Login(ssh, sudo), paths, guests, _twin_of(project))
+        return cls(nodes, Login(ssh, sudo, asks_devices=False), paths, guests, _twin_of(project))
 
     def renew(self, tonight: Night) -> None:
         """Collect the files, and renew the twin. Note why the last cluster stays, if it does."""

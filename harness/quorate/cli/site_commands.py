@@ -39,6 +39,9 @@ _FORECAST = typer.Option(help="Say what each loss of a node will do.")
 _HOSTS = typer.Argument(metavar="HOST", help="Nodes, as for ssh: root@alpha.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder for the files.")
 SSH = typer.Option(metavar="COMMAND", help="The program that logs in, with its options.")
+NO_STATUS = typer.Option(
+    "--no-fence-status", help="Let no node log in to a fence device, to ask for the power."
+)
 SUDO = typer.Option("--sudo", help="Read with sudo, which must need no password.")
 _SINCE = typer.Option(
     metavar="TIME",
@@ -141,12 +144,13 @@ def collect(
     ssh: Annotated[str, SSH] = "ssh -o ConnectTimeout=15",
     sudo: Annotated[bool, SUDO] = False,
     since: Annotated[str | None, _SINCE] = None,
+    no_fence_status: Annotated[bool, NO_STATUS] = False,
 ) -> None:
     """Fetch the nodes' files and state for `check` and `explain`, without their secrets.
 
     It only reads. If a node or a file cannot be read, it fetches the others, and exits with 11.
     """
-    login = Login(login_command(ssh, hosts), sudo)
+    login = Login(login_command(ssh, hosts), sudo, asks_devices=not no_fence_status)
     if into.exists() and any(into.iterdir()):
         raise InputError(f"{into}: is not empty; remove it, or name another folder with --into")
     progress(f"reading {named(hosts)}")

@@ -55,8 +55,11 @@ class FencePower:
 
     def defects(self) -> Iterator[str]:
         """Ask each device from a node that would use it. Yield those that do not report "on"."""
+        failed = set[str]()  # more logins might lock these accounts
         for name in self._nodes:
             for device in self._all_devices(name):
+                if fence_call.account(device) in failed:
+                    continue
                 user = self._user([device], name, self._nodes)
                 answer = self._status(device, name, user)
                 if not answer.ok:  # Pacemaker's monitor may have had the device's only login
@@ -66,6 +69,7 @@ class FencePower:
                 if answer.code == OFF and switches(self._site, device, name):
                     yield f"{where} reports that {name} is off, but it runs; check address and plug"
                 elif not answer.ok:
+                    failed.add(fence_call.account(device))
                     fix = "check its address, user and password"
                     said = message(answer.stdout)
                     yield f"{where} gives {user} no status of {name} ({said}); {fix}"

@@ -1,7 +1,8 @@
 """`quorate collect`: the files of nodes and what runs there, over ssh, without their secrets.
 
 Each node gets two visits. The first fetches its files and its state. The second asks it for what
-these name, also for what only another node's files name.
+these name, also for what only another node's files name. Each login at a fence device is a visit
+of its own, so that none follows a failed one.
 """
 
 import os
@@ -11,13 +12,12 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from functools import partial
 from io import BytesIO
 from pathlib import Path, PurePosixPath
 
 from quorate import machine
 from quorate.errors import InputError, LabError
-from quorate.site import collect_logs, questions
+from quorate.site import collect_logs, fence_logins, fence_status, questions
 from quorate.site.read.files import Files
 from quorate.site.read.reports import ASIDE
 from quorate.site.read.running import NO_ANSWER
@@ -27,6 +27,7 @@ from quorate.site.site import Site
 UNREADABLE = "unreadable.txt"
 """Lists the paths that a node has, and the user may not read."""
 DIGESTS = "running/digests.out"
+STATUS = "running/fence-status.out"
 DEADLINE_S = 180
 SCRIPT = Path(__file__).with_name("collect.sh")
 FUNCTIONS = Path(__file__).with_name("collect_running.sh")
@@ -129,8 +130,7 @@ def _ask(visits: list[Visit], login: Login, until_s: float) -> None:
     members = {own.host: node for node, own in site.running.items()}
     asked = [visit for visit in visits if visit.node in members]
     left_s = until_s - time.monotonic() if login.within_s else DEADLINE_S
-    script = partial(questions.script, site, within_s=left_s, devices=login.asks_devices)
-    calls = {visit.host: script(members[visit.node]).encode() for visit in asked}
+    calls = {one.host: questions.script(site, members[one.node], left_s).encode() for one in asked}
     login.visit(asked, lambda visit: FUNCTIONS.read_bytes() + calls[visit.host], until_s)
     for visit in asked:
         answers = {name: text for name, text in _parts(visit.output) if name.startswith("running/")}
@@ -139,6 +139,31 @@ def _ask(visits: list[Visit], login: Login, until_s: float) -> None:
         visit.files |= {name: masked(text) for name, text in answers.items()}
         if not visit.answered:
             visit.files["running/paths.out"] = NO_ANSWER
+    if login.asks_devices:
+        _log_in(site, {members[one.node]: one for one in asked if one.answered}, login, until_s)
+
+
+def _log_in(site: Site, nodes: dict[str, Visit], login: Login, until_s: float) -> None:
+    def ask(one: fence_logins.Question) -> fence_logins.Result | None:
+        left_s = until_s - time.monotonic() - 2 if login.within_s else DEADLINE_S
+        if left_s < 1:
+            return None
+        visit, script = Visit(nodes[one.asker].host), questions.of_device(site, *one[:2], left_s)
+        login.visit([visit], lambda _: FUNCTIONS.read_bytes() + script.encode(), until_s)
+        if (text := dict(_parts(visit.output)).get(STATUS, "")) == NO_ANSWER:
+            nodes[one.asker].files[STATUS] = text
+            return None
+        code, _, said = text.partition("\n")
+        return (int(code), fence_status.message(said)) if code.isdigit() else fence_logins.LATE
+
+    accounts = fence_logins.by_account(site, nodes).values()
+    calls = len(site.nodes) if any(one.host == HERE for one in nodes.values()) else 1
+    with ThreadPoolExecutor(len(accounts) + 1) as threads:
+        each = threads.map if login.within_s else map
+        found = [*each(lambda own: fence_logins.answers(site, own, ask, calls), accounts)]
+    for (device, target, node), (code, said) in sorted(one for own in found for one in own.items()):
+        if (before := nodes[node].files.get(STATUS, "")) != NO_ANSWER:
+            nodes[node].files[STATUS] = f"{before}{device}\t{target}\t{code}\t{said}\n"
 
 
 def as_files(visits: Iterable[Visit], name: str) -> Files:

@@ -15,16 +15,11 @@ in_time() {
     timeout -k 1 "$left" "$@"
 }
 
-# fence_status DEVICE NODE SCRIPT. Another node may have had the device's only login.
+# fence_status SCRIPT: prints its exit status, and its last lines.
 fence_status() {
-    began=$(date +%s)
-    said=$(in_time bash -c "$3")
-    code=$?
-    if [ $code = 1 ] && [ $(($(date +%s) - began)) -le 3 ] && in_time sleep 3; then
-        said=$(in_time bash -c "$3")
-        code=$?
-    fi
-    printf '%s\t%s\t%s\t%s\n' "$1" "$2" $code "$(echo "$said" | grep . | tail -n 3 | cut -c -300 | tr '\n' '\t')"
+    said=$(in_time bash -c "$1")
+    echo $?
+    printf '%s\n' "$said" | grep . | tail -n 3 | cut -c -300
 }
 
 fencings() {

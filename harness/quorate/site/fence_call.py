@@ -20,6 +20,8 @@ SECRETS = "/var/lib/pacemaker/lrm/secrets"
 """Where cibsecret(8) keeps a parameter."""
 SAVED_CIB = "/var/lib/pacemaker/cib/cib.xml"
 """For a node on which Pacemaker does not run."""
+AS_FENCER = "PCMK_service=pacemaker-fenced timeout --foreground 100"
+"""With this variable, an agent has no timeouts of its own, such as 5 s for a login."""
 WITHOUT_SECRETS = """\
 {{ {call}; }} 2>&1 | {{ text=$(cat); for p in {names}; do
     v=$({value}) || exit; text=${{text//"$v"/'{mask}'}}
@@ -33,6 +35,13 @@ def switches(site: Site, device: Resource, node: str) -> bool:
     if fence_device.is_for_one_machine(device):
         return fencing.targets(site, device) == [node]
     return not fencing.is_doubtful(site, device, node)
+
+
+def account(device: Resource) -> str:
+    """Return the user and the address of a device's login. Several devices may share them."""
+    user = device.param("username") or device.param("login") or device.param("userid")
+    host = fence_device.address(device) or (device.type if user else device.id)
+    return f"{user.lower()}@{host}:{device.param('ipport')}".strip("@:")
 
 
 def status(site: Site, device: Resource, node: str) -> str:
@@ -52,7 +61,7 @@ def call(device: Resource, node: str, action: Action) -> str:
     # An agent with a missing address would switch its default device.
     read = f'for p in {names}; do v=$({value}) || exit 1; echo "$p=$v"; done'
     given = f'printf "%s\\n" {shlex.join(fixed)} "$given"'
-    return f"given=$({read}) && {given} | {shlex.quote(device.type)}"
+    return f"given=$({read}) && {given} | {AS_FENCER} {shlex.quote(device.type)}"
 
 
 def without_secrets(device: Resource, command: str) -> str:

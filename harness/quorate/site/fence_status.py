@@ -58,12 +58,15 @@ def message(output: str) -> str:
 def complaint(site: Site, answer: Answer) -> str:
     """Return why an answer shows that the node could not fence, or ""."""
     device, target, asker, code, said, _ = answer
-    if code == OFF and not said.lower().endswith("off"):  # Python's own status for a bad call
-        code = 1
-    if code == OFF:
-        return f"{device} tells {asker} that {target} is off, but it runs" * _is_up(site, target)
-    is_bad = code not in (ON, *TOO_SLOW)
-    return f"{device} gives {asker} no status of {target} ({said})" * is_bad
+    if not is_status(code, said):
+        return f"{device} gives {asker} no status of {target} ({said})" * (code not in TOO_SLOW)
+    is_wrong = code == OFF and _is_up(site, target)
+    return f"{device} tells {asker} that {target} is off, but it runs" * is_wrong
+
+
+def is_status(code: int, said: str) -> bool:
+    """Return whether an agent has told the power. 2 is also Python's status for a bad call."""
+    return code == ON or (code == OFF and said.lower().endswith("off"))
 
 
 def _is_up(site: Site, node: str) -> bool:

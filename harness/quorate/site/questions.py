@@ -7,7 +7,6 @@ from pathlib import Path
 
 from quorate.site import (
     fence_call,
-    fence_device,
     fencing,
     listeners,
     locations,
@@ -29,21 +28,16 @@ STARTS = Path(__file__).with_name("collect_starts.sh")
 FSTAB = Path(__file__).with_name("collect_fstab.sh")
 NETWORK = Path(__file__).with_name("collect_network.sh")
 STATUS_S = 25
-"""For all fence devices. Their agents give up after 20 s."""
+"""For one login at a fence device. ipmitool gives up after 20 s."""
 LANES = 4
 
 
-def script(site: Site, node: str, within_s: float = 180, *, devices: bool = True) -> str:
-    """Return the calls of the functions in collect_running.sh. Each name is a quoted argument.
-
-    Without `devices`, no fence device is asked.
-    """
+def script(site: Site, node: str, within_s: float = 180) -> str:
+    """Return the calls of the functions in collect_running.sh. Each name is a quoted argument."""
     lines = [SURVIVOR.read_text(), *_calls(site, node), *of_boot(site, node)]
     lines += _of_services(site, node, within_s / 4)
     if fencing.devices(site):
         lines.append(_answer("fencings", "fencings"))
-    if devices and (lanes := _of_devices(site, node)):
-        lines.append(_in_lanes("fence-status", min(STATUS_S, within_s * 2 / 3), lanes))
     return "".join(f"{line}\n" for line in lines)
 
 
@@ -90,16 +84,10 @@ def _of_services(site: Site, node: str, within_s: float) -> Iterator[str]:
         yield _in_lanes("starts", within_s, lanes)
 
 
-def _of_devices(site: Site, node: str) -> list[list[str]]:
-    """Return the questions to each address. A device may take only one login at a time."""
-    found: dict[str, list[str]] = {}
-    for target, own in fencing.of_each(site).items():
-        for one in own.devices if target != node else ():
-            # SBD's disks are read anyway.
-            if not (re.search("sbd|watchdog", one.type) or locations.ban(site, one.id, node)):
-                words = "fence_status", one.id, target, fence_call.status(site, one, target)
-                found.setdefault(fence_device.address(one) or one.id, []).append(shlex.join(words))
-    return [*found.values()]
+def of_device(site: Site, device: str, target: str, within_s: float) -> str:
+    """Return the question for a node's power."""
+    call = shlex.join(("fence_status", fence_call.status(site, site.cib.resources[device], target)))
+    return SURVIVOR.read_text() + _in_lanes("fence-status", min(STATUS_S, within_s), [[call]])
 
 
 def _in_lanes(name: str, within_s: float, lanes: Iterable[list[str]]) -> str:

@@ -80,7 +80,8 @@ def gaps(site: Site) -> Iterator[Remark]:
     for answer in fence_status.answers(site).values():
         if answer.code in fence_status.TOO_SLOW:
             text = f"whether {answer.device} lets {answer.asker} fence {answer.target}"
-            yield Remark(answer.place, f"{text}: it has not answered in time")
+            why = answer.said.replace("no message", "it has not answered in time")
+            yield Remark(answer.place, f"{text}: {why}")
     for node in site.nodes if site.running else ():
         if node not in site.running:
             place = site.cib.nodes.get(node, site.options).place

@@ -96,7 +96,8 @@ class Bed:
     def quorate(self, *words):
         """Return the command line of Quorate in the rack's network."""
         ctrl_c = "--default-signal=INT"  # a job in the background ignores it
-        return self.rack.inside("env", ctrl_c, f"--chdir={self.folder}", QUORATE, *words)
+        state = f"XDG_STATE_HOME={self.folder}/state"
+        return self.rack.inside("env", ctrl_c, f"--chdir={self.folder}", state, QUORATE, *words)
 
     def accept(self, tests="", *, interrupt=None, **keys):
         """Run the acceptance with other keys of the inventory. No run may show the password."""

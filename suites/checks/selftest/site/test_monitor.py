@@ -211,13 +211,6 @@ def test_verbose_says_what_an_ok_leaves_out(call):
     assert "Not tested: whether another node reaches ipmi-2, to fence pcmk-2" in done.out
 
 
-def test_a_node_asks_only_for_the_others_and_only_if_it_may():
-    site = Site(as_files(visits("TESTBED"), "bed"))
-    asked = re.findall(r"fence_status (ipmi\S+ \S+)", questions.script(site, "pcmk-2"))
-    assert asked == ["ipmi-1 pcmk-1"]
-    assert "action=status" not in questions.script(site, "pcmk-2", devices=False)
-
-
 def test_a_name_in_a_file_is_only_an_argument_on_the_nodes():
     path = "/srv/$(reboot);`id` 'a"
     site = Site(as_files(visits(f"*/etc/guests/web.xml | /srv/media/initrd | {path}"), "lab"))
