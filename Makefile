@@ -52,12 +52,14 @@ test: lint tools ### lint, then the harness's own tests (no lab needed)
 	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
 	$(BIN)/pytest suites/checks/selftest --numprocesses=auto --timeout=90 $(ARGS)
 
-lint: ready-dev ### style, types and the direction of imports
+lint: ready-dev ### style, types, the direction of imports, and shell scripts
 	$(BIN)/ruff check
 	$(BIN)/ruff format --check
 	$(BIN)/mypy
 	$(BIN)/lint-imports
 	$(BIN)/python -m suites.checks.public_names
+	@flock --close Makefile $(INSTALL) suites/checks/lint-packages.txt
+	$(BIN)/python -m suites.checks.shell_scripts
 
 prove: ready ### test the verdicts: break clusters and observers on the real lab
 	$(BIN)/pytest suites/checks/prove $(ARGS)
