@@ -12,6 +12,7 @@ from quorate.cluster.cluster import POLL, Broken, Cluster
 from quorate.cluster.conditions import no_guest_stops, nothing_failed, settled
 from quorate.cluster.overdue import overdue
 from quorate.cluster.scheduler import schedule
+from quorate.cluster.slow_resync import sped_up
 from quorate.errors import ClusterError, Invalid, LabError, first_line
 from quorate.judge.doubts.load import busy_now
 from quorate.judge.judgement import Judgement, Verdict
@@ -158,7 +159,8 @@ class Trial:
             Timeout: the message names what is missing.
         """
         cluster = self._cluster
-        cluster.wait_until(settled(cluster.topology), within=cluster.timings.rejoin_patience)
+        with sped_up(cluster):
+            cluster.wait_until(settled(cluster.topology), within=cluster.timings.rejoin_patience)
         self._confirm_settled()
 
     def _confirm_settled(self) -> None:

@@ -1,6 +1,6 @@
 """The cluster under test: its roles, its status, and waiting for conditions."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import timedelta
 from functools import partial
 from typing import Protocol
@@ -76,6 +76,7 @@ class Cluster(Expectations):
     def __init__(self, target: Target, timeline: Timeline) -> None:
         self.target = target
         self.timeline = timeline
+        self.on_snapshot: Callable[[ClusterStatus], None] = lambda _: None
         self._seen: ClusterStatus | None = None
         self._changed: Topology | None = None
 
@@ -345,4 +346,5 @@ class Cluster(Expectations):
         for change in changes(self._seen, status) if self._seen else ():
             log.info("cluster: %s", change)
         self._seen = status
+        self.on_snapshot(status)
         return status

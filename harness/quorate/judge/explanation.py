@@ -14,8 +14,10 @@ from quorate.judge.beyond_load import is_beyond_load, setbacks_s
 from quorate.judge.doubts.load import CLIENT_STALL_S
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.known_gaps import gap_s, needs_journals
+from quorate.judge.measures.slowness import slowness
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import is_dead_end
+from quorate.judge.twin_gaps import resync_gap_s
 from quorate.record.boots import AGENT
 from quorate.record.effects import effects_of
 from quorate.record.events import ClusterView, FaultStep, HostLoad
@@ -61,6 +63,8 @@ def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool
     blind = (part for doubt in doubts for part in doubt.blinds)
     if needs_journals(record, finding) and any(part.startswith("journals") for part in blind):
         return True
+    if taken_s := resync_gap_s(record, finding):  # a slow machine may explain the rest
+        return (finding.value or 0) - taken_s <= (finding.limit or 0) * slowness(record)
     if finding.is_of("limit") and By.LOAD in explained_by(finding):
         excused = partial(_excused_s, record, finding, doubts)
         return objectives.met_without(record, finding, excused, slow=True)

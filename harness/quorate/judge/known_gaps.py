@@ -14,6 +14,7 @@ from quorate.judge.measures.outage import reads
 from quorate.judge.measures.spans import processes
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.objectives import met_without
+from quorate.judge.twin_gaps import may_be_slow_resync, twin_gap_of
 from quorate.record.events import JournalLine, KnownGap, Recovered, Write
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations
@@ -33,7 +34,8 @@ when the links are back, the replicas can connect before Corosync has a membersh
 
 def gap_of(record: Record, finding: Finding) -> KnownGap | None:
     """Return the known gap to which a broken promise belongs, if any."""
-    return next((gap for gap in _shown(record, finding) if _covers(record, gap, finding)), None)
+    stated = (gap for gap in _shown(record, finding) if _covers(record, gap, finding))
+    return twin_gap_of(record, finding) or next(stated, None)
 
 
 def gap_s(record: Record, finding: Finding, period: Stretch) -> float:
@@ -44,7 +46,8 @@ def gap_s(record: Record, finding: Finding, period: Stretch) -> float:
 
 def needs_journals(record: Record, finding: Finding) -> bool:
     """Return whether the journals decide if the finding belongs to a known gap."""
-    return any(gap.evidence and _names(gap, finding) for gap in record.of(KnownGap))
+    is_stated = any(gap.evidence and _names(gap, finding) for gap in record.of(KnownGap))
+    return is_stated or may_be_slow_resync(record, finding)
 
 
 def closed(record: Record, found: Sequence[Finding]) -> Iterator[Finding]:

@@ -90,6 +90,8 @@ class GuestObjective:
     name: str
     """Class of fault and the guest's part in it, for example `power_cut.hit`."""
     limits: BystanderLimits
+    states_redundancy: bool = field(default=True, kw_only=True, compare=False)
+    """False if `redundant_again_s` is the shipped limit, and not one that you have written."""
 
     def events_for(self, guest: str) -> Iterator[Event]:
         """Yield the events that put these limits for a guest on record."""
@@ -118,7 +120,9 @@ class GuestObjective:
                 name=self.name, guest=guest, ends_with=ends_with, longest_s=longest_s
             )
         if longest_s := limits.redundant_again_s:
-            yield RedundancyObjective(name=self.name, guest=guest, longest_s=longest_s)
+            yield RedundancyObjective(
+                name=self.name, guest=guest, longest_s=longest_s, stated=self.states_redundancy
+            )
 
 
 @dataclass(frozen=True)
@@ -256,7 +260,13 @@ def load(accel: Acceleration, file: Path = DEFAULT, timers: Timers | None = None
     limits = getattr(FileLimits.model_validate(in_force(file, timers)), accel)
     unaffected = GuestObjective("unaffected", limits.unaffected)
     own = {name: _objectives_of(name, of, unaffected) for name, of in limits.own.items()}
-    shipped = {name: _objectives_of(name, getattr(limits, name), unaffected) for name in CLASSES}
+    written = {} if file == DEFAULT else _stated(file).get(accel) or {}
+    shipped = {
+        name: _objectives_of(
+            name, getattr(limits, name), unaffected, stated=_has_redundancy(written.get(name))
+        )
+        for name in CLASSES
+    }
     return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
 
 
@@ -303,6 +313,13 @@ def _complete_bystanders(classes: dict[str, Any]) -> None:
             of.update(merge({"bystander": classes["unaffected"]}, of))
 
 
-def _objectives_of(fault: str, of: FaultLimits, unaffected: GuestObjective) -> FaultObjectives:
+def _has_redundancy(written: dict[str, Any] | None) -> bool:
+    return "redundant_again_s" in ((written or {}).get("hit") or {})
+
+
+def _objectives_of(
+    fault: str, of: FaultLimits, unaffected: GuestObjective, *, stated: bool = True
+) -> FaultObjectives:
     bystander = GuestObjective(f"{fault}.bystander", of.bystander) if of.bystander else unaffected
-    return FaultObjectives(GuestObjective(f"{fault}.hit", of.hit), bystander)
+    hit = GuestObjective(f"{fault}.hit", of.hit, states_redundancy=stated)
+    return FaultObjectives(hit, bystander)

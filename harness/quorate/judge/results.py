@@ -3,7 +3,9 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import timedelta
+from functools import partial
 
+from quorate.judge.measures.defaults import spared_s
 from quorate.judge.measures.migration import in_force
 from quorate.judge.measures.outage import Outage, echoes, read_samples, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
@@ -157,6 +159,10 @@ def _of_phase(record: Record, objective: PhaseObjective, excused: Excused) -> It
 
 def _of_redundancy(record: Record, objective: RedundancyObjective) -> Measured:
     limit_s, restored = objective.longest_s, redundant_again(record, objective.guest)
-    length_s = None if restored is None else restored.total_seconds()
-    found = promises.redundant(objective.guest, None, length_s, limit_s, objective=objective.name)
+    more_s = spared_s(record, objective.guest)
+    length_s = None if restored is None else restored.total_seconds() + more_s
+    result = partial(
+        promises.redundant, objective.guest, None, length_s, limit_s, objective=objective.name
+    )
+    found = result(spared_s=more_s) if more_s else result()
     return _result(found, None if length_s is None else length_s <= limit_s)

@@ -12,7 +12,7 @@ from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.explanation import explained, forbids_pass
 from quorate.judge.invariants.catalogue import violations
 from quorate.judge.invariants.fallbacks import fallbacks
-from quorate.judge.invariants.log_errors import known_lines, new_lines
+from quorate.judge.invariants.log_errors import known_lines, new_lines, retried_promotions
 from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Verdict
 from quorate.judge.known_gaps import closed, gap_of, only_closed
 from quorate.judge.measures import outage
@@ -35,7 +35,7 @@ WAITED = re.compile(r"not in (\d+) s: ")
 def judge(record: Record) -> Judgement:
     """Judge a record. Both a run and `quorate judge` call this function."""
     record = with_power(record)
-    found = [*_broken(record), *violations(record)]
+    found = [*_broken(record), *violations(record), *retried_promotions(record)]
     gaps = [(finding, gap) for finding in found if (gap := gap_of(record, finding))]
     known = [finding for finding, _ in gaps]
     broken = [*(f for f in found if f not in known), *closed(record, found)]

@@ -118,6 +118,7 @@ class Observation:
             services=self.services,
             topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab
             unoffered=self.unoffered,
+            twin=bool(target.plan.twin),
         )
 
     def begin(self, verify: Callable[[], None]) -> None:

@@ -93,6 +93,8 @@ class Topology(StrictModel):
     """By their ids in Pacemaker. Like `settings`, it is empty until the files have been read."""
     settings: dict[str, Annotated[tuple[Setting, ...], LAX]] = Field(default={})
     """By a key of the plan: each value that the files have for it. Resources may differ."""
+    resync_floors_kib: dict[str, int] = Field(default={})
+    """By volume: the KiB a second to which a resync falls while it is written; 0 if it does not."""
 
     def model_post_init(self, _: object) -> None:
         """Give each element its name. A guest has it in Pacemaker and libvirt too, by default."""
@@ -160,6 +162,7 @@ class Topology(StrictModel):
                 "fencing": self.fencing.model_copy(update={"enabled": read.fencing.enabled}),
                 "resources": read.resources,
                 "settings": read.settings,
+                "resync_floors_kib": read.resync_floors_kib,
             }
         )
 

@@ -46,6 +46,8 @@ def row(one: Finding) -> Row:
     if one.is_of("limit.lost_writes"):
         return Row(f"{one.subject}: {what}", f"{one.value:.0f}", f"{one.limit:.0f}")
     measured, limit, facts = f"{beside(one.value, one.limit)} s", f"{one.limit:.4g} s", one.facts
+    if facts.get("spared_s"):
+        measured += ", in part calculated"
     if facts.get("further"):
         further = beside(*(cast(float, facts[key]) for key in ("further_s", "most_further_s")))
         measured += f", and {facts['further']} more of {further} s in all"

@@ -23,6 +23,7 @@ from quorate.record.events import (
     PowerChange,
     Recovered,
     ReplicaChange,
+    ResyncSpedUp,
     StoreUnread,
     TopologyChanged,
     Triggered,
@@ -124,6 +125,10 @@ INCIDENTS: Mapping[type[Event], Callable[[Any], Fact]] = {
     ),
     ConditionMet: lambda event: Fact("condition", event.sentence),
     Kept: lambda _: Fact("promise", "kept"),
+    ResyncSpedUp: lambda e: Fact(
+        f"resync of {e.volume}",
+        f"sped up by the test, after it had copied {e.seen_kib:.0f} KiB a second",
+    ),
     Recovered: lambda _: Fact("recovered", "the cluster is settled again"),
     Failure: lambda event: Fact(f"failure of the {event.blame}", event.reason),
     Diagnosed: lambda event: Fact(f"diagnosis of {event.subject}", event.cause),

@@ -10,7 +10,7 @@ from typing import Any
 from quorate.errors import InputError
 from quorate.plan.strict_yaml import checked
 from quorate.plan.topology import Topology
-from quorate.site import fence_device, fencing, layers, locations, replication, reported
+from quorate.site import fence_device, fencing, layers, locations, replication, reported, resync
 from quorate.site.names import node_named
 from quorate.site.networks import Networks, endpoint, listed, ping_targets
 from quorate.site.once import once
@@ -58,6 +58,7 @@ def topology_of(site: Site, workloads: Mapping[str, str]) -> Topology:
         "guests": guests,
         "resources": resource_timers(site),
         "settings": {**values_in(site), "ping.enabled": (bool(pinged),)},
+        "resync_floors_kib": {volume_of(one): resync.floor_of(site, one) for one in site.replicas},
     }
     return checked(raw, Topology, source=site.files.name)
 

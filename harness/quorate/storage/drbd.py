@@ -9,6 +9,7 @@ from quorate.record.events import JournalLine, ReplicaChange
 from quorate.record.expected_lines import ERROR_WORDS, Alarm, Expected, Period
 from quorate.record.status import Replica
 from quorate.record.timeline import Record
+from quorate.storage import drbd_defaults as defaults
 from quorate.storage.drbd_state import (
     GOOD,
     ONLY_PEER,
@@ -154,12 +155,8 @@ SPLIT = re.compile(r"(?:drbd (?P<guest>[^/ :]+)\S* )?.*Split-Brain detected but 
 """The kernel of Debian 12 names the device (`block drbd1`), that of Debian 13 the resource too."""
 _KERNEL = r"^(?:block )?drbd.*"
 _HANDLER = r"crm-(un)?fence-peer(\.9)?\.sh"
-_REFUSED = "Refusing to be Primary while peer is not outdated"
-EARLY_PROMOTION = (
-    r"^drbd\(\S+\): (?:ERROR: (\S+): (Called drbdadm .* primary \1|Exit code 11"
-    rf"|Command output:|Command stderr: .*{_REFUSED})"
-    r"|Command 'drbdsetup\S* primary \d+' terminated with exit code 11)"
-)
+_REFUSED = defaults.NOT_OUTDATED
+EARLY_PROMOTION = defaults.refusal(_REFUSED)
 """The agent's lines if it promotes a replica before DRBD misses the peer. It then tries again."""
 _AFTER_FAILED_DISK = (
     r"(Neg(RS)?DReply|meta data update failed|md_sync_page_io.* failed|Disk broke down"
@@ -316,4 +313,9 @@ STORAGE = Storage(
     ambiguous=(AMBIGUOUS,),
     constraints=(CONSTRAINT,),
     split_brains=split_brains,
+    early_promotion=defaults.EARLY_PROMOTION,
+    retries=defaults.retries,
+    slow_resync=defaults.SLOW_RESYNC,
+    slow_floors_kib=defaults.SLOW_FLOORS_KIB,
+    last_resync=defaults.last_resync,
 )

@@ -1,8 +1,9 @@
 """What a kind of storage tells conditions, observers and the judge."""
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from quorate.plan.elements import Volume
 from quorate.record.boots import Life
@@ -16,6 +17,35 @@ OWN, PEER = "own", "peer"
 """The replica of the node that reports, and another one. A peer's name and a volume may follow."""
 CONNECTED, HOLDING = "connected", "holding"
 """What keeps two primaries equal: each write reaches the peer, or none is completed."""
+
+
+class Weakness(NamedTuple):
+    """What a default of the storage causes. The words name no guest, so runs can be compared."""
+
+    why: str = ""
+    remedy: str = ""
+
+
+NO_WEAKNESS = Weakness()
+
+
+class Retry(NamedTuple):
+    """A promotion that was refused because the peer was only then missed, and that succeeded."""
+
+    volume: str
+    lines: Sequence[JournalLine]
+    """The errors about it."""
+    promoted_s: float
+    limit_s: float
+    """How long the timers can delay it."""
+
+
+class Resync(NamedTuple):
+    """A resynchronisation that has ended."""
+
+    from_s: float
+    until_s: float
+    kib: int
 
 
 @dataclass(frozen=True)
@@ -64,3 +94,12 @@ class Storage:
     constraints: Sequence[str] = ()
     """Prefixes of the ids of the constraints that it creates."""
     split_brains: Callable[[Record], set[str]] = lambda _: set()
+
+    early_promotion: Weakness = NO_WEAKNESS
+    retries: Callable[[Record], Iterable[Retry]] = lambda _: ()
+    """Returns the promotions that its settings have delayed."""
+    slow_resync: Weakness = NO_WEAKNESS
+    slow_floors_kib: Container[int] = ()
+    """The values of `Topology.resync_floors_kib` that are slow, but no slower than its default."""
+    last_resync: Callable[[Record, Volume], Resync | None] = lambda *_: None
+    """Returns the last resync of a volume, if that has ended."""

@@ -12,12 +12,14 @@ from quorate.judge.invariants.error_lines import ErrorLine, error_lines, key_of
 from quorate.judge.invariants.fallbacks import NEXT_LEVEL, is_made_good
 from quorate.judge.invariants.known_lines import EXPECTED
 from quorate.judge.invariants.periods import PERIODS, at_boot, at_guest_start, in_fault, is_over
+from quorate.judge.measures.defaults import timely_retries
 from quorate.record.events import ExpectedError, FirstBoot, JournalLine
 from quorate.record.expected_lines import ABOUT_DATA, Expected
 from quorate.record.finding import Finding
 from quorate.record.rules import conduct
 from quorate.record.rules.rule import Rule
 from quorate.record.timeline import Record, once
+from quorate.storage.kind import Retry
 
 MOST_SHOWN = 5
 LONGEST = 200
@@ -27,6 +29,7 @@ BESIDE_S = 5.0
 PROBED = re.compile(r"error(,| on) dev (sd|nvme|mmcblk)\w+, .*(\(READ\)|page read)")
 """A failed read of a drive. An empty card reader or a passive path of a SAN has one at boot."""
 AS_AT_FIRST = "the kernel also logged this when the healthy node first booted and started its guest"
+RETRIED = "the promotion was repeated in time, which is a known gap of this twin"
 
 
 def nothing_unexpected(record: Record) -> Iterator[Finding]:
@@ -42,6 +45,17 @@ def nothing_unexpected(record: Record) -> Iterator[Finding]:
         )
     if rest_s := [line.at_s for same in found[MOST_SHOWN:] for line in same]:
         yield conduct.more_lines("", (min(rest_s), max(rest_s)), len(found) - MOST_SHOWN)
+
+
+def retried_promotions(record: Record) -> Iterator[Finding]:
+    """Yield each timely retry of a twin as one finding, unless the test expects its lines."""
+    lines = [line for line, why in _with_reasons(record) if why == RETRIED]
+    names = {disk.name: name for name, disk in record.topology.disks.items()}
+    for retry in timely_retries(record):
+        if any(_belongs(line, retry) for line in lines):
+            first = retry.lines[0]
+            period = first.at_s, max(first.at_s, retry.promoted_s)
+            yield conduct.retried(names[retry.volume], period, node=first.node)
 
 
 def new_lines(record: Record) -> Iterator[Finding]:
@@ -78,6 +92,12 @@ def _reasons(record: Record, line: ErrorLine) -> Iterator[str]:
         yield NEXT_LEVEL
     if _as_at_first_boot(record, line):
         yield AS_AT_FIRST
+    if any(_belongs(line, retry) for retry in timely_retries(record)):
+        yield RETRIED
+
+
+def _belongs(line: ErrorLine, retry: Retry) -> bool:
+    return (line.at_s, line.machine, line.text) in ((e.at_s, e.node, e.text) for e in retry.lines)
 
 
 def _declares(expected: ExpectedError, record: Record, line: ErrorLine) -> bool:

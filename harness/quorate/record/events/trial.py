@@ -28,7 +28,7 @@ class Opened(Event):
     """The first event: the test, the cluster, and the settings that the judge needs."""
 
     kind: Literal["opened"] = "opened"
-    format: Literal[3, 4, 5, 6, 7] = FORMAT
+    format: Literal[3, 4, 5, 6, 7, 8] = FORMAT
     test: str
     run: str
     """Unique name of this trial. Every write carries it."""
@@ -60,6 +60,8 @@ class Opened(Event):
     """None in records up to version 0.2.0. Ask `Record.topology`."""
     unoffered: tuple[str, ...] = ()
     """The observers that the target cannot offer. What needs them is not tested."""
+    twin: bool = False
+    """Whether the cluster is a twin, with the known gaps of one. Stated since format 8."""
 
     @property
     def data_nodes(self) -> tuple[str, ...]:
@@ -281,6 +283,18 @@ class RedundancyObjective(Event):
     name: str
     guest: str
     longest_s: float = Field(gt=0)
+    stated: bool = False
+    """Whether the user has written this limit. No known gap of a twin excuses it then."""
+
+
+class ResyncSpedUp(Event):
+    """A twin's resync was seen to advance at its lowest rate, and the test has raised that rate."""
+
+    kind: Literal["resync_sped_up"] = "resync_sped_up"
+    volume: str
+    seen_kib: float
+    """What it had copied in a second."""
+    left_kib: int
 
 
 TrialEvent = (
@@ -305,4 +319,5 @@ TrialEvent = (
     | LossObjective
     | PhaseObjective
     | RedundancyObjective
+    | ResyncSpedUp
 )

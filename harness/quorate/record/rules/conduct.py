@@ -15,6 +15,12 @@ line_about_data = rule("I9.line.data", By.GAP)(line.write)
 more_lines = rule("I9.more", TIMING, period="repeated")(says("and {value:.0f} more"))
 
 
+@rule("I9.retried", By.GAP)
+def retried(f: Finding, *, node: str) -> str:
+    refused = f"the promotion of {f.subject} on {node} was refused"
+    return f"{refused}, and succeeded {f.length_s:.1f} s later"
+
+
 @rule("log.new")
 def new_line(f: Finding, *, machines: list[str], text: str, key: str = "") -> str:
     return line.write(f, machines=machines, text=text)

@@ -64,10 +64,12 @@ def in_phase(f: Finding, *, objective: str, phase: str) -> str:
 
 
 @rule("limit.redundant", TIMING, period="lasted")
-def redundant(f: Finding, *, objective: str) -> str:
+def redundant(f: Finding, *, objective: str, spared_s: float = 0.0) -> str:
     length = (
         "not seen" if f.value is None else f"{beside(f.value, f.limit)} s (limit {f.limit:.4g} s)"
     )
+    if spared_s:
+        length += f", of which {spared_s:.0f} s are calculated, because the test sped the resync up"
     return f"{objective} {f.subject} redundant again: {length}"
 
 

@@ -2,8 +2,7 @@
 
 from collections.abc import Sequence
 
-from quorate.site import locations, replication
-from quorate.site.rules.drbd import resync_slow
+from quorate.site import locations, replication, resync
 from quorate.site.site import Site
 from quorate.site.twin.workloads import Workload
 
@@ -14,6 +13,7 @@ def lacking(site: Site, workloads: Sequence[Workload]) -> list[str]:
     drbds = [drbd for w in workloads if w.replica and (drbd := site.drbd_of(w.replica))]
     constraints = (xml for owner in owners for xml in locations.constraints(site)[owner.id])
     reactions = (op["on-fail"] for owner in owners for op in owner.monitors)
+    floors_kib = (resync.floor_of(site, w.replica) for w in workloads if w.replica)
     lacks = {
         "free move": any(xml.get("id", "").startswith("cli-") for xml in constraints),
         "orderly stop": any(owner.params["force_stop"].on for owner in owners),
@@ -22,6 +22,6 @@ def lacking(site: Site, workloads: Sequence[Workload]) -> list[str]:
         "restart in place": any(owner.meta["migration-threshold"].number == 1 for owner in owners)
         or not all(reaction.is_("", "restart") for reaction in reactions),
         "verify-alg": not (drbds and all(c["verify-alg"] for c in replication.links(site, *drbds))),
-        "fast resync": any(resync_slow.find(site)),
+        "fast resync": any(map(resync.is_slow, floors_kib)),
     }
     return [name for name, is_lacking in lacks.items() if is_lacking]

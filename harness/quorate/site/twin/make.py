@@ -66,8 +66,11 @@ class Made:
 
 
 def limits_for(timers: Timers) -> dict[str, Any]:
-    """Return the objectives of a twin."""
-    return {"kvm": timed_limits(Acceleration.KVM, timers)}
+    """Return the objectives of a twin. Only its user promises a time until redundancy."""
+    classes = timed_limits(Acceleration.KVM, timers)
+    for limits in classes.values():
+        limits.get("hit", {}).pop("redundant_again_s", None)
+    return {"kvm": classes}
 
 
 def make(files: Files, wanted: Sequence[str] = ()) -> Made:

@@ -12,7 +12,7 @@ from quorate.target.target import running_plan
 from suites.checks.selftest.fake_lab import installed_files
 
 KVM, TCG = Acceleration
-NOT_IN_BOTH = {"from_templates", "gateways", "resources", "settings"}
+NOT_IN_BOTH = {"from_templates", "gateways", "resources", "settings", "resync_floors_kib"}
 PLANS = [
     *((file.stem, KVM) for file in sorted(PROFILES.glob("*.yml"))),
     ("debian-13", TCG),

@@ -19,6 +19,7 @@ from quorate.site.topology import topology_of
 from quorate.site.twin import folder, make, overrides
 
 from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited
+from suites.checks.selftest.site.twins import twin_of
 
 SECOND = (
     "crm.txt | | primitive web VirtualDomain config=/vms/Win.2019.xml",
@@ -293,3 +294,9 @@ def test_a_full_resync_is_ruled_out_at_the_default_rate(twin, rate, fits):
     fault = SlowResync(plan.data_nodes[1], plan.guests["mail"], percent=40)
     with nullcontext() if fits else pytest.raises(Unsupported, match="c-min-rate"):
         fault.check_fit(plan)
+
+
+def test_a_full_resync_is_ruled_out_if_the_defaults_are_only_assumed(tmp_path):
+    crm = (edited(tmp_path / "whole") / "crm.txt").read_text()
+    _, plan = twin_of(tmp_path, crm=crm)
+    assert "fast resync" in plan.twin.lacks

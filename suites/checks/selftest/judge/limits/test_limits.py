@@ -64,7 +64,7 @@ def test_an_objective_puts_all_its_limits_on_record_for_a_guest(file):
         LossObjective(at_s=0, most=3, **name),
         PhaseObjective(at_s=0, ends_with="membership", longest_s=10, **name),
         PhaseObjective(at_s=0, ends_with="answer", longest_s=8.5, **name),
-        RedundancyObjective(at_s=0, longest_s=70, **name),
+        RedundancyObjective(at_s=0, longest_s=70, stated=True, **name),
     ]
 
 

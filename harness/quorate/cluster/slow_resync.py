@@ -1,0 +1,98 @@
+"""Spares a twin's test the wait for a resync that is a known gap.
+
+At DRBD's default rate, the 16 MiB after a power cut take 65 s of the lab, which can be twelve real
+minutes. Once a resync was seen to advance at that rate, the rate is raised until the cluster has
+settled. So the test still sees what follows: equal copies, no ban that stays, and no failback.
+"""
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from quorate import lab_time
+from quorate.cluster.cluster import Cluster
+from quorate.cluster.status import ClusterStatus
+from quorate.judge.measures.defaults import keeps_floor, slow_floor_kib
+from quorate.plan.elements import Node, Volume
+from quorate.progress import log
+from quorate.record.events import RedundancyObjective, ResyncSpedUp
+from quorate.target.shell import ShellError
+
+EVIDENCE_S = 8.0
+"""For how long a rate is measured. DRBD throttles by its average of the last 3 to 6 s."""
+RAISED_KIB = 4096
+"""It leaves seconds of the wait, and is too little to slow a guest."""
+PROGRESS = "cat /proc/drbd"
+"""DRBD 9 lists no device there, so its resync is awaited."""
+LEFT = re.compile(r"^ *(\d+): cs:SyncTarget .*\n.* oos:(\d+)", re.MULTILINE)
+SET_FLOOR = "drbdsetup disk-options {minor} --c-min-rate={kib}k"
+
+
+@contextmanager
+def sped_up(cluster: Cluster) -> Iterator[None]:
+    """Speed up a twin's slow resyncs in the waits of the body, unless the user limits them."""
+    resyncs, before = _Resyncs(cluster), cluster.on_snapshot
+    is_promised = any(one.stated for one in cluster.timeline.of(RedundancyObjective))
+    if cluster.target.plan.twin and not is_promised:
+        cluster.on_snapshot = resyncs.look
+    try:
+        yield
+    finally:
+        cluster.on_snapshot = before
+        resyncs.restore()
+
+
+class _Resyncs:
+    """If a command fails, the test only waits longer."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self._cluster, self._topology = cluster, cluster.topology
+        self._seen: dict[str, list[tuple[float, int]]] = {}
+        self._raised: list[Volume] = []
+
+    def look(self, status: ClusterStatus) -> None:
+        """Measure each slow resync on its target, and raise the rate of one that is proved."""
+        disks = self._topology.disks.items()
+        slow = {name: v for name, v in disks if self._floor_kib(v) and v not in self._raised}
+        for node, survey in status.reachable.items():
+            targets = (n for n, one in survey.replicas.items() if one.connection == "SyncTarget")
+            if volumes := {slow[name].minor: slow[name] for name in targets if name in slow}:
+                answer = self._run(self._topology.nodes[node], PROGRESS)
+                now_s = lab_time.now_s()
+                for minor, left_kib in LEFT.findall(answer or ""):
+                    if volume := volumes.get(int(minor)):
+                        self._measure(volume, now_s, int(left_kib))
+
+    def restore(self) -> None:
+        """Set the rates of the files again."""
+        for volume in self._raised:
+            self._set(volume, self._floor_kib(volume))
+
+    def _measure(self, volume: Volume, now_s: float, left_kib: int) -> None:
+        seen, floor_kib = self._seen.setdefault(volume.name, []), self._floor_kib(volume)
+        rates = [(kib - left_kib) / (now_s - s) for s, kib in seen if now_s - s >= EVIDENCE_S]
+        seen.append((now_s, left_kib))
+        if rates and keeps_floor(rates[-1], floor_kib) and left_kib > floor_kib * EVIDENCE_S:
+            self._raised.append(volume)
+            if self._set(volume, RAISED_KIB):
+                self._cluster.timeline.note(
+                    ResyncSpedUp(
+                        at_s=now_s, volume=volume.name, seen_kib=rates[-1], left_kib=left_kib
+                    )
+                )
+
+    def _floor_kib(self, volume: Volume) -> int:
+        return slow_floor_kib(self._topology, volume.name)
+
+    def _set(self, volume: Volume, kib: int) -> bool:
+        """Both sides throttle, each by its own setting. Return whether one has taken the rate."""
+        command = SET_FLOOR.format(minor=volume.minor, kib=kib)
+        answers = [self._run(node, command) for node in self._topology.nodes_of(volume)]
+        return any(answer is not None for answer in answers)
+
+    def _run(self, node: Node, command: str) -> str | None:
+        try:
+            return self._cluster.run(node, command)
+        except ShellError as error:
+            log.warning("the rate of a resync stays as it is: %s", error)
+            return None

@@ -1,0 +1,61 @@
+"""What the defaults of a twin's storage have cost in a test, within their bounds."""
+
+from quorate.plan.topology import Topology
+from quorate.record.events import ResyncSpedUp
+from quorate.record.timeline import Record, once
+from quorate.storage.catalogue import storage_of
+from quorate.storage.kind import Resync, Retry
+
+SPREAD = 2
+"""A throttled resync keeps its lowest rate within this factor. A slower one has another cause."""
+UNTHROTTLED = 10
+"""A resync that is so many times quicker than its lowest rate was not held back by it."""
+
+
+@once
+def timely_retries(record: Record) -> list[Retry]:
+    """Return the refused promotions of a twin that succeeded as soon as its timers allow."""
+    found = storage_of(record.topology).retries(record) if record.opened.twin else ()
+    return [one for one in found if one.promoted_s - one.lines[0].at_s <= one.limit_s]
+
+
+def slow_floor_kib(topology: Topology, volume: str) -> int:
+    """Return the lowest rate of a volume's resync if that can be a known gap, and else 0."""
+    kib = topology.resync_floors_kib.get(volume, 0)
+    return kib if kib in storage_of(topology).slow_floors_kib else 0
+
+
+def keeps_floor(seen_kib: float, floor_kib: int) -> bool:
+    """Return whether a resync advances at about its lowest rate."""
+    return floor_kib / SPREAD <= seen_kib <= floor_kib * SPREAD
+
+
+def spared_s(record: Record, guest: str) -> float:
+    """Return how much longer a guest's last resync would have taken, had the test let it."""
+    if not (found := _resync(record, guest)):
+        return 0.0
+    (resync, floor_kib), volume = found, record.topology.guests[guest].volume
+    own = (e for e in record.of(ResyncSpedUp) if e.volume == volume and e.at_s >= resync.from_s)
+    return max([0.0, *(e.at_s + e.left_kib / floor_kib - resync.until_s for e in own)])
+
+
+def throttled_s(record: Record, guest: str) -> float:
+    """Return how much of the time until redundancy was a resync at its lowest rate."""
+    if not (found := _resync(record, guest)):
+        return 0.0
+    resync, floor_kib = found
+    until_s, due_s = resync.until_s + spared_s(record, guest), resync.kib / floor_kib
+    if not due_s / UNTHROTTLED <= until_s - resync.from_s <= due_s * SPREAD:
+        return 0.0
+    return until_s - max(resync.from_s, *record.lifts_s)
+
+
+@once
+def _resync(record: Record, guest: str) -> tuple[Resync, int] | None:
+    """Return the resync that ended after the last fault, and its lowest rate, if that is slow."""
+    topology = record.topology
+    disk = topology.disks.get(guest) if record.opened.twin and record.lifts_s else None
+    if not disk or not (floor_kib := slow_floor_kib(topology, disk.name)):
+        return None
+    resync = storage_of(topology).last_resync(record, disk)
+    return (resync, floor_kib) if resync and resync.until_s > max(record.lifts_s) else None

@@ -1,0 +1,83 @@
+"""Two defaults of DRBD that nearly all clusters have, and how a record shows them at work."""
+
+import re
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+
+from quorate.plan.elements import Volume
+from quorate.plan.timers import HANDLER_POLL_S
+from quorate.record.boots import life_of
+from quorate.record.events import JournalLine
+from quorate.record.timeline import Record
+from quorate.storage.kind import Resync, Retry, Weakness
+
+EARLY_PROMOTION = Weakness(
+    "lost-peer-noticed-late: with this `ping-int`, Pacemaker can promote a replica before DRBD "
+    "misses its peer, and has to try again",
+    "write `ping-int 1;` in `net`",
+)
+SLOW_RESYNC = Weakness(
+    "resync-slow: while a VM writes, DRBD resynchronises at `c-min-rate`. At the default of 250 "
+    "KiB/s, a real disk needs up to 5.6 hours after a power cut, and five days for all of 100 GiB",
+    "for a link of 1 Gbit/s, write `c-min-rate 30M;` in `disk`",
+)
+"""After a power cut it copies its activity log: by default up to 1237 extents of 4 MiB."""
+SLOW_FLOORS_KIB = range(250, 1024)
+NOT_OUTDATED = "Refusing to be Primary while peer is not outdated"
+TOO_EARLY = f"(?:{NOT_OUTDATED}|Multiple primaries not allowed by config)"
+"""DRBD says the first if it misses the peer during the attempt, and else the second."""
+LOST = r"conn\( \w+ -> (NetworkFailure|Timeout|BrokenPipe) "
+BEGAN = r"Began resync as \w*Sync(?:Source|S) \(will sync (\d+) KB"
+ORDER_S = 1.0
+"""A line of the kernel can overtake one of the agent on its way into the journal."""
+
+
+def refusal(reason: str) -> str:
+    """Return a pattern for the agent's lines about a promotion that DRBD refuses."""
+    return (
+        r"^drbd\(\S+\): (?:ERROR: (\S+): (Called drbdadm .* primary \1|Exit code 11"
+        rf"|Command output:|Command stderr: .*{reason})"
+        r"|Command 'drbdsetup\S* primary \d+' terminated with exit code 11)"
+    )
+
+
+def retries(record: Record) -> Iterator[Retry]:
+    """Yield each refused promotion that a lower `ping-int` would have spared."""
+    if record.topology.timers.drbd_ping_int_s <= 1 or not record.faults:
+        return
+    pattern = re.compile(refusal(TOO_EARLY))
+    errors = [e for e in record.of(JournalLine) if pattern.search(f"{e.who}: {e.text}")]
+    for volume in record.topology.volumes.values():
+        agents = {(e.node, e.who) for e in errors if e.text.startswith(f"ERROR: {volume.name}: ")}
+        for agent in sorted(agents):
+            yield from _retries(record, volume, [e for e in errors if (e.node, e.who) == agent])
+
+
+def _retries(record: Record, volume: Volume, errors: Sequence[JournalLine]) -> Iterator[Retry]:
+    limit_s = record.topology.timers.disconnect_s + HANDLER_POLL_S
+    kernel = [e for e in _of_kernel(record, volume) if e.node == errors[0].node]
+    losses_s = [e.at_s for e in kernel if re.search(LOST, e.text)]
+    promotions_s = [e.at_s for e in kernel if "role( Secondary -> Primary )" in e.text]
+    for before_s, promoted_s in pairwise([record.faults[0].at_s, *promotions_s]):
+        lines = [e for e in errors if before_s < e.at_s - ORDER_S <= promoted_s]
+        if any(re.search(TOO_EARLY, e.text) for e in lines) and any(
+            lines[0].at_s - limit_s <= lost_s <= promoted_s for lost_s in losses_s
+        ):
+            yield Retry(volume.name, lines, promoted_s, limit_s)
+
+
+def last_resync(record: Record, volume: Volume) -> Resync | None:
+    """Return the last resync of a volume as its source has logged it, if it has ended."""
+    lines = _of_kernel(record, volume)
+    begun = [(e, int(found[1])) for e in lines if (found := re.search(BEGAN, e.text))]
+    for began, kib in begun[-1:]:
+        for line in lines[lines.index(began) :]:
+            if "Resync done" in line.text and life_of(line) == life_of(began):
+                return Resync(began.at_s, line.at_s, kib)
+    return None
+
+
+def _of_kernel(record: Record, volume: Volume) -> list[JournalLine]:
+    own = re.compile(rf"drbd {re.escape(volume.name)}[/ :]|block drbd{volume.minor}:")
+    lines = (e for e in record.of(JournalLine) if e.at_s >= record.settled_s)
+    return [e for e in lines if e.who == "kernel" and own.match(e.text)]

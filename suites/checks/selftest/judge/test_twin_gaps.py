@@ -1,0 +1,181 @@
+"""DRBD's defaults are known gaps of a twin, and hide no harm. The record is a real power cut."""
+
+import pytest
+from quorate.judge.verdict import judge
+from quorate.plan.load import load
+from quorate.plan.timers import Timers
+from quorate.record.events import (
+    JournalLine,
+    Opened,
+    OutageObjective,
+    RedundancyObjective,
+    ResyncSpedUp,
+    StoreRead,
+)
+from quorate.record.timeline import Record
+from quorate.report.failure import state
+from quorate.report.story import story
+from quorate.report.verdicts import known_gap
+
+from suites.checks.selftest.doctored import (
+    at,
+    edited,
+    honest,
+    logging,
+    outcome,
+    running,
+    unanswered,
+)
+
+NOT_OUTDATED = "(-7) Refusing to be Primary while peer is not outdated"
+
+
+def twin(*, is_twin=True, ping_int_s=10, floor_kib=250):
+    timers = Timers(token_s=3, consensus_s=3.6, drbd_ping_int_s=ping_int_s, drbd_ping_timeout_s=0.5)
+    settings = {"timers": timers, "resync_floors_kib": {"web": floor_kib, "shop": floor_kib}}
+    topology = load().topology.model_copy(update=settings)
+    return edited(honest(), Opened, lambda _: {"twin": is_twin, "topology": topology})
+
+
+def refused(record, after_s=14, *, vm="web", why=NOT_OUTDATED):
+    """bravo misses its peer 7 s after the fault, and is promoted for web after 14.5 s."""
+    lines = (
+        f"ERROR: {vm}: Called drbdadm -c /etc/drbd.conf primary {vm}",
+        f"ERROR: {vm}: Exit code 11",
+        f"ERROR: {vm}: Command output:",
+        f"ERROR: {vm}: Command stderr: 1: State change failed: {why}",
+        "Command 'drbdsetup-84 primary 1' terminated with exit code 11",
+    )
+    return logging(record, "bravo", after_s, f"drbd(drbd-{vm})", *lines)
+
+
+def plus(record, *events):
+    return Record([*record.events, *events])
+
+
+def unlogged(record, words):
+    return edited(record, JournalLine, lambda e: {"text": e.text.replace(words, "")})
+
+
+def slow(record, *, began_s=35, kib=7500, limit_s=20, stated=False):
+    """alpha has power again 29 s after the fault, and the resync of web ends after 65 s."""
+    line = f"block drbd1: Began resync as SyncSource (will sync {kib} KB [{kib // 4} bits set])."
+    record = logging(unlogged(record, "Began resync"), "bravo", began_s, "kernel", line, priority=6)
+    limit = RedundancyObjective(
+        at_s=at(0), name="cut", guest="web", longest_s=limit_s, stated=stated
+    )
+    return plus(record, limit)
+
+
+def sped_up(record):
+    event = ResyncSpedUp(at_s=at(60), volume="web", seen_kib=240, left_kib=14000)
+    return plus(slow(record, began_s=50, kib=16384, limit_s=70), event)
+
+
+def only_gap(record):
+    judged = judge(record)
+    assert (judged.verdict, judged.new_lines) == ("pass", ())
+    [gap] = judged.gaps
+    return gap
+
+
+def test_a_twin_that_meets_neither_gap_passes_without_one():
+    judged = judge(twin())
+    assert (judged.verdict, judged.gaps) == ("pass", ())
+
+
+@pytest.mark.parametrize("why", [NOT_OUTDATED, "(-1) Multiple primaries not allowed by config"])
+def test_a_promotion_that_is_repeated_in_time_is_one_gap_with_its_fix(why):
+    gap = only_gap(refused(refused(twin(), 12, why=why)))
+    assert known_gap(gap).startswith(
+        "I9: the promotion of web on bravo was refused, and succeeded 2.5 s later"
+    )
+    assert gap.finding.rule == "I9.retried"
+    assert "`ping-int 1;`" in gap.remedy
+    assert "web" not in gap.why
+
+
+NO_RETRY = {
+    "no twin": lambda: refused(twin(is_twin=False)),
+    "the fix is there": lambda: refused(twin(ping_int_s=1)),
+    "later than the timers allow": lambda: refused(twin(ping_int_s=2), 2),
+    "never promoted": lambda: refused(twin(), vm="shop"),
+    "after the promotion": lambda: refused(twin(), 20),
+    "the peer was not lost": lambda: refused(unlogged(twin(), "NetworkFailure")),
+    "another reason": lambda: refused(twin(), why="(-2) Need access to UpToDate data"),
+    "another error": lambda: logging(
+        refused(twin()), "bravo", 14, "drbd(drbd-web)", "ERROR: web: Exit code 17"
+    ),
+}
+
+
+@pytest.mark.parametrize("case", NO_RETRY)
+def test_any_other_refusal_fails(case):
+    assert outcome(NO_RETRY[case]()) == ("fail", {"I9.line"})
+
+
+def test_a_refusal_that_fails_has_both_timers_and_the_fix(tmp_path):
+    record = refused(twin(is_twin=False))
+    found = state(judge(record), record, tmp_path)
+    assert "DRBD needs up to 20.5 s for that, and Corosync 6.6 s" in found.cause
+    assert "ping-int 1;" in found.fix
+
+
+def test_a_resync_at_the_default_rate_is_a_gap_with_its_fix():
+    gap = only_gap(slow(twin()))
+    assert gap.finding.rule == "limit.redundant"
+    assert "`c-min-rate 30M;`" in gap.remedy
+    assert "a real disk" in gap.why
+
+
+def test_a_resync_that_was_sped_up_counts_as_long_as_it_would_have_taken():
+    record = sped_up(twin())
+    gap = only_gap(record)
+    assert gap.finding.value == pytest.approx(60 + 14000 / 250 - 29, abs=2)
+    assert "51 s are calculated" in known_gap(gap)
+    assert any("resync of web: sped up by the test" in line for line in story(record))
+
+
+NO_SLOW_RESYNC = {
+    "no twin": lambda: slow(twin(is_twin=False)),
+    "a stated limit": lambda: slow(twin(), stated=True),
+    "the fix is there": lambda: slow(twin(floor_kib=30720)),
+    "a rate below the default": lambda: slow(twin(floor_kib=100), kib=3000),
+    "it stands still for a while": lambda: slow(twin(), kib=2000),
+    "it never ends": lambda: unlogged(slow(twin()), "Resync done"),
+    "it never begins": lambda: unlogged(slow(twin()), "Began resync"),
+    "the node is late": lambda: slow(twin(), began_s=60, kib=1250),
+    "it was not throttled": lambda: slow(twin(), kib=500_000),
+}
+
+
+@pytest.mark.parametrize("case", NO_SLOW_RESYNC)
+def test_any_other_late_redundancy_fails(case):
+    assert outcome(NO_SLOW_RESYNC[case]()) == ("fail", {"limit.redundant"})
+
+
+def longer_outage(record):
+    limits = {"longest_s": 35, "further": 1, "further_s": 2}
+    record = plus(
+        record, OutageObjective(at_s=at(0), name="cut", guest="web", service="reads", **limits)
+    )
+    assert outcome(record) == ("pass", set())
+    return Record(map(unanswered("web", 0, 45), record.events))
+
+
+HARMS = {
+    "I5": lambda record: edited(
+        record, StoreRead, lambda e: {"found": e.found[:3] + e.found[4:]}, store="web.file"
+    ),
+    "I1": lambda record: plus(record, *running("bravo", ["web", "shop"], -0.9, -0.1)),
+    "limit.reads": longer_outage,
+    "unended.reads": lambda record: Record(map(unanswered("web", 0, 999), record.events)),
+}
+
+
+@pytest.mark.parametrize("rule", HARMS)
+def test_the_gaps_hide_no_harm(rule):
+    judged = judge(HARMS[rule](refused(sped_up(twin()))))
+    assert judged.verdict == "fail"
+    assert any(one.is_of(rule) for one in judged.broken)
+    assert {gap.finding.rule for gap in judged.gaps} == {"I9.retried", "limit.redundant"}
