@@ -21,33 +21,30 @@ markdown_extensions:
 nav:
   - Start:
       - README.md
-      - tutorial.md
       - first-run.md
-      - glossary.md
+      - tutorial.md
+      - verdicts.md
   - Your own cluster:
       - check.md
-      - monitoring.md
-      - explain.md
       - twin.md
-      - findings.md
-      - migration.md
-      - runbook.md
-      - existing-cluster.md
-  - Tests in the lab:
-      - suites.md
-      - verdicts.md
-      - report.md
-      - lab.md
-      - plans.md
-      - designs.md
-      - services.md
       - changes.md
       - night.md
-      - explore.md
+      - existing-cluster.md
+      - monitoring.md
+      - explain.md
+  - The lab:
+      - lab.md
       - own-suite.md
+  - Procedures:
+      - runbook.md
+      - migration.md
+      - findings.md
   - Reference:
       - reference/commands.md
-      - Exit statuses and variables: commands.md
+      - reference/inputs.md
+      - reference/outputs.md
+      - reference/judging.md
+      - reference/lab.md
       - reference/faults.md
       - reference/conditions.md
       - reference/fixtures.md
@@ -55,11 +52,10 @@ nav:
       - reference/plan.md
       - reference/change.md
       - reference/limits.md
+      - reference/glossary.md
+      - reference/field-cases.md
   - About:
       - tested.md
-      - speed.md
-      - field-cases.md
-      - comparison.md
       - architecture.md
       - CONTRIBUTING.md
       - CHANGELOG.md

@@ -101,7 +101,7 @@ def rules() -> Iterator[str]:
 def plan() -> Iterator[str]:
     """Keys of a plan"""
     text = (FIXTURES / "lab.yml").read_text(encoding="utf-8")
-    yield "Set a key in [a plan or a profile](../plans.md), or as `--set corosync.token_ms=1000`."
+    yield "Set a key in [a plan or profile](../lab.md#plans), or as `--set corosync.token_ms=1000`."
     keys = "\n\n".join(tables(Plan, {"": load_plan().model_dump(mode="json")}))
     yield keys.partition("\n## twin\n")[0]  # `quorate twin` writes those
     yield f"## The reference plan\n\nIts comments give the reasons.\n\n```yaml\n{text}```"

@@ -89,7 +89,7 @@ class Expectations:
         copy of a guest, a second primary and a lost write are never known gaps.
         `evidence` is a regular expression for the journal lines that show the cause: without such
         a line there is no gap. `lengthens` names the phase that the cause lengthens: only that time
-        is taken off, and all limits stand. docs/verdicts.md explains the phases.
+        is taken off, and all limits stand. docs/reference/judging.md explains the phases.
 
         `why` is the fact of the stack behind it, `remedy` what the administrator can do.
 

@@ -13,6 +13,7 @@ from quorate.judge import limits
 from quorate.paths import CHECKOUT
 from quorate.plan.plan import Acceleration
 from quorate.pytest_plugin.options import OPTIONS
+from quorate.report.manual import sections
 
 from suites.checks.selftest.manual import PAGES, name_of, sample, samples
 
@@ -35,7 +36,9 @@ def anchors(page):
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("page", [*PAGES, CHECKS, *BROKEN], ids=name_of)
+@pytest.mark.parametrize(
+    "page", [*PAGES, *CHECKS.parent.glob("*/README.md"), CHECKS, *BROKEN], ids=name_of
+)
 def test_each_link_path_and_target_of_make_exists(page):
     text, makefile = page.read_text(encoding="utf-8"), (CHECKOUT / "Makefile").read_text()
     for link, anchor in LINK.findall(text):
@@ -55,6 +58,19 @@ def test_a_command_in_a_sentence_has_the_options_that_it_names(page):
         if name in ("test", "gate", "night"):
             known |= {f"--{option}" for option in (*OPTIONS, "collect-only")}
         assert {*re.findall(r"--\w[\w-]*", rest)} <= {*known, "--help"}
+
+
+def test_each_page_that_the_program_or_its_files_name_exists():
+    folders = (CHECKOUT / name for name in ("harness", "fixtures", "examples", ".github"))
+    files = [*(f for folder in folders for f in folder.rglob("*")), *CHECKOUT.glob("suites/*/*.py")]
+    texts = (f.read_text("utf-8", "replace") for f in files if f.is_file() and f.suffix != ".pyc")
+    named = {one for text in texts for one in re.findall(r"(docs/[\w/-]+\.md)#?([\w-]*)", text)}
+    assert ("docs/findings.md", "") in named  # stored reports name it too
+    assert [(p, anchor) for p, anchor in named if anchor not in {"", *anchors(CHECKOUT / p)}] == []
+
+
+def test_a_known_problem_has_no_link_that_would_be_dead_in_a_report():
+    assert [one.title for one in sections() if LINK.search(one.text)] == []
 
 
 def test_each_marked_sample_has_a_test():
