@@ -45,7 +45,7 @@ def living_cluster(
 
     `changed` is the lab's plan with the changes laid over it, see `sides_of`. With `keep`, the lab
     outlives this process. Without `restores`, no checkpoint is used. If `auto` has chosen KVM and
-    the build fails before the first test, it is repeated in emulation.
+    the build of an unchanged cluster fails before the first test, it is repeated in emulation.
 
     Raises:
         InputError: a change does not fit the plan.
@@ -69,11 +69,9 @@ def living_cluster(
         except LAB_ERRORS as error:
             if baseline.has_begun or not lab.emulate_instead(first_line(error)):
                 raise
-            milestones.facts["profile"] = lab.accel
-            milestones.facts.pop("clock_rate", None)
-            lab.use(unchanged)
-            baseline.clock_rate = ClockRate(lab)
+            baseline.clock_rate = _emulated(lab, unchanged)
             bring_up()
+        lab.note_built()
         if changed != unchanged or any(change.acts for change in changes):
             _change(lab, changes, changed, saves=baseline.restores)
 
@@ -82,6 +80,14 @@ def living_cluster(
         make()
     except Unrestorable as error:
         baseline.go_without(first_line(error))
+
+
+def _emulated(lab: Lab, plan: Plan) -> ClockRate:
+    """Take back what was noted for KVM, and return the clock rate for emulation."""
+    milestones.facts["profile"] = lab.accel
+    milestones.facts.pop("clock_rate", None)
+    lab.use(plan)
+    return ClockRate(lab)
 
 
 def _use(lab: Lab, plan: Plan, clock_rate: ClockRate) -> None:

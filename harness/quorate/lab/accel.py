@@ -70,10 +70,8 @@ def plain_reason() -> str | None:
 
 
 def give_up_kvm(state: State, why: str) -> None:
-    """Say that no cluster can be built under KVM. `auto` then stays with the emulated one."""
-    reason = f"the build under KVM failed ({why})"
-    choices.remember(state, "kvm", reason)
-    reporter.say(f"{reason}; building once more in emulation")
+    """Note that only emulation has built a cluster. `auto` then stays with the emulated one."""
+    choices.remember(state, "kvm", f"the build under KVM failed ({why})")
 
 
 def _lacking() -> str | None:

@@ -50,6 +50,10 @@ class Lab:
     """What the files of the running cluster say, once they have been read."""
     baseline: Baseline
     """The state from which each test starts. Whoever brings up the cluster sets it."""
+    unchanged: Plan | None = None
+    """The plan without a change that the lab's own plan has. A change may be bad, so it must not
+    decide whether KVM works."""
+    _kvm_failure = ""
 
     def __init__(self, plan: Plan, state: State, *, wanted_accel: str) -> None:
         lab_time.run_at(plan.clock_rate)
@@ -85,17 +89,30 @@ class Lab:
         self.node_image, self.guest_image = image.both(self.state, self.plan, bare=bare)
         slow_clocks = self._wanted_accel == "auto" and self.plan.clock_rate != 1
         wanted = Acceleration.TCG if slow_clocks else self._wanted_accel
-        self.accel = accel.choose(wanted, self.state, self.node_image)
+        self.accel = accel.choose(wanted, self.state, self._image_for_proof(wanted))
         if self.accel is Acceleration.KVM and self.plan.clock_rate != 1:
             raise LabError("clock_rate: a lab with KVM runs in real time; write 1 or --accel tcg")
 
+    def _image_for_proof(self, wanted: str) -> image.Image:
+        if self.unchanged and wanted != Acceleration.TCG:
+            return image.for_nodes(self.state, self.unchanged)
+        return self.node_image
+
     def emulate_instead(self, why: str) -> bool:
-        """Go on in emulation if `auto` chose KVM, and nobody has ended the lab. Return whether."""
+        """Go on in emulation if `auto` chose KVM, and KVM may be at fault. Return whether."""
         if self._wanted_accel != "auto" or self.accel is not Acceleration.KVM or self.gone:
             return False
-        accel.give_up_kvm(self.state, why)
-        self.accel = Acceleration.TCG
+        if self.unchanged:
+            reporter.say("the changed cluster failed under KVM; `--accel tcg` tries it emulated")
+            return False
+        reporter.say(f"the build under KVM failed ({why}); building once more in emulation")
+        self.accel, self._kvm_failure = Acceleration.TCG, why
         return True
+
+    def note_built(self) -> None:
+        """Let later runs emulate too, if this is a cluster that KVM could not build."""
+        if self._kvm_failure:
+            accel.give_up_kvm(self.state, self._kvm_failure)
 
     def use(self, plan: Plan) -> None:
         """Make this the plan of the lab, also for Vagrant and for other processes."""

@@ -52,6 +52,16 @@ def test_slower_clocks_choose_emulation(lab, monkeypatch):
     assert lab.accel is Acceleration.TCG
 
 
+def test_the_kernel_of_a_change_does_not_decide_whether_kvm_works(lab, monkeypatch):
+    tried = []
+    monkeypatch.setattr("quorate.lab.accel.choose", lambda _, __, node: tried.append(node))
+    monkeypatch.setattr(module.image, "for_nodes", lambda _, plan: f"image of {plan.release}")
+    lab.unchanged = lab.plan.model_copy(update={"release": "bookworm"})
+    lab.open()
+    lab.close()
+    assert tried == ["image of bookworm"]
+
+
 def test_an_open_lab_is_held_until_it_is_closed(lab):
     lab.open()
     with pytest.raises(LabBusy):

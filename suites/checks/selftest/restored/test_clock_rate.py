@@ -7,6 +7,7 @@ import pytest
 from quorate import lab_time
 from quorate.build import living as module
 from quorate.build.clock_rate import ClockRate
+from quorate.errors import LabError
 from quorate.host import speed
 from quorate.lab import choices
 from quorate.lab.checkpoint import Unrestorable
@@ -205,6 +206,26 @@ def test_a_build_that_fails_under_auto_is_repeated_in_emulation(failing_kvm, ter
     assert failing_kvm.done == ["build with kvm", "build with tcg", "save"]
     assert milestones.facts == {"profile": "tcg", "clock_rate": "0.5"}
     assert "KVM failed (not in 300 s: web answers); building once more" in terminal.getvalue()
+    assert "the build under KVM failed" in choices.recall(failing_kvm.state, "kvm")
+
+
+def test_a_change_that_cannot_be_built_leaves_kvm_on(failing_kvm, plan):
+    failing_kvm._wanted_accel, failing_kvm.unchanged = "auto", plan
+    with pytest.raises(Timeout):
+        begin_run(failing_kvm, load(settings=["nodes.alpha.cpus=2"]))
+    assert failing_kvm.done == ["build with kvm"]
+    assert choices.recall(failing_kvm.state, "kvm") is None
+
+
+def test_a_cluster_that_emulation_cannot_build_either_leaves_kvm_on(failing_kvm, monkeypatch):
+    def build(lab, **_):
+        raise LabError(f"no boot with {lab.accel}")
+
+    failing_kvm._wanted_accel = "auto"
+    monkeypatch.setattr(module, "_build", build)
+    with pytest.raises(LabError, match="no boot with tcg"):
+        begin_run(failing_kvm, load())
+    assert choices.recall(failing_kvm.state, "kvm") is None
 
 
 @pytest.mark.parametrize(("wanted", "gone"), [("kvm", None), ("auto", "it was ended")])
