@@ -171,7 +171,8 @@ def _check_guests(plan: Plan) -> Iterator[str]:
         own_mib = sum(vm.memory_mib for vm in plan.vms if vm.prefers == node.name)
         if (room_mib := Sizes(plan).room_mib(node)) is not None and room_mib < own_mib:
             least = f"write {node.memory_mib + own_mib - room_mib} or more"
-            yield f"nodes.{node}.memory_mib: the guests that start on it do not fit; {least}"
+            why = f"nodes.{node}.memory_mib: the guests that start on it do not fit; {least}"
+            yield f"memory_mib: {other}" if (other := plan.twin.without_sizes) else why
 
 
 def _check_placement(plan: Plan) -> Iterator[str]:

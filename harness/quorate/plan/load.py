@@ -5,6 +5,7 @@ processes read.
 """
 
 import os
+import warnings
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from functools import reduce
@@ -13,7 +14,7 @@ from typing import Any
 
 import psutil
 
-from quorate.errors import InputError
+from quorate.errors import InputError, OldName
 from quorate.files import write_text
 from quorate.paths import FIXTURES
 from quorate.plan.consistency import inconsistencies
@@ -24,7 +25,15 @@ from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.plan.sources import anchored
 from quorate.plan.strict_yaml import checked, content
-from quorate.plan.twin import evened, foreign_names, located, plan_file, sized, without_effect
+from quorate.plan.twin import (
+    evened,
+    foreign_names,
+    located,
+    plan_file,
+    sized,
+    states_a_size,
+    without_effect,
+)
 
 DEFAULT_PLAN = FIXTURES / "lab.yml"
 PROFILES = FIXTURES / "profiles"
@@ -36,6 +45,8 @@ RELEASES = {"bookworm": "debian-12", "trixie": DEFAULT_RELEASE}
 """The profile with the packages of each release."""
 Overlay = Mapping[str, Any]
 """Some keys of a plan with their values, nested as in the plan."""
+_WARNED: dict[Any, int] = {}
+"""A run reads its plan several times, and warns once."""
 
 
 def load(
@@ -93,6 +104,9 @@ def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] =
     idle = [one for part in parts if plan.twin for one in without_effect(plan.twin, part)]
     if findings := idle or inconsistencies(plan):
         raise InputError(f"{source}: {first_of(findings)}")
+    if plan.twin.is_former and any(map(states_a_size, parts)):
+        check_memory(plan)
+        warnings.warn_explicit(plan.twin.without_sizes, OldName, file, 0, registry=_WARNED)
     return plan
 
 
@@ -227,6 +241,8 @@ def check_memory(plan: Plan, available_mib: int | None = None) -> None:
         key, way_out = "nodes.*.memory_mib", f"write {share} or less for each"
         if plan.twin.scale:
             key, way_out = "twin.scale", f"write more than {plan.twin.scale}"
+        elif plan.twin:
+            way_out += f"; {plan.twin.without_sizes}"
         raise InputError(
             f"{key}: the nodes need {needed_mib} MiB, this machine has {total_mib} MiB; {way_out}"
         )

@@ -128,6 +128,21 @@ class Twin(StrictModel):
         """The names of its files with the cluster's configuration."""
         return _files(has_drbd_9=self.has_drbd_9) if self else ()
 
+    @property
+    def is_former(self) -> bool:
+        """Whether it is from 0.5.0 or earlier. Each later twin states its versions."""
+        return bool(self) and "versions" not in self.model_fields_set
+
+    @property
+    def without_sizes(self) -> str:
+        """Why it has the lab's sizes instead of the real ones, and the way out; or ""."""
+        if not self or self.scale:
+            return ""
+        sizes, again = "the lab's sizes, not your real ones", "make it again with `quorate twin`"
+        if self.is_former:
+            return f"this twin is from 0.5.0 or earlier, and has {sizes}; {again}"
+        return f"this twin has {sizes}; {again}, of VMs alone and with the `virsh dumpxml` of each"
+
     def changeable(self, keys: list[str]) -> list[str]:
         """Return which of the components' keys a change may set. Files have only some settings."""
         if not self:
@@ -186,6 +201,12 @@ def sized(twin: Twin, nodes: Iterable[str], overlays: Sequence[Raw]) -> dict[str
     stated = (part.get("nodes", {}) for part in overlays if twin.scale)
     names = {name for part in stated for name in part if "memory_mib" in (part[name] or ())}
     return dict.fromkeys(names.intersection(nodes) - twin.node_mib.keys(), 0)
+
+
+def states_a_size(overlay: Raw) -> bool:
+    """Return whether an overlay sets the memory of a node or a VM."""
+    parts = (one for kind in ("nodes", "guests") for one in (overlay.get(kind) or {}).values())
+    return any(isinstance(one, Mapping) and "memory_mib" in one for one in parts)
 
 
 def foreign_names(raw: Raw, overlay: Raw) -> Iterator[str]:

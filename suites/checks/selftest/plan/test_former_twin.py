@@ -1,0 +1,40 @@
+"""A twin without the real sizes, and a change of a size."""
+
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from quorate.errors import InputError, OldName
+from quorate.plan.load import load
+
+from suites.checks.selftest.gate.company import company, twin_of
+
+FORMER = Path(__file__).parents[1] / "site/twin-0.3.0"
+AGAIN = r"this twin is from 0\.5\.0 or earlier, .*; make it again with `quorate twin`$"
+
+
+def test_a_real_size_needs_a_new_twin(monkeypatch):
+    monkeypatch.setattr("psutil.virtual_memory", lambda: SimpleNamespace(total=16 << 30))
+    plan = load(FORMER)
+    with pytest.raises(InputError, match=AGAIN):
+        load(FORMER, settings=[f"guests.{plan.vms[0]}.memory_mib=8192"])
+    with pytest.raises(InputError, match=AGAIN):
+        load(FORMER, settings=[f"nodes.{plan.data_nodes[0]}.memory_mib=65536"])
+
+
+def test_a_size_of_the_lab_still_works_with_a_warning():
+    vm = load(FORMER).vms[0]
+    with pytest.warns(OldName, match=AGAIN):
+        assert load(FORMER, settings=[f"guests.{vm}.memory_mib=256"]).vms[0].memory_mib == 256
+
+
+@pytest.mark.filterwarnings("error::quorate.errors.OldName")
+def test_another_change_gets_no_warning():
+    assert load(FORMER, settings=["corosync.token_ms=4000"]).corosync.token_ms == 4000
+
+
+def test_a_new_twin_without_sizes_names_what_it_lacks(tmp_path):
+    files = company(tmp_path / "files", {"mail": 4})
+    (files / "mail.xml").unlink()
+    with pytest.raises(InputError, match=r"this twin has the lab's sizes.*virsh dumpxml"):
+        load(twin_of(files), settings=["guests.mail.memory_mib=8192"])
