@@ -63,6 +63,16 @@ def take_mail():
     return mail
 
 
+def test_the_subject_is_ascii_and_the_text_is_whole():
+    summary = "Passed: büro is silent … 3 → 4"
+    program("quorate", f"echo '{summary}' >reports/night.txt; touch -d +1min reports/night.txt")
+    assert typed(f"LC_ALL=C {NIGHT}").returncode == Exit.OK
+    head, text = Path("mail").read_text("utf-8").split("\n\n")
+    assert head.isascii()
+    assert "ro is silent ... 3 -> 4\n" in head
+    assert text == f"{summary}\n"
+
+
 def published_runs():
     return [file.parent.name for file in Path("results/night").glob("*/junit.xml")]
 
