@@ -10,4 +10,6 @@ __all__ = ["QUOTES", "nearest", "node_named", "quotable"]
 
 def nearest(name: str, known: Iterable[str]) -> str:
     """Return the known name of which one may be a misspelling, or ""."""
-    return "".join(get_close_matches(name[:80], [*known], n=1, cutoff=0.7))
+    close = get_close_matches(name[:80], [*known], cutoff=0.7)
+    swapped = [one for one in close if sorted(one) == sorted(name)]
+    return next(iter(swapped or close), "")

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from lxml import etree
 
+from quorate.site.names import nearest, quotable
 from quorate.site.read.cib import CONTAINERS, REFERENCES
 from quorate.site.read.membership import Membership
 from quorate.site.read.source import Place, Remark
@@ -21,7 +22,7 @@ OPTIONS = {
     "op_defaults": "meta_attributes",
 }
 """The sections with options, and the tag of their sets."""
-NOT_CREATED = "which no file creates; add the output of `cibadmin -Q`"
+NOT_CREATED = "which no file creates"
 Pairs = Mapping[str, str]
 
 
@@ -107,7 +108,10 @@ class Draft:
         if name not in self.by_id:
             self.needed.add(name)
             what = name if name.replace("-", "_").replace(".", "_").isidentifier() else "an id"
-            raise NotUnderstood(f"needs {what}, {NOT_CREATED}")
+            near = nearest(name, (known for known, one in self.by_id.items() if one.tag in tags))
+            hint = f"did you mean {quotable(near)}? If not, " if near else ""
+            way_out = f"{hint}add the output of `cibadmin -Q`"
+            raise NotUnderstood(f"needs {what}, {NOT_CREATED}; {way_out}")
         if self.by_id[name].tag not in tags:
             raise NotUnderstood(f"does not apply to the {self.by_id[name].tag} {name}")
         return self.by_id[name]
