@@ -171,7 +171,9 @@ def _grown(before: Forecast | None, after: Forecast) -> dict[str, int]:
     """Return the new need of each node whose memory is unknown, if its guests need more."""
     was = before.memory_mib if before else {}
     unknown = {node: needed for node, (needed, room) in after.memory_mib.items() if not room}
-    return {node: mib for node, mib in unknown.items() if mib > was.get(node, (0, 0))[0]}
+    most, now = before.maximum_mib if before else {}, after.maximum_mib
+    larger = {node: now[node] for node in unknown if now.get(node, 0) > most.get(node, 0)}
+    return larger | {node: mib for node, mib in unknown.items() if mib > was.get(node, (0, 0))[0]}
 
 
 def _unknown_room(worse: list[Worse]) -> Iterator[str]:

@@ -58,6 +58,8 @@ class Forecast:
     fates: list[Fate] = field(default_factory=list)
     held: list[str] = field(default_factory=list)
     """Replicas on other nodes whose writes wait for the fencing."""
+    maximum_mib: dict[str, int] = field(default_factory=dict, kw_only=True)
+    """By node, what its guests would need without their balloons."""
     memory_mib: dict[str, tuple[int, int]] = field(default_factory=dict)
     """By node that gets a guest: what its guests need, and what it has (0 if no file says)."""
     why_unfenced: str = ""
@@ -201,6 +203,11 @@ def _memory_mib(site: Site) -> dict[str, int]:
     return {guest.id: site.memory_mib(guest) for guest in site.guests}
 
 
+@once
+def _maximum_mib(site: Site) -> dict[str, int]:
+    return {guest.id: site.maximum_mib(guest) for guest in site.guests}
+
+
 def _simulated(site: Site, now: State, found: Forecast) -> Forecast:
     lost, standby = (found.nodes, ()) if found.event == "power" else ((), found.nodes)
     after = simulation.after(site, now, lost=lost, standby=standby, quorum=found.quorate)
@@ -216,6 +223,8 @@ def _simulated(site: Site, now: State, found: Forecast) -> Forecast:
             needs := [_memory_mib(site)[fate.resource] for fate in guests if node in fate.nodes]
         ):
             found.memory_mib[node] = sum(needs), site.room_mib(node)
+            there = (fate.resource for fate in guests if node in fate.nodes)
+            found.maximum_mib[node] = sum(_maximum_mib(site)[guest] for guest in there)
     return found
 
 

@@ -140,8 +140,8 @@ def _of_memory(site: Site, guest: Guest, node: str) -> Iterator[Lack]:
     if guest.root.find("memoryBacking/hugepages") is not None:
         usual_kib = site.meminfo(node, "HugePages_Total") * site.meminfo(node, "Hugepagesize")
         what, room_mib = "huge pages", max(usual_kib, site.meminfo(node, "Hugetlb")) >> 10
-    if kib and guest.memory_mib > room_mib:
-        why = f"{node} has {room_mib} MiB of {what}, and it needs {guest.memory_mib} MiB"
+    if kib and guest.maximum_mib > room_mib:
+        why = f"{node} has {room_mib} MiB of {what}, and it needs {guest.maximum_mib} MiB"
         yield Lack("hardware", what, why, guest.place)
 
 

@@ -115,9 +115,19 @@ class Site:
         return self._filed.get(f"{stem}.xml") or self._named.get(stem) or self._named.get(guest.id)
 
     def memory_mib(self, guest: Resource) -> int:
-        """Return a guest's memory; 0 if no file says."""
+        """Return the memory that a guest takes; 0 if no file says.
+
+        VirtualDomain writes the maximum into the utilization, so only a larger one tells more.
+        """
+        definition, stated_mib = self.definition_of(guest), _memory_mib(guest.utilization)
+        if definition and stated_mib <= definition.maximum_mib:
+            return definition.memory_mib
+        return stated_mib
+
+    def maximum_mib(self, guest: Resource) -> int:
+        """Return the memory that a guest takes without its balloon; 0 if no file says."""
         definition = self.definition_of(guest)
-        return _memory_mib(guest.utilization) or (definition.memory_mib if definition else 0)
+        return max(_memory_mib(guest.utilization), definition.maximum_mib if definition else 0)
 
     def room_mib(self, node: str) -> int:
         """Return a node's memory for guests, or else all that it has; 0 if no file says."""

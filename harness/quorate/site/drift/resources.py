@@ -44,7 +44,7 @@ def lose_disks(site: Site) -> bool:
 def _equipment(guest: Guest) -> list[str]:
     disks = (f"the disk {quotable(disk)}" for disk in guest.disks if disk)
     networks = (f"the network {quotable(network)}" for network in guest.networks if network)
-    return [*disks, *networks, f"{guest.memory_mib} MiB"]
+    return [*disks, *networks, f"{guest.maximum_mib} MiB"]  # a balloon moves while it runs
 
 
 def loose_bridges(site: Site) -> Iterator[Drift]:

@@ -9,6 +9,11 @@ from quorate.site.read.source import Place, Source, Unreadable
 Element = etree._Element
 FROM_FILE = "quorate-file"
 """The attribute that names an element's file, where a CIB is joined from several."""
+TAKES_ALL = (
+    "devices/memballoon[@model='none'] | memoryBacking/hugepages | memoryBacking/locked"
+    " | devices/hostdev[@type='pci'] | devices/interface[@type='hostdev']"
+)
+"""A guest gives no memory back without a balloon, or if its memory is pinned."""
 
 
 def parse_all(source: Source) -> list[Element]:
@@ -62,8 +67,17 @@ class Guest:
 
     @property
     def memory_mib(self) -> int:
-        """Its memory; 0 if the file does not say."""
-        for memory in self.root.iterfind("memory"):
+        """The memory that it takes, at which its balloon holds it; 0 if the file does not say."""
+        current_mib = 0 if self.root.xpath(TAKES_ALL) else self._mib("currentMemory")
+        return min(current_mib, self.maximum_mib) or self.maximum_mib
+
+    @property
+    def maximum_mib(self) -> int:
+        """The memory that it boots with; 0 if the file does not say."""
+        return self._mib("memory") or self._mib("currentMemory")
+
+    def _mib(self, tag: str) -> int:
+        for memory in self.root.iterfind(tag):
             unit, size = memory.get("unit", "k").lower(), (memory.text or "").strip()
             factor = (1000 if len(unit) == 2 else 1024) ** "bkmgt".find(unit[:1])
             return int(int(size[:18]) * factor) >> 20 if size.isdecimal() else 0

@@ -109,7 +109,8 @@ def files_differ(site: Site) -> Hits:
         what = f"DRBD {drbd.name}{', as dumped' if drbd.place.file in dumps else ''}"
         copies.append((what, drbd.place.file, _of(drbd.common) | _of(drbd.section)))
     for guest in site.definitions:
-        own = dict.fromkeys((f"{guest.memory_mib} MiB", *guest.networks), guest.place) | guest.disks
+        sizes = (f"{mib} MiB" for mib in (guest.memory_mib, guest.maximum_mib))
+        own = dict.fromkeys((*sizes, *guest.networks), guest.place) | guest.disks
         copies.append((f"guest {guest.name}", guest.file, {Fact(k): at for k, at in own.items()}))
     firsts: dict[str, tuple[str, Facts]] = {}
     for what, file, facts in copies:

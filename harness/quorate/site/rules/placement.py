@@ -1,5 +1,7 @@
 """Mistakes in where resources may run."""
 
+from collections.abc import Callable
+
 from quorate.site import failback, locations, reported
 from quorate.site.names import quotable
 from quorate.site.read.cib import INFINITY, Resource
@@ -154,9 +156,28 @@ def memory_short(site: Site) -> Hits:
     Add memory, or let the guests that matter start first: `crm_resource -r ID --meta -p priority -v
     10`.
     """
+    return _shortages(site, site.memory_mib)
+
+
+@rule("warning")
+def memory_overcommitted(site: Site) -> Hits:
+    """Without one node, the others have too little memory for the maximum of all guests.
+
+    A guest boots with its `<memory>`, and shrinks to `<currentMemory>` only when its balloon driver
+    runs. If the guests take more after a failover, the OOM killer kills some. VirtualDomain also
+    reports the maximum as the utilization.
+
+    Add memory, or lower the maximum in the definitions of the guests.
+    """
+    guests = (guest for guest in site.guests if not guest.is_stopped)
+    if any(site.memory_mib(guest) < site.maximum_mib(guest) for guest in guests):
+        yield from _shortages(site, site.maximum_mib)
+
+
+def _shortages(site: Site, size_mib: Callable[[Resource], int]) -> Hits:
     guests = [guest for guest in site.guests if not guest.is_stopped]
     hosts = [n for n in site.nodes if not all(locations.ban(site, g.id, n) for g in guests)]
-    rooms, needed = {node: site.room_mib(node) for node in hosts}, sum(map(site.memory_mib, guests))
+    rooms, needed = {node: site.room_mib(node) for node in hosts}, sum(map(size_mib, guests))
     for node, room in rooms.items() if all(rooms.values()) else ():
         if 0 < (left := sum(rooms.values()) - room) < needed:
             place = site.cib.nodes.get(node, site.options).place

@@ -137,5 +137,5 @@ def _set_memory(site: Site, guest: Resource, primitive: Element) -> None:
     """Write the utilization that the agent would take from the user's VM."""
     is_off = guest.params["autoset_utilization_hv_memory"].off
     counts = any(node.utilization["hv_memory"] for node in site.cib.nodes.values())
-    if counts and not (is_off or guest.utilization["hv_memory"]) and site.memory_mib(guest):
-        set_value(primitive, "utilization", "hv_memory", str(site.memory_mib(guest)))
+    if counts and not (is_off or guest.utilization["hv_memory"]) and site.maximum_mib(guest):
+        set_value(primitive, "utilization", "hv_memory", str(site.maximum_mib(guest)))

@@ -45,6 +45,10 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
         notes.left_out.add(f"{NO_SHORTAGE} without `virsh dumpxml` of", *unknown)
     if unknown or len(real) < len(vms):
         return {}
+    for name, vm in real.items():
+        if (own := site.definition_of(vm.owner)) and own.maximum_mib > own.memory_mib:
+            size = f"{name} has {own.memory_mib} of {own.maximum_mib} MiB"
+            notes.left_out.add("The memory that a balloon holds back", size)
     rooms = _rooms_mib(site, vms, notes)
     scale = _scale(site, [*sizes.values()], max(rooms.values(), default=sum(sizes.values())))
     if rooms:

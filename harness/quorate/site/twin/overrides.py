@@ -10,7 +10,7 @@ from quorate.errors import InputError
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC
 from quorate.site import settings
-from quorate.site.read.cib import PROMOTED, Resource
+from quorate.site.read.cib import PROMOTED, Resource, score
 from quorate.site.read.xml import Element
 from quorate.site.scheduler_input import add_set, child, set_option, set_value
 from quorate.site.site import MEMORY, Site
@@ -69,7 +69,10 @@ def cib(plan: Plan, elected: Mapping[str, str]) -> str:
 
 
 def _set_memory(root: Element, plan: Plan) -> None:
-    """Give a VM or a node of another size that much utilization, if it has any."""
+    """Give a VM or a node of another size that much utilization, if it has any.
+
+    That of a VM with a balloon is its maximum, and stays while the VM is smaller.
+    """
     twin = plan.twin
     parts: dict[tuple[str, str], tuple[int, int | None]] = {
         **{("id", vm.resource): (vm.memory_mib, twin.vm_mib.get(vm.name)) for vm in plan.vms},
@@ -78,7 +81,13 @@ def _set_memory(root: Element, plan: Plan) -> None:
     for (key, name), (mib, as_read) in parts.items():
         sets = [one for one in root.iter("utilization") if one.xpath(f"string(../@{key})") == name]
         for attribute in MEMORY if as_read not in (None, mib) else ():
-            _set_everywhere(sets, attribute, str(mib))
+            values = (
+                pair.get("value", "")
+                for one in sets
+                for pair in one.iterfind(f"*[@name='{attribute}']")
+            )
+            if key == "uname" or not any(score(value) > max(mib, as_read or 0) for value in values):
+                _set_everywhere(sets, attribute, str(mib))
 
 
 def _set_operations(site: Site, plan: Plan) -> None:
