@@ -38,6 +38,7 @@ EXAMPLES = (
     "inventory admin@node1",
     "doctor",
     "init my-cluster",
+    "init --upgrade",
     "twin cluster/ --into twin --guest mail",
     "test failover -m quick",
     "gate corosync.token_ms=1000 --minutes 20",

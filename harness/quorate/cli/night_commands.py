@@ -63,7 +63,7 @@ def night(
     prove: Annotated[bool, _PROVE] = False,
     explore: Annotated[bool, _EXPLORE] = False,
 ) -> None:
-    """Test today's cluster with --return, and show what is new since the accepted run.
+    """Run the nightly tests on today's cluster, and say what has become worse.
 
     It takes the updates of the packages, and renews the project's twin. A failed test runs twice
     more (--confirm 2), and a new one on the last good cluster. Other options are passed to pytest.

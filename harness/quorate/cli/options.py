@@ -101,6 +101,12 @@ app = App(
 def quorate(context: typer.Context, version: Version = False) -> None:
     """Failover tests for small clusters with Pacemaker, DRBD and KVM.
 
+    \b
+    Where to begin:
+      quorate collect root@node1 root@node2   # fetch your cluster's files
+      quorate check cluster                   # will it fail over? Needs no lab
+      quorate init my-cluster                 # start a project for lab tests
+
     `quorate COMMAND -h` has the options of a command, and an example.
     """
     if version:

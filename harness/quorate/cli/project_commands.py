@@ -15,13 +15,19 @@ from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.files import write_text
-from quorate.paths import IN_CHECKOUT, PACKAGE
+from quorate.paths import IN_CHECKOUT, PACKAGE, project_at
 from quorate.plan import schema
 from quorate.project import shipped_suites
+from quorate.project_upgrade import upgrade_files
 
 EXAMPLES = PACKAGE / "examples"
 """In a checkout, it is a link to `examples/`."""
 IGNORED = "/.lab/\n/reports/\n/results/\n__pycache__/\n"
+NO_EXAMPLES = {"project", "__pycache__"}
+SCHEMA = "plan.schema.json"
+_UPGRADE = typer.Option(
+    "--upgrade", help="Renew the examples and the schema of a project, and keep the former ones."
+)
 _FOLDER = typer.Argument(file_okay=False, help="Folder of the project.")
 _TESTS = typer.Argument(
     metavar="TESTS", help=f"Files or folders of your own, or suites: {', '.join(shipped_suites())}."
@@ -29,24 +35,55 @@ _TESTS = typer.Argument(
 
 
 @app.command()
-def init(folder: Annotated[Path, _FOLDER] = Path()) -> None:
+def init(
+    folder: Annotated[Path, _FOLDER] = Path(), upgrade: Annotated[bool, _UPGRADE] = False
+) -> None:
     """Write a project to start from: a test, a plan and examples.
 
-    It overwrites no file.
+    It overwrites no file. After you have installed a newer Quorate, use --upgrade in your project.
     """
-    ignore = shutil.ignore_patterns("project", "__pycache__")
+    if upgrade:
+        _upgrade(folder)
+        return
+    ignore = shutil.ignore_patterns(*NO_EXAMPLES)
     files = sorted(one for one in (EXAMPLES / "project").iterdir() if one.is_file())
     names = [*(file.name for file in files), "examples"]
     if taken := [name for name in names if os.path.lexists(folder / name)]:
-        raise InputError(f"{folder / taken[0]}: is there already; name a new folder")
+        way_out = "name a new folder"
+        if _is_project(folder):
+            command = shlex.join(("quorate", "init", "--upgrade", str(folder)))
+            way_out += f", or renew this project's examples and schema with `{command}`"
+        raise InputError(f"{folder / taken[0]}: is there already; {way_out}")
     shutil.copytree(EXAMPLES, folder / "examples", ignore=ignore)
     for file in files:
         shutil.copy(file, folder)
-    for name, text in {".gitignore": IGNORED, "plan.schema.json": schema.FILE.read_text()}.items():
+    for name, text in {".gitignore": IGNORED, SCHEMA: schema.FILE.read_text()}.items():
         if not os.path.lexists(folder / name):
             write_text(folder / name, text)
     write(f"A new project is in {folder}:", *names)
     _advise(f"cd {shlex.quote(str(folder))}")
+
+
+def _is_project(folder: Path) -> bool:
+    return project_at(folder.resolve()) == folder.resolve()
+
+
+def _upgrade(folder: Path) -> None:
+    if not _is_project(folder):
+        way_out = "name the folder with its pytest.ini, or leave out --upgrade for a new one"
+        raise InputError(f"{folder}: is no project of Quorate; {way_out}")
+    names = sorted(one.relative_to(EXAMPLES) for one in EXAMPLES.rglob("*") if one.is_file())
+    shipped = {f"examples/{n}": EXAMPLES / n for n in names if NO_EXAMPLES.isdisjoint(n.parts)}
+    done = upgrade_files(folder, shipped | {SCHEMA: schema.FILE})
+    if done.added:
+        write("Added:", *done.added)
+    if done.replaced:
+        write(f"Replaced, with the former files in {done.kept_in}:", *done.replaced)
+        diff = shlex.join(("diff", "-ru", str(done.kept_in), str(folder)))
+        how = f"LC_ALL=C {diff} | grep -v '^Only in'"
+        write("If you had edited one, or copied it elsewhere, do so again. To compare, type:", how)
+    write("The examples and the schema are those of this version.")
+    write("If you have a twin from an earlier version, make it again with `quorate twin`.")
 
 
 def _advise(enter: str) -> None:

@@ -84,3 +84,12 @@ def test_a_light_installation_advises_only_what_it_can_do(quorate, monkeypatch, 
     [(command, folder)] = re.findall(r"(?m)^ *quorate (\w+) ?(.*)", advice)
     assert command in run.OF_SITE
     assert (tmp_path / folder).is_dir()
+
+
+def test_the_help_says_where_to_begin(quorate):
+    beginning = quorate("--help").out.partition("Where to begin:\n")[2].partition("\n\n")[0]
+    lines = [shlex.split(line, comments=True) for line in beginning.splitlines()]
+    commands = typer.main.get_command(app).commands
+    given = {name: commands[name].make_context(name, words).params for _, name, *words in lines}
+    assert [*given] == ["collect", "check", "init"]
+    assert [*map(str, given["check"]["paths"])] == [str(given["collect"]["into"])]
