@@ -4,9 +4,12 @@ import json
 import logging
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from math import ceil
 from pathlib import Path
+from textwrap import shorten
 
 from rich.console import Console
 from rich.markup import escape
@@ -14,7 +17,33 @@ from rich.progress import Progress, ProgressColumn, SpinnerColumn, Task, TaskID,
 from rich.text import Text
 
 log = logging.getLogger("quorate")
-BEAT_S = 120.0
+BEAT_S = 50.0
+"""Real seconds between two lines that say what goes on."""
+WIDTH = 60
+"""For what is awaited."""
+
+
+def minutes(seconds: float) -> str:
+    """Return a time that is left, rounded up."""
+    return f"{max(1, ceil(seconds / 60))} min"
+
+
+@dataclass(eq=False)
+class Awaited:
+    """A wait that is under way. Its times are real seconds."""
+
+    verb: str
+    sentence: str
+    within_s: float
+    missing: Sequence[str] = ()
+    began_s: float = field(default_factory=time.monotonic)
+
+    def __str__(self) -> str:
+        first, *others = self.missing or [self.sentence]
+        what = shorten(first, WIDTH, placeholder=" …") + f", and {len(others)} more" * bool(others)
+        left_s = self.began_s + self.within_s - time.monotonic()
+        verb = self.verb if first == self.sentence else "still missing:"
+        return f"{verb} {what} (at most {minutes(left_s)})"
 
 
 class _ElapsedColumn(ProgressColumn):
@@ -34,8 +63,9 @@ class Reporter:
         """Called before a new line. pytest sets it, because it may have written half a line."""
         self.prefix = ""
         """Before each line, to tell several processes apart."""
-        self.shows_waits = False
-        """Whether each long wait says what it waits for."""
+        self.has_beat = False
+        """Whether a run of tests prints `doing` now and then, so that no step has to."""
+        self._doing: list[Awaited | str] = []
         self._lengths_file: Path | None = None
         self._lock = threading.Lock()
         self._open = 0
@@ -59,6 +89,21 @@ class Reporter:
             self._said.add(text)
             self.say(text)
 
+    @property
+    def doing(self) -> str:
+        """The wait or the step that began last, of those that are under way."""
+        return "".join(map(str, self._doing[-1:]))
+
+    @contextmanager
+    def awaiting(self, awaited: Awaited) -> Iterator[Awaited]:
+        """Let `doing` name a wait of the test. Those of observers are in other threads."""
+        doing = self._doing if threading.current_thread() is threading.main_thread() else []
+        doing.append(awaited)
+        try:
+            yield awaited
+        finally:
+            doing.remove(awaited)
+
     @contextmanager
     def counting(self, total: int) -> Iterator[None]:
         """Number the next steps, as `[3/14]`. A step within another one gets no number."""
@@ -79,13 +124,15 @@ class Reporter:
         self.on_new_line()
         task, shown = self._show(title)
         ended = threading.Event()
-        if not self.console.is_terminal:
+        self._doing.append(shown)
+        if not (self.console.is_terminal or self.has_beat):
             threading.Thread(target=self._beat, args=(shown, ended), daemon=True).start()
         try:
             yield
             self._remember(title, time.monotonic() - start)
         finally:
             ended.set()
+            self._doing.remove(shown)
             self._hide(task)
             seconds = time.monotonic() - start
             log.info("%s: %.1f s", title, seconds)

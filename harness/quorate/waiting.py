@@ -1,19 +1,17 @@
 """The wait loop of the harness."""
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager
 from datetime import timedelta
 from typing import TypeVar
 
 from quorate import lab_time
 from quorate.errors import ClusterError, Unmet
-from quorate.progress import reporter
+from quorate.progress import Awaited, reporter
 
 T = TypeVar("T")
 Pause = Callable[[float], None]
 """Waits between two observations, for at most so many seconds."""
-FIRST_NOTICE_S, NEXT_NOTICE_S = 10, 30
-"""In seconds of the lab. Slow clocks make them at most three times as long."""
-SLOWEST_NOTICES = 3
 
 
 class Timeout(ClusterError):
@@ -44,24 +42,9 @@ def observations(
         (pause or lab_time.sleep)(min(every.total_seconds(), left_s))
 
 
-class Notices:
-    """The lines by which a long wait says what it waits for."""
-
-    def __init__(self, within: timedelta) -> None:
-        self._start_s, self._within_s = lab_time.now_s(), within.total_seconds()
-        self._share = min(1, lab_time.lab_s(SLOWEST_NOTICES))
-        self._due_s = FIRST_NOTICE_S * self._share
-
-    @property
-    def are_due(self) -> bool:
-        """Whether it is time for the next line."""
-        return reporter.shows_waits and lab_time.now_s() - self._start_s >= self._due_s
-
-    def say(self, verb: str, what: str) -> None:
-        """Print a line."""
-        waited_s = lab_time.now_s() - self._start_s
-        self._due_s = waited_s + NEXT_NOTICE_S * self._share
-        reporter.say(f"{verb} ({waited_s:.0f} s of at most {self._within_s:.0f}) {what}")
+def awaiting(verb: str, sentence: str, within: timedelta) -> AbstractContextManager[Awaited]:
+    """Name a wait in the lines of progress, while the body of the context runs."""
+    return reporter.awaiting(Awaited(verb, sentence, lab_time.machine_s(within)))
 
 
 def wait_for(
@@ -84,14 +67,14 @@ def wait_for(
         Timeout: after `within`.
     """
     start_s = lab_time.now_s()
-    reason, notices = None, Notices(within)
-    for view in observations(observe, within=within, every=every, pause=pause):
-        if met(view):
-            return view
-        if reason := impossible(view):
-            break
-        if notices.are_due:
-            notices.say("waiting", f"until {sentence}{missing(sentence, lacking(view))}")
+    reason = None
+    with awaiting("waiting until", sentence, within) as awaited:
+        for view in observations(observe, within=within, every=every, pause=pause):
+            if met(view):
+                return view
+            if reason := impossible(view):
+                break
+            awaited.missing = lacking(view)
     waited_s = lab_time.now_s() - start_s
     late = f"not in {waited_s:.0f} s: {sentence}{missing(sentence, lacking(view))}"
     error: ClusterError = Timeout(f"{late}; last seen: {view}")

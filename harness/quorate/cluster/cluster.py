@@ -35,7 +35,7 @@ from quorate.record.power import WATCHDOG
 from quorate.record.timeline import Timeline
 from quorate.target.shell import DEFAULT_DEADLINE, Unreachable
 from quorate.target.target import Target, running_plan
-from quorate.waiting import Notices, Timeout, missing, observations, wait_for
+from quorate.waiting import Timeout, awaiting, missing, observations, wait_for
 
 POLL = timedelta(seconds=5)
 """Time between two snapshots. At this rate they cost an emulated node a few hundredths of its
@@ -291,7 +291,8 @@ class Cluster(Expectations):
         begin_s, limit_s = lab_time.now_s(), within.total_seconds()
         command = f"crm_resource --wait --timeout={limit_s:.0f}s"
         # The command ends by itself. Twice its limit also allows for a slow scheduler.
-        done = self.target.shell.run(self.some_member(), command, deadline=2 * within)
+        with awaiting("waiting until", "Pacemaker has nothing left to do", within):
+            done = self.target.shell.run(self.some_member(), command, deadline=2 * within)
         if not done.ok:
             waited_s = lab_time.now_s() - begin_s
             reason = done.stderr.strip() or done.stdout.strip()
@@ -315,17 +316,15 @@ class Cluster(Expectations):
             Broken: at the first snapshot which shows that the condition does not hold.
             Timeout: Pacemaker does not report again.
         """
-        notices = Notices(throughout)
-        for status in observations(
-            partial(self._logged_status, condition), within=throughout, every=POLL
-        ):
-            if condition.broken(status):
-                parts = missing(condition.sentence, condition.lacking(status))
-                error = Broken(f"did not hold: {condition.sentence}{parts}; seen: {status}")
-                error.unmet = Unmet(condition.sentence, tuple(condition.lacking(status)))
-                raise error
-            if notices.are_due:
-                notices.say("watching", f"that {condition.sentence}")
+        with awaiting("watching that", condition.sentence, throughout):
+            for status in observations(
+                partial(self._logged_status, condition), within=throughout, every=POLL
+            ):
+                if condition.broken(status):
+                    parts = missing(condition.sentence, condition.lacking(status))
+                    error = Broken(f"did not hold: {condition.sentence}{parts}; seen: {status}")
+                    error.unmet = Unmet(condition.sentence, tuple(condition.lacking(status)))
+                    raise error
         if not condition.holds(status):
             self.wait_until(condition)
 

@@ -10,7 +10,6 @@ import shutil
 import signal
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from functools import partial
 from pathlib import Path
 
 import pytest
@@ -22,6 +21,7 @@ from quorate.errors import InputError, LabError
 from quorate.former.judge import make_plain
 from quorate.judge.judgement import Judgement
 from quorate.progress import reporter
+from quorate.pytest_plugin.beat import Beat
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about
@@ -77,6 +77,7 @@ def open_run(
     if not hasattr(config, "workerinput"):
         config.pluginmanager.register(_Facts(run))
     if selected:
+        config.pluginmanager.register(Beat())
         write_selection(run, _selection(config, selected, left_out))
     handler = logging.FileHandler(run / "log.txt")
     handler.setFormatter(logging.Formatter("%(asctime)s %(levelname)s %(message)s"))
@@ -148,8 +149,6 @@ def show_progress(config: pytest.Config) -> None:
     Capturing replaces the file descriptor during tests (_pytest/capture.py). So this copies the
     descriptor before, and lets pytest write to the copy as well, to keep the output in order.
     """
-    reporter.shows_waits = True
-    config.add_cleanup(partial(setattr, reporter, "shows_waits", False))
     output = config.pluginmanager.get_plugin("terminalreporter")
     if given := getattr(config, "workerinput", None):  # pytest-xdist passes on only its stderr
         screen = lasting_screen(os.dup(2))

@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from quorate.progress import reporter
 from quorate.waiting import Impossible, Timeout, missing, observations, wait_for, wait_until
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -35,16 +36,20 @@ def test_what_is_true_at_once_is_not_waited_for(clock):
     assert clock.now_s == begin
 
 
-def test_a_long_wait_says_what_it_waits_for_if_that_is_wanted(terminal, monkeypatch):
-    def wait():
-        world = Views(*["down"] * 45, "up")
-        wait_for("it is up", world, up, within=6 * WITHIN, lacking=lambda _: ["a disk"])
-        return terminal.getvalue().splitlines()
+def test_a_wait_names_what_is_missing_and_its_timeout_in_real_minutes(monkeypatch):
+    def look():
+        said.append(reporter.doing)
+        return world()
 
-    assert wait() == []
-    monkeypatch.setattr("quorate.waiting.reporter.shows_waits", True)
-    line = "waiting ({} s of at most 60) until it is up; missing: a disk"
-    assert wait() == [line.format(10), line.format(40)]
+    said: list[str] = []
+    world, parts = Views("down", "up"), ["a disk is there", *["another thing is there"] * 20]
+    monkeypatch.setattr("quorate.lab_time._rate", 0.1)
+    wait_for("it is up", look, up, within=6 * WITHIN, lacking=lambda _: parts)
+    assert [*said, reporter.doing] == [
+        "waiting until it is up (at most 10 min)",
+        "still missing: a disk is there, and 20 more (at most 10 min)",
+        "",
+    ]
 
 
 def test_what_becomes_true_is_seen_at_the_next_look(clock):

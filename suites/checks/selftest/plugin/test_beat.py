@@ -1,0 +1,47 @@
+"""A run says in real time where it is, also while a test is held up."""
+
+import pytest
+
+from suites.checks.selftest.plugin.inner_run import run
+
+CODE = """
+import threading
+from datetime import timedelta
+
+import pytest
+from quorate.progress import reporter
+from quorate.waiting import awaiting
+
+@pytest.fixture
+def cluster(timeline): pass
+
+@pytest.mark.parametrize("what", ["alpha is fenced", "nobody is fenced and " * 30])
+def test_it(cluster, monkeypatch, what):
+    lines, say = threading.Semaphore(0), reporter.say
+    with awaiting("waiting until", what, timedelta(minutes=3)):
+        monkeypatch.setattr(reporter, "say", lambda text: (say(text), lines.release()))
+        assert lines.acquire(timeout=60)
+"""
+
+
+@pytest.fixture(autouse=True)
+def _quick_beat(monkeypatch):
+    monkeypatch.setattr("quorate.progress.BEAT_S", 0.05)
+
+
+def test_a_short_line_has_the_number_the_minutes_and_what_is_awaited(suite):
+    done = run(suite, CODE)
+    done.assert_outcomes(passed=2)
+    done.stdout.re_match_lines(
+        [
+            r"test 1 of 2, about \d+ min left: waiting until alpha is fenced \(at most 3 min\)$",
+            r"test 2 of 2, about \d+ min left: waiting until nobody .{40,55}… \(at most 3 min\)$",
+        ]
+    )
+
+
+def test_a_test_that_outlasts_its_estimate_is_called_late(suite, monkeypatch):
+    monkeypatch.setattr("quorate.gate.estimate.Estimate.test_s", lambda *_, **__: 0.0)
+    run(suite, CODE).stdout.fnmatch_lines(
+        ["test 1 of 2, 1 min late, then about 1 min left: *", "test 2 of 2, 1 min late: *"]
+    )
