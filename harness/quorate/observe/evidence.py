@@ -36,6 +36,7 @@ COMMANDS = {
     "drbdsetup-show": (
         "[ ! -e /proc/drbd ] || drbdsetup show all --show-defaults | grep -v shared-secret"
     ),
+    "protection": "systemctl show -p CPUWeight pacemaker; grep -Hs . /sys/kernel/mm/lru_gen/min_*",
     "status": "ip -br a; corosync-quorumtool -s; corosync-cfgtool -s; crm_mon -1rf",
     "cib": "cibadmin --query",
     "guests": GUESTS,

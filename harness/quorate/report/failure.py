@@ -6,6 +6,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from quorate.errors import Unmet, one_line
+from quorate.incident.chain import Chain
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.known_gaps import only_closed
 from quorate.judge.measures.spans import running
@@ -15,6 +16,7 @@ from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.cause import Inquiry
+from quorate.report.injected import beyond_faults, faults_behind, used_up
 from quorate.report.limits import STEPS, missed
 from quorate.report.recorded_evidence import evidence_of
 from quorate.report.running_state import broken_rules, differences, running_site
@@ -93,14 +95,15 @@ def state(
     else:
         what = [_broken(judged, lead, unmet), *_suffered(judged, lead)]
         cause = inquiry.of_promise(lead)
-    if lead.is_of("I12") and cause.cause and cause.links[0].topic == "failback":
-        cause = cause.cause
-    cause = inquiry.overfull(lead) or cause
+    faults = faults_behind(record, lead)
+    lack = inquiry.overfull(lead) or used_up(lead, faults, evidence, test)
+    cause = beyond_faults(lack or _beyond_lead(cause, lead), faults, evidence)
     noted = "" if cause or stay else next(_noted(judged, record, lead), "")
     is_own_reason = lead.is_of("expected") and not unmet
     return Statement(
         what=one_line(" ".join(filter(None, what))),
         step=at.step if at else "",
+        fault=one_line("; ".join(dict.fromkeys(one.fault for one in faults))),
         cause=one_line(cause.sentence if cause else noted),
         fetch="" if cause or noted or is_own_reason else one_line(cause.fetch or FETCH),
         fix=one_line(
@@ -114,6 +117,12 @@ def state(
         ],
         also=[name for name in broken_rules(evidence.inputs.present) if name not in cause.fix],
     )
+
+
+def _beyond_lead(cause: Chain, lead: Finding) -> Chain:
+    """Return a cause without the failback that the statement begins with."""
+    is_said = lead.is_of("I12") and cause.cause and cause.links[0].topic == "failback"
+    return cause.cause if is_said else cause
 
 
 def _lead(judged: Judgement, record: Record | None) -> Finding:

@@ -16,6 +16,8 @@ class Statement(BaseModel):
     """What clients suffered, and where the recovery stopped."""
     step: str = ""
     """The step of the recovery that failed or took too long."""
+    fault: str = ""
+    """What the test had injected when the promise was broken."""
     cause: str = ""
     """The chain that the evidence shows, back to its first link."""
     fetch: str = ""
@@ -26,20 +28,26 @@ class Statement(BaseModel):
     differences: list[str] = []
     """Where Corosync or DRBD ran otherwise than their files say, if that is not the cause."""
     also: list[str] = []
-    """Rules of `quorate check` that the cluster breaks, and that were not seen at work."""
+    """Rules of `quorate check` that the cluster breaks. They had no part, so only JSON has them."""
 
     @property
     def parts(self) -> dict[str, str]:
         """What follows `what`, by its label."""
-        also, differences = ", ".join(self.also), "; ".join(self.differences)
+        differences = "" if self.cause else "; ".join(self.differences)
         parts = {
-            "Cause": self.cause,
-            "Cause not found": self.fetch and f"fetch {self.fetch}.",
+            "Cause": self._from_fault if self.fault else self.cause,
+            "Cause not found": f"fetch {self.fetch}." if self.fetch and not self.fault else "",
             "Fix": self.fix,
             "Not as in the files": differences and f"{differences}.",
-            "Also found": also and f"{also} (see `quorate rules`).",
         }
         return {label: text for label, text in parts.items() if text}
+
+    @property
+    def _from_fault(self) -> str:
+        first = f"the test injected a fault ({self.fault})."
+        if self.cause:
+            return f"{first} The cluster did not cope, because {self.cause}"
+        return f"{first} What gave up was not found: fetch {self.fetch}." if self.fetch else first
 
     @property
     def lines(self) -> list[str]:

@@ -4,6 +4,8 @@ import pytest
 
 from suites.checks.selftest.plugin.inner_run import run
 
+pytest_plugins = ["pytester"]
+
 CODE = """
 import threading
 from datetime import timedelta

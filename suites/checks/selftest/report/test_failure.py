@@ -159,7 +159,7 @@ def with_finding(record, **fields):
     return judge(record).model_copy(update={"broken": (Finding(**fields),)})
 
 
-def test_a_mistake_of_another_guest_is_only_also_found(tmp_path):
+def test_a_mistake_of_another_guest_is_not_shown(tmp_path):
     folder = unpacked("start", tmp_path)
     file = folder / "bravo-drbd-conf.txt"
     file.write_text(re.sub(r"(?s)(resource shop .*?protocol +)C", r"\1A", file.read_text()))
@@ -167,7 +167,8 @@ def test_a_mistake_of_another_guest_is_only_also_found(tmp_path):
     found = state(lost, honest(), folder)
     assert (found.cause, found.fix) == ("", "")
     assert "replication-asynchronous" in found.also
-    assert found.lines[1].startswith("Cause not found: fetch ")
+    assert "(power cut of alpha). What gave up was not found: fetch " in found.lines[1]
+    assert "replication-asynchronous" not in "".join(found.lines)
 
 
 def test_one_ring_does_not_explain_a_kernel_panic(tmp_path):
@@ -238,7 +239,10 @@ def test_what_the_nodes_have_shown_is_the_cause(tmp_path):
     record = changed(unanswered("web", 0, 999))
     silent = Record([*record.events, Diagnosed(at_s=at(99), subject="web", node="bravo", **seen)])
     assert state(judge(record), silent, tmp_path).lines[1:3] == [
-        "Cause: a rule drops it.",
+        (
+            "Cause: the test injected a fault (power cut of alpha). "
+            "The cluster did not cope, because a rule drops it."
+        ),
         "Fix: Open the port.",
     ]
     alone = Diagnosed(at_s=at(99), subject="alpha", node="alpha", **seen)

@@ -1,0 +1,112 @@
+"""A cause begins with the test's fault, goes on to what gave up, and ends in a fix."""
+
+import os
+import re
+import subprocess
+
+import pytest
+from quorate import Pressure, Stress
+from quorate.faults.fault import as_json
+from quorate.fixtures.stack.memory import SETTINGS
+from quorate.judge.judgement import Judgement, Verdict
+from quorate.plan.load import load
+from quorate.record.events import FaultInjecting, FaultStep, JournalLine
+from quorate.record.rules import promises
+from quorate.record.timeline import Record
+from quorate.report.failure import state
+
+from suites.checks.selftest.doctored import at, honest, logging
+
+ALPHA = load().nodes["alpha"]
+BARE = "CPUWeight=[not set]\n/sys/kernel/mm/lru_gen/min_ttl_ms:0\n"
+PROTECTED = "CPUWeight=100\n/sys/kernel/mm/lru_gen/min_ttl_ms:1000\n"
+TIMED_OUT = (
+    " notice: High CPU load detected: 280.5",
+    (
+        " error: Result of monitor operation for drbd-web on alpha: Timed Out after 20s "
+        "(Resource agent did not complete within 20s)"
+    ),
+)
+
+
+def under(*faults):
+    """Return a settled cluster that then has each fault for a minute."""
+    events = [event for event in honest().events if event.at_s < at(0)]
+    line = next(line for line in honest().of(JournalLine) if line.node == "alpha")
+    events.append(line.model_copy(update={"at_s": at(-1), "text": "a line"}))
+    for number, fault in enumerate(faults):
+        at_s, name = at(61 * number), fault.name
+        events += [
+            FaultInjecting(
+                at_s=at_s, fault=name, victims=("alpha",), may_be_fenced=(), form=as_json(fault)
+            ),
+            FaultStep(at_s=at_s + 60, fault=name, step="lifted"),
+        ]
+    return Record(events)
+
+
+def told(record, folder, settings=BARE, from_s=30, broken=None):
+    (folder / "alpha-protection.txt").write_text(settings)
+    period = at(from_s), at(from_s + 16)
+    broken = broken or promises.writes("web.file", period, 16, 3, objective="unaffected")
+    return state(Judgement(verdict=Verdict.FAIL, broken=(broken,)), record, folder).parts
+
+
+def timed_out(resource):
+    return logging(under(Stress(ALPHA, resource)), "alpha", 25, "pacemaker-controld", *TIMED_OUT)
+
+
+def pasted(fix, folder):
+    """Run the command of a fix, with a folder for /etc/tmpfiles.d. Return the calls of systemd."""
+    for program in ("systemctl", "systemd-tmpfiles"):
+        (folder / program).write_text('#!/bin/sh\necho "$@"\n')
+        (folder / program).chmod(0o755)
+    command = re.findall("`(.*?)`", fix)[0].replace("/etc/tmpfiles.d", str(folder))
+    env = {"PATH": f"{folder}:{os.defpath}"}
+    return subprocess.check_output(["sh", "-c", command], env=env, text=True).strip()
+
+
+def test_busy_cpus_lead_to_the_monitor_and_to_the_weight(tmp_path):
+    parts = told(timed_out("processors"), tmp_path)
+    assert parts["Cause"] == (
+        "the test injected a fault (processors of alpha used up). The cluster did not cope, "
+        "because the monitor of drbd-web on alpha timed out, "
+        "because Pacemaker has no CPU share of its own there."
+    )
+    assert pasted(parts["Fix"], tmp_path) == "set-property pacemaker.service CPUWeight=100"
+
+
+def test_a_weight_for_pacemaker_is_no_fix_if_only_the_vms_are_slow(tmp_path):
+    parts = told(under(Stress(ALPHA, "processors")), tmp_path)
+    assert pasted(parts["Fix"], tmp_path) == "set-property system.slice CPUWeight=50"
+
+
+def test_used_up_memory_leads_to_the_settings_of_the_reference(tmp_path):
+    parts = told(under(Stress(ALPHA, "memory")), tmp_path)
+    assert [*parts] == ["Cause", "Fix"]
+    assert parts["Cause"].endswith("(min_ttl_ms is 0).")
+    assert pasted(parts["Fix"], tmp_path) == "--create memory.conf"
+    assert (tmp_path / "memory.conf").read_text() == SETTINGS.format(min_ttl_ms=1000)
+
+
+@pytest.mark.parametrize("resource", ["processors", "memory"])
+def test_a_protection_is_called_missing_only_if_the_node_has_said_so(tmp_path, resource):
+    assert told(timed_out(resource), tmp_path, PROTECTED)["Fix"].startswith("Limit what one")
+    assert not re.search("share|is 0", told(timed_out(resource), tmp_path, "")["Cause"])
+
+
+def test_nobody_is_sent_to_search_for_the_load_of_the_test(tmp_path):
+    assert told(timed_out("tasks"), tmp_path)["Fix"].startswith("Limit what one service")
+
+
+@pytest.mark.parametrize(
+    ("from_s", "named"), [(-30, []), (30, ["300"]), (80, ["75"]), (200, ["75"])]
+)
+def test_only_the_level_at_which_it_broke_is_named(tmp_path, from_s, named):
+    record = under(Pressure(ALPHA, "memory", 300), Pressure(ALPHA, "memory", 75))
+    assert re.findall(r"(\d+) MiB left", str(told(record, tmp_path, from_s=from_s))) == named
+
+
+def test_a_load_explains_no_lost_write(tmp_path):
+    lost = promises.lost_writes("web", None, 1, 0, objective="unaffected")
+    assert "min_ttl" not in str(told(under(Stress(ALPHA, "memory")), tmp_path, broken=lost))
