@@ -194,12 +194,16 @@ def _judged(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
     by_weight: dict[posts.Weight, list[Hit]] = {}
     for hit in rule.hits(checked.site):
         weight = posts.weight(checked.site, rule.about, hit.place, hit.text)
+        weight = "unsure" if hit.unless and weight == "sure" else weight
         by_weight.setdefault(weight, []).append(hit)
     if sure := by_weight.get("sure"):
         yield rule, sure
     if unsure := by_weight.get("unsure"):
         lesser = replace(rule, severity="warning") if rule.severity == "error" else rule
-        yield lesser, [hit._replace(text=f"{hit.text} ({posts.UNSURE})") for hit in unsure]
+        yield (
+            lesser,
+            [hit._replace(text=f"{hit.text} ({hit.unless or posts.UNSURE})") for hit in unsure],
+        )
         for hit in unsure if rule.is_unread else ():
             checked.note_failure(f"{hit.place}: {hit.text}; {posts.WAY_OUT}")
 

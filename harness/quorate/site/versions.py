@@ -34,6 +34,8 @@ def drbd(site: Site) -> Version:
     for source in site.files.states:
         lines = source.matches(r"version: (\S+) \(api:|DRBD_KERNEL_VERSION=(\S+)")
         loaded += [line[1] or line[2] for _, line in lines]
+        codes = source.matches(r"DRBD_KERNEL_VERSION_CODE=0x([\da-fA-F]{6})\b")  # all that 8.4 has
+        loaded += [".".join(map(str, bytes.fromhex(code[1]))) for _, code in codes]
     return min((version for version in map(parse, loaded) if version >= (8,)), default=())
 
 

@@ -39,7 +39,7 @@ BY_CONTENT = {
         |(?:\*\ )?Node\ \S+(?:\ \(\S+\))?:\ (?:UNCLEAN|OFFLINE)|WARNINGS:|WARNING:\ no\ stonith
         |(?:\*\ )?\S+_[a-z]+_\d+\ (?:on\ \S+\ '|\(node=)
         |\*\ \S+\ (?:\S+-interval\ )?\w+\ on\ \S+\ (?:returned\ '|could\ not\ be)
-        |Votequorum\ information|Expected\ votes:\ |DRBD(?:ADM_BUILDTAG|_KERNEL_VERSION)=
+        |Votequorum\ information|Expected\ votes:\ |DRBD(?:ADM|_KERNEL)_(?:BUILDTAG|\w*VERSION\w*)=
         |(?:exists\ resource\ name:)?[\w.-]+\ (?:node-id:\d+\ )?role:(?:Primary|Secondary)
         |\d+:[\w./-]*\ +(?:cs:\w|\w+\ +(?:Primary|Secondary)/)""",
     "pcs": r"""Cluster\ (?:Name|Properties):|(?:Stonith\ Devices|Fencing\ Levels):

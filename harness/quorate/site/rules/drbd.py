@@ -10,13 +10,24 @@ from quorate.site.names import quotable
 from quorate.site.read.cib import (
     score,
 )
-from quorate.site.read.drbd import devices_in
+from quorate.site.read.drbd import Options, devices_in
+from quorate.site.read.source import Place
 from quorate.site.remedy import Code
-from quorate.site.rules.rule import Hits, rule, shared
+from quorate.site.rules.rule import Hit, Hits, rule, shared
 from quorate.site.site import Site
 
 DISCARDS = re.compile(r"discard-(younger|older|least|local|remote|node)|violently")
 KIB = {"": 1, "k": 1, "m": 2**10, "g": 2**20}
+ADD_COMMON = "unless the `common` section has it: add /etc/drbd.d/global_common.conf"
+
+
+def lack(site: Site, link: Options, name: str, place: Place, text: str = "") -> Hit:
+    """Return a hit that rests on an option. If that is not there, a missing file may have it."""
+    is_collected = any(site.files.on_node(node) for node in site.nodes)
+    mains = (f for f in site.read.drbd_files if f["global"] or f.place.file.endswith("drbd.conf"))
+    if link[name] or link.common or is_collected or any(not main["include"] for main in mains):
+        return Hit(place, text or link.stated(name))
+    return Hit(place, text or f"{link.name}: no {name}", unless=ADD_COMMON)
 
 
 @rule("error", stops="divergence")
@@ -34,7 +45,7 @@ def drbd_does_not_fence(site: Site) -> Hits:
     for drbd in (one for one in site.drbds if not replication.has_quorum_rule(one)):
         for link in replication.links(site, drbd):
             if link.tells("fencing") and not link.fences:
-                yield link["fencing"].place, link.stated("fencing")
+                yield lack(site, link, "fencing", link["fencing"].place)
 
 
 @rule("error", explains=["promotion"])
@@ -51,8 +62,8 @@ def drbd_loses_quorum(site: Site) -> Hits:
     for drbd in site.drbds:
         hosts = replication.data_hosts(site, drbd)
         for lost, host in product(drbd.hosts, hosts):
-            if host != lost and (lack := replication.lacks_quorum(drbd, host, {lost})):
-                yield drbd.on[host]["quorum"].place, f"{drbd.name}, without {lost}: {lack}"
+            if host != lost and (why := replication.lacks_quorum(drbd, host, {lost})):
+                yield drbd.on[host]["quorum"].place, f"{drbd.name}, without {lost}: {why}"
 
 
 @rule("error", explains=["promotion"])
@@ -96,7 +107,8 @@ def protocol_refused(site: Site) -> Hits:
     for drbd in site.drbds:
         for one in drbd.connections or [drbd]:
             if name := one.against_protocol:
-                yield one[name].place, f"{one.stated(name)}, with protocol {one.protocol}"
+                text = f"{one.stated(name)}, with protocol {one.protocol}"
+                yield lack(site, one, "protocol", one[name].place, text)
 
 
 @rule("warning")

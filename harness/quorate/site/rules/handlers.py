@@ -5,6 +5,7 @@ from itertools import product
 
 from quorate.site import replication, versions, wrappers
 from quorate.site.read.source import Place
+from quorate.site.rules.drbd import lack
 from quorate.site.rules.rule import Hits, Severity, rule
 from quorate.site.site import Site
 
@@ -21,7 +22,7 @@ def fence_handler_missing(site: Site) -> Hits:
     """
     for one in replication.links(site):
         if one.fences and one.tells("fence-peer") and not one.handler:
-            yield one["fencing"].place, one.stated("fence-peer")
+            yield lack(site, one, "fence-peer", one["fencing"].place)
     for source in site.files.of("missing"):
         yield from ((at, f"{found[0]} cannot be run") for at, found in source.matches(".+"))
 
@@ -40,7 +41,7 @@ def unfence_handler_missing(site: Site) -> Hits:
         undoes = one["unfence-peer"] or "unfence" in one["after-resync-target"].value
         bans = one.handler_wait_s or wrappers.is_called(site, one)
         if bans and not undoes and one.name not in by_agent:
-            yield one.handler.place, one.stated("after-resync-target")
+            yield lack(site, one, "after-resync-target", one.handler.place)
 
 
 @rule("error", explains=["promotion"])
@@ -146,5 +147,7 @@ def handler_for_drbd_9(site: Site) -> Hits:
         for hook in ("fence-peer", "after-resync-target"):
             if one.word(hook).endswith("fence-peer.9.sh"):
                 yield one[hook].place, one.stated(hook)
-        if one.is_version_9:
+        if one["quorum"]:
+            yield one["quorum"].place, f"{one.stated('quorum')}, which 8.4 refuses"
+        elif one.is_version_9:
             yield one.place, f"{one.name} is written for DRBD 9"

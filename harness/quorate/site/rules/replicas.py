@@ -4,6 +4,7 @@ from quorate.site import locations, needs, obstacles, replica_states, replicatio
 from quorate.site.read.cib import (
     PROMOTED,
 )
+from quorate.site.rules.drbd import lack
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 
@@ -141,7 +142,7 @@ def second_primary_refused(site: Site) -> Hits:
     for replica, drbd in site.managed:
         links = replication.links(site, drbd) or [drbd]
         if replica.meta["promoted-max"].number > 1 and not any(one.two_primaries for one in links):
-            yield drbd.place, links[0].stated("allow-two-primaries")
+            yield lack(site, links[0], "allow-two-primaries", drbd.place)
 
 
 @rule("warning")

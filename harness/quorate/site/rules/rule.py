@@ -37,6 +37,8 @@ class Hit(NamedTuple):
     names: Names = MappingProxyType({})
     causes: tuple[str, ...] = ()
     """Kinds of reason. It is only a consequence of a broken rule that `explains` one of them."""
+    unless: str = ""
+    """Which file that was not given may put it right. It is then at most a warning."""
 
 
 Hits = Iterator[tuple[Place, str] | tuple[Place, str, Names] | Hit]
