@@ -32,10 +32,13 @@ NO_SPACE_TIMEOUT_S = 60.0
 
 
 def complaint(
-    evidence: Evidence, node: str, from_s: float, until_s: float, of: Collection[Trouble] = ANY
+    evidence: Evidence, node: str, from_s: float, until: float | Line, of: Collection[Trouble] = ANY
 ) -> Chain:
     """Return the complaint from deepest in the system as a link; of several, the first one."""
+    until_s = until.at_s if isinstance(until, Line) else until
     found = [each for each in complaints(evidence, node, from_s, until_s) if each[0] in of]
+    if isinstance(until, Line):
+        found = [each for each in found if not each[1].is_after(until)]
     if not found:
         return Chain()
     trouble, line = min(found, key=lambda each: ANY.index(each[0]))

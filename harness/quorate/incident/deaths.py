@@ -48,7 +48,7 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
     )
     if "KILL" not in death.line.text and (last := words.most_telling(own)):
         return stated.because(words.quoted(evidence, last, f"Correct that error on {node}."))
-    return stated.because(complaint(evidence, node, at_s - LAST_S, at_s, OF_MACHINE))
+    return stated.because(complaint(evidence, node, at_s - LAST_S, death.line, OF_MACHINE))
 
 
 def stop_timed_out(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
@@ -66,7 +66,7 @@ def _why_reset(evidence: Evidence, reset: Fact) -> Chain:
     if line.program == "sbd" and (cause := self_fencing(evidence, node, at_s)):
         return logged(f"{node} was reset", line).because(cause)
     effect = logged(f"{node} {'crashed' if 'panic' in line.text else 'was reset'}", line)
-    deeper = complaint(evidence, node, at_s - LAST_S, at_s, OF_MACHINE)
+    deeper = complaint(evidence, node, at_s - LAST_S, line, OF_MACHINE)
     cause = words.quoted(evidence, line, DUMP.format(node))
     return effect.because(cause.because(deeper) if deeper and deeper.place != line.place else cause)
 

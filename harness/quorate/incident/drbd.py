@@ -30,6 +30,7 @@ from quorate.incident.troubles import DISK, Trouble
 from quorate.site.site import short
 
 IO_ERROR = re.compile(r"(?i)\bi/?o\b|error=|timed? ?out|meta.data|disk")
+ON_DRBD = re.compile(r" on (drbd\d+)")
 LEAVING = (Kind.LOST, Kind.FENCED, Kind.SHUTDOWN, Kind.HALTED, Kind.CRASHED, Kind.SPLIT_BRAIN)
 """After these, a broken connection is no news."""
 
@@ -58,15 +59,23 @@ def read_only(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Cha
     """Yield the chain of the first file system that the kernel has closed for writes."""
     for fact in evidence.all(Kind.READ_ONLY, from_s, until_s)[:1]:
         node, device, period = fact.node, fact.resource, (fact.at_s - LAST_S, fact.at_s)
-        below = evidence.all(Kind.REPLICA, *period, node=node)[::-1]
-        below = [e for e in below if f" {device}:" in e.line.text or device.startswith("dm-")]
-        lost = (e for e in below if (e.action, e.detail) == ("quorum", "no"))
-        causes = [why_without_quorum(evidence, loss) for loss in lost]
-        causes += (why_detached(evidence, change) for change in filter(may_be_disk_error, below))
-        causes.append(complaint(evidence, node, *period, OF_DISKS))
+        causes = [*_of_device(evidence, device, fact), complaint(evidence, node, *period, OF_DISKS)]
         cause = next((each for each in causes if each and each.place != fact.line.place), Chain())
         effect = logged(f"the file system on {device} of {node} became read-only", fact.line)
         yield effect.of(node).because(cause).then("Check the file system, and mount it anew.")
+
+
+def _of_device(evidence: Evidence, device: str, above: Fact) -> Iterator[Chain]:
+    """Yield why a device of DRBD has failed the I/O of what lies on it."""
+    recent = evidence.all(Kind.REPLICA, above.at_s - LAST_S, above.at_s, node=above.node)[::-1]
+    below = [*recent, *present(evidence, above.node, above.at_s, "quorum")]
+    below = (
+        recent if device.startswith("dm-") else [e for e in below if f" {device}:" in e.line.text]
+    )
+    below = [e for e in below if above.line.is_after(e.line) or above.kind is Kind.READ_ONLY]
+    lost = (e for e in below if (e.action, e.detail) == ("quorum", "no"))
+    yield from (why_without_quorum(evidence, loss) for loss in lost)
+    yield from (why_detached(evidence, change) for change in filter(may_be_disk_error, below))
 
 
 def _unforeseen(evidence: Evidence, change: Fact) -> Chain:
@@ -100,6 +109,14 @@ def why_detached(evidence: Evidence, failure: Fact) -> Chain:
     text = f"{node} lost its replica of {name}"
     text += f" for {back[0].at_s - at_s:.0f} s" if back else ""
     effect = logged(text, failure.line).of(name)
+    for line in said:
+        if lower := ON_DRBD.search(line.text):
+            fix = f"Find out why {lower[1]} on {node} failed: it is a device of DRBD, and no disk."
+            effect = effect.because(logged(f"{lower[1]} below it failed its I/O", line, fix))
+            effect = effect.because(
+                next(filter(None, _of_device(evidence, lower[1], failure)), Chain())
+            )
+            return effect if back else effect.then(f"Then attach {name} again.")
     if said:
         effect = effect.because(words.quoted(evidence, said[0]))
     if below and below.place != effect.links[-1].place:
@@ -117,7 +134,7 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
     effect = logged(f"DRBD on {node} lost the connection of {name}", broken.line, fix).of(name)
     disks = changes(evidence, broken, "disk", at_s - STEP_S, at_s)
     for failure in filter(may_be_disk_error, disks):
-        if detached := why_detached(evidence, failure):
+        if not failure.line.is_after(broken.line) and (detached := why_detached(evidence, failure)):
             return effect.because(detached)
     for loss in losses(evidence, at_s - NOTICE_S, at_s + NOTICE_S):
         is_peer = loss.node != node and broken.target in ("", loss.node)
@@ -130,8 +147,8 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
     if first and not (is_echo and peer):
         effect = effect.because(words.quoted(evidence, first))
     nodes = sorted({*evidence.names.values()}, key=lambda each: each != node)
-    ends_s = dict.fromkeys(nodes, at_s + SLACK_S) | {node: at_s}  # its own order is sure
-    slow = (complaint(evidence, n, at_s - LAST_S, ends_s[n], BELOW_DRBD) for n in nodes)
+    ends = dict.fromkeys(nodes, at_s + SLACK_S) | {node: broken.line}  # its own order is sure
+    slow = (complaint(evidence, n, at_s - LAST_S, ends[n], BELOW_DRBD) for n in nodes)
     cause = of_network(evidence, at_s, *nodes) or next(filter(None, slow), None)
     if cause := cause or why_cut(evidence, broken):
         return effect.because(cause)

@@ -64,7 +64,7 @@ def _why(evidence: Evidence, line: Line) -> Chain:
     cause = words.quoted(evidence, line, fix)
     deeper = {*OF_MACHINE} - ({Trouble.FILES} if PREFIX.match(line.text) else set())
     below = why_denied(evidence, line)
-    below = below or complaint(evidence, node, line.at_s - LAST_S, line.at_s, deeper)
+    below = below or complaint(evidence, node, line.at_s - LAST_S, line, deeper)
     if below and below.place != line.place and trouble not in OF_MACHINE[:3]:
         cause = cause.because(below)
     return _effect(evidence, line).because(cause)

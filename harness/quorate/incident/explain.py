@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import islice
 from math import inf
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -9,19 +10,19 @@ from time import gmtime, strftime
 
 from quorate.errors import InputError
 from quorate.incident.account import Account, account, why_no_log
-from quorate.incident.chain import Chain, Link
 from quorate.incident.equal import likeness
 from quorate.incident.evidence import Evidence
 from quorate.incident.incidents import Incident, incidents
 from quorate.incident.inputs import Inputs
-from quorate.incident.line import ERROR, Line
-from quorate.incident.novel import PASSING, is_notable, novel
+from quorate.incident.line import Line
+from quorate.incident.messages import understood
+from quorate.incident.novel import MOST, in_order, novel, outstanding
 from quorate.incident.read.periods import BEFORE_S, MOST_LINES, Periods
 from quorate.incident.read.times import DATED_S, moment
 from quorate.incident.read.unpack import Unpacked
 from quorate.incident.spans import SLACK_S
-from quorate.incident.troubles import is_error
 from quorate.incident.unseen import unseen, unseen_orders, unseen_shutdowns
+from quorate.incident.weights import is_weighty
 from quorate.site.read.source import Place
 from quorate.site.site import short
 from quorate.site.unchecked import named
@@ -50,7 +51,7 @@ class Explanation:
     aside: list[Line] = field(default_factory=list)
     """The errors and warnings of logs without an incident. Only `quotes` has their safe text."""
     rare: list[Line] = field(default_factory=list)
-    """The rarest other lines of such logs, near their end."""
+    """The most telling other lines of logs in which nothing has hit a service or a node."""
     quotes: dict[Place, str] = field(default_factory=dict)
     """The lines that all of these name, as the logs have them but for secrets."""
     unseen: list[str] = field(default_factory=list)
@@ -118,22 +119,16 @@ def _search(
                 found.earlier_s = incident.until_s
                 return
             found.incidents.append(incident)
-            found.aside.clear()
             found.unseen += unseen(evidence, incident, periods)
             if is_first:
                 _add_new(incident, periods)
             _quote(found, periods, evidence, _places(incident))
         if not found.incidents:
-            _set_aside(found, periods, evidence, asked)
             found.unseen += unseen_orders(evidence, *asked)
             found.unseen += unseen_shutdowns(evidence, *within)
-    if not found.incidents:
-        end_s = min(asked[1], found.until_s)
-        begin_s = max(asked[0], 0 if periods.is_small else end_s - BEFORE_S)
-        near, usual = periods.near(begin_s, end_s + 1)
-        shown = (Link("", line.place, line.at_s) for line in found.aside[:MOST_SHOWN])
-        found.rare = novel(near, usual, Chain(silent_s=end_s), shown)
-        _quote(found, periods, Evidence([], inputs), {e.place: e.at_s for e in found.rare})
+    if all(chain.is_lesser for incident in found.incidents for chain in incident.chains):
+        progress("ranking the other lines")
+        _add_rest(found, periods, inputs, asked)
 
 
 def _add_new(incident: Incident, periods: Periods) -> None:
@@ -166,19 +161,22 @@ def _quote(
             found.quotes[place] = evidence.inputs.hide(text, evidence.site_at(at_s))
 
 
-def _set_aside(
-    found: Explanation, periods: Periods, evidence: Evidence, asked: tuple[float, float]
+def _add_rest(
+    found: Explanation, periods: Periods, inputs: Inputs, asked: tuple[float, float]
 ) -> None:
-    known = {(line.node, line.shape) for line in found.aside}
-    lines = [fact.line for kind in PASSING for fact in evidence.all(kind)]
-    lines += (e for n in {*evidence.names.values()} for e in evidence.lines(n) if is_notable(e))
-    for line in sorted(lines, key=lambda e: (e.level > ERROR and not is_error(e), e.at_s, e.place)):
-        is_new = (line.node, line.shape) not in known and asked[0] <= line.at_s <= asked[1]
-        if is_new and len(found.aside) < MOST_ASIDE:
-            known.add((line.node, line.shape))
-            found.aside.append(line)
-            _quote(found, periods, evidence, {line.place: line.at_s})
-    found.aside.sort(key=lambda line: not is_error(line))
+    """Add what stands out in the whole logs. A lesser incident may not be what the reader seeks."""
+    lines, usual = periods.whole_logs(*asked)
+    best, notable = outstanding(lines, usual, asked[1])
+    found.aside = [] if found.incidents else notable[:MOST_ASIDE]
+    shown = {e.shape for e in lines if e.place in found.quotes}
+    shown |= {line.shape for line in found.aside[:MOST_SHOWN]}
+    rare = [line for line in best if line.shape not in shown]
+    told_s = {at_s for each in found.incidents for at_s in (each.from_s, each.until_s)}
+    apart = (e for e in rare if is_weighty(e) and all(abs(e.at_s - s) > SLACK_S for s in told_s))
+    chosen = [*rare[: 0 if found.incidents else MOST], *islice(apart, MOST_SHOWN)]
+    found.rare = in_order([*dict.fromkeys(chosen)][:MOST_SHOWN])
+    places = {line.place: line.at_s for line in (*found.aside, *found.rare)}
+    _quote(found, periods, Evidence(filter(understood, lines), inputs), places)
 
 
 def _limits(found: Explanation, periods: Periods, inputs: Inputs) -> Iterator[str]:

@@ -41,7 +41,7 @@ WORDS = {
         r"i/o error|medium error|target error|rejecting i/o|offlin\w+ device|device offlined"
         r"|failing path|active paths: 0|conn error|ping timeout of|rport.*time|timing out command"
         r"|^(?:scsi|nvme|ata\d|sd |mega|mpt|hpsa|qla|lpfc).*(?:time|abort|reset|fault|down|fail)"
-        r"|corruption|(?<!opened )read-only|no space left"
+        r"|^(?!.*\b(?:memory|kernel)\b).*(?:corruption|(?<!opened )read-only)|no space left"
         r"|out.of.data.space|disk failure|reservation conflict|add\. sense|sense key"
     ),
     Trouble.BLOCKED: r"blocked for more than|not responding|wait for (?:fencing|quorum)$",
@@ -159,8 +159,7 @@ def is_error(line: Line) -> bool:
         return True
     if program == "kernel":
         is_grave = trouble_of(line) in (Trouble.HARDWARE, Trouble.KERNEL, Trouble.BLOCKED)
-        is_loud = line.is_complaint or text.endswith("!")  # as DRBD ends its alarms
-        return is_grave or bool(is_loud and OF_DATA.search(text) and not is_noise(line))
+        return is_grave or bool(line.is_complaint and OF_DATA.search(text) and not is_noise(line))
     if line.is_of_vm or (program.startswith(WITHOUT_LEVELS) and not line.agent_of):
         is_grave = line.level <= ERROR or (line.level < INFO and line.is_complaint)
         is_grave = is_grave or trouble_of(line) in (Trouble.MTU, Trouble.NETWORK)

@@ -21,6 +21,8 @@ BEFORE_S, AFTER_S, LONGEST_S = 900, 600, 6 * 3600
 """What is read around a sign, and in one piece."""
 MOST_LINES, MOST_IN_MINUTE = 100_000, 300
 """Lines of a period; and lines of one program in a minute that are no facts."""
+MOST_ALIKE = 20
+"""So many lines of one shape stand for it in a whole log."""
 NUMBERED = re.compile("with status|returned|Setting")
 """With another number, such a line is a fact."""
 SMALL = 2**22
@@ -129,16 +131,32 @@ class Periods:
         ends = filter(None, (self._end(node, from_s) for node in booted))
         return [*ends, *found, *{boot.node: boot for boot in later}.values()]
 
-    def near(self, from_s: float, until_s: float) -> tuple[list[Line], list[Line]]:
+    def whole_logs(self, from_s: float, until_s: float) -> tuple[list[Line], list[Line]]:
+        """Return as `near`, for a period of any length: only the first few lines of each shape."""
+        times_s = self._times_s()
+        period = max(from_s, min(times_s) - DAY_S), min(until_s + 1, max(times_s) + DAY_S)
+        return self.near(*period, is_long=True)
+
+    def near(
+        self, from_s: float, until_s: float, *, is_long: bool = False
+    ) -> tuple[list[Line], list[Line]]:
         """Return a period's lines of any kind, and others from the same logs. Floods are cut."""
         near, usual, counts = list[Line](), list[Line](), Counter[object]()
+        most = MOST_LINES if is_long else MOST_LINES // 10
 
         def is_dull(line: Line) -> bool:
-            counts[key := (line.place.file, line.shape, line.at_s // 60)] += 1
-            return counts[key] > MOST_IN_MINUTE
+            if (
+                is_long
+                and len(counts) > most // MOST_ALIKE
+                and line.program != "kernel"
+                and not may_tell(line)
+            ):
+                return True
+            counts[key := (line.place.file, line.shape, is_long or line.at_s // 60)] += 1
+            return counts[key] > (MOST_ALIKE if is_long else MOST_IN_MINUTE)
 
         for log in self.used:
-            if own := deque(self._wanted(log, from_s, until_s, is_dull), MOST_LINES // 10):
+            if own := deque(self._wanted(log, from_s, until_s, is_dull), most):
                 lead_s = self.clocks.lead_s(Clock(short(own[-1].node), log.style), until_s)
                 usual += (line._replace(at_s=line.at_s - lead_s) for line in log.spread)
                 near += own
