@@ -47,7 +47,7 @@ class Statement(BaseModel):
         first = f"the test injected a fault ({self.fault})."
         if self.cause:
             return f"{first} The cluster did not cope, because {self.cause}"
-        return f"{first} What gave up was not found: fetch {self.fetch}." if self.fetch else first
+        return f"{first} What gave up was not found: fetch {self.fetch}." if self.fetch else ""
 
     @property
     def lines(self) -> list[str]:

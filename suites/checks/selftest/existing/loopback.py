@@ -19,7 +19,7 @@ PROGRAMS = {
     **dict.fromkeys(("drbdsetup", "cibadmin", "id"), 'cat "${0##*/}"'),
     "nft": '[ "$1" = list ] && cat nft || echo "$NODE nft $*" >> calls',
     **dict.fromkeys(("virsh", "journalctl", "dmesg", "drbdadm", "tar", "dmsetup"), ""),
-    "systemctl": "case $1 in is-active) cat units-$NODE;; -q) false;; *) "
+    "systemctl": "case $1 in is-active) cat units-$NODE;; -q) false;; show) ;; *) "
     'echo "$NODE systemctl $*" >> calls; esac',
     **dict.fromkeys(("ip", "ss"), 'cat "${0##*/}"'),
     "crmadmin": "cat crmadmin",
