@@ -5,11 +5,9 @@ from itertools import combinations, product
 
 from quorate.site import (
     replication,
+    resync,
 )
 from quorate.site.names import quotable
-from quorate.site.read.cib import (
-    score,
-)
 from quorate.site.read.drbd import Options, devices_in
 from quorate.site.read.source import Place
 from quorate.site.remedy import Code
@@ -17,7 +15,6 @@ from quorate.site.rules.rule import Hit, Hits, rule, shared
 from quorate.site.site import Site
 
 DISCARDS = re.compile(r"discard-(younger|older|least|local|remote|node)|violently")
-KIB = {"": 1, "k": 1, "m": 2**10, "g": 2**20}
 ADD_COMMON = "unless the `common` section has it: add /etc/drbd.d/global_common.conf"
 
 
@@ -215,6 +212,5 @@ def resync_slow(site: Site) -> Hits:
     `disk`.
     """
     for one in replication.links(site):
-        found = re.match(r"(\d+)([kmg]?)", one["c-min-rate"].value.lower() or "250")
-        if one.tells("c-min-rate") and found and 0 < score(found[1]) * KIB[found[2]] < KIB["m"]:
+        if one.tells("c-min-rate") and resync.is_slow(resync.floor_kib(one["c-min-rate"].value)):
             yield one["c-min-rate"].place, one.stated("c-min-rate")
