@@ -44,6 +44,7 @@ nav:
       - reference/inputs.md
       - reference/outputs.md
       - reference/judging.md
+      - reference/gate.md
       - reference/lab.md
       - reference/faults.md
       - reference/conditions.md

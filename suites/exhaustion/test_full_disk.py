@@ -26,6 +26,7 @@ FULL: dict[str, Callable[[NodePlan], Fault]] = {
 @pytest.mark.minutes
 @pytest.mark.parametrize("full", FULL.values(), ids=FULL)
 @pytest.mark.returns
+@pytest.mark.concerns("disks")
 def test_guest_keeps_serving_or_fails_over_when_a_disk_of_its_node_is_full(
     cluster, guest, probe, bystander, inject, objectives, full
 ):

@@ -35,7 +35,19 @@ def test_guest_moves_when_the_dc_loses_power(cluster, outcome):
     outcome.verify(PowerOff(cluster.topology.nodes[status.view.dc]))
 
 
+@pytest.mark.core
+@pytest.mark.needs("idle node")
+def test_nothing_moves_when_a_node_without_guests_loses_power(cluster, outcome):
+    """Given a data node that runs no guest,
+    when that node loses power,
+    then it is fenced, no guest moves, and no acknowledged write is lost.
+    """
+    hosts = [cluster.host_of(guest) for guest in cluster.guests]
+    outcome.verify(PowerOff(min(cluster.data_nodes, key=hosts.count)))
+
+
 @pytest.mark.quick
+@pytest.mark.core
 @pytest.mark.needs("arbitrator")
 def test_nothing_moves_when_the_arbitrator_loses_power(cluster, outcome):
     """Given a guest on each data node,

@@ -37,6 +37,8 @@ class Sides:
     changed: Plan
     is_built: bool
     """Whether a running cluster cannot take the changes, so that another one is built."""
+    limits_of: Plan | None = None
+    """The plan whose timers give the limits, if that is not the unchanged one."""
 
     @property
     def built(self) -> Plan:
@@ -45,7 +47,8 @@ class Sides:
 
     def timers(self, accel: Acceleration) -> Timers:
         """Return the timers from which the limits follow."""
-        old, new = (plan.topology_with(accel).timers for plan in (self.unchanged, self.changed))
+        plans = self.limits_of or self.unchanged, self.changed
+        old, new = (plan.topology_with(accel).timers for plan in plans)
         return old.with_starts_of(new)
 
 

@@ -2,38 +2,40 @@
 
 import typer
 
-from quorate.cli.options import After, Before, Json, Page, app
-from quorate.cli.output import print_json
-from quorate.errors import Exit, InputError
+from quorate.cli.options import Accept, After, Before, Json, Page, app, listed
+from quorate.cli.output import print_json, write
+from quorate.errors import InputError
 from quorate.report import comparison as page_of
-from quorate.runs.comparison import Comparison, compare
+from quorate.report.answer import how_to_accept, open_rows
+from quorate.runs.comparison import compare, verdicts
+from quorate.runs.rows import answer
 from quorate.runs.run_folder import advice, check_run
 
 
 @app.command(name="compare")
-def compare_runs(before: Before, after: After, page: Page = None, as_json: Json = False) -> None:
+def compare_runs(
+    before: Before, after: After, page: Page = None, as_json: Json = False, accept: Accept = None
+) -> None:
     """Compare two stored runs: before a change, and after it.
 
-    Exits with 1 if a promise is newly broken, or if all repeats meet a new known gap or log a new
-    error. Exits with 10 if a test has no valid runs at one clock rate on both sides.
+    Exits with 1 if a promise is broken newly or further, or if all repeats meet a new known gap or
+    log a new error. Exits with 10 if a difference is close, or if a test has no valid runs at one
+    clock rate on both sides. For the run of a gate, its check counts too.
     """
     for run in (before, after):
         check_run(run)
-    found = compare([(before, after)])
-    for run, side in ((before, "before"), (after, "after")):
-        if not any(getattr(outcome, side) for outcome in found.outcomes):
-            raise InputError(f"{run}: no verdict in it; {advice(run)}")
+    for run in (run for run in (before, after) if not verdicts(run)):
+        raise InputError(f"{run}: no verdict in it; {advice(run)}")
+    stored = page_of.stored_rows(after)
+    found = compare([(before, after)], once=bool(stored))
+    tests = {one.test for one in found.outcomes}
+    found = found.with_rows((row for row in stored if row.test not in tests), listed(accept))
     if as_json:
         print_json(page_of.plain(found))
     else:
         page_of.show(found)
+        for line in (*open_rows(found.rows), *how_to_accept(found.rows)):
+            write(line)
     if page:
         page_of.write(found, [(before, after)], page)
-    raise typer.Exit(status_of(found))
-
-
-def status_of(found: Comparison) -> Exit:
-    """Return the exit status of a comparison."""
-    if any(outcome.worse for outcome in found.outcomes):
-        return Exit.FAILED
-    return Exit.OK if all(outcome.comparable for outcome in found.outcomes) else Exit.INVALID
+    raise typer.Exit(answer(found.rows))

@@ -1,23 +1,36 @@
 """What pytest makes of a command's options, and the tests that it finds. Nothing runs."""
 
+import inspect
 import io
 from collections.abc import Iterator, Sequence
 from contextlib import redirect_stdout
 
 import pytest
 
+from quorate.build.sides import Sides
 from quorate.cli.launch import Launch
 from quorate.errors import InputError
+from quorate.fixtures.stack.configuration import configuration_of
+from quorate.fixtures.stack.templating import Unbuilt
+from quorate.gate import checked
 from quorate.gate.choice import Candidate
 from quorate.gate.estimate import Estimate
+from quorate.gate.parts import of_plans
+from quorate.gate.plan_files import files_of
 from quorate.gate.topics import TOPICS
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
+from quorate.paths import SUITES
 from quorate.plan.features import has
+from quorate.plan.plan import Plan
 from quorate.project import shipped_name
 from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.runs.gate import CHOSEN
+from quorate.runs.rows import Row
+from quorate.site.against import compare
+from quorate.site.read.files import Files
+from quorate.site.twin.systems import PACEMAKER
 
 ONLY_COLLECTS = ("--collect-only", "--assert=plain", "-p", "no:cacheprovider")
 OF_A_LAB = {"lab", "living_cluster", "bare_machines"}
@@ -65,35 +78,50 @@ class Collecting:
         each = (getattr(item, "fixturenames", ()) for item in self._items)
         return self.is_here and not all(map(OF_A_LAB.isdisjoint, each))
 
-    def candidates(self, *, returns: bool = False, skipped: bool = False) -> Iterator[Candidate]:
-        """Yield the tests that the cluster can run; with `skipped`, the others too.
+    def candidates(self, *, returns: bool = False) -> Iterator[Candidate]:
+        """Yield the tests, also those that the cluster cannot run.
 
         Raises:
             InputError: a mark has an unknown argument.
         """
-        topology = self.sides.changed.topology
+        both = self.sides.unchanged.topology, self.sides.changed.topology
         for item in self._items:
             marks, guest = frozenset(mark.name for mark in item.iter_markers()), guest_of(item)
             topics = _arguments(item, "concerns")
             for wrong in (topic for topic in topics if topic not in TOPICS):
                 way_out = f"write some of {', '.join(TOPICS)}"
                 raise InputError(f"{item.nodeid}: concerns {wrong!r}: unknown, {way_out}")
-            can_run = all(has(topology, feature) for feature in _arguments(item, "needs"))
-            if can_run or skipped:
-                has_fault = can_run and not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
-                timed = marks | {"returns"} if returns else marks
-                yield Candidate(
-                    item.nodeid,
-                    self.estimate.test_s(item.nodeid, timed, has_fault=has_fault),
-                    is_own=not shipped_name(item.path),
-                    is_core=can_run and "core" in marks,
-                    topics=topics if can_run else (),
-                    guest=guest.name if guest else "",
-                    node=guest.prefers if guest and "per_node" in marks else "",
-                    is_usual=is_usual(item),
-                    marks=marks,
-                    can_run=can_run,
-                )
+            could, can = (all(has(t, one) for one in _arguments(item, "needs")) for t in both)
+            has_fault = can and not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
+            timed = marks | {"returns"} if returns else marks
+            yield Candidate(
+                item.nodeid,
+                self.estimate.test_s(item.nodeid, timed, has_fault=has_fault),
+                is_own=not (shipped_name(item.path) or _is_sample(item)),
+                is_core="core" in marks,
+                topics=topics,
+                guest=guest.name if guest else "",
+                node=guest.prefers if guest and "per_node" in marks else "",
+                is_usual=is_usual(item),
+                marks=marks,
+                can_run=can,
+                could_run=could,
+            )
+
+    def plan_rows(self, sides: Sides) -> list[Row]:
+        """Return the check and the parts of a change of the plan."""
+        old, new = map(self._files, (sides.unchanged, sides.changed))
+        return [*(checked.of_check(compare(new, old)) if old != new else ()), *of_plans(sides)]
+
+    def limit_rows(self, sides: Sides) -> list[Row]:
+        """Return what a change would do to the limits."""
+        return [*checked.of_limits(sides, self.estimate.acceleration, self.settings.objectives)]
+
+    def _files(self, plan: Plan) -> Files:
+        own = configuration_of(Unbuilt(plan, plan.timings[plan.timers(self.estimate.acceleration)]))
+        cib = own.cib({"dc-version": PACEMAKER[plan.release]})
+        is_9 = any(volume.diskless for volume in plan.volumes.values())
+        return files_of(plan, cib, own.corosync, own.drbd(is_9))
 
     def second_lab(self, purpose: str) -> State:
         """Return a lab for another cluster, beside the one that the options name."""
@@ -111,6 +139,14 @@ def take_down(*labs: State) -> None:
         if (capsule := Capsule(state)).running:
             with state.lock():
                 capsule.stop()
+
+
+def _is_sample(item: pytest.Item) -> bool:
+    """The test that `quorate init` writes repeats a shipped power cut, until it is edited."""
+    sample = (SUITES.parent / "examples/project/test_my_cluster.py").read_text()
+    if not (isinstance(item, pytest.Function) and f"def {item.originalname}(" in sample):
+        return False
+    return inspect.getsource(item.function) in sample
 
 
 def _arguments(item: pytest.Item, mark: str) -> tuple[str, ...]:

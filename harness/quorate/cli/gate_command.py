@@ -1,49 +1,50 @@
 """The command that tells whether a change may go live."""
 
-import json
-from collections.abc import Sequence
+import os
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, NoReturn
 
 import typer
 
 from quorate.changes.change import load_change
-from quorate.cli.change_commands import status_of
-from quorate.cli.gate_files import FromFiles, from_files
 from quorate.cli.launch import launch
-from quorate.cli.options import Selection, app
+from quorate.cli.options import Accept, Selection, app, listed
 from quorate.cli.output import write
-from quorate.errors import Exit, InputError
-from quorate.files import write_text
+from quorate.cli.site_commands import compared, one_cluster
+from quorate.errors import InputError, one_line
 from quorate.gate import words
-from quorate.gate.choice import choose
-from quorate.report import comparison as page_of
-from quorate.runs.comparison import Comparison, Pair
-from quorate.runs.gate import Ended, no_evidence, only_lists, run_in_turn, run_once, run_pytest
-from quorate.runs.run_folder import LATEST
-from quorate.runs.versions import read_versions
+from quorate.gate.choice import BLIND_MINUTES, MINUTES, Choice, choose
+from quorate.gate.twins import Twins, of_difference
+from quorate.project import has_option
+from quorate.report import comparison as page_of, site_check
+from quorate.report.answer import ANSWERS, how_to_accept, last_screen, unused
+from quorate.runs.comparison import Comparison, Pair, compare
+from quorate.runs.gate import Ended, only_lists, run_pytest
+from quorate.runs.rows import Row, answer, has_failed
+from quorate.runs.run_folder import make_run, point_latest
 
 if TYPE_CHECKING:
     from quorate.cli.gating import Gating
 
-FILE = "comparison"
-ROUNDS, MINUTES, TWIN_MINUTES = 3, 30, 45
-ANSWERS = {
-    Exit.OK: "The change passes the gate.",
-    Exit.FAILED: "The change fails the gate.",
-    Exit.INVALID: "The gate has no answer.",
-}
+ROUNDS = 3
 _CHANGE = typer.Argument(
     help="KEY=VALUE of the plan, or a change's file. With --against, also your files after the "
     "change, or a script of pcs or crm commands.",
     show_default=False,
 )
 _AGAINST = typer.Option(metavar="OLD", help="The files of your cluster, as for `quorate check`.")
-_GUEST = typer.Option(metavar="NAME", help="With --against, as for `quorate twin`.")
+_PLAN = typer.Option(metavar="FILE", help="A plan or a twin's folder, instead of the project's.")
+_GUEST = typer.Option(
+    metavar="NAME",
+    show_default="those that the change concerns, and one on each node",
+    help="With --against, a VM of either side that is real in the lab; can be repeated.",
+)
 _MINUTES = typer.Option(
     min=1,
     max=9999,
-    show_default=f"{MINUTES}, for a twin {TWIN_MINUTES}",
+    show_default=f"{MINUTES}, for a blind choice {BLIND_MINUTES}, or what the deciding tests need",
     help="The time into which the gate fits the build and the tests that it chooses.",
 )
 _ROUNDS = typer.Option(
@@ -52,6 +53,7 @@ _ROUNDS = typer.Option(
     show_default=f"{ROUNDS} for named tests",
     help="Run each test so often on each side.",
 )
+_ANYWAY = typer.Option("--test-anyway", help="Run the tests, even if the check fails the change.")
 
 
 @app.command(no_args_is_help=True, context_settings={"ignore_unknown_options": True})
@@ -59,100 +61,126 @@ def gate(
     change: Annotated[str, _CHANGE],
     selection: Selection = None,
     against: Annotated[list[Path] | None, _AGAINST] = None,
+    plan: Annotated[str | None, _PLAN] = None,
     guest: Annotated[list[str] | None, _GUEST] = None,
     minutes: Annotated[int | None, _MINUTES] = None,
     repeat: Annotated[int | None, _ROUNDS] = None,
+    accept: Accept = None,
+    anyway: Annotated[bool, _ANYWAY] = False,
 ) -> None:
-    """Test a change in the lab before it goes live.
+    """Check a change, and test it in the lab, before it goes live.
 
-    Unless tests are named, it chooses them, and --collect-only says which and why. They run with
-    the change, and those that fail run without it too. Named tests run on both sides in turn.
-    Exits as `compare`.
+    It chooses the tests, and --collect-only says which and why. Tests that you name replace that
+    choice, and run on both sides in turn. -v prints the whole check and all tables. Exits with 1 if
+    something is worse, and otherwise with 10 if something is unknown.
     """
     from quorate.cli.gating import Gating  # pytest is slow to import
 
-    given, vms = selection or [], guest or []
-    if vms and not against:
+    given = [*[f"--quorate-plan={plan}"] * bool(plan), *(selection or ())]
+    screen, real = _Screen(given, listed(accept)), listed(guest)
+    if real and not against:
         raise InputError("--guest chooses the VMs of a new twin; add --against FILES")
-    files = from_files(change, against, vms, given) if against else FromFiles(_checked(change))
-    start = launch([*given, *files.options])
-    gating = Gating(start, files.change)
+    if against and not _is_of_plan(change):
+        difference = compared([Path(change)], against, forecast=True)
+        screen.details(site_check.text(difference.new, difference))
+        rows, twins = of_difference(difference, real, screen.reports)
+        if not twins:
+            screen.end(screen.table(rows), [], [words.NO_TWINS])
+        gating = Gating(given, "", twins)
+    else:
+        _check(change)
+        twins = Twins.of([one_cluster(against)], real, screen.reports) if against else None
+        rows = (gating := Gating(given, change, twins)).plan_rows(gating.sides)
     if gating.is_named and minutes:
         raise InputError("--minutes is for the tests that the gate chooses; name none")
-    both = words.limitations(gating.sides, gating.concerns, chooses=not gating.is_named)
-    remarks, lists = [*both, *files.remarks], only_lists(start.arguments)
-    chosen: list[str] = []
+    rows += gating.limit_rows(gating.sides)
+    if has_failed(screen.table(rows).rows) and not (anyway or only_lists(given)):
+        screen.end(screen.table(rows), [], [words.CHECK_FAILS])
     try:
-        if gating.is_named:
-            pairs = _run_named(gating, repeat or ROUNDS, remarks, lists=lists)
-        else:
-            pairs, chosen = _run_chosen(gating, minutes, repeat, remarks, lists=lists)
+        _test(gating if real else gating.with_fewer_vms(), screen, rows, minutes, repeat)
     except Ended as ended:
         raise typer.Exit(ended.status) from None
-    found = gating.compare(pairs, once=not (gating.is_named or repeat))
-    doubts = [*no_evidence(found, pairs, chosen)] if chosen else []
-    if not found.outcomes:
-        raise InputError("no test gave a verdict: all were skipped")
-    status = Exit.FAILED if files.has_errors else status_of(found)
-    if doubts and status is Exit.OK:
-        status, remarks = Exit.INVALID, [*remarks, *doubts]
-    _end(found, pairs, remarks, status)
 
 
-def _checked(change: str) -> str:
+def _is_of_plan(change: str) -> bool:
+    return change.endswith((".yml", ".yaml")) or ("=" in change and not os.path.lexists(change))
+
+
+def _check(change: str) -> None:
     """Refuse a change with mistakes, before pytest starts."""
     if Path(change).is_dir() and not (Path(change) / "plan.yml").exists():
         raise InputError(f"{change}: for the files of a cluster, add --against OLD")
     load_change(change)
-    return change
 
 
-def _run_named(gating: "Gating", rounds: int, remarks: list[str], *, lists: bool) -> list[Pair]:
-    if lists and (status := run_pytest(gating.arguments.changed)):
-        raise Ended(status)
-    _say(remarks)
-    if lists:
-        write(f"each test runs {2 * rounds} times: {rounds} as it is, {rounds} with the change")
-        raise Ended(Exit.OK)
-    gating.make_room()
-    return [*run_in_turn(gating.arguments, rounds=rounds, latest=gating.estimate.reports / LATEST)]
+def _test(
+    gating: "Gating", screen: "_Screen", rows: list[Row], minutes: int | None, repeat: int | None
+) -> None:
+    """Choose the tests, and list or run them."""
+    sides, choice, lists = gating.sides, Choice(), only_lists(screen.given)
+    if gating.is_named:
+        repeat = repeat or ROUNDS
+        if lists and (status := run_pytest(gating.rounds(choice, ()).changed)):
+            raise Ended(status)
+        write(f"each test runs {2 * repeat} times: {repeat} as it is, {repeat} with the change")
+        remarks = [words.NAMED]
+    else:
+        build_s, runs = gating.estimate.build_s(sides), 2 * repeat if repeat else 1
+        whole = minutes or (BLIND_MINUTES if gating.concerns.blind else MINUTES)
+        tests_s = (60 * whole - build_s) / (runs if minutes else 1)
+        choice = choose([*gating.candidates()], gating.concerns, tests_s, grows=not minutes)
+        if not choice.chosen:
+            raise InputError("no test fits this cluster; name some after --")
+        _say(words.listed(choice, build_s, runs, 0 if minutes else whole))
+        screen.details(words.left_out(choice))
+        rows += choice.rows(build_s, runs)
+        remarks = [*words.limitations(choice, gating.concerns, build_s)]
+    remarks += words.of_twin(sides.changed)
+    if (so_far := screen.table(rows)) and (lists or answer(so_far.rows)):
+        _say([*(remarks if lists else ()), *last_screen(so_far), *how_to_accept(so_far.rows)])
+        write(words.SO_FAR[answer(so_far.rows)])
+    if not lists:
+        gating.make_room()
+        rounds = gating.rounds(choice, screen.accepted)
+        if not (found := rounds.run(repeat)).rows:
+            raise InputError("no test gave a verdict: all were skipped")
+        screen.end(found.with_rows(rows, screen.accepted), rounds.pairs, remarks)
 
 
-def _run_chosen(
-    gating: "Gating", minutes: int | None, rounds: int | None, remarks: list[str], *, lists: bool
-) -> tuple[list[Pair], list[str]]:
-    """Run the chosen tests, and return the runs and the tests. `remarks` gets what is left."""
-    build_s, runs = gating.estimate.build_s(gating.sides), 2 * rounds if rounds else 1
-    whole_s = 60 * (minutes or (TWIN_MINUTES if gating.sides.changed.twin else MINUTES))
-    tests_s = (whole_s - build_s) / (runs if minutes else 1)
-    choice = choose([*gating.candidates()], gating.concerns, tests_s)
-    if not choice.chosen:
-        raise InputError("no test fits this cluster; name some after --")
-    remarks[:0] = words.left_out(choice, build_s)
-    _say([*words.listed(choice, build_s, runs), *(remarks if lists else ())])
-    if lists:
-        raise Ended(Exit.OK)
-    gating.make_room()
-    tests, latest = [test.id for test in choice.chosen], gating.estimate.reports / LATEST
-    if rounds:
-        return [*run_in_turn(gating.arguments.of(tests), rounds=rounds, latest=latest)], tests
-    return [*run_once(gating.arguments, tests, compare=gating.compare, latest=latest)], tests
+@dataclass(frozen=True)
+class _Screen:
+    """What a gate prints and stores."""
+
+    given: Sequence[str]
+    accepted: Sequence[str]
+
+    @property
+    def reports(self) -> Path:
+        return launch(self.given).reports
+
+    @property
+    def is_verbose(self) -> bool:
+        return has_option(self.given, "-v", "--verbose")
+
+    def table(self, rows: Iterable[Row]) -> Comparison:
+        return compare([]).with_rows(rows, self.accepted)
+
+    def details(self, lines: Iterable[str]) -> None:
+        _say(map(one_line, lines) if self.is_verbose else ())
+
+    def end(self, found: Comparison, pairs: Sequence[Pair], remarks: list[str]) -> NoReturn:
+        if self.is_verbose:
+            page_of.show(found)
+        remarks = [*remarks, *words.other_versions(pairs), *unused(found.rows, self.accepted)]
+        _say(["", *last_screen(found), *remarks])
+        if not only_lists(self.given):
+            folder = pairs[-1][1] if pairs else make_run(self.reports)
+            write(f"stored: {page_of.store(found, pairs, folder, remarks)} and .json")
+            point_latest(folder)
+        _say([*how_to_accept(found.rows), ANSWERS[answer(found.rows)]])
+        raise typer.Exit(answer(found.rows))
 
 
-def _end(found: Comparison, pairs: Sequence[Pair], remarks: list[str], status: Exit) -> None:
-    """Show and store the comparison, and exit."""
-    folder = pairs[-1][1]
-    if versions := read_versions(folder):
-        remarks += (f"another version: {one}" for one in versions.not_as_collected)
-    page_of.show(found)
-    _say(remarks)
-    page_of.write(found, pairs, folder / f"{FILE}.html", [*remarks, ANSWERS[status]])
-    plain = page_of.plain(found) | {"remarks": remarks, "status": status}
-    write_text(folder / f"{FILE}.json", json.dumps(plain, indent=1, ensure_ascii=False) + "\n")
-    _say([f"stored: {folder}/{FILE}.html and .json", ANSWERS[status]])
-    raise typer.Exit(status)
-
-
-def _say(lines: Sequence[str]) -> None:
+def _say(lines: Iterable[str]) -> None:
     for line in lines:
         write(line)

@@ -1,27 +1,40 @@
-"""A gate: it lets pytest read the options and collect, chooses tests, and runs both sides."""
+"""What pytest makes of a gate's options: both sides of the change, and the tests for it."""
 
-from collections.abc import Sequence
+import os
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from pathlib import Path
 
 import pytest
 import typer
 
 from quorate.cli.collecting import Collecting, take_down
-from quorate.cli.launch import Launch
-from quorate.gate.concerns import concerns_of
-from quorate.project import has_option
-from quorate.runs.comparison import Comparison, Pair, compare
-from quorate.runs.gate import Arguments
+from quorate.cli.launch import launch
+from quorate.errors import InputError
+from quorate.gate.checked import LIMITS
+from quorate.gate.choice import Choice
+from quorate.gate.concerns import SCRIPT, concerns_of
+from quorate.gate.rounds import Rounds
+from quorate.gate.twins import Twins, enough_vms
+from quorate.paths import project_at
+from quorate.project import has_option, option_name, options_of, with_joined_values
+from quorate.site.twin import folder
 
 NAMES_TESTS = ("-k", "-m", "--lf", "--last-failed", "--pyargs")
+BRIEF = ("--tb=line", "-rN", "--no-header", "--show-capture=no")
+"""With these options, pytest tells each failure once."""
 SECOND = "changed"
 
 
 class Gating(Collecting):
     """The cluster that the options and the project name, its change, and the tests for it."""
 
-    def __init__(self, start: Launch, change: str) -> None:
+    def __init__(self, selection: Sequence[str], change: str, twins: Twins | None) -> None:
         """Let pytest read the options, as for any test. It prints their mistakes."""
-        self._change = f"--quorate-change={change}"
+        self._given, self.twins = (selection, change), twins
+        self._change = f"--quorate-change={change or (twins and twins.folders[-1])}"
+        own = [f"--quorate-plan={twins.folders[0]}", *_edited_limits(selection)] if twins else []
+        start = launch([*selection, *own, "--quorate-limits-of=unchanged"])
         super().__init__(start, [*start.arguments, self._change])
         if not self.has_options or (self.status and not self.is_named):
             print(self.printed, end="")
@@ -40,22 +53,36 @@ class Gating(Collecting):
         has_paths = self.config.args_source is pytest.Config.ArgsSource.ARGS
         return has_paths or has_option(self.start.arguments, *NAMES_TESTS)
 
-    @property
-    def arguments(self) -> Arguments:
-        """Those of pytest for both sides.
+    def with_fewer_vms(self) -> "Gating":
+        """Return the gate on twins with only the VMs that it needs.
+
+        A script, a named test and one of the project may use any VM. So may a profile.
+        """
+        uses_any = SCRIPT in self.concerns.blind or any(one.is_own for one in self.candidates())
+        real = enough_vms(self.sides, self.concerns)
+        if (
+            self.twins
+            and not (self.is_named or uses_any)
+            and {*self.sides.changed.guests} - {*real}
+        ):
+            with suppress(InputError):
+                twins = Twins.of(self.twins.versions, real, self.start.reports)
+                overlays = {one.name: one.plan for one in self.sides.changes}
+                self.settings.read_plan(overlays, twins.folders[0])
+                return Gating(*self._given, twins)
+        return self
+
+    def rounds(self, choice: Choice, accepted: Collection[str]) -> Rounds:
+        """Return the runs of both sides.
 
         A lab has one cluster. So a change that is built gets a second lab, and neither stays up.
         """
-        common = self.start.arguments
+        common = [*(BRIEF if self.config.get_verbosity() < 1 else ()), *self.start.arguments]
+        changed = [*common, self._change, *["--quorate-limits-of=changed"] * (LIMITS in accepted)]
         if not self.sides.is_built:
-            return Arguments([*common, "--keep-lab"], [*common, self._change, "--keep-lab"])
+            return Rounds([*common, "--keep-lab"], [*changed, "--keep-lab"], choice, accepted)
         second = f"--quorate-lab={self.second_lab(SECOND).name}"
-        return Arguments(common, [*common, self._change, second])
-
-    def compare(self, pairs: Sequence[Pair], *, once: bool = True) -> Comparison:
-        """Compare the runs of both sides. With `once`, the unchanged one has only failed tests."""
-        timers = self.sides.unchanged.topology_with(self.estimate.acceleration).timers
-        return compare(pairs, new_guests=self.concerns.new_guests, once=once, unchanged=timers)
+        return Rounds(common, [*changed, second], choice, accepted)
 
     def make_room(self) -> None:
         """Take down the labs of a change that is built.
@@ -65,3 +92,14 @@ class Gating(Collecting):
         """
         if self.sides.is_built:
             take_down(self.settings.state, self.second_lab(SECOND))
+
+
+def _edited_limits(selection: Sequence[str]) -> list[str]:
+    """Return the option for the limits that the user has written into the project's twin."""
+    options = [*options_of(project_at(Path.cwd())), *with_joined_values(selection)]
+    given = {option_name(word): word.partition("=")[2] for word in options}
+    if given.get("objectives") or os.environ.get("QUORATE_OBJECTIVES"):
+        return []
+    plan = given.get("plan") or os.environ.get("QUORATE_PLAN")
+    file = folder.edited_limits(Path(plan)) if plan else None
+    return [f"--quorate-objectives={file}"] if file else []

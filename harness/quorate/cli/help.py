@@ -41,7 +41,7 @@ EXAMPLES = (
     "init --upgrade",
     "twin cluster/ --into twin --guest mail",
     "test failover -m quick",
-    "gate corosync.token_ms=1000 --minutes 20",
+    "gate corosync.token_ms=2000",
     "night --until 06:00",
     "explore --minutes 60 --plan twin",
     "list",

@@ -2,7 +2,7 @@
 
 import os
 import shutil
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Self
 
@@ -12,6 +12,7 @@ from quorate.errors import InputError, LabError, first_line
 from quorate.lab.images import image, updates
 from quorate.lab.images.image import Image
 from quorate.lab.state import State
+from quorate.night.files import keep
 from quorate.paths import INI, project_at
 from quorate.plan.plan import Plan
 from quorate.plan.twin import PLAN
@@ -37,6 +38,7 @@ class Origin:
     files: list[Path]
     guests: list[str]
     twin: Path
+    reports: Path
 
     @classmethod
     def of(cls, start: Launch) -> Self | None:
@@ -55,7 +57,8 @@ class Origin:
             raise InputError(f"{project / INI}: write quorate_nodes or quorate_files, not both")
         ssh = keys.ssh or login_command(SSH, nodes)
         paths = [project / name for name in files] or [start.reports / COLLECTED]
-        return cls(nodes, Login(ssh, sudo, asks_devices=False), paths, guests, _twin_of(project))
+        login = Login(ssh, sudo, asks_devices=False)
+        return cls(nodes, login, paths, guests, _twin_of(project), start.reports)
 
     def renew(self, tonight: Night) -> None:
         """Collect the files, and renew the twin. Note why the last cluster stays, if it does."""
@@ -63,7 +66,7 @@ class Origin:
             tonight.silent += self._collect()
         try:
             if not self.nodes or self.files[0].exists():
-                self._make()
+                self._make(tonight)
         except (InputError, LabError) as error:
             tonight.untested = first_line(error)
         if not (self.twin / PLAN).exists():
@@ -81,11 +84,14 @@ class Origin:
             new.rename(last)
         return errors
 
-    def _make(self) -> None:
+    def _make(self, tonight: Night) -> None:
         with reporter.step("renewing the twin"):
             files, *others = clusters(self.files)
             if others:
                 raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
+            # What a node says of its state differs each night, and is no edit.
+            kept = replace(files, digests={}, unfollowed=[]) if self.nodes else files
+            tonight.files = keep(self.reports, kept)
             folder.write(make.make(files, self.guests), self.twin)
 
 

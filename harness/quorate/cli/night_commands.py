@@ -2,7 +2,7 @@
 
 import fcntl
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from datetime import datetime, timedelta
 from math import inf
@@ -13,10 +13,11 @@ import typer
 
 from quorate.cli.explore_command import new_seed
 from quorate.cli.launch import Launch, launch
-from quorate.cli.options import Runs, app
+from quorate.cli.options import Accept, Runs, app, listed
 from quorate.cli.output import write
 from quorate.errors import Exit, InputError, LabError
 from quorate.judge.judgement import Verdict
+from quorate.night import table
 from quorate.night.hours import ENDING_S, LAST_TEST_S, Hours
 from quorate.paths import CHECKOUT
 from quorate.project import option_name
@@ -24,7 +25,6 @@ from quorate.report.morning import write_morning
 from quorate.runs import night as nights
 from quorate.runs.comparison import verdicts
 from quorate.runs.gate import (
-    NO_TESTS,
     ORDINARY,
     only_lists,
 )
@@ -35,10 +35,6 @@ if TYPE_CHECKING:
     from quorate.cli.exploring import Exploration
 
 BESIDE_SUITES = "--quorate-beside-suites"
-PROBLEMS: dict[int, str] = {
-    Exit.LAB: "the lab failed",
-    Exit.OUT_OF_TIME: "the time was over",
-}
 _TESTS = typer.Option(
     metavar="TESTS", show_default="the project's, and all suites", help="Tests; may be repeated."
 )
@@ -62,13 +58,14 @@ def night(
     keep: Annotated[int, _KEEP] = 30,
     prove: Annotated[bool, _PROVE] = False,
     explore: Annotated[bool, _EXPLORE] = False,
+    accept: Accept = None,
 ) -> None:
     """Run the nightly tests on today's cluster, and say what has become worse.
 
     It takes the updates of the packages, and renews the project's twin. A failed test runs twice
     more (--confirm 2), and a new one on the last good cluster. Other options are passed to pytest.
     The same command continues after an interrupt. It writes night.txt, night.html and history.html
-    in reports/, and exits as pytest does.
+    in reports/, and exits as `gate` does.
     """
     from quorate.cli import night_runs  # pytest is slow to import
 
@@ -81,23 +78,24 @@ def night(
         raise typer.Exit(night_runs.list_tests(start, more, hours))
     exploration = _exploration(start) if explore else None
     with _alone(reports):
-        tonight, nightly = night_runs.begin(start, more, hours, frozen=frozen)
+        tonight, nightly = night_runs.begin(start, more, hours, listed(accept), frozen=frozen)
         statuses = night_runs.run_tests(nightly, tonight, hours, more)
-        history = History(reports, tonight.began)
-        cluster = night_runs.blame(nightly, tonight, history, hours, more)
+        cluster = night_runs.settle(nightly, tonight, hours, more, listed(accept))
         if prove and {*statuses.values()} <= {*ORDINARY}:
             statuses["prove"] = _prove(reports, tonight, context.args, end_s)
         explored: list[str] = []
         if exploration and end_s and {*statuses.values()} <= {*ORDINARY}:
             statuses["explore"], explored = _explore(exploration, reports, tonight, end_s)
-        nights.remove_old(reports, keep)
-        nightly.remove_old()
         history = History(reports, tonight.began, [one.id for one in nightly.order if minutes])
-        problems = [*_problems(history, statuses), *filter(None, [tonight.untested])]
-        write(write_morning(reports, history, problems, cluster, explored))
+        problems = [*table.problems(history, statuses), *filter(None, [tonight.untested])]
+        status = table.conclude(tonight, history, cluster, statuses)
+        tonight.write_to_runs(reports)
+        nights.remove_old(reports, keep)
+        history.forget_removed()
+        write(write_morning(reports, history, problems, cluster, nightly.warnings + explored))
+        nightly.remove_old()
         (reports / nights.NIGHT).unlink()
-    is_whole = not (tonight.untested or (minutes and history.left))
-    raise typer.Exit(_status(history, statuses.values()) or (Exit.OK if is_whole else Exit.INVALID))
+    raise typer.Exit(status)
 
 
 def _check(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:
@@ -173,34 +171,3 @@ def _explore(
     if status == Exit.INTERRUPTED:
         raise typer.Exit(status)
     return Exit.OK if status in (Exit.INVALID, Exit.OUT_OF_TIME) else status, lines
-
-
-def _problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
-    """Yield how a part ended, unless that was well or the verdicts show it."""
-    shown: dict[int, object] = {
-        Exit.OK: True,
-        NO_TESTS: True,
-        Exit.FAILED: history.having(Verdict.FAIL),
-        Exit.INVALID: history.having(Verdict.INVALID),
-    }
-    for part, status in statuses.items():
-        if (part, status) == ("prove", Exit.FAILED):
-            yield "prove: not all broken clusters were caught, or the healthy one did not pass"
-        elif (part, status) == ("explore", Exit.FAILED):
-            yield "explore: a schedule failed; night.txt names its test"
-        elif not shown.get(status):
-            yield f"{part}: {PROBLEMS.get(status, f'exit status {status}')}"
-
-
-def _status(history: History, statuses: Iterable[int]) -> int:
-    """Return the worst exit status. The verdicts include those before an interrupt."""
-    found = {*statuses} - {Exit.OK, NO_TESTS}
-    if history.having(Verdict.FAIL) or history.new_lines or Exit.FAILED in found:
-        return Exit.FAILED
-    if found - {Exit.OUT_OF_TIME, Exit.INVALID}:
-        return Exit.LAB
-    if history.having(Verdict.INVALID) or Exit.INVALID in found:
-        return Exit.INVALID
-    if found:
-        return Exit.OUT_OF_TIME
-    return Exit.OK if history.last else NO_TESTS

@@ -17,12 +17,13 @@ from quorate.errors import Exit, InputError
 from quorate.gate.choice import Candidate
 from quorate.gate.estimate import LOOK_S
 from quorate.night import clusters
-from quorate.night.blame import Blames
 from quorate.night.hours import ENDING_S, Hours
 from quorate.night.order import fitting
+from quorate.night.table import Blame, blames, undecided
 from quorate.paths import project_at
 from quorate.progress import reporter
 from quorate.project import has_option, option_name, options_of
+from quorate.report.answer import open_rows
 from quorate.report.history import Cluster
 from quorate.runs import night as nights
 from quorate.runs.gate import (
@@ -34,6 +35,8 @@ from quorate.runs.gate import (
     selects_none,
 )
 from quorate.runs.history import History
+from quorate.runs.outcome import RUNS_FOR_A_RACE
+from quorate.runs.rows import accepting, to_repeat
 from quorate.runs.run_folder import point_latest
 
 PLUGIN = ("-p", "quorate.pytest_plugin.night")
@@ -63,7 +66,7 @@ def list_tests(start: Launch, more: Sequence[str], hours: Hours) -> int:
 
 
 def begin(
-    start: Launch, more: Sequence[str], hours: Hours, *, frozen: bool
+    start: Launch, more: Sequence[str], hours: Hours, accepted: Sequence[str], *, frozen: bool
 ) -> tuple[nights.Night, Nightly]:
     """Make today's cluster, and put the tests in order. A night that continues keeps its own."""
     origin, reports = Origin.of(start), start.reports
@@ -72,10 +75,15 @@ def begin(
         (reports / name).unlink(missing_ok=True)
     if not tonight.cluster:
         tonight.silent, tonight.untested = [], ""
+        earlier = (one.files for one in nights.all_runs(reports).values() if not one.untested)
+        tonight.files = ["", *filter(None, earlier)][-1] if origin else ""
         if origin and not frozen:
             origin.renew(tonight)
     if (nightly := _nightly(start, more)).keeps_cluster:
         nightly.take_cluster(tonight, frozen=frozen)
+        nightly.check(tonight, accepted)
+        for line in open_rows(nightly.rows):
+            reporter.say(line)
     if nightly.may_order:
         nightly.put_in_order(tonight, hours.left_s)
     tonight.write(reports)
@@ -84,7 +92,9 @@ def begin(
 
 def _nightly(start: Launch, more: Sequence[str]) -> Nightly:
     words = [word for word in start.arguments if word not in LISTS]
-    return Nightly(start, [*PLUGIN, *more, *_all_marks(start), *words])
+    return Nightly(
+        start, [*PLUGIN, *more, *_all_marks(start), *words, "--quorate-limits-of=unchanged"]
+    )
 
 
 def _all_marks(start: Launch) -> list[str]:
@@ -135,29 +145,53 @@ def _parts(
         yield part, Exit.OK if status == Exit.OUT_OF_TIME and is_of_minutes else status
 
 
-def blame(
-    nightly: Nightly, tonight: nights.Night, history: History, hours: Hours, more: Sequence[str]
+def settle(
+    nightly: Nightly,
+    tonight: nights.Night,
+    hours: Hours,
+    more: Sequence[str],
+    accepted: Sequence[str],
 ) -> Cluster:
-    """Run the new reds on the last good cluster, and note whether this night is a good one."""
+    """Run the new reds on the last good cluster, and what may be chance again on both."""
     stale = [*tonight.silent, *(["today's files give no twin"] if tonight.untested else [])]
     if not nightly.keeps_cluster:
-        return Cluster(stale)
-    new, blames = nightly.keep(), Blames(nightly.reports, history, tonight)
-    if (old := blames.cluster) and (tests := blames.to_run) and hours.left_s > 0:
-        reporter.say("the red tests now run on the last good cluster")
+        return Cluster(stale, accepted=accepted)
+    reports, new = nightly.reports, nightly.keep()
+    tonight.cluster = new.folder.name  # its image may have been built since
+    tonight.write_to_runs(reports)
+    good, history = nights.last_good(reports, tonight.began), History(reports, tonight.began)
+    old = clusters.by_name(reports, good.cluster if good else "")
+
+    def again(cluster: clusters.Kept | None, tests: Sequence[str]) -> History:
+        if not (cluster and tests and hours.left_s > 0 and nightly.has_image(cluster)):
+            return history
+        tonight.model_copy(update={"proves": True, "cluster": cluster.folder.name}).write(reports)
+        reporter.say(f"tests run again, on {'this' if cluster == new else 'the last good'} cluster")
         take_down(nightly.settings.state)
-        there = {"proves": True, "cluster": old.folder.name}
-        tonight.model_copy(update=there).write(nightly.reports)
-        lab = [f"--quorate-kept-plan={old.file}", f"--quorate-lab={nightly.second_lab(GOOD).name}"]
-        words = ["--return", *more, *_all_marks(nightly.start), *nightly.start.arguments, *lab]
-        words += ["--quorate-confirm=0", *hours.timeout(0)[0], *chosen(tests)]
-        run("pytest", words, hours.end_s, refuses=False)
-        point_latest(history.runs[-1])  # or `quorate accept` would take the old cluster
-    tonight.is_good = blames.is_good
-    for folder in history.runs:
-        tonight.write(folder)
+        lab = [
+            f"--quorate-kept-plan={cluster.file}",
+            f"--quorate-lab={nightly.second_lab(GOOD).name}",
+        ]
+        words = ["--return", *more, *_all_marks(nightly.start), *nightly.start.arguments]
+        words += [*(nightly.options if cluster == new else lab), "--quorate-confirm=0"]
+        run("pytest", [*words, *hours.timeout(0)[0], *chosen(tests)], hours.end_s, refuses=False)
+        point_latest(history.runs[-1])  # or `quorate accept` would take this run
+        return History(reports, tonight.began)
+
+    unblamed = (
+        test for test, one in blames(reports, history, tonight).items() if one is Blame.UNKNOWN
+    )
+    history = again(old, [test for test in unblamed if test not in history.served])
+    for cluster in (new, old if old != new else None) * (RUNS_FOR_A_RACE - 1):
+        history = again(cluster, to_repeat(accepting([*nightly.rows, *history.rows], accepted)))
     return Cluster(
-        stale, blames.good, clusters.changes(old, new) if old else None, blames.by_test()
+        stale,
+        good,
+        clusters.changes(old, new) if old else None,
+        blames(reports, history, tonight),
+        [*nightly.rows, *undecided(reports, tonight, nightly.deciding)],
+        accepted,
+        nightly.files_at,
     )
 
 

@@ -2,22 +2,28 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 from math import ceil, inf
+from pathlib import Path
 
 from quorate.cli.collecting import Collecting
 from quorate.cli.launch import Launch
-from quorate.cli.night_cluster import todays_image
-from quorate.gate.choice import Candidate
+from quorate.cli.night_cluster import COLLECTED, todays_image
+from quorate.gate.checked import LIMITS
+from quorate.gate.choice import Candidate, deciding
 from quorate.gate.words import minutes
 from quorate.lab.images import image, updates
 from quorate.lab.images.image import Image
-from quorate.night import clusters
+from quorate.night import clusters, files
 from quorate.night.clusters import Kept
 from quorate.night.order import IN_TURN, fitting, in_order
+from quorate.night.table import undecided
+from quorate.plan.twin import CIB
 from quorate.runs import night as nights
 from quorate.runs.history import History
 from quorate.runs.night import Night
+from quorate.runs.rows import Row, accepting
 
 BLAMED = 2
 """If the cluster has changed, a night keeps the time to run so many tests on the last good one."""
@@ -36,6 +42,10 @@ class Nightly(Collecting):
         self.order: dict[Candidate, str] = {}
         self.passed: set[str] = set()
         """The tests whose last valid result is a pass."""
+        self.deciding: list[str] = []
+        """Without their results, a cluster that is not the last good one gets no pass."""
+        self.rows: list[Row] = []
+        """Those that need no test."""
         self.start_s = self.blame_s = 0.0
         self._image: Image | None = None
 
@@ -66,6 +76,47 @@ class Nightly(Collecting):
                 self.options = [f"--quorate-set=node_image={self._image.folder.name}"]
         tonight.cluster = self.keep().folder.name
 
+    def check(self, tonight: Night, accepted: Sequence[str]) -> None:
+        """Check tonight's cluster against the last good one, and keep the limits of that."""
+        good, plan = nights.last_good(self.reports, tonight.began), self.sides.unchanged
+        kept = clusters.by_name(self.reports, good.cluster if good else "")
+        sides = clusters.sides(kept, plan) if kept else None
+        old, new = (
+            files.by_name(self.reports, one.files if one else "") for one in (good, tonight)
+        )
+        self.rows = files.rows(old, new, sides) if new else []
+        if sides and not (old and any(row.name.startswith("part:") for row in self.rows)):
+            self.rows += self.plan_rows(sides)
+        whose = clusters.by_name(
+            self.reports, nights.limits_after(self.reports, good) if good else ""
+        )
+        if whose and (rows := self.limit_rows(replace(self.sides, limits_of=whose.plan))):
+            self.rows += rows
+            if LIMITS not in accepted:
+                tonight.limits = whose.folder.name
+                self.options.append(f"--quorate-limits-of={whose.file}")
+        self.rows = accepting(self.rows, accepted)
+
+    @property
+    def warnings(self) -> list[str]:
+        """Further lines for the summary."""
+        built = self._image if self._image and self._image.sources.is_file() else None
+        lacks = built and updates.lacks_security(self.sides.built, built)
+        return [f"Warning: {updates.NO_SECURITY}"] if lacks else []
+
+    def has_image(self, old: Kept) -> bool:
+        """Return whether a kept cluster can be built again, with the packages that it had."""
+        own = Image(self.settings.state.images / old.image)
+        return not old.versions or (own.folder.is_dir() and own.versions == old.versions)
+
+    @property
+    def files_at(self) -> datetime | None:
+        """When the twin was last made from the user's files."""
+        twin, collected = self.sides.unchanged.twin, self.reports / COLLECTED
+        own = (one for one in (Path(twin.folder, CIB), collected) if twin and one.exists())
+        at_s = min((one.stat().st_mtime for one in own), default=0)
+        return datetime.fromtimestamp(at_s).astimezone() if at_s else None
+
     def keep(self) -> Kept:
         """Store the cluster, with its versions once its image is built."""
         name = self._image.folder.name if self._image else ""
@@ -83,19 +134,30 @@ class Nightly(Collecting):
         old = clusters.by_name(self.reports, good.cluster if good and self.is_here else "")
         judged_s = {test: began.timestamp() for test, (began, _) in history.judged.items()}
         self.passed = {*history.judged} - {*history.reds}
-        tests = [*self.candidates(returns=True, skipped=True)]
+        tests = [*self.candidates(returns=True)]
         new, last = clusters.by_name(self.reports, tonight.cluster), self._last(tonight.began)
         if self.needs_lab:
             self.start_s = self.estimate.start_s(builds=bool(new and last and new != last))
         if old and new and old != new:
-            longest_s = max((test.seconds for test in tests if test.is_core), default=0)
+            longest_s = max(
+                (test.seconds for test in tests if test.is_core and test.can_run), default=0
+            )
             whole_s = self.estimate.start_s(builds=True) + BLAMED * longest_s
             self.blame_s = min(whole_s if self.needs_lab else 0, seconds / 4)
         concerns = clusters.concerns(old, self.sides.unchanged, new.versions if new else {})
         left_s = seconds - self.start_s - self.blame_s
         reds, accepted = history.reds, history.accepted_reds
+        must = deciding([one for one in tests if one.can_run], concerns) if old != new else {}
+        self.deciding = [row.test for row in undecided(self.reports, tonight, (t.id for t in must))]
+        first = [test for test in must if test.id in self.deciding]
         order = in_order(
-            tests, concerns, judged_s=judged_s, reds=reds, accepted=accepted, seconds=left_s
+            tests,
+            concerns,
+            judged_s=judged_s,
+            reds=reds,
+            accepted=accepted,
+            deciding=first,
+            seconds=left_s,
         )
         done = {test for test, at_s in judged_s.items() if at_s == tonight.began.timestamp()}
         self.order = {test: why for test, why in order.items() if test.id not in done}
@@ -128,5 +190,6 @@ class Nightly(Collecting):
         if self.needs_lab:
             images = [one.image for one in clusters.all_kept(self.reports)]
             updates.remove(self.settings.state, images, but=[one.image for one in kept if one])
-        names = {night.cluster for night in runs.values()}
+        files.remove_others(self.reports, {night.files for night in runs.values()})
+        names = {name for night in runs.values() for name in (night.cluster, night.limits)}
         clusters.remove_others(self.reports, names | {one.folder.name for one in kept if one})

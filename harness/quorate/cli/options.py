@@ -121,3 +121,14 @@ def quorate(context: typer.Context, version: Version = False) -> None:
         defaults = lab_defaults()
         of_fault = dict.fromkeys(("inject", "lift"), defaults)
         context.default_map = {context.invoked_subcommand: defaults | of_fault}
+
+
+Accept = Annotated[
+    list[str] | None,
+    typer.Option(metavar="ROW", help="Accept a worse or unknown row by its name; can be repeated."),
+]
+
+
+def listed(values: list[str] | None) -> list[str]:
+    """Return the names of an option that can be repeated, and that takes commas."""
+    return [name for names in values or () for name in names.replace(",", " ").split()]

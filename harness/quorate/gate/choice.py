@@ -1,15 +1,20 @@
-"""The choice of tests for a change: the project's own, the core, and those that it concerns."""
+"""The choice of tests for a change: those that decide, the project's own, and what else fits."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import chain, zip_longest
+from math import ceil
 
 from quorate.gate.concerns import Concern, Concerns
 from quorate.gate.topics import TOPICS
+from quorate.runs.outcome import for_any_guest, unknown
+from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.unchecked import named
 
 OWN, CORE = "the project's own", "core"
+CUT = "a power cut of each node"
+MINUTES, BLIND_MINUTES = 30, 45
 
 
 @dataclass(frozen=True)
@@ -31,6 +36,13 @@ class Candidate:
     marks: frozenset[str] = frozenset()
     can_run: bool = True
     """False if it will be skipped: the cluster lacks what it needs."""
+    could_run: bool = True
+    """The same for the cluster before the change."""
+
+    @property
+    def is_cut(self) -> bool:
+        """Whether it is the plain power cut of a node."""
+        return self.is_core and (bool(self.node) or "/test_power_cut.py::" in self.id)
 
     @property
     def function(self) -> str:
@@ -50,57 +62,123 @@ Reasons = Iterator[tuple[Candidate, str]]
 class Choice:
     """The tests in their order."""
 
-    chosen: Mapping[Candidate, str]
+    chosen: Mapping[Candidate, str] = field(default_factory=dict)
     """With the reason for each."""
-    late: Mapping[Candidate, str]
+    late: Mapping[Candidate, str] = field(default_factory=dict)
     """Those that have a reason too, and do not fit into the time."""
-    others: Sequence[Candidate]
+    others: Sequence[Candidate] = ()
+    deciding: Sequence[Candidate] = ()
+    """Without a result of each, there is no pass."""
+    untestable: Sequence[Row] = ()
+    peers: Mapping[str, str] = field(default_factory=dict)
+    """For each new VM, an old one to compare it with."""
 
     @property
     def seconds(self) -> float:
         """How long the chosen ones take."""
         return sum(test.seconds for test in self.chosen)
 
+    def without_change(self, test: str) -> str:
+        """Return the test that stands for this one on the unchanged cluster."""
+        new = next((one.guest for one in self.chosen if one.id == test), "")
+        return test.replace(f"[{new}", f"[{self.peers.get(new, new)}", 1)
 
-def choose(tests: Sequence[Candidate], concerns: Concerns, seconds: float) -> Choice:
-    """Take the tests by their importance, as long as they fit. The first one always does."""
+    def rows(self, build_s: float, runs: int) -> Iterator[Row]:
+        """Yield the deciding tests that will not run."""
+        yield from self.untestable
+        needed = ceil((build_s + runs * sum(test.seconds for test in self.deciding)) / 60)
+        for test in (test for test in self.deciding if test in self.late):
+            way_out = f"leave out --minutes, or allow {needed}"
+            yield unknown(test.id, f"no time for it ({self.late[test]})", way_out)
+
+
+def choose(
+    tests: Sequence[Candidate], concerns: Concerns, seconds: float, *, grows: bool = False
+) -> Choice:
+    """Take the tests by their importance, as long as they fit. The first one always does.
+
+    If the time `grows`, so do those that decide, and the project's own.
+    """
     chosen: dict[Candidate, str] = {}
     late: dict[Candidate, str] = {}
     faults: set[tuple[str, str]] = set()
-    for test, why in by_importance(tests, concerns):
+    able = [test for test in tests if test.can_run]
+    must = deciding(able, concerns)
+    for test, why in (*must.items(), *by_importance(able, concerns)):
         if test.fault not in faults:
             faults.add(test.fault)
-            fits = not chosen or test.seconds <= seconds
+            fits = (
+                not chosen or test.seconds <= seconds or (grows and (test in must or test.is_own))
+            )
             (chosen if fits else late)[test] = why
             seconds -= test.seconds if fits else 0
-    return Choice(chosen, late, [one for one in tests if one.is_usual and one.fault not in faults])
+    others = [one for one in able if one.is_usual and one.fault not in faults]
+    return Choice(chosen, late, others, [*must], [*untestable(tests, concerns)], concerns.peers)
+
+
+def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, str]:
+    """Return the best test of each topic and VM, a cut of each node, and tests of exhaustion.
+
+    In that order they are likely to fail.
+    """
+    best: dict[tuple[str, str, bool], tuple[Candidate, str]] = {}
+    for concern in concerns.topics:
+        for test, why in _concerned([test for test in tests if not test.is_own], concern):
+            exhausts = "exhaustion" in test.marks
+            if not exhausts or test.topics[0] == concern.topic:
+                for guest in (
+                    [test.guest] if test.guest in concern.guests else concern.guests or [""]
+                ):
+                    best.setdefault((concern.topic, guest, exhausts), (test, why))
+    cuts = sorted(
+        (one for one in tests if one.is_cut), key=lambda t: t.guest not in concerns.guests
+    )
+    faults: dict[tuple[str, str], tuple[Candidate, str]] = {}
+    for test, why in (*best.values(), *((test, CUT) for test in cuts)):
+        faults.setdefault(test.fault, (test, why))
+    return dict(sorted(faults.values(), key=lambda one: "exhaustion" in one[0].marks))
+
+
+def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
+    """Yield each topic without a test, and each main test that the change itself rules out.
+
+    It may bring another one for the same topic, as live migration does for a move.
+    """
+    old = [test for test in tests if test.could_run]
+    gained = {t.topics[:1] for t in tests if t.is_core and t.can_run and not t.could_run}
+    core = (test for test in old if test.is_core and test.is_usual)
+    lost = [t for t in (*deciding(old, concerns), *core) if not (t.can_run or t.is_cut)]
+    for test in {for_any_guest(one.id, [one.guest]): one for one in reversed(lost)}.values():
+        if test.topics[:1] not in gained:
+            yield unknown(test.id, "the change takes away what this test needs, so it cannot run")
+    for concern in concerns.topics:
+        if not any(concern.topic in test.topics for test in tests if test.can_run):
+            text = f"no test of {concern.topic} fits this cluster: {named(concern.what, 2)}"
+            yield Row(row_name("topic", concern.topic), Standing.UNKNOWN, text)
 
 
 def by_importance(tests: Sequence[Candidate], concerns: Concerns) -> Reasons:
-    """Yield tests with reasons. The best one of each topic comes before most of the core."""
-    guests = [guest for concern in concerns.topics for guest in concern.guests][:1]
+    """Yield the tests that follow those that decide, with their reasons."""
     own = [test for test in tests if test.is_own]
     yield from ((test, OWN) for test in own if test.is_usual and not test.topics)
     yield from _in_turn(_concerned(own, concern) for concern in concerns.topics)
     yield from ((test, OWN) for test in own if test.is_usual and concerns.blind)
     core = [test for test in tests if test.is_core]
-    yield from ((test, CORE) for test in core if test.node)
-    topics = [_concerned(tests, concern) for concern in concerns.topics]
-    yield from [first for topic in topics if (first := next(topic, None))]
-    yield from ((test, CORE) for test in core if _is_for(test, guests))
-    yield from _in_turn(topics)
-    unknown = (Concern(topic, ["a blind choice"]) for topic in TOPICS if concerns.blind)
-    yield from _in_turn(iter([*_concerned(tests, concern)][:1]) for concern in unknown)
+    yield from ((test, CORE) for test in core if test.is_cut)
+    yield from ((test, CORE) for test in core if _is_for(test, concerns.guests[:1]))
+    yield from _in_turn(_concerned(tests, concern) for concern in concerns.topics)
+    blind = (Concern(topic, ["a blind choice"]) for topic in TOPICS if concerns.blind)
+    yield from _in_turn(iter([*_concerned(tests, concern)][:1]) for concern in blind)
 
 
 def _concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
     """Yield the tests of a topic. A function gets its second turn after the first of each other."""
     own = [one for one in tests if concern.topic in one.topics and _is_for(one, concern.guests)]
-    turns, seen = {}, Counter[str]()
+    turns, seen = {}, Counter[tuple[str, str]]()
     for test in own:
-        turns[test] = seen[test.function]
-        seen[test.function] += 1
-    own.sort(key=lambda test: (test.topics.index(concern.topic), turns[test], test.seconds))
+        turns[test] = seen[kind := (test.function, test.guest if concern.guests else "")]
+        seen[kind] += 1
+    own.sort(key=lambda t: (t.topics.index(concern.topic), turns[t], not t.is_core, t.seconds))
     return ((test, f"{concern.topic}: {named(concern.what, 2)}") for test in own)
 
 

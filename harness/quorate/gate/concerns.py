@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from quorate.build.sides import Sides
-from quorate.gate.settings import Setting, Table, differing, of_files, of_plan
+from quorate.gate.settings import Changed, Setting, differing, of_files, of_plan
 from quorate.gate.topics import topics_of
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
@@ -13,10 +13,13 @@ from quorate.site.site import Site
 from quorate.site.twin.make import read_back
 from quorate.site.unchecked import named
 
-NO_SETTING = r"twin\.(?!disks|versions|sbd_)|timings\.\w+\.(\w*patience_s|calculation_ms)"
+NO_SETTING = (
+    r"twin\.(?!disks|versions|sbd_|others_mib)|timings\.\w+\.(\w*patience_s|calculation_ms)"
+)
 """Keys of a plan that describe a cluster or a run."""
 FROM_FILES = rf"({'|'.join(IN_FILES)}|timings|fencing|volumes)\.|data_disk_mib|guests\..*address"
 """Keys of a twin's plan that follow from its files."""
+SCRIPT = "a script"
 OF_A_NEW_GUEST = ("memory", "placement")
 
 
@@ -38,35 +41,45 @@ class Concerns:
     topics: list[Concern]
     blind: list[str]
     """The parts of which it is not known what they concern."""
-    new_guests: list[str]
+    peers: dict[str, str] = field(default_factory=dict)
+    """For each new VM, an old one; of the same node if there is one."""
+
+    @property
+    def guests(self) -> list[str]:
+        """The guests of all topics."""
+        return [guest for concern in self.topics for guest in concern.guests]
 
 
 def concerns_of(sides: Sides) -> Concerns:
     """Compare both sides of a change."""
-    plan, blind = sides.changed, [*_acts(sides)]
-    new = [name for name in plan.guests if name not in sides.unchanged.guests]
+    plan, old, blind = sides.changed, sides.unchanged.guests, [*acts(sides)]
+    new = [name for name in plan.guests if name not in old]
     found = {topic: Concern(topic) for topic in OF_A_NEW_GUEST if new}
     for concern in found.values():
         concern.what, concern.guests = [f"the new VM {name}" for name in new], [*new]
     known = _guests_by_name(plan) | _guests_by_name(sides.unchanged)
-    for setting, values in changed_settings(sides).items():
-        guests = [guest for name in _names(setting, values) for guest in known.get(name, ())]
+    alike: dict[tuple[str, ...], list[str]] = {}
+    for setting, (was, now) in changed_settings(sides).items():
+        names = _names(setting, was + now)
+        guests = [guest for name in names for guest in known.get(name, ())]
         if guests and {*guests} <= {*new}:
             continue
-        is_of_device = not plan.topology.fencing.devices.keys().isdisjoint(_names(setting, values))
+        is_of_device = not plan.topology.fencing.devices.keys().isdisjoint(names)
         if not (topics := ["fencing"] if is_of_device else topics_of(setting)):
             blind.append(_unknown(setting))
         for topic in topics:
-            concern = found.setdefault(topic, Concern(topic))
-            concern.what.append(str(setting))
-            concern.guests += (guest for guest in guests if guest in plan.guests)
-    for concern in found.values():
-        own = [*dict.fromkeys(concern.guests)]
-        concern.guests = own if len(own) < len(plan.guests) else []
-    return Concerns([*found.values()], [*dict.fromkeys(blind)], new)
+            found.setdefault(topic, Concern(topic)).what.append(str(setting))
+            alike.setdefault((topic, setting.name.rpartition(".")[2], *now), []).extend(guests)
+    for (topic, *_), guests in alike.items():
+        if not {*guests} >= {*plan.guests}:
+            own = (guest for guest in (*found[topic].guests, *guests) if guest in plan.guests)
+            found[topic].guests = [*dict.fromkeys(own)]
+    homes = {guest.prefers: guest.name for guest in reversed(old.values())}
+    peers = {name: homes.get(plan.guests[name].prefers, next(iter(old))) for name in new}
+    return Concerns([*found.values()], [*dict.fromkeys(blind)], peers)
 
 
-def changed_settings(sides: Sides) -> Table:
+def changed_settings(sides: Sides) -> Changed:
     """Return the settings that differ, with the values of both sides."""
     plans = sides.unchanged, sides.changed
     found, skipped = differing(*(of_plan(one.model_dump(mode="json")) for one in plans)), NO_SETTING
@@ -82,12 +95,13 @@ def _files(plan: Plan) -> Site:
     return read_back({name: plan.twin.text(name) for name in names})
 
 
-def _acts(sides: Sides) -> Iterator[str]:
+def acts(sides: Sides) -> Iterator[str]:
+    """Yield what the changes do beside their settings."""
     for change in sides.changes:
         if change.upgrade or change.sources:
             yield f"packages ({named(change.upgrade or [*change.sources])})"
         if change.nodes or change.data_nodes or change.arbitrator:
-            yield "a script"
+            yield SCRIPT
 
 
 def _unknown(setting: Setting) -> str:

@@ -1,6 +1,5 @@
 """How long a build and a test take on this machine: by earlier runs, or else by a guess."""
 
-import re
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import dataclass
@@ -19,6 +18,7 @@ from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.timers import Timers
 from quorate.plan.twin import CLOCK_RATE
 from quorate.runs.junit import durations
+from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 
 USUAL_RATE = 0.5
@@ -27,8 +27,8 @@ GUESSES_S = {False: (50, 14, 42), True: (12, 30, 25)}
 marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
 EACH_START_S = 6
 """What each further VM adds to a failover with those timers. Four were back after 28 to 39 s."""
-SLOW_RESYNC_S = 100
-"""What a return after a power cut adds at DRBD's default rate: some extents of 4 MiB, 16 s each."""
+SLOW_RESYNC_S = 45
+"""What a return after a power cut adds at DRBD's default rate, until the test raises that."""
 AROUND_S, LOOK_S = 15, 2
 """In seconds of this machine: what a test takes beside its observation, and one without a fault."""
 BUILD_S, EACH_GUEST_S, APPLY_S, UPGRADE_S = 90, 60, 90, 200
@@ -108,8 +108,7 @@ class Estimate:
         return self.plan.topology.timers
 
     def _for_any_guest(self, test: str) -> str:
-        names = "|".join(map(re.escape, sorted(self.plan.guests, key=len, reverse=True)))
-        return re.sub(rf"\[({names})(?=[-\]])", "[", test)
+        return for_any_guest(test, self.plan.guests)
 
     @cached_property
     def _stored_s(self) -> dict[tuple[str, Verdict], list[float]]:

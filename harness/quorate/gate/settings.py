@@ -8,10 +8,10 @@ from quorate.site.read.source import Source
 from quorate.site.read.xml import FROM_FILE, Element
 from quorate.site.site import Site
 
-OWNERS = ("primitive", "clone", "master", "group", "node", "rsc_defaults", "op_defaults")
+OWNERS = ("primitive", "clone", "master", "group", "node", "rsc_defaults", "op_defaults", "alert")
 AREAS = {"drbd": "replica", "VirtualDomain": "vm", "ping": "ping", "pingd": "ping"}
 """By resource agent."""
-UNSAID = ("id", FROM_FILE)
+UNSAID = ("id", "description", FROM_FILE)
 """Attributes that are no setting."""
 
 
@@ -32,12 +32,19 @@ class Setting(NamedTuple):
 
 Table = dict[Setting, list[str]]
 """The values of each. One may be stated in several places."""
+Changed = dict[Setting, tuple[list[str], list[str]]]
+"""The old and the new values of each."""
 
 
-def differing(old: Table, new: Table) -> Table:
-    """Return the settings that came, went or changed, with the values of both sides."""
-    both = {key: (old.get(key, []), new.get(key, [])) for key in new | old}
-    return {key: was + now for key, (was, now) in both.items() if {*was} != {*now}}
+def differing(old: Table, new: Table) -> Changed:
+    """Return the settings that came, went or changed. Addresses that change places count too."""
+
+    def values(table: Table, key: Setting) -> list[str]:
+        own = [*dict.fromkeys(table.get(key, []))]
+        return own if key.area in ("corosync", "drbd") else sorted(own)
+
+    both = {key: (values(old, key), values(new, key)) for key in new | old}
+    return {key: (was, now) for key, (was, now) in both.items() if was != now}
 
 
 def of_plan(values: Mapping[str, object], within: str = "") -> Table:
@@ -79,12 +86,16 @@ def _of_cib(root: Element) -> Iterator[tuple[Setting, str]]:
         yield Setting(*_owner(pair), pair.get("name", "")), pair.get("value", "") + rule
     for op in root.iterfind("configuration//op"):
         for name in {*map(str, op.attrib)} - {"name", "role", *UNSAID}:
-            value = f"{op.get('role', '')} {op.get(name)}"
+            value = f"{op.get('role', '')} {op.get(name)}".strip()
             yield Setting(*_owner(op), f"{op.get('name')} {name}"), value
     for one in root.iterfind("configuration/resources//primitive"):
         within = " ".join(str(above.get("id")) for above in one.iterancestors(*OWNERS))
         place = len([*one.itersiblings("primitive", preceding=True)]) if within else ""
-        yield Setting(*_owner(one), "resource"), f"{one.get('type')} {within} {place}"
+        yield Setting(*_owner(one), "resource"), f"{one.get('type')} {within} {place}".strip()
+        yield Setting(*_owner(one), "agent"), f"{one.get('class')} {one.get('provider', '')}"
+    for one in root.iterfind("configuration/*/*"):
+        if one.tag in ("alert", "tag", "bundle", "template") or str(one.tag).startswith("acl_"):
+            yield Setting(str(one.tag), one.get("id", ""), str(one.tag)), _text(one)
     for constraint in root.iterfind("configuration/constraints/*"):
         kind = str(constraint.tag).removeprefix("rsc_")
         yield Setting("constraint", "", f"{kind} {constraint.get('id')}"), _text(constraint)
@@ -97,8 +108,8 @@ def _owner(element: Element) -> tuple[str, str]:
     owner = next((one for one in (element, *element.iterancestors()) if one.tag in OWNERS), None)
     if owner is None or str(owner.tag).endswith("defaults"):
         return "property" if owner is None else str(owner.tag), ""
-    if owner.tag == "node":
-        return "node", owner.get("uname", "")
+    if owner.tag in ("node", "alert"):
+        return str(owner.tag), owner.get("uname", "") or owner.get("id", "")
     agent = next(owner.iter("primitive"), owner)
     is_stonith = agent.get("class") == "stonith"
     area = "stonith" if is_stonith else AREAS.get(agent.get("type", ""), "resource")
@@ -109,4 +120,5 @@ def _text(element: Element) -> str:
     """Return all that an element says. Only the id of a resource says something."""
     pairs = (sorted(one.attrib.items()) for one in element.iter())
     said = [f"{name!s} {value!s}" for own in pairs for name, value in own if name not in UNSAID]
-    return " ".join([*said, *(f"resource {one.get('id')}" for one in element.iter("resource_ref"))])
+    members = element.iter("resource_ref", "obj_ref")
+    return " ".join([*said, *(f"resource {one.get('id')}" for one in members)])

@@ -21,7 +21,7 @@ TOPICS = {
 }
 """The arguments of the mark `concerns`."""
 SETTINGS = (
-    (r"memory|min_ttl|oom_|twin\.scale", "memory"),
+    (r"memory|min_ttl|oom_|twin\.(scale|others_mib)", "memory"),
     (r"cpu", "cpu"),
     (r"^ping |^plan ping\.|ping_(dampen|lost|start|monitor)", "ping"),
     (r"^stonith |stonith|^plan (fencing|operations\.fence)|^property .*fenc", "fencing"),

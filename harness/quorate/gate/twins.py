@@ -1,86 +1,98 @@
-"""The twins of two versions of a cluster's files, and the differences that no twin has."""
+"""`quorate gate NEW --against OLD`: from the files of a user's cluster to a twin and its change."""
 
 import hashlib
 import re
-from collections.abc import Iterator
-from copy import deepcopy
+from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
-from lxml import etree
-
-from quorate.gate.settings import Table, differing, of_files
-from quorate.plan.twin import DRBD_9
-from quorate.site.read.xml import Guest
-from quorate.site.site import Site
+from quorate.build.sides import Sides
+from quorate.errors import InputError
+from quorate.gate import checked, parts
+from quorate.gate.concerns import Concerns, changed_settings
+from quorate.plan.load import load
+from quorate.runs.rows import Row, Standing
+from quorate.site.against import Difference
+from quorate.site.read.files import Files
 from quorate.site.twin import folder
-from quorate.site.twin.make import Made, read_back
+from quorate.site.twin.make import guest_names, make
 
-TOLD = ("replaced", "left_out")
-"""Keys of a twin that build nothing."""
-OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units")
-"""The kinds of files that a twin has at most a few settings of."""
+TWINS = "twins"
+"""Their folder in `reports`."""
 
 
-def store(made: Made, name: str, twins: Path) -> Path:
-    """Write a twin into a folder named for its content, so that its checkpoint is found again.
+@dataclass(frozen=True)
+class Twins:
+    """The folders of the twins of one or two versions of a cluster, the old one first."""
 
-    Raises:
-        InputError: somebody has edited that folder.
-    """
+    versions: Sequence[Files]
+    folders: Sequence[Path]
+
+    @classmethod
+    def of(cls, versions: Sequence[Files], real: Sequence[str], reports: Path) -> "Twins":
+        """Make them. `real` are VMs of any version; by default all are.
+
+        Raises:
+            InputError: there can be no twin, or somebody has edited its folder.
+        """
+        known = [guest_names(files) if real else [] for files in versions]
+        folders = []
+        for files, own in zip(versions, known, strict=True):
+            wanted = [one for one in real if one in own or not any(one in vms for vms in known)]
+            folders.append(_stored(files, wanted or own[:1], reports / TWINS))
+        return cls(versions, folders)
+
+    @property
+    def sides(self) -> Sides:
+        """Their plans, without the options of a run."""
+        return Sides((), load(self.folders[0]), load(self.folders[-1]), is_built=True)
+
+
+def _stored(files: Files, real: Sequence[str], twins: Path) -> Path:
+    """The folder is named for its content, so that its checkpoint is found again."""
+    made = make(files, real)
     digest = hashlib.sha256(repr((made.files, made.plan)).encode()).hexdigest()[:8]
-    place = twins / f"{re.sub(r'[^A-Za-z0-9-]', '_', Path(name).name)[:40]}-{digest}"
+    place = twins / f"{re.sub(r'[^A-Za-z0-9-]', '_', Path(files.name).name)[:40]}-{digest}"
     folder.write(made, place)
     return place
 
 
-def are_alike(old: Made, new: Made) -> bool:
-    """Return whether two twins are the same cluster."""
-    plans = [
-        one.plan | {"twin": {k: v for k, v in one.plan["twin"].items() if k not in TOLD}}
-        for one in (old, new)
-    ]
-    return plans[0] == plans[1] and not _between(old, new)
+def of_difference(
+    difference: Difference, real: Sequence[str], reports: Path
+) -> tuple[list[Row], Twins | None]:
+    """Return the rows of a change of the files, and its twins if a test can tell them apart.
+
+    Raises:
+        InputError: there can be no twin, and the check does not say what is wrong.
+    """
+    old, new, rows = difference.old.site, difference.new.site, [*checked.of_check(difference)]
+    try:
+        twins = Twins.of((old.files, new.files), real, reports)
+    except InputError as error:
+        if "--guest " in str(error).partition(";")[0] or not any(row.is_open for row in rows):
+            raise
+        return [
+            *rows,
+            Row("twin", Standing.UNKNOWN, str(error)),
+            *parts.of_sites(old, new, None),
+        ], None
+    sides = twins.sides
+    found, differ = [*parts.of_sites(old, new, sides)], bool(changed_settings(sides))
+    if not (found := found or [*parts.of_plans(sides)]):
+        why = "both versions are the same in all that Quorate reads; name the edited files"
+        found = [Row("change", Standing.UNKNOWN, why)]
+    return rows + found, twins if differ else None
 
 
-def _between(*twins: Made) -> Table:
-    """The file for DRBD 9 does not count: the lab may not have such packages."""
-    files = ({name: text for name, text in one.files.items() if name != DRBD_9} for one in twins)
-    return differing(*(of_files(read_back(own)) for own in files))
+def enough_vms(sides: Sides, concerns: Concerns) -> list[str]:
+    """Return the VMs that a change concerns, and one on each node before it and after it.
 
-
-def unseen(sites: tuple[Site, Site], twins: tuple[Made, Made]) -> list[str]:
-    """Return what differs between two versions of the files, and not between their twins."""
-    old, new = map(of_files, sites)
-    kept = _between(*twins)
-    seen = {(one.owner, one.name) for one in kept} | {("", one.name) for one in kept}
-    both = {one.owner for one in old} & {one.owner for one in new}
-    settings = (s for s in differing(old, new) if s.owner in both and s[1:] not in seen)
-    return [*dict.fromkeys([*map(str, settings), *_definitions(*sites), *_files(*sites)])]
-
-
-def _definitions(old: Site, new: Site) -> Iterator[str]:
-    was = {one.name: _beyond_the_twin(one) for one in reversed(old.definitions)}
-    for one in new.definitions:
-        parts = _beyond_the_twin(one)
-        for tag in sorted({tag for tag, _ in parts ^ was.get(one.name, parts)}):
-            yield f"<{tag}> of {one.name}"
-
-
-def _beyond_the_twin(guest: Guest) -> set[tuple[str, str]]:
-    """Return the elements of a definition, but for its memory and how its disk is opened."""
-    root = deepcopy(guest.root)
-    etree.strip_elements(root, "memory", "currentMemory")
-    etree.strip_attributes(root, "cache", "error_policy")
-    parts = (one for one in (*root, *root.iterfind("devices/*")) if one.tag != "devices")
-    return {
-        (str(one.tag), repr([(sorted(e.items()), (e.text or "").strip()) for e in one.iter()]))
-        for one in parts
-    }
-
-
-def _files(old: Site, new: Site) -> Iterator[str]:
-    for ours, theirs in ((new, old), (old, new)):
-        texts = {source.text for source in theirs.files.sources}
-        for source in ours.files.of(*OF_THE_NODES):
-            if source.text not in texts:
-                yield Path(source.name).name
+    With three data nodes, only a real VM says on which of them it needs memory.
+    """
+    real = {*concerns.guests}
+    for plan in (sides.unchanged, sides.changed):
+        for guest in plan.guests.values():
+            homes = {one.prefers for name, one in plan.guests.items() if name in real}
+            if guest.prefers not in homes or not guest.domain or plan.data_nodes[2:]:
+                real.add(guest.name)
+    return sorted(real)

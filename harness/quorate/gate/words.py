@@ -4,11 +4,23 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from quorate.build.sides import Sides
+from quorate.errors import Exit
 from quorate.gate.choice import Choice
 from quorate.gate.concerns import Concerns
-from quorate.plan.sizes import Sizes
+from quorate.plan.plan import Plan
+from quorate.runs.comparison import Pair
+from quorate.runs.test_file import suite_of
+from quorate.runs.versions import read_versions
 from quorate.site.unchecked import named
+
+NO_TWINS = "No test ran, because no twin has this change."
+CHECK_FAILS = "No test ran, because the check fails the change. --test-anyway runs them."
+NAMED = "Only the tests that you have named run, and not those that the gate would choose."
+SO_FAR = {
+    Exit.OK: "The check finds nothing worse, so the tests decide.",
+    Exit.FAILED: "Whatever the tests show, the check fails this change.",
+    Exit.INVALID: "The tests can fail this change, but cannot pass it while a row is unknown.",
+}
 
 
 def minutes(seconds: float) -> int:
@@ -16,51 +28,50 @@ def minutes(seconds: float) -> int:
     return max(1, round(seconds / 60))
 
 
-def listed(choice: Choice, build_s: float, runs: int) -> Iterator[str]:
+def listed(choice: Choice, build_s: float, runs: int, default: int) -> Iterator[str]:
     """Yield each chosen test with its time and its reason, and the time of all."""
     for test, why in choice.chosen.items():
         yield test.id
-        yield f"    {minutes(test.seconds)} min; {why}"
+        yield f"    {minutes(test.seconds)} min; {why}{'; decides' * (test in choice.deciding)}"
     count, whole_s = len(choice.chosen), build_s + runs * choice.seconds
     yield (
         f"{count} test{'s' * (count > 1)}, about {minutes(whole_s)} minutes; "
         f"{minutes(build_s)} of them until the changed cluster runs"
     )
+    if 0 < default < minutes(build_s + choice.seconds):
+        yield f"That is more than the usual {default} minutes, because these tests must run."
 
 
-def left_out(choice: Choice, build_s: float) -> Iterator[str]:
+def left_out(choice: Choice) -> Iterator[str]:
     """Yield the tests that do not run."""
     for test, why in choice.late.items():
         yield f"no time for {test.id} ({why})"
-    if choice.late:
-        whole_s = build_s + choice.seconds + sum(test.seconds for test in choice.late)
-        yield f"--minutes {ceil(whole_s / 60)} runs these too"
-    suites = Counter("your own" if one.is_own else one.id.split("/")[1] for one in choice.others)
+    suites = Counter(suite_of(one.id) for one in choice.others)
     if suites:
         counts = ", ".join(f"{number} of {suite}" for suite, number in suites.items())
         yield f"tests left out: {counts}"
 
 
-def limitations(sides: Sides, concerns: Concerns, *, chooses: bool) -> Iterator[str]:
-    """Yield what the tests cannot tell about a change."""
-    if concerns.blind and chooses:
+def limitations(choice: Choice, concerns: Concerns, build_s: float) -> Iterator[str]:
+    """Yield what the chosen tests cannot tell about a change."""
+    if choice.late:
+        whole_s = build_s + choice.seconds + sum(test.seconds for test in choice.late)
+        yield f"--minutes {ceil(whole_s / 60)} has time for {len(choice.late)} more; -v names them."
+    if concerns.blind:
         yield (
-            f"the choice of tests is blind for {named(concerns.blind)}: Quorate cannot tell what "
-            "that concerns; name further tests after --"
+            f"The choice of tests is blind for {named(concerns.blind)}: Quorate cannot tell what "
+            "that concerns. Tests that you name after -- replace this choice."
         )
-    topics, sizes = {concern.topic for concern in concerns.topics}, Sizes(sides.changed)
-    if "memory" in topics and sizes.unknown:
-        need_mib = max(map(sizes.need_mib, sides.changed.data_nodes))
-        needs = f", and a survivor needs {need_mib} MiB" if sides.changed.twin.scale else ""
-        yield (
-            f"no test shows a lack of memory: the twin lacks the size of {named(sizes.unknown)}"
-            f"{needs}; its README says why, and `quorate collect` reads all sizes"
-        )
-    if "cpu" in topics and sides.changed.twin:
-        yield "no test shows a lack of CPUs: a twin does not have the real numbers"
 
 
-def unseen(parts: Sequence[str]) -> Iterator[str]:
-    """Yield the differences of the files that no twin has."""
-    if parts:
-        yield f"not tested, because a twin does not have it: {named(parts, 12)}"
+def of_twin(plan: Plan) -> Iterator[str]:
+    """Yield which VMs are real, and where to read what else a twin lacks."""
+    if plan.twin:
+        real = named([*plan.guests], 16)
+        yield f"Real in the twin: {real}. {plan.twin.folder}/README says what it leaves out."
+
+
+def other_versions(pairs: Sequence[Pair]) -> Iterator[str]:
+    """Yield the packages that the lab could not get in the version of the real nodes."""
+    if pairs and (versions := read_versions(pairs[-1][1])) and versions.not_as_collected:
+        yield f"another version: {named([*versions.not_as_collected])}"

@@ -57,9 +57,11 @@ def by_name(reports: Path, name: str) -> Kept | None:
 def keep(reports: Path, plan: Plan, image: str, versions: Mapping[str, str]) -> Kept:
     """Store a cluster, in a folder that is named for its content.
 
-    Its sources are left out: they move on, and its image has their packages.
+    Its sources are left out: they move on, and its image has their packages. An image that is built
+    again has the same name, and may have other versions.
     """
-    name = hashlib.sha256(f"{plan.build_digest} {image}".encode()).hexdigest()[:12]
+    content = f"{plan.build_digest} {image} {sorted(versions.items())}"
+    name = hashlib.sha256(content.encode()).hexdigest()[:12]
     (folder := reports / FOLDER / name).mkdir(parents=True, exist_ok=True)
     for file in (*plan.twin.files, OBJECTIVES) if plan.twin else ():
         if Path(plan.twin.folder, file).is_file():
@@ -90,20 +92,21 @@ def changes(old: Kept, new: Kept) -> Changes:
     packages = sorted(_packages(old, new.versions), key=lambda one: not STACK.fullmatch(one.name))
     if old.image != new.image and not (old.versions and new.versions):  # one was never built
         packages.append(Package("unknown ones, from the image", old.image, new.image))
-    return Changes(sorted({*map(str, changed_settings(_sides(old, new.plan)))}), packages)
+    return Changes(sorted({*map(str, changed_settings(sides(old, new.plan)))}), packages)
 
 
 def concerns(old: Kept | None, plan: Plan, versions: Mapping[str, str]) -> Concerns:
     """Return what the differences between a kept cluster and that of a plan concern."""
     if old is None:
-        return Concerns([], [], [])
-    found = concerns_of(_sides(old, plan.model_copy(update={"sources": {}})))
+        return Concerns([], [])
+    found = concerns_of(sides(old, plan))
     has_packages = any(_packages(old, versions))
     return replace(found, blind=[*found.blind, "packages"]) if has_packages else found
 
 
-def _sides(old: Kept, plan: Plan) -> Sides:
-    return Sides((), old.plan, plan, is_built=True)
+def sides(old: Kept, plan: Plan) -> Sides:
+    """Return a kept cluster and that of a plan as the sides of a change."""
+    return Sides((), old.plan, plan.model_copy(update={"sources": {}}), is_built=True)
 
 
 def _packages(old: Kept, versions: Mapping[str, str]) -> Iterator[Package]:

@@ -9,7 +9,8 @@ from quorate.gate.concerns import Concerns
 
 SMOKE, RED, IN_TURN = "smoke", "red in its last night", "in turn"
 OLD_RED, SKIPPED = "red, and accepted", "skipped on this cluster"
-ALWAYS = (SMOKE, SKIPPED, RED, IN_TURN)
+DECIDES = "decides"
+ALWAYS = (DECIDES, SMOKE, SKIPPED, RED, IN_TURN)
 FIRST_SHARE = 2 / 3
 """Of a night's time, for the core and for what has changed. The other tests would never get their
 turn on a cluster whose core alone fills the night."""
@@ -22,6 +23,7 @@ def in_order(
     judged_s: Mapping[str, float],
     reds: Collection[str],
     accepted: Collection[str] = (),
+    deciding: Sequence[Candidate] = (),
     seconds: float = inf,
 ) -> dict[Candidate, str]:
     """Return all tests of a night, each with its reason. `judged_s` is when each last ran.
@@ -32,7 +34,7 @@ def in_order(
     by_age = sorted(tests, key=lambda test: judged_s.get(test.id, 0.0))
     faults: dict[tuple[str, str], tuple[Candidate, str]] = {}
     left_s = FIRST_SHARE * seconds
-    for test, why in _by_urgency(by_age, concerns, reds, accepted):
+    for test, why in _by_urgency(by_age, concerns, reds, accepted, deciding):
         if test.fault not in faults and (why in ALWAYS or test.seconds <= left_s):
             faults[test.fault] = test, why
             left_s -= test.seconds
@@ -47,14 +49,19 @@ def in_order(
 
 
 def _by_urgency(
-    tests: Sequence[Candidate], concerns: Concerns, reds: Collection[str], accepted: Collection[str]
+    tests: Sequence[Candidate],
+    concerns: Concerns,
+    reds: Collection[str],
+    accepted: Collection[str],
+    deciding: Sequence[Candidate],
 ) -> Reasons:
     usual = [test for test in tests if test.is_usual]
     quick = (test for test in usual if "slow" not in test.marks)
     yield from ((test, SMOKE) for test in quick if test.id.startswith("suites/smoke/"))
     yield from ((test, SKIPPED) for test in usual if not test.can_run)  # or they would wait
     yield from ((test, RED) for test in tests if test.id in reds and test.id not in accepted)
-    yield from by_importance(tests, concerns)
+    yield from ((test, DECIDES) for test in deciding)
+    yield from by_importance([test for test in tests if test.can_run], concerns)
     yield from ((test, OLD_RED) for test in tests if test.id in accepted)
     nightly = {test.function: test for test in reversed(usual) if "nightly" in test.marks}
     yield from ((test, CORE) for test in usual if nightly.get(test.function) is test)

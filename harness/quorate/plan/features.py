@@ -53,6 +53,12 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
     ),
     "vm": ("a VM", lambda t: t.by_domain),
     "second guest": ("a second guest", lambda t: len(t.guests) > 1),
+    "idle node": (
+        "a data node without a guest",
+        lambda t: (
+            all(homes := {g.prefers for g in t.guests.values()}) and t.data_nodes[len(homes) :]
+        ),
+    ),
     "cold move": ("a move by stop and start", lambda t: not any(g.live for g in t.guests.values())),
     "live migration": ("live migration", lambda t: any(g.live for g in t.guests.values())),
     "free move": ("guests without a constraint of an earlier move", lambda t: t.guests),

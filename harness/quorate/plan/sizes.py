@@ -37,7 +37,8 @@ class Sizes:
 
     def need_mib(self, node: NodePlan) -> int:
         """Return the memory of all VMs that may run on a node, as the plan states it."""
-        return sum(vm.memory_mib for vm in self.vms_on(node))
+        others_mib = sum(self.plan.twin.others_mib.values())
+        return others_mib + sum(vm.memory_mib for vm in self.vms_on(node))
 
     def room_mib(self, node: NodePlan) -> int | None:
         """Return what a data node has for VMs, as the plan states it; None if it is unknown."""

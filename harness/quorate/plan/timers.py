@@ -85,14 +85,6 @@ class Timers(StrictModel):
         """How much later than Corosync it does that."""
         return max(0.0, self.disconnect_s - self.membership_s)
 
-    def promotes_early_too(self, changed: "Timers") -> bool:
-        """Return whether a promotion can come before DRBD misses its peer, as soon as if changed.
-
-        It depends on the moment of the fault, so one run on each side does not tell.
-        """
-        is_no_worse = 0 < changed.late_disconnect_s <= self.late_disconnect_s
-        return is_no_worse and changed.fence_delay_s >= self.fence_delay_s
-
     @property
     def held_writes_s(self) -> float:
         """Until a DRBD primary writes again after the loss of its peer's node."""

@@ -106,6 +106,8 @@ class Twin(StrictModel):
     """The real memory of the data nodes, as the files state it. Any other one holds all VMs."""
     vm_mib: dict[str, int] = Field(default={}, description="MiB by VM")
     """The real memory of the VMs, as the files state it."""
+    others_mib: dict[Id, int] = Field(default={}, description="MiB by resource")
+    """The memory of the VMs that are not real. Each node must have room for them too."""
     versions: dict[str, str] = Field(default={}, description="versions by package")
     """What the real nodes have. The lab installs these versions, where the archive has them."""
     timers: Timers = Timers()

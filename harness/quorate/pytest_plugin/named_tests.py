@@ -3,6 +3,7 @@
 Only pytest knows which words are tests: `storage` is a suite, and after `-m` a mark.
 """
 
+import argparse
 import os
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,6 +12,7 @@ import pytest
 
 from quorate.paths import CHECKOUT, SUITES
 from quorate.project import has_option, shipped_name, shipped_suites
+from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import USED
 from quorate.runs.gate import CHOSEN
 
@@ -20,6 +22,20 @@ NIGHT = "quorate.pytest_plugin.night"
 OWN_FIRST = pytest.StashKey[bool]()
 """Set if `-m` or `-k` chooses among Quorate's tests only where none of the project's fits."""
 NOTE = pytest.StashKey[str]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Let a command ask for the folder of its run, and say whose timers give the limits."""
+    parser.addoption("--quorate-name-run", help=argparse.SUPPRESS)
+    parser.addoption("--quorate-limits-of", help=argparse.SUPPRESS)
+
+
+def pytest_sessionfinish(session: pytest.Session) -> None:
+    """Write the name of the run's folder into the file that the command has made."""
+    config = session.config
+    note = config.getoption("quorate_name_run")
+    if note and RUN in config.stash and not hasattr(config, "workerinput"):
+        Path(note).write_bytes(bytes(config.stash[RUN]))
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -3,7 +3,7 @@
 import os
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
@@ -117,7 +117,7 @@ def settings(config: pytest.Config) -> Settings:
         accel=_acceleration(value("accel")),
         keep_lab=is_set("keep-lab"),
         inventory=path("inventory") if _given(config, "inventory") else None,
-        objectives=path("objectives") if _given(config, "objectives") else _objectives_of(plan),
+        objectives=path("objectives") if _given(config, "objectives") else _limits(config, plan),
         repeat=_count("repeat", value("repeat"), least=1),
         confirm=_count("confirm", value("confirm"), least=0),
         fail_on_new_lines=is_set("fail-on-new-lines"),
@@ -153,7 +153,11 @@ def sides(config: pytest.Config) -> Sides:
     """
     if SIDES not in config.stash:
         options = settings(config)
-        config.stash[SIDES] = sides_of([*map(load_change, options.changes)], options.read_plan)
+        both = sides_of([*map(load_change, options.changes)], options.read_plan)
+        if whose := config.getoption("quorate_limits_of", None):
+            plan = {"unchanged": both.unchanged, "changed": both.changed}.get(whose)
+            both = replace(both, limits_of=plan or load(Path(whose)))
+        config.stash[SIDES] = both
     return config.stash[SIDES]
 
 
@@ -194,8 +198,13 @@ def _check_existing(config: pytest.Config, options: Settings) -> None:
     config.pluginmanager.import_plugin("quorate.pytest_plugin.existing")
 
 
-def _objectives_of(plan: Path) -> Path:
-    """Return the limits in the folder of a twin, or else the shipped ones."""
+def _limits(config: pytest.Config, plan: Path) -> Path:
+    """Return the limits in the folder of a twin, or else the shipped ones, which follow timers."""
+    if config.getoption("quorate_limits_of", None):
+        from quorate.site.twin.folder import has_derived_limits  # other runs start sooner without
+
+        if has_derived_limits(plan):
+            return Path(DEFAULTS["objectives"])
     own = plan.parent / OBJECTIVES
     is_twin = own.is_file() and content(plan, Plan).get("twin")
     return own if is_twin else Path(DEFAULTS["objectives"])

@@ -1,6 +1,6 @@
 """The comparison of runs before and after a change, as one page."""
 
-from collections import Counter
+import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
 from itertools import count
@@ -8,9 +8,13 @@ from math import comb
 from pathlib import Path
 from typing import Any
 
+from pydantic import TypeAdapter, ValidationError
 from rich.console import Console
 
+from quorate.errors import InputError
+from quorate.files import write_text
 from quorate.judge.judgement import Verdict
+from quorate.report.answer import ANSWERS, cells, counts
 from quorate.report.drawing import draw_distributions
 from quorate.report.overview import Run
 from quorate.report.page import write_page
@@ -18,8 +22,10 @@ from quorate.report.sentences import sentence
 from quorate.report.verdicts import Rows, table
 from quorate.runs.comparison import Comparison, Outcome, Pair
 from quorate.runs.effect import LEVEL, Measure
-from quorate.runs.races import WHY as RACE
+from quorate.runs.rows import Row, Standing, answer
+from quorate.runs.run_folder import read_values
 
+FILE = "comparison"
 WIDTH = 160
 WARNINGS = 10
 """More would hide the lines that decide."""
@@ -55,26 +61,55 @@ def write(
         page,
         sides={side: runs for side, runs in sides.items() if runs},
         outcomes=comparison.outcomes,
+        status=answer(comparison.rows),
+        answer=ANSWERS[answer(comparison.rows)],
+        rows=[*cells(comparison.rows)],
         conclusions=[*conclusions(comparison), *remarks],
         tables=_tables(comparison),
         svg=draw_distributions(comparison.measures) if comparison.measures else "",
     )
 
 
+def store(found: Comparison, pairs: Sequence[Pair], run: Path, remarks: Sequence[str]) -> Path:
+    """Write the page and the JSON of a gate into a folder, and return the page."""
+    write(found, pairs, run / f"{FILE}.html", remarks)
+    values = plain(found) | {"remarks": remarks}
+    write_text(run / f"{FILE}.json", json.dumps(values, indent=1, ensure_ascii=False) + "\n")
+    return run / f"{FILE}.html"
+
+
+def stored_rows(run: Path) -> list[Row]:
+    """Return the rows that a gate has stored with its run.
+
+    Raises:
+        InputError: the file is damaged.
+    """
+    try:
+        return TypeAdapter(list[Row]).validate_python(
+            read_values(run / f"{FILE}.json").get("rows", [])
+        )
+    except ValidationError:
+        raise InputError(f"{run / FILE}.json: damaged; delete it") from None
+
+
 def plain(comparison: Comparison) -> dict[str, Any]:
     """Return the comparison for JSON, with the sentence of each broken promise."""
-    return asdict(comparison) | {"outcomes": [*map(_plain_outcome, comparison.outcomes)]}
+    outcomes = [*map(_plain_outcome, comparison.outcomes)]
+    return asdict(comparison) | {"outcomes": outcomes, "status": answer(comparison.rows)}
 
 
 def _plain_outcome(outcome: Outcome) -> dict[str, Any]:
     gaps = [asdict(gap) | {"finding": sentence(gap.finding)} for gap in outcome.gaps]
-    return asdict(outcome) | {"broken": [*map(sentence, outcome.broken)], "gaps": gaps}
+    released = {"broken": [*map(sentence, outcome.broken)], "gaps": gaps, "has_raced": False}
+    return asdict(outcome) | released
 
 
 def conclusions(comparison: Comparison) -> Iterator[str]:
     """Yield what the comparison means, one line each: broken promises first, then the rest."""
-    for outcome in comparison.outcomes:
-        yield from (f"newly broken: {sentence(one)} ({outcome.test})" for one in outcome.broken)
+    for row in comparison.rows:
+        is_told = row.standing is not Standing.NOT_WORSE or row.name.startswith("gap:")
+        if row.test and is_told and not row.name.startswith("test:"):
+            yield f"{row.text} ({row.test})"
     for outcome in comparison.outcomes:
         yield from _remarks(outcome)
     yield from (f"new warning: {one}" for one in comparison.warnings[:WARNINGS])
@@ -90,17 +125,11 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
 
 
 def _remarks(outcome: Outcome) -> Iterator[str]:
-    if outcome.has_raced:
-        yield f"fails by chance, as the unchanged timers allow too: {outcome.test}: {RACE}"
-    elif outcome.comparable and Verdict.FAIL in outcome.before and not outcome.broken:
+    if outcome.comparable and Verdict.FAIL in outcome.before and not outcome.broken:
         if Verdict.FAIL in outcome.after:
             yield f"still fails, also with the change: {outcome.test}"
         elif Verdict.PASS not in outcome.before:  # else it may have passed by chance
             yield f"fixed, fails only without the change: {outcome.test}"
-    for gap in outcome.gaps:
-        seen = f"{sentence(gap.finding)}; {gap.why}" if gap.why else sentence(gap.finding)
-        yield f"known gap newly met, in {gap.times} of {gap.repeats}: {seen} ({outcome.test})"
-    yield from (f"new error in the log: {line} ({outcome.test})" for line in outcome.new_lines)
     if outcome.rates:
         how = "partly" if outcome.comparable else "not"
         way_out = "run both with the same --set clock_rate=RATE"
@@ -118,7 +147,7 @@ def _hint(measures: Iterable[Measure]) -> str:
 
 
 def _tables(comparison: Comparison) -> dict[str, Rows]:
-    tests = ((o.test, _counts(o.before), _counts(o.after)) for o in comparison.outcomes)
+    tests = ((o.test, counts(o.before), counts(o.after)) for o in comparison.outcomes)
     packages = ((p.name, p.before or "none", p.after or "none") for p in comparison.packages)
     return {
         "Verdicts": [("test", "before", "after"), *tests],
@@ -126,11 +155,6 @@ def _tables(comparison: Comparison) -> dict[str, Rows]:
         "Limits": [*_margins(comparison)],
         "Packages": [("package", "before", "after"), *packages],
     }
-
-
-def _counts(verdicts: Iterable[Verdict]) -> str:
-    counts = sorted(Counter(verdicts).items())
-    return ", ".join(f"{count} {verdict}" for verdict, count in counts) or "not run"
 
 
 def _measures(measures: Iterable[Measure]) -> Iterator[tuple[str, ...]]:

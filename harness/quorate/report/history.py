@@ -1,14 +1,18 @@
 """What a night says in the morning: a summary for a mail, and the page of all nights."""
 
+import shlex
 import textwrap
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.report.answer import cells
 from quorate.report.page import write_page
 from quorate.report.verdicts import told
 from quorate.runs.comparison import verdicts
@@ -16,6 +20,7 @@ from quorate.runs.confirmation import how_often
 from quorate.runs.history import History
 from quorate.runs.night import Changes, Night
 from quorate.runs.repeats import REPEAT
+from quorate.runs.rows import Row, Standing, accepting, answer
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import folder_name, suite_of
 
@@ -47,12 +52,24 @@ class Cluster:
     changes: Changes | None = None
     blames: Mapping[str, str] = field(default_factory=dict)
     """For each red test, in the order in which to read them."""
+    rows: Sequence[Row] = ()
+    """Those that the history does not have."""
+    accepted: Sequence[str] = ()
+    files_at: datetime | None = None
+    """When the files of its twin were read."""
+
+    def table(self, history: History) -> list[Row]:
+        """Return all rows of the night."""
+        return accepting([*self.rows, *history.rows], self.accepted)
 
     def changed(self, most: int | None = None) -> dict[str, list[str]]:
         """Return the settings and the packages that differ from those of the last good night."""
         settings, packages = self.changes or ([], [])
+        parts = [
+            row.text.partition("; not")[0] for row in self.rows if row.name.startswith("part:")
+        ]
         versions = [f"{p.name} {p.before or 'none'} to {p.after or 'none'}" for p in packages]
-        found = {"settings": settings, "packages": versions}
+        found = {"settings": parts or settings, "packages": versions}
         return {kind: _first(names, most) for kind, names in found.items() if names}
 
 
@@ -63,7 +80,9 @@ def _first(names: list[str], most: int | None) -> list[str]:
     return [*names[:most], f"and {len(names) - most} more"] if most and names[most:] else names
 
 
-def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
+def headline(
+    history: History, problems: Sequence[str], cluster: Cluster = UNKNOWN
+) -> tuple[Verdict, str]:
     """Return the verdict of the last night, and its sentence. `problems` are not of a test."""
     passed, failed, invalid = (len(history.having(verdict)) for verdict in Verdict)
     left = len(history.left)
@@ -74,23 +93,37 @@ def headline(history: History, problems: Sequence[str]) -> tuple[Verdict, str]:
         counts += f", {len(history.skipped)} skipped"
     if gaps := sum(point.has_gap for point in history.last.values()):
         counts += f", {gaps} with a known gap"
-    if history.new_lines:
-        counts += f", {len(history.new_lines)} new in the log"
-    if failed or history.new_lines:
+    rows = cluster.table(history)
+    if lines := {row.text for row in rows if row.is_open and row.name.startswith("log:")}:
+        counts += f", {len(lines)} new in the log"
+    reds = {REPEAT.sub("", test) for test in history.newly(Verdict.FAIL)}
+    new = {row.test for row in rows if row.is_open} & reds
+    count = len(new) + len(_other_rows(history, cluster))
+    counts += f"; {count} NEW" if count else "; nothing new"
+    if answer(rows) is Exit.FAILED:
         return Verdict.FAIL, f"Failed: {counts}"
-    if invalid or left or problems or not passed:
+    if answer(rows) or problems or not (passed or failed):
         return Verdict.INVALID, f"Incomplete: {counts}"
-    return Verdict.PASS, f"Passed: {counts}"
+    return Verdict.PASS, f"Passed: {counts}{', the failures are accepted' * bool(failed)}"
+
+
+def _other_rows(history: History, cluster: Cluster) -> list[Row]:
+    """Return the open rows that no line about red, invalid or left tests stands for."""
+    told = (*history.newly(Verdict.FAIL), *history.having(Verdict.INVALID), *history.left)
+    named = {REPEAT.sub("", test) for test in told} | {*told}
+    reds = {REPEAT.sub("", test) for test in history.having(Verdict.FAIL)}
+    rows = (row for row in cluster.table(history) if row.is_open and row.test not in named)
+    found = (row for row in rows if row.test not in reds or not row.name.startswith("test:"))
+    return [*{row.name: row for row in found}.values()]
 
 
 def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
     """Return the tests to look at, by what has happened to them."""
     reds, new = [*cluster.blames] or history.having(Verdict.FAIL), history.newly(Verdict.FAIL)
+    tests = {row.test for row in history.rows if row.is_open}  # a new VM may share an old failure
+    new = [test for test in new if REPEAT.sub("", history.served.get(test, test)) in tests]
     reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
     red = [test for test in reds if test in new]
-    lines, named = history.new_lines.items(), {REPEAT.sub("", test) for test in red}
-    logged = [f"{test} (new in the log: {line})" for line, test in lines if test not in named]
-
     of_run = cache(verdicts)
 
     def with_reason(test: str) -> str:
@@ -104,7 +137,7 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
     still = [test for test in reds if test not in new]
     is_compared = bool(history.accepted) or len(history.nights) > 1
     return {
-        "Newly red" if is_compared else "Red": [*map(with_reason, red), *logged],
+        "Newly red" if is_compared else "Red": [*map(with_reason, red)],
         "Still red": [*map(with_reason, still)],
         "Newly slow": [
             f"{one.test} ({one.service}: {one.after_s:.0f} s, was {one.before_s:.0f} s)"
@@ -116,8 +149,8 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
 
 
 def summary(history: History, problems: Sequence[str], cluster: Cluster = UNKNOWN) -> Iterator[str]:
-    """Yield at most ten lines. The first one can be the subject of a mail."""
-    first = f"{headline(history, problems)[1]} (Quorate, {history.began:%Y-%m-%d %H:%M})"
+    """Yield a few lines. The first one can be the subject of a mail."""
+    first = f"{headline(history, problems, cluster)[1]} (Quorate, {history.began:%Y-%m-%d %H:%M})"
     why = textwrap.shorten(_stale(cluster), 2 * REASON, placeholder=" …")
     yield f"{first}; {why}" if why else first
     if problems:
@@ -127,6 +160,13 @@ def summary(history: History, problems: Sequence[str], cluster: Cluster = UNKNOW
         kinds = (f"{kind}: {', '.join(names)}" for kind, names in cluster.changed(NAMED).items())
         nothing = "nothing" if cluster.changes else "not known, its cluster is gone"
         yield f"{_since(cluster.good)}: {'; '.join(kinds) or nothing}"
+    if cluster.files_at:
+        age = _age(history.began - cluster.files_at)
+        yield f"The twin's files were read: {cluster.files_at:%Y-%m-%d %H:%M}, {age} ago"
+    others = _other_rows(history, cluster)
+    for standing in dict.fromkeys(row.standing for row in others):
+        own = [f"[{row.name}] {row.text}" for row in others if row.standing is standing]
+        yield one_line(f"{standing.capitalize()}: {'; '.join(_first(own, NAMED))}")
     for title, tests in news(history, cluster).items():
         names = _first([test.split("::", 1)[-1] for test in tests], NAMED)
         shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)
@@ -134,6 +174,14 @@ def summary(history: History, problems: Sequence[str], cluster: Cluster = UNKNOW
         yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
     if history.waiting:
         yield _waiting(history)
+    if history.runs and (others or answer(cluster.table(history)) is Exit.FAILED):
+        one = f"; for one row, add --accept {others[0].name} to the next run" if others else ""
+        yield f"To accept all this: `quorate accept {shlex.join(map(str, history.runs))}`{one}"
+
+
+def _age(length: timedelta) -> str:
+    days = max(0, round(length / timedelta(days=1)))
+    return f"{days} day{'s' * (days != 1)}" if days else "less than a day"
 
 
 def _stale(cluster: Cluster) -> str:
@@ -147,8 +195,7 @@ def _since(good: Night) -> str:
 def _waiting(history: History) -> str:
     """Return how many tests wait their turn, and how old their results are."""
     nights = [history.judged[test][0] for test in history.waiting if test in history.judged]
-    days = round((history.began - min(nights, default=history.began)).total_seconds() / 86400)
-    age = f"{days} day{'s' * (days != 1)}" if days else "less than a day"
+    age = _age(history.began - min(nights, default=history.began))
     ages = [f"the oldest result is {age} old"] if nights else []
     if never := len(history.waiting) - len(nights):
         ages.append(f"{never} without a result yet")
@@ -176,7 +223,12 @@ def write_history(
         page,
         history=history,
         problems=problems,
-        headline=headline(history, problems),
+        headline=headline(history, problems, cluster),
+        rows=[
+            *cells(
+                r for r in cluster.table(history) if not r.test or r.standing != Standing.NOT_WORSE
+            )
+        ],
         reference=_reference(history),
         news=news(history, cluster),
         stale=_stale(cluster),

@@ -1,22 +1,20 @@
-"""Runs of pytest in processes of their own, and those of a change gate in turn."""
+"""Runs of pytest in processes of their own."""
 
 import os
 import shutil
 import signal
 import subprocess
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import NamedTuple
+from tempfile import NamedTemporaryFile
 
 import psutil
 
-from quorate.errors import Exit
-from quorate.judge.judgement import Verdict
-from quorate.progress import reporter
-from quorate.runs.comparison import Comparison, Pair, rates_differ, verdicts
-from quorate.runs.junit import cases
+from quorate.errors import Exit, InputError
+from quorate.runs.comparison import skipped, verdicts
+from quorate.runs.repeats import plain_name
 from quorate.signals import let_it_end, signals_interrupt
 
 PYTEST = (sys.executable, "-m", "pytest")
@@ -32,7 +30,6 @@ JUDGED = (Exit.OK, Exit.FAILED, Exit.INVALID)
 """Exit statuses of a run that has verdicts."""
 ORDINARY = (Exit.OK, Exit.FAILED, Exit.INVALID, NO_TESTS)
 """Exit statuses of a run that came to its end."""
-Compare = Callable[[Sequence[Pair]], Comparison]
 
 
 class Ended(Exception):
@@ -41,17 +38,6 @@ class Ended(Exception):
     def __init__(self, status: int) -> None:
         super().__init__(f"pytest ended with {status}")
         self.status = status
-
-
-class Arguments(NamedTuple):
-    """Those of pytest for both sides of a change."""
-
-    unchanged: Sequence[str]
-    changed: Sequence[str]
-
-    def of(self, tests: Sequence[str]) -> "Arguments":
-        """Return them for the tests that the gate has chosen."""
-        return Arguments([*self.unchanged, *chosen(tests)], [*self.changed, *chosen(tests)])
 
 
 def chosen(tests: Sequence[str]) -> list[str]:
@@ -72,72 +58,25 @@ def selects_none(arguments: Sequence[str]) -> bool:
     return asked.returncode == NO_TESTS
 
 
-def run_in_turn(arguments: Arguments, *, rounds: int, latest: Path) -> Iterator[Pair]:
-    """Run tests without and with a change, and yield both runs of each round.
-
-    Each round begins with the other side, so that a machine that becomes slower slows both alike.
-    The first run has the change: if the cluster cannot take it, the gate ends at once.
-    `latest` is the link to the newest run.
-
-    Raises:
-        Ended: pytest ended without verdicts.
-    """
-    for number in range(rounds):
-        order = (True, False) if number % 2 == 0 else (False, True)
-        pair = _round(arguments, order, latest)
-        yield pair
-        if rates_differ(pair):
-            reporter.say("the lab has changed its clock rate, so this round runs once more")
-            yield _round(arguments, order, latest)
-
-
-def _round(arguments: Arguments, order: Sequence[bool], latest: Path) -> Pair:
-    runs = {changed: _run(arguments[changed], latest) for changed in order}
-    return runs[False], runs[True]
-
-
-def run_once(
-    arguments: Arguments, tests: Sequence[str], *, compare: Compare, latest: Path
-) -> Iterator[Pair]:
-    """Run tests with a change, and without it those whose failure may have been there before.
-
-    `-x` ends a run at a failure. If that is not the change's fault, the other tests follow.
-
-    Raises:
-        Ended: pytest ended without verdicts.
-    """
-    while tests:
-        before, after = None, _run(arguments.of(tests).changed, latest)
-        unclear = (one for one in compare([(None, after)]).outcomes if not one.comparable)
-        if failed := [one.test for one in unclear if Verdict.FAIL in one.after]:
-            reporter.say("what has failed now runs on the cluster without the change")
-            before = _run(arguments.of(failed).unchanged, latest)
-        yield before, after
-        is_worse = any(one.worse for one in compare([(before, after)]).outcomes)
-        has_failed = any(one.verdict is Verdict.FAIL for one in verdicts(after).values())
-        tests = not_run(tests, [after]) if has_failed and not is_worse else []
-
-
 def not_run(tests: Sequence[str], runs: Sequence[Path]) -> list[str]:
     """Return the tests that have no verdict in these runs, and were not skipped."""
-    ended = {test for run in runs for test in verdicts(run)}
-    skipped = {case.test for run in runs for case in cases(run) if case.skipped}
-    return [test for test in tests if test not in ended and test not in skipped]
+    ended = {plain_name(test) for run in runs for test in (*verdicts(run), *skipped([run]))}
+    return [test for test in tests if plain_name(test) not in ended]
 
 
-def no_evidence(found: Comparison, pairs: Sequence[Pair], chosen: Sequence[str]) -> Iterator[str]:
-    """Yield why the runs of the chosen tests cannot clear a change, though nothing is worse."""
-    if left := not_run(chosen, [after for _, after in pairs]):
-        yield f"{len(left)} of the {len(chosen)} chosen tests did not run; run the gate again"
-    if not any(one.has_raced or Verdict.PASS in one.after for one in found.outcomes):
-        yield "no test passed with the change; fix what fails without it, or allow more --minutes"
+def own_run(arguments: Sequence[str]) -> Path:
+    """Run pytest, and return the folder of that run. `reports/latest` may be another one's.
 
-
-def _run(arguments: Sequence[str], latest: Path) -> Path:
-    status = run_pytest(arguments)
-    if status not in JUDGED:
-        raise Ended(status)
-    return latest.resolve()
+    Raises:
+        Ended: pytest ended without verdicts.
+        InputError: the tests leave no run.
+    """
+    with NamedTemporaryFile("rb", prefix="quorate-run-") as note:
+        if (status := run_pytest([*arguments, f"--quorate-name-run={note.name}"])) not in JUDGED:
+            raise Ended(status)
+        if not Path(folder := os.fsdecode(note.read())).is_dir() or not folder:
+            raise InputError("no test gave a verdict: none uses the cluster; name other tests")
+    return Path(folder)
 
 
 def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:

@@ -1,6 +1,7 @@
 """The results of each test over the nights, and what is new in the last one."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import cache, cached_property
 from pathlib import Path
@@ -8,11 +9,12 @@ from typing import NamedTuple
 
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.runs.clock_rates import same
-from quorate.runs.comparison import breaking_more, verdicts
-from quorate.runs.junit import cases
-from quorate.runs.night import accepted, nights
-from quorate.runs.repeats import REPEAT, lines_of, lines_of_all, plain_name
+from quorate.runs.comparison import by_test, served, skipped, verdicts
+from quorate.runs.night import accepted, all_runs, begun, nights
+from quorate.runs.outcome import CLEAN, earlier, outcome_of, unknown
+from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
 from quorate.runs.results import WORST
+from quorate.runs.rows import Row, Standing
 from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.test_file import by_current_ids, folder_name, read_selection
 
@@ -30,6 +32,8 @@ class Point(NamedTuple):
     """The longest outage of each service, as `web reads`. An invalid test has none."""
     clock_rate: float | None = None
     has_gap: bool = False
+    judged: Judgement = CLEAN
+    """Of the test whose fault has served it."""
 
 
 class Slower(NamedTuple):
@@ -53,18 +57,49 @@ class History:
     def __init__(self, reports: Path, last: datetime, in_turn: Sequence[str] = ()) -> None:
         found = {began: runs for began, runs in nights(reports).items() if began <= last}
         self.began, self._in_turn = last, in_turn
-        self._breaking_more = cache(breaking_more)
         self.runs = found.setdefault(last, [])
         self.accepted = accepted(reports)
         self.last = points(self.runs)
-        earlier = {began: self._points(runs) for began, runs in found.items() if began != last}
-        self.nights = earlier | {last: self.last}
+        self.nights = {began: self._points(runs) for began, runs in found.items() if began != last}
+        self._of_run = all_runs(reports)
+        self.further = nights(reports, proves=True).get(last, [])
+        """The runs of the last night that are no part of the history."""
         self._before: dict[str, Point] = {}
-        timers = any(map(has_hardware_timers, self.runs))
-        for results in (*earlier.values(), *(self._points([run]) for run in self.accepted)):
-            runs = {point.run for point in results.values()}
-            alike = {run for run in runs if has_hardware_timers(run) == timers}
-            self._before |= {folder_name(t): one for t, one in results.items() if one.run in alike}
+        self._good: dict[str, list[Judgement]] = {}
+        """By plain name: the passes of good nights, and the accepted results."""
+        self._read_earlier(found)
+        self.nights[last] = self.last
+
+    def _read_earlier(self, runs: dict[datetime, list[Path]]) -> None:
+        timers, has_timers = any(map(has_hardware_timers, self.runs)), cache(has_hardware_timers)
+        each = [(began, False, results) for began, results in self.nights.items()]
+        each += ((begun(run), True, self._still_accepted(run)) for run in self.accepted)
+        for _, _, results in each:
+            alike = (test for test in results if has_timers(results[test].run) == timers)
+            self._before |= {folder_name(test): results[test] for test in alike}
+        for began, is_accepted, results in sorted(each, key=lambda one: one[0]):
+            own = runs.get(began, [])
+            if is_accepted or any(self._of_run[run].is_good for run in own):
+                alike = (test for test in results if has_timers(results[test].run) == timers)
+                for name, new in by_test({t: results[t].judged} for t in alike).items():
+                    old = self._good.get(name, [])
+                    replaces = is_accepted and valid(new)
+                    self._good[name] = _passes(old) + valid(new) if replaces else old + _passes(new)
+                for test in skipped(own):
+                    self._good.pop(plain_name(test), None)
+
+    def _still_accepted(self, run: Path) -> dict[str, Point]:
+        """Return the results of an accepted run. A later pass takes the place of a failure."""
+        found, since = self._points([run]), begun(run)
+        for results in (own for began, own in self.nights.items() if began > since):
+            reds = (test for test in results if test in found and found[test].verdict != "pass")
+            found |= {test: results[test] for test in reds if results[test].verdict == "pass"}
+        return found
+
+    def forget_removed(self) -> None:
+        """Leave out the nights whose runs are gone."""
+        kept = {night.began for run, night in self._of_run.items() if run.exists()} | {self.began}
+        self.nights = {began: own for began, own in self.nights.items() if began in kept}
 
     def _points(self, runs: Iterable[Path]) -> dict[str, Point]:
         return by_current_ids(points(runs), self.last)
@@ -98,7 +133,7 @@ class History:
     def _is_worse(self, test: str, old: Point, new: Point) -> bool:
         if new.verdict is not Verdict.FAIL or old.verdict is Verdict.PASS:
             return new.verdict is Verdict.FAIL
-        return old.run != new.run and plain_name(test) in self._breaking_more(old.run, new.run)
+        return bool(outcome_of(test, [old.judged], [new.judged]).broken)
 
     def slower(self) -> Iterator[Slower]:
         """Yield the outage of each passed test that has grown most, if it is newly slow."""
@@ -113,17 +148,30 @@ class History:
             yield from sorted(grown, key=lambda one: one.after_s - one.before_s)[-1:]
 
     @cached_property
-    def new_lines(self) -> dict[str, str]:
-        """Each error that all repeats of an accepted test logged, and no accepted run; its test."""
-        runs = (by_current_ids(verdicts(run), self.last) for run in self.accepted)
-        old = [pair for run in runs for pair in run.items()]
-        tests = {plain_name(test) for test, one in old if one.verdict is not Verdict.INVALID}
-        repeats: dict[str, list[Judgement]] = {}
-        for test, judged in (pair for run in self.runs for pair in verdicts(run).items()):
-            if plain_name(test) in tests:
-                repeats.setdefault(REPEAT.sub("", test), []).append(judged)
-        known = lines_of(judged for _, judged in old)
-        return {line: t for t, own in repeats.items() for line in sorted(lines_of_all(own) - known)}
+    def rows(self) -> list[Row]:
+        """The tests of the last night against those of the good nights.
+
+        Further runs count only to tell whether a known gap or a logged error is chance.
+        """
+        tonight = {self._of_run[run].cluster for run in self.runs}
+        old = {name: [*own] for name, own in self._good.items()}
+        new = by_test({test: point.judged} for test, point in self.last.items())
+        for run in (run for run in self.further if self._of_run[run].cluster):
+            is_new = self._of_run[run].cluster in tonight
+            for name, own in by_test([verdicts(run)]).items():
+                (new if is_new else old).get(name, []).extend(own if is_new else _passes(own))
+        good = {n.cluster for r, n in self._of_run.items() if n.is_good or r in self.accepted}
+        is_same = bool(tonight & good - {""})  # then a gap can only be chance
+        seen, rows = lines_of(one for own in old.values() for one in own), []
+        for test in dict.fromkeys(
+            REPEAT.sub("", one) for one in self.last if one not in self.served
+        ):
+            after = new[plain_name(test)]
+            rows += [*_rows(test, earlier(test, after, old), after, seen)]
+        rows += (unknown(test, "not run") for test in self.left)
+        lost = (test for test in sorted(self.skipped) if self._good.get(plain_name(test)))
+        rows += (unknown(test, "skipped, but it ran on the last good cluster") for test in lost)
+        return [row for row in rows if not (is_same and row.name.startswith("gap:"))]
 
     @property
     def left(self) -> list[str]:
@@ -157,32 +205,50 @@ class History:
     @property
     def accepted_reds(self) -> list[str]:
         """Those of them that break no more than in their accepted result."""
-        old = {test: one for run in self.accepted for test, one in points([run]).items()}
+        old = {
+            test: one for run in self.accepted for test, one in self._still_accepted(run).items()
+        }
         reds = (test for test in self.reds if test in old and old[test].verdict is Verdict.FAIL)
         return [test for test in reds if not self._is_worse(test, old[test], self.judged[test][1])]
 
     @cached_property
     def served(self) -> dict[str, str]:
         """For a test that had no fault of its own, the one in which it was judged."""
-        found = (case for run in self.runs for case in cases(run) if case.judged_in)
-        return {case.test: f"{case.test.rpartition('::')[0]}::{case.judged_in}" for case in found}
+        return {test: other for run in self.runs for test, other in served(run).items()}
 
     @cached_property
     def skipped(self) -> set[str]:
         """The tests that the last night skipped, as those of another design."""
-        skipped = (case for run in self.runs for case in cases(run) if case.skipped)
-        found = {case.test for case in skipped if not case.runs_again}
-        return found - self.last.keys()
+        return skipped(self.runs).keys() - self.last.keys()
+
+
+def _passes(runs: Iterable[Judgement]) -> list[Judgement]:
+    return [one for one in runs if one.verdict is Verdict.PASS]
+
+
+def _rows(
+    test: str, before: list[Judgement], after: list[Judgement], seen: set[str]
+) -> Iterator[Row]:
+    """A failure that nobody has accepted is worse, however close it is. A first pass is not."""
+    is_red, was_red = (any(one.verdict == "fail" for one in side) for side in (after, before))
+    if not valid(after):
+        yield unknown(test, "no valid run")
+    elif is_red and not was_red:
+        yield replace(unknown(test, "it fails"), standing=Standing.WORSE)
+    elif before:
+        outcome = outcome_of(test, before, after, seen)
+        lacks_times = is_red and not outcome.comparable
+        yield from (row for row in outcome.rows if lacks_times or not row.name.startswith("test:"))
 
 
 def points(runs: Iterable[Path]) -> dict[str, Point]:
     """Return the worst result of each test in these runs. A later one replaces an invalid one."""
     found: dict[str, Point] = {}
     for run in runs:
-        for test, judged in verdicts(run).items():
-            new = Point(
-                run, judged.verdict, _outages_s(judged), judged.clock_rate, bool(judged.gaps)
-            )
+        results, others = verdicts(run), served(run)
+        for test, judged in results.items():
+            whole, has_gap = results.get(others.get(test, test), judged), bool(judged.gaps)
+            new = Point(run, judged.verdict, _outages_s(judged), judged.clock_rate, has_gap, whole)
             old = found.get(test, new)
             old = new if old.verdict is Verdict.INVALID else old
             found[test] = min(old, new, key=lambda one: WORST.index(one.verdict))

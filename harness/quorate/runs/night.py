@@ -12,7 +12,8 @@ from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
 from quorate.errors import InputError
 from quorate.files import write_text
-from quorate.runs.run_folder import this_machine
+from quorate.runs.rows import Row
+from quorate.runs.run_folder import user
 from quorate.runs.versions import Package
 
 NIGHT = "night.json"
@@ -42,11 +43,22 @@ class Night(BaseModel):
     untested: str = ""
     """Why today's files give no twin, so that it tests the last cluster."""
     is_good: bool = False
-    """Whether it has ended, and nothing failed that had worked on the last good cluster."""
+    """Whether it has passed, or lacked only the time for tests that do not decide."""
+    files: str = ""
+    """The name in `reports/files` of the user's files, from which its twin was made."""
+    limits: str = ""
+    """The cluster whose timers give its limits, if that is not its own."""
+    rows: list[Row] = []
+    """Its table, without the rows of tests that are not worse."""
 
     def write(self, folder: Path) -> None:
         """Write its file into a run, or into reports/."""
         write_text(folder / NIGHT, self.model_dump_json(indent=1) + "\n")
+
+    def write_to_runs(self, reports: Path) -> None:
+        """Write its file into each of its runs."""
+        for run in nights(reports).get(self.began, []):
+            self.write(run)
 
 
 class Changes(NamedTuple):
@@ -104,6 +116,17 @@ def last_good(reports: Path, before: datetime | None = None) -> Night | None:
     return next((one for one in reversed(good) if before is None or one.began < before), None)
 
 
+def limits_after(reports: Path, good: Night) -> str:
+    """Return the cluster whose limits hold after a good night. Only a person widens them."""
+    is_accepted = any((run / ACCEPTED).exists() for run in nights(reports)[good.began])
+    return good.cluster if is_accepted else good.limits or good.cluster
+
+
+def begun(run: Path) -> datetime:
+    """Return when the night of an accepted run began, or else when the run was accepted."""
+    return night.began if (night := night_of(run)) else _read(Accepted, run / ACCEPTED).at
+
+
 def nights(reports: Path, *, proves: bool = False) -> dict[datetime, list[Path]]:
     """Return the runs of each night, by its beginning, the oldest first."""
     found: dict[datetime, list[Path]] = {}
@@ -121,7 +144,7 @@ def is_of_this_week(stamp: Path) -> bool:
 
 def accept(run: Path) -> None:
     """Mark a run as accepted by this user."""
-    write_text(run / ACCEPTED, Accepted(by=this_machine()["user"]).model_dump_json(indent=1) + "\n")
+    write_text(run / ACCEPTED, Accepted(by=user()).model_dump_json(indent=1) + "\n")
 
 
 def accepted(reports: Path) -> list[Path]:

@@ -126,8 +126,12 @@ def this_machine() -> dict[str, str]:
         version += f", commit {commit}"
     memory_gib = psutil.virtual_memory().total / 2**30
     machine = f"{platform.node()}: {psutil.cpu_count()} CPUs, {memory_gib:.0f} GiB"
-    user = os.environ.get("SUDO_USER") or psutil.Process().username()
-    return {"quorate": version, "user": user, "machine": f"{machine}, Linux {platform.release()}"}
+    return {"quorate": version, "user": user(), "machine": f"{machine}, Linux {platform.release()}"}
+
+
+def user() -> str:
+    """Return the name of the person who runs Quorate."""
+    return os.environ.get("SUDO_USER") or psutil.Process().username()
 
 
 class Milestones:

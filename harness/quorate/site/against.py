@@ -29,6 +29,8 @@ class Worse:
     before: Forecast | None
     """None for an event on a new node."""
     after: Forecast
+    is_sure: bool = True
+    """False if guests only need more of a node whose memory is not known."""
 
 
 @dataclass
@@ -67,7 +69,7 @@ def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Dif
     elif forecast:  # the state is that of the old side
         new.unchecked = [line for line in new.unchecked if line != NO_STATE]
         new.unchecked += [line for line in old.unchecked if line == NO_STATE]
-        worse = [*_worse(new.forecasts, old.forecasts)]
+        worse = [*worse_forecasts(new.forecasts, old.forecasts)]
         new.unchecked[:0] = _unknown_room(worse)
         return Difference(replace(new, findings=added), old, unchanged, gone, actions, worse)
     return Difference(replace(new, findings=added), old, unchanged, gone)
@@ -153,7 +155,8 @@ def _apply(new: Site, old: Site) -> list[transition.Action] | None:
     return [*transition.actions(new, old, now, then)]
 
 
-def _worse(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:
+def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:
+    """Yield each forecast that is worse than the old one for its event."""
     earlier = {(one.event, frozenset(one.nodes)): one for one in old}
     migrated = {fate.resource for one in old for fate in one.fates if fate.what == "migrates"}
     for after in new:
@@ -162,9 +165,17 @@ def _worse(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:
         fates = [
             one for one in after.fates if _suffers(after, one, was.get(one.resource), migrated)
         ]
-        if fates or _risks(after) - _risks(before) or _grown(before, after):
+        is_sure = bool(fates or _risks(after) - _risks(before) or _lack(after) > _lack(before))
+        if is_sure or _grown(before, after):
             same = [was[one.resource] for one in fates if one.resource in was]
-            yield Worse(before and replace(before, fates=same), replace(after, fates=fates))
+            then = before and replace(before, fates=same)
+            yield Worse(then, replace(after, fates=fates), is_sure)
+
+
+def _lack(forecast: Forecast | None) -> int:
+    """Return the MiB that the nodes lack for their guests."""
+    memory = forecast.memory_mib.values() if forecast else ()
+    return sum(needed - room for needed, room in memory if 0 < room < needed)
 
 
 def _grown(before: Forecast | None, after: Forecast) -> dict[str, int]:

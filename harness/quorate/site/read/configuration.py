@@ -40,6 +40,8 @@ class Configuration:
         self.unchecked: list[str] = []
         self.in_vain: list[Remark] = []
         """Commands of pcs that do not reach the cluster."""
+        self.unfollowed = [*files.unfollowed]
+        """As in `Script`, with the lines beside a configuration."""
         self.crmsh = crm_text.Parser()
         self.cibs: list[Cib] = []
         """Each copy of Pacemaker's configuration, the best first."""
@@ -96,6 +98,7 @@ class Configuration:
             self._sources += script.written
             self._other_lines.setdefault(source.name, []).extend(script.others)
             self.in_vain += script.in_vain
+            self.unfollowed += script.unfollowed
             self.unchecked += script.unchecked
             has_failed = any(map(FAILURE.match, source.text.splitlines()))
             if not script.steps and (has_failed or len(self._sources + self._files.states) == 1):

@@ -1,5 +1,6 @@
 """The files of a cluster below a path: one file, a folder, or an archive."""
 
+import hashlib
 import os
 import re
 from dataclasses import dataclass, field
@@ -10,7 +11,7 @@ from typing import IO
 from quorate.errors import InputError
 from quorate.site.read import kinds, paste, post, reports
 from quorate.site.read.reports import ASIDE
-from quorate.site.read.source import Remark, Source, decode, is_installed, typeset_lines
+from quorate.site.read.source import Place, Remark, Source, decode, is_installed, typeset_lines
 from quorate.site.read.walk import ARCHIVE, PACKED, FoundFile, Walk
 
 HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
@@ -37,6 +38,10 @@ class Files:
     """The files with a status of DRBD, Pacemaker or Corosync, as a whole."""
     typeset: list[Remark] = field(default_factory=list)
     """The typographic characters in scripts and installed files."""
+    unfollowed: list[Remark] = field(default_factory=list)
+    """The first word and a digest of each of the `other_lines`."""
+    digests: dict[str, str] = field(default_factory=dict)
+    """Of each file without a configuration, so that a gate sees that it has changed."""
     has_change: bool = False
     """Whether one of them changes Pacemaker's configuration, which reaches each node's copy."""
     _promised: dict[str, str] = field(default_factory=dict)
@@ -93,6 +98,8 @@ class Files:
         self.damaged += other.damaged
         self.states += other.states
         self.typeset += other.typeset
+        self.unfollowed += other.unfollowed
+        self.digests |= other.digests
         self.other_lines |= other.other_lines
         for why, names in other.skipped.items():
             self.skipped.setdefault(why, []).extend(names)
@@ -103,6 +110,7 @@ class Files:
         text = decode(head, name)
         if why := _why_not_read(name, text, is_named=name == self.name):
             self.skip(name, why)
+            self.digests[name] = _digest(text)
         elif _has_holes(name, text):
             self.damaged.append(f"{name}: it has zero bytes in its text; copy it again")
         elif "\0" in text or (len(head) == HEAD and not _is_promising(name, text)):
@@ -127,7 +135,12 @@ class Files:
             self._size += len(text)
         if found.sources and not reports.ONLY_STATE.search(name):
             self.sources += found.sources
-            self.other_lines[name] = found.others
+            self.other_lines[name], lines = found.others, ["", *text.split("\n")]
+            for number in (number for number in found.others if number < len(lines)):
+                word = "".join(re.findall(r"^\s*([\w/.-]+)", lines[number]))
+                self.unfollowed.append(
+                    Remark(Place(name, number), f"{word} {_digest(lines[number])}")
+                )
             if not kind and is_installed(name, text):
                 self.typeset += typeset_lines(name, data)
         elif found.has_status and not kinds.by_name(name, kinds.EXPECTED):
@@ -144,6 +157,8 @@ class Files:
         what = "it is empty" if is_empty else "it has no configuration that can be read"
         way_out = "save the output of `cibadmin -Q`" if expected == "cib" else "copy it again"
         self.skip(name)
+        if not (is_empty or is_comment):
+            self.digests[name] = _digest(text)
         if is_meant or (expected and not (is_comment and expected == "drbd")):
             self._promised[name] = f"{name}: {what}; {way_out}"
 
@@ -158,6 +173,7 @@ class Files:
         self.damaged = [line for line in self.damaged if line.partition(": ")[0] not in strays]
         for name in sorted(strays):
             self.other_lines.pop(name, None)
+            self.digests.pop(name, None)
             self._promised.pop(name, None)
             if name in read:
                 self.skip(name, "not where a report keeps a cluster's files; name it to read it")
@@ -169,6 +185,10 @@ class Files:
             path = Path(name)
             if not (path.parent in with_cib and re.fullmatch(OF_REPORT, path.name)):
                 self.damaged.append(message)
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(" ".join(text.split()).encode(errors="replace")).hexdigest()[:8]
 
 
 def _why_not_read(name: str, head: str, *, is_named: bool) -> str:

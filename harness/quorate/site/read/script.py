@@ -11,7 +11,7 @@ from quorate.site.read.pcs import commands
 from quorate.site.read.pcs.arguments import Arguments
 from quorate.site.read.pcs.pushes import Pushes
 from quorate.site.read.shell_words import OPEN_QUOTE, UNKNOWN, Command
-from quorate.site.read.source import Place, Source
+from quorate.site.read.source import Place, Remark, Source
 from quorate.site.secrets import SECRET
 
 REST = re.compile(r"(op|meta|clone|promotable|master|setoptions|rule|monitor)(\s|$)|--[a-z]")
@@ -25,6 +25,16 @@ CHANGES = re.compile(
 )
 """Other commands that change the configuration, and those of pcs behind an unknown word."""
 QUIET = ("set", "echo", "printf", "sleep", "exit", "true", "cd", "[", "[[", "test", "grep", ":")
+ONLY_LOOKS = re.compile(
+    r"(crm_mon|crm_verify|crm_simulate|date|hostname|cat|ls|less|head|tail|logger|read|export)\b"
+    r"|(drbdadm|drbdsetup|systemctl|virsh) (status|show|dump|list|dumpxml|dominfo)\b|cibadmin -Q"
+)
+ACTS = re.compile(
+    r"(pcs|crm) (-\S+ )*(cluster (stop|disable|kill|destroy)|quorum expected-votes|acl|booth"
+    r"|(stonith|node) (fence|confirm|sbd device)|qdevice (stop|disable|kill|destroy)"
+    r"|resource (debug|restart))"
+)
+"""Commands that can harm a cluster, and leave its configuration as it is."""
 MAY_BE_UNKNOWN = re.compile(rf"([\w-]*{SECRET}|login|user(name)?|description)=", re.IGNORECASE)
 BEFORE_0_11 = re.compile(r"\bresource master | --master\b|cluster setup .*--name |resource show\b")
 UNSET = "has a value that the file does not give, or an open quote; write the value out"
@@ -40,6 +50,8 @@ class Script:
         self._last_change: Command | None = None
         self.others: list[int] = []
         """The lines that are for other programs."""
+        self.unfollowed: list[Remark] = []
+        """The commands that may change something, and are no step. They may have secrets."""
         self.written: list[Source] = []
         """The files that it writes from here-documents."""
         self.unchecked: list[str] = []
@@ -55,7 +67,11 @@ class Script:
     def _read(self, call: shell.Call) -> None:
         command, before = call.command, self._last_change
         place, program = Place(self._file, command.line), command.words[0].rpartition("/")[2]
-        self._last_change = None
+        self._last_change, text = None, " ".join([program, *command.words[1:]])
+        is_known = program in ("pcs", "crm", *QUIET) or ONLY_LOOKS.match(text)
+        writes = command.output not in ("", "1", "2", "/dev/null") and "cibadmin" not in text
+        if not is_known or ACTS.match(text) or (writes and program not in ("pcs", "crm")):
+            self.unfollowed.append(Remark(place, f"{text} {command.output}"))
         if program in ("pcs", "crm"):
             if not (before and command.after == "||"):  # the first one is taken to succeed
                 (self._pcs if program == "pcs" else self._crm)(place, call)
@@ -63,7 +79,7 @@ class Script:
             self._refuse(place, "the command", "ends at a `;` in a value; put the value in quotes")
         elif REST.match(program) or "=" in command.words[0]:
             self._refuse(place, "this line", "is no command; end the line before it with `\\`")
-        elif CHANGES.match(" ".join([program, *command.words[1:]])):
+        elif CHANGES.match(text):
             self._refuse(place, "this command", "is not read; use the output of `cibadmin -Q`")
         elif program not in QUIET:
             self._other(place, command)

@@ -75,6 +75,11 @@ def edited_limits(plan: Path) -> Path | None:
     return file if is_twin and _digest(file.read_bytes()) not in _known(file.parent) else None
 
 
+def has_derived_limits(plan: Path) -> bool:
+    """Return whether the limits of a twin are known to be as `quorate twin` wrote them."""
+    return plan_file(plan).with_name(WRITTEN).is_file() and not edited_limits(plan)
+
+
 def _known(folder: Path) -> set[str]:
     if (folder / WRITTEN).is_file():
         return {*(folder / WRITTEN).read_text(errors="replace").split()}

@@ -101,6 +101,20 @@ def read_back(files: Mapping[str, str]) -> Site:
     return Site(Files("the twin", [Source(n, KINDS[n], text) for n, text in files.items()]))
 
 
+def guest_names(files: Files) -> list[str]:
+    """Return all names that `wanted` may have."""
+    try:
+        return [*_by_name(candidates(with_host_names(Site(files), Notes()))[0])]
+    except (Refused, tools.Failed):  # `make` says why
+        return []
+
+
+def _by_name(vms: Sequence[Workload]) -> dict[str, Workload]:
+    return {
+        name: vm for vm in vms for name in (f"with-{vm.owner.id}", vm.owner.id, vm.domain, vm.name)
+    }
+
+
 def _chosen(
     site: Site, vms: list[Workload], others: dict[str, str], wanted: Sequence[str]
 ) -> list[Workload]:
@@ -110,9 +124,7 @@ def _chosen(
     if not vms:
         way_out = INSTEAD if site.cib.whole else f"if the files are a part, {WHOLE}"
         raise Refused(f"it has only clones and fence devices, so nothing fails over; {way_out}")
-    known = {
-        name: vm for vm in vms for name in (f"with-{vm.owner.id}", vm.owner.id, vm.domain, vm.name)
-    }
+    known = _by_name(vms)
     listed = named([vm.name for vm in vms], 30)
     if unknown := [name for name in wanted if name not in known]:
         raise Refused(f"--guest {unknown[0]}: no such VM or service; name some of {listed}")

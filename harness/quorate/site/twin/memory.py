@@ -8,6 +8,7 @@ import psutil
 
 from quorate.plan.load import MOST_MEMORY
 from quorate.plan.sizes import GUEST_MIB, QEMU_MIB, node_mib_for
+from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.site.topology import data_nodes
 from quorate.site.twin.notes import Notes
@@ -40,7 +41,7 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
     """Return the real sizes as keys of a plan, as far as the files state them."""
     real = {vm.name: vm for vm in vms if vm.owner.is_guest}
     notes.replaced.add("Each node and each VM has one CPU, so no test shows a lack of CPUs")
-    sizes = {name: _real_mib(site, vm) for name, vm in real.items()}
+    sizes = {name: _real_mib(site, vm.owner) for name, vm in real.items()}
     if unknown := [name for name, mib in sizes.items() if mib < LEAST_VM_MIB]:
         notes.left_out.add(f"{NO_SHORTAGE} without `virsh dumpxml` of", *unknown)
     if unknown or len(real) < len(vms):
@@ -49,31 +50,36 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
         if (own := site.definition_of(vm.owner)) and own.maximum_mib > own.memory_mib:
             size = f"{name} has {own.memory_mib} of {own.maximum_mib} MiB"
             notes.left_out.add("The memory that a balloon holds back", size)
-    rooms = _rooms_mib(site, vms, notes)
+    ids = {vm.id for vm in vms}
+    others = {g.id: _real_mib(site, g) for g in site.guests if not (g.id in ids or g.is_stopped)}
+    rooms = _rooms_mib(site, others, notes)
     scale = _scale(site, [*sizes.values()], max(rooms.values(), default=sum(sizes.values())))
     if rooms:
-        needs = f"the VMs have {sum(sizes.values())} MiB in all"
+        needs = f"the VMs have {sum([*sizes.values(), *others.values()])} MiB in all"
         notes.own.add("Memory", needs, *(f"{node} has {mib} MiB" for node, mib in rooms.items()))
         notes.replaced.add(f"1/{scale} of all memory; each VM takes all of its part at its start")
+    rest = {"others_mib": others} if others and all(others.values()) else {}
+    if rooms and others:
+        notes.replaced.add("Each node keeps the memory of the VMs that are not real", *others)
     return {
-        "twin": {"scale": scale, "node_mib": rooms, "vm_mib": sizes},
+        "twin": {"scale": scale, "node_mib": rooms, "vm_mib": sizes, **rest},
         "guests": {name: {"memory_mib": mib} for name, mib in sizes.items()},
         "nodes": {name: {"memory_mib": mib} for name, mib in rooms.items()},
     }
 
 
-def _real_mib(site: Site, vm: Workload) -> int:
+def _real_mib(site: Site, vm: Resource) -> int:
     """A VM takes what its definition says, whatever Pacemaker has been told."""
-    definition = site.definition_of(vm.owner)
-    return (definition.memory_mib if definition else 0) or site.memory_mib(vm.owner)
+    definition = site.definition_of(vm)
+    return (definition.memory_mib if definition else 0) or site.memory_mib(vm)
 
 
-def _rooms_mib(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, int]:
+def _rooms_mib(site: Site, others: dict[str, int], notes: Notes) -> dict[str, int]:
     """Return the memory of each data node, or of none."""
-    rooms, real = {node: site.room_mib(node) for node in data_nodes(site)}, {vm.id for vm in vms}
+    rooms = {node: site.room_mib(node) for node in data_nodes(site)}
     if unknown := [node for node, mib in rooms.items() if mib < LEAST_NODE_MIB]:
         notes.left_out.add(f"{NO_SHORTAGE} until `quorate collect` has read that of", *unknown)
-    elif unknown := [one.id for one in site.guests if not (one.id in real or one.is_stopped)]:
+    elif unknown := [name for name, mib in others.items() if not mib or len(rooms) > 2]:
         notes.left_out.add(f"{NO_SHORTAGE} while these VMs are not real", *unknown)
     return {} if unknown else rooms
 

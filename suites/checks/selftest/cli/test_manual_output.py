@@ -54,15 +54,11 @@ def test_the_comparison(reports, quorate):
 
 
 def test_the_summary_of_a_nightly_run(reports):
-    """The manual's is of a twin, whose records are too large to store."""
-    block = sample("night-mail")
-    began = datetime.fromisoformat(re.findall(r"\(Quorate, (.*)\)", block)[0]).astimezone()
+    began = datetime.now().astimezone()
     night.accept(reports / "RUN")
     night.Night(began=began).write(reports / "RUN2")
     printed = dict(line.split(": ", 1) for line in summary(History(reports, began), []))
-    titles = [line.split(": ")[0] for line in block.splitlines()]
-    assert [title for title in titles if title in printed] == [*printed]
-    assert printed["Failed"].endswith(f" invalid, 0 not run (Quorate, {began:%F %R})")
+    assert printed["Failed"].endswith(f" invalid, 0 not run; 1 NEW (Quorate, {began:%F %R})")
     assert printed["Newly red"] == (
         "test_one_node_survives_a_split (web ran on alpha and bravo at 9.6 s, for 4.1 s (I1))"
     )

@@ -69,7 +69,7 @@ def test_a_test_of_another_design_leaves_no_night_incomplete(tmp_path):
 def test_the_summary_stays_short(tmp_path):
     stored(tmp_path, 1, **dict.fromkeys("abcdefghijkl", FAILED))
     lines = [*summary(History(tmp_path, day(1)), ["one", "two"])]
-    assert (len(lines), re.sub(r" \(.*?\)", "", lines[3])) == (8, "Red: a, b, c, and 9 more")
+    assert (len(lines), re.sub(r" \(.*?\)", "", lines[3])) == (9, "Red: a, b, c, and 9 more")
 
 
 def test_a_night_of_many_tests_is_told_by_suite(tmp_path):

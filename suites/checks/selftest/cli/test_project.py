@@ -29,8 +29,8 @@ def project(pytester, quorate, monkeypatch):
     "words",
     [
         "test -m quick failover",
-        "gate corosync.token_ms=1000 -- suites/failover",
-        "gate corosync.token_ms=1000 -- -m quick",
+        "gate corosync.token_ms=2000 -- suites/failover",
+        "gate corosync.token_ms=2000 -- -m quick",
         "night --tests failover",
         f"night {CUT}",
     ],

@@ -36,6 +36,7 @@ def company(place, vms, *edits, node_gib=0):
         texts["crm.txt"] += CRM.format(vm=vm, node=NODES[number % 2])
         texts["drbd.res"] += DRBD.format(vm=vm, number=number, port=7788 + number)
         xml = (EXAMPLE / "mail.xml").read_text().replace("mail", vm).replace(">4<", f">{gib}<")
+        xml = xml.replace("00:00:01", f"00:{number:02}:01")
         texts[f"{vm}.xml"] = xml.replace("drbd0", f"drbd{number}")
     for name, old, new in edits:
         assert old in texts.setdefault(name, "")

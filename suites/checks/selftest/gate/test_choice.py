@@ -86,7 +86,7 @@ TESTS = [*CUTS, *MOVES, *RINGS, *OWN]
 
 
 def chosen(topics, seconds=9999, blind=()):
-    choice = choose(TESTS, Concerns(topics, [*blind], []), seconds)
+    choice = choose(TESTS, Concerns(topics, [*blind]), seconds)
     return [
         " ".join(one.id for one in part) for part in (choice.chosen, choice.late, choice.others)
     ]
@@ -94,19 +94,19 @@ def chosen(topics, seconds=9999, blind=()):
 
 def test_each_node_is_cut_once_and_the_core_runs_for_the_concerned_vm():
     first, _, others = chosen([Concern("disks", ["cache"], ["c"])])
-    assert first == "own cut[a] cut[b] move[c]"
+    assert first == "cut[c] cut[b] own move[c]"
     assert others == "move[a] ring[0] ring[1] plane own2"
 
 
 def test_the_best_test_of_a_topic_comes_before_the_rest_of_the_core():
     first, late, _ = chosen([Concern("rings", ["ring1_addr"])], seconds=500)
-    assert (first, late) == ("own cut[a] cut[b] ring[0] move[a]", "plane ring[1]")
+    assert (first, late) == ("ring[0] cut[a] cut[b] own move[a]", "plane ring[1]")
 
 
 def test_an_own_test_with_a_topic_runs_for_that_and_for_a_blind_choice():
-    assert chosen([Concern("cpu", ["cpus"])])[0].startswith("own own2 cut")
-    assert chosen([], blind=["a script"])[0] == "own own2 cut[a] cut[b] move[a] ring[0]"
+    assert chosen([Concern("cpu", ["cpus"])])[0].startswith("cut[a] cut[b] own own2")
+    assert chosen([], blind=["a script"])[0] == "cut[a] cut[b] own own2 move[a] ring[0]"
 
 
 def test_one_test_runs_however_short_the_time_is():
-    assert chosen([], seconds=-1)[0] == "own"
+    assert chosen([], seconds=-1)[0] == "cut[a]"

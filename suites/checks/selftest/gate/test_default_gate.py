@@ -6,128 +6,140 @@ from pathlib import Path
 
 import pytest
 from quorate.errors import Exit
-from quorate.runs import gate, test_file
-from quorate.runs.versions import Versions, write_versions
 
 from suites.checks.selftest.gate.company import company
-from suites.checks.selftest.stored_runs import TOKEN
-from suites.checks.selftest.verdicts import verdict_of_reads
+from suites.checks.selftest.gate.stand_in import SKIPPED, STUCK, judged, outage
 
 pytest_plugins = ["pytester"]
 VMS = {"shop": 8, "mail": 4, "dns": 4}
 CUT = "suites/failover/test_power_cut.py::test_guest_moves_when_its_node_loses_power"
-FAILED = {"broken": [f"{TOKEN}: 90 s of 12 s"], "verdict": "fail"}
+LATE = [judged(outage(90))]
+STOP = "pcs resource update vm-dns op stop interval=0 timeout=240s\n"
 
 
 @pytest.fixture(autouse=True)
-def _project(pytester, quorate, monkeypatch):
-    assert quorate("init", "project").code == Exit.OK
-    monkeypatch.chdir("project")
-    monkeypatch.setenv("QUORATE_LAB_DIR", str(pytester.path / "labs"))
-    monkeypatch.setenv("QUORATE_ACCEL", "tcg")
+def lab(stand_in):
     company(Path("today"), VMS, node_gib=32)
+    return stand_in
 
 
-@pytest.fixture
-def lab(monkeypatch):
-    """Stores a run instead of making it. `fails` has, by side, patterns of the tests that fail."""
-
-    class Runs(list):
-        fails = {"changed": "^$", "unchanged": "^$"}  # noqa: RUF012
-
-    def run(arguments, latest):
-        tests = [word.partition("=")[2] for word in arguments if "-chosen=" in word]
-        side = "changed" if any("-change=" in word for word in arguments) else "unchanged"
-        runs.append((side, tests, arguments))
-        for test in tests:
-            (folder := latest.parent / str(len(runs)) / test_file.folder_name(test)).mkdir(
-                parents=True
-            )
-            verdict = verdict_of_reads(20, **(FAILED if re.search(runs.fails[side], test) else {}))
-            (folder / "verdict.json").write_text(verdict.model_dump_json())
-            test_file.write(folder, test_file.About(id=test))
-        versions = Versions(tested={"lvm2": "2", "pacemaker": "3"}, unchanged={"lvm2": "1"})
-        write_versions(folder.parent, versions)
-        return folder.parent
-
-    runs = Runs()
-    monkeypatch.setattr(gate, "_run", run)
-    return runs
+def stored():
+    return json.loads(Path("reports/latest/comparison.json").read_text())
 
 
-def test_a_harmless_change_runs_once_and_names_what_was_left_out(quorate, lab):
-    done = quorate("gate", "corosync.token_ms=2000", "--minutes", "20")
-    [(side, tests, arguments)] = lab
+def test_a_harmless_change_runs_once_and_ends_on_one_screen(quorate, lab):
+    done = quorate("gate", "corosync.token_ms=2000")
+    [(side, tests, arguments)] = lab.runs
     assert (done.code, side) == (Exit.OK, "changed")
-    assert tests[:2] == [
-        "test_my_cluster.py::test_my_guest_survives_a_power_cut[web]",
-        f"{CUT}[web]",
-    ]
+    assert [f"{CUT}[web]", f"{CUT}[shop]"] == [test for test in tests if "power_cut" in test][:2]
+    assert "test_my_cluster" not in done.out
     assert "--keep-lab" in arguments
-    assert int(re.search(r"about (\d+) minutes", done.out)[1]) <= 20
-    for words in ("token: corosync.token_ms", "no time for suites/", "tests left out: ", "not run"):
+    end = done.out.split("\n\n")[-1].splitlines()
+    assert end[:3] == ["The change:", "  corosync.token_ms: 3000 -> 2000", "Tested:"]
+    assert (len(end) < 24, end[-1]) == (True, "The change passes the gate.")
+
+
+def test_an_edited_sample_test_is_the_projects_own(quorate):
+    sample = Path("test_my_cluster.py")
+    sample.write_text(sample.read_text() + "    assert cluster\n")
+    done = quorate("gate", "guests.dns.memory_mib=5120", "--against", "today", "--co", "-v")
+    for words in ("the project's own", "Real in the twin: shop, mail, dns", "tests left out: "):
         assert words in done.out
-    assert re.search(r"lvm2 +1 +2", done.out)
-    assert done.out.endswith("The change passes the gate.\n")
-    assert "tests left out" in Path("reports/1/comparison.html").read_text()
+
+
+@pytest.mark.parametrize(("before", "code"), [({}, Exit.FAILED), ({".": LATE}, Exit.OK)])
+def test_only_a_failed_test_runs_without_the_change(quorate, lab, before, code):
+    lab.before, lab.after = before, {r"its_node_loses_power\[shop": LATE}
+    assert quorate("gate", "corosync.token_ms=2000").code == code
+    assert [run[:2] for run in lab.runs[1:]] == [("unchanged", [f"{CUT}[shop]"])]
 
 
 @pytest.mark.parametrize(
-    ("before", "code", "words"),
-    [("^$", Exit.FAILED, "newly broken: "), (".", Exit.OK, "still fails, also with the change")],
+    ("result", "words"),
+    [(STUCK, "does not recover without the change"), (None, "not run"), (SKIPPED, "it cannot")],
 )
-def test_only_a_failed_test_runs_without_the_change(quorate, lab, before, code, words):
-    lab.fails = {"changed": r"loses_power\[shop", "unchanged": before}
+def test_a_deciding_test_that_shows_nothing_on_both_sides_gives_no_answer(
+    quorate, lab, result, words
+):
+    lab.before = lab.after = {r"its_node_loses_power\[shop": [result]}
     done = quorate("gate", "corosync.token_ms=2000")
-    assert [run[:2] for run in lab[1:]] == [("unchanged", [f"{CUT}[shop]"])]
-    assert done.code == code
+    assert (done.code, words in done.out) == (Exit.INVALID, True)
+
+
+@pytest.mark.parametrize(("before", "code"), [({".": LATE}, Exit.OK), ({}, Exit.FAILED)])
+def test_x_ends_the_gate_only_at_a_failure_by_the_change(quorate, lab, before, code):
+    lab.before, lab.after = before, {r"its_node_loses_power\[web": LATE}
+    assert quorate("gate", "corosync.token_ms=2000", "--", "-x").code == code
+    assert lab.sides == ["changed", "unchanged", *(["changed"] if code == Exit.OK else [])]
+    assert not {*lab.runs[0][1]} & {test for run in lab.runs[2:] for test in run[1]}
+
+
+def test_a_new_vm_is_built_in_a_second_lab_and_compared_with_another(quorate, lab, pytester):
+    company(Path("new"), VMS | {"wiki": 4}, node_gib=32)
+    lab.after = {r"after_a\[wiki": [judged(outage(90, "wiki"))]}
+    done = quorate("gate", "new", "--against", "today", "--test-anyway")
+    (_, tests, arguments), (_, others, _) = lab.runs
+    assert "newly broken: power_cut.hit wiki" in done.out
+    assert others == ["suites/rejoin/test_return.py::test_node_returns_after_a[mail-power cut]"]
+    assert "Real in the twin: shop, mail, wiki." in done.out
+    assert [test for test in tests if CUT in test] == [f"{CUT}[wiki]", f"{CUT}[shop]"]
+    assert [test for test in tests if "/exhaustion/" in test]
+    assert "--quorate-lab=default-changed" in arguments
+    assert "--keep-lab" not in arguments
+    calls = pytester.inline_run(*arguments, "--collect-only").getcalls("pytest_collection_finish")
+    assert [item.nodeid for item in calls[0].session.items] == tests
+
+
+@pytest.mark.parametrize(
+    ("change", "words"),
+    [
+        ("new --against today --guest shop", "a survivor needs 36 GiB, and has 32 GiB"),
+        ("new --against today --guest shop,wiki", "a survivor needs 36 GiB, and has 32 GiB"),
+        ("guests.shop.memory_mib=28672 --against today --guest shop", "needs 36 GiB, and has 32"),
+        ("drbd.protocol=B --against today", "[check:replication-asynchronous]"),
+        ("pacemaker.stonith_enabled=false", "fencing is off"),
+    ],
+)
+def test_each_form_of_a_change_is_checked_before_any_lab(quorate, lab, change, words):
+    company(Path("new"), VMS | {"wiki": 20}, node_gib=32)
+    done = quorate("gate", *change.split())
+    assert (done.code, stored()["status"], lab.runs) == (Exit.FAILED, Exit.FAILED, [])
     assert words in done.out
 
 
-def test_a_change_does_not_pass_if_each_test_fails_on_both_sides(quorate, lab):
-    lab.fails = {"changed": ".", "unchanged": "."}
-    done = quorate("gate", "corosync.token_ms=2000", "--minutes", "1")
-    assert done.code == Exit.INVALID
-    assert "no test passed with the change" in done.out
+def test_a_node_without_a_vm_is_cut_too(quorate):
+    done = quorate("gate", "corosync.token_ms=4000", "--against", "today", "--guest=shop", "--co")
+    assert re.search("without_guests_loses_power\n.*; decides", done.out)
 
 
-def test_a_change_does_not_pass_if_chosen_tests_did_not_run(quorate, lab, monkeypatch):
-    whole = gate._run
-    monkeypatch.setattr(gate, "_run", lambda arguments, latest: whole(arguments[:-1], latest))
-    done = quorate("gate", "corosync.token_ms=2000")
-    assert done.code == Exit.INVALID
-    assert f"1 of the {len(lab[0][1]) + 1} chosen tests did not run" in done.out
+def test_ignored_lines_give_no_answer_until_the_printed_option_accepts_them(quorate):
+    ignored = ["virsh setmaxmem shop 48G", "sed -i s/C/A/ a.res", "echo 0 >/proc/sys/kernel/panic"]
+    Path("a.sh").write_text(
+        "\n".join([ignored[0], STOP + "crm_mon -1", *ignored[1:], "pcs cluster disable\n"])
+    )
+    done = quorate("gate", "a.sh", "--against", "today")
+    option = done.out.splitlines()[-2].partition(": ")[2].split()
+    assert (done.code, option[1]) == (10, "part:a.sh:1,part:a.sh:4,part:a.sh:5,part:a.sh:6")
+    assert quorate("gate", "a.sh", "--against", "today", *option).code == Exit.OK
+    assert sum(bool(row["accepted_by"]) for row in stored()["rows"]) == 4
+    page = Path("reports/latest/comparison.html").read_text()
+    assert re.search(r"(?s)unknown, accepted by.*line 4 of a.sh \(sed\)", page)
 
 
-@pytest.mark.parametrize(("before", "code"), [(".", Exit.OK), ("^$", Exit.FAILED)])
-def test_x_ends_the_gate_only_at_a_failure_by_the_change(quorate, lab, monkeypatch, before, code):
-    def until_a_failure(arguments, latest, whole=gate._run):
-        last = next(
-            (n for n, word in enumerate(arguments) if f"{CUT}[web]" in word), len(arguments)
-        )
-        return whole(arguments[: last + 1], latest)
-
-    lab.fails = {"changed": r"its_node_loses_power\[web", "unchanged": before}
-    monkeypatch.setattr(gate, "_run", until_a_failure)
-    assert quorate("gate", "corosync.token_ms=2000", "--", "-x").code == code
-    sides = ["changed", "unchanged", *(["changed"] if code == Exit.OK else [])]
-    assert [run[0] for run in lab] == sides
-    assert not {*lab[0][1]} & {test for run in lab[2:] for test in run[1]}
-
-
-def test_a_new_vm_is_built_in_a_second_lab_and_its_failure_is_the_changes(quorate, lab, pytester):
-    company(Path("new"), VMS | {"wiki": 20}, node_gib=32)
-    lab.fails = {"changed": r"by_a_person\[wiki"}
-    done = quorate("gate", "new", "--against", "today")
-    [(_, tests, arguments)] = lab
-    assert "need 36864 MiB of 32768 MiB: too little" in done.out
-    assert "memory: the new VM wiki" in done.out
-    assert [test for test in tests if CUT in test] == [f"{CUT}[shop]", f"{CUT}[mail]"]
-    assert "--quorate-lab=default-changed" in arguments
-    assert "--keep-lab" not in arguments
-    assert done.code == Exit.FAILED
-    calls = pytester.inline_run(*arguments, "--collect-only").getcalls("pytest_collection_finish")
-    assert [item.nodeid for item in calls[0].session.items] == tests
+def test_accepted_limits_are_those_of_the_new_timers(quorate, lab, pytester):
+    Path("test_it.py").write_text(
+        "from quorate.pytest_plugin.settings import settings, sides\n"
+        "def test_it(timeline, pytestconfig):\n"
+        "    assert 'twins' not in str(settings(pytestconfig).objectives)\n"
+        "    assert sides(pytestconfig).limits_of.corosync.token_ms == 20000\n"
+    )
+    words = ["gate", "corosync.token_ms=20000", "--against", "today", "--repeat", "1", "test_it.py"]
+    assert "[limits] with the new timers, a failover may take" in quorate(*words).out
+    done = quorate(*words, "--accept=limits,limitz", "--test-anyway")
+    assert "--accept limitz: no row has that name" in done.out
+    note = Path("note").resolve()
+    assert pytester.inline_run(*lab.runs[0][2], f"--quorate-name-run={note}").ret == Exit.OK
+    assert Path(note.read_text()) == Path("reports/latest").resolve()
 
 
 def test_a_script_of_commands_is_a_change_of_the_files(quorate):
@@ -145,7 +157,7 @@ def test_a_script_changes_the_copy_of_each_node(quorate):
         "pcs constraint location fence-east avoids east\n"
     )
     done = quorate("gate", "a.sh", "--against", "both", "--collect-only")
-    assert "0 new errors" in done.out
+    assert "finds nothing worse" in done.out
     assert "a twin does not have it" not in done.out
     assert "min; fencing: constraint location location-fence-east" in done.out
 
@@ -154,34 +166,36 @@ def test_the_choice_for_a_package_is_blind(quorate):
     Path("kernel.yml").write_text("title: t\nupgrade: [linux-image-amd64=6.1.140-1]\n")
     done = quorate("gate", "kernel.yml", "--against", "today", "--collect-only")
     assert "blind for packages (linux-image-amd64=6.1.140-1)" in done.out
-    assert "The twin of" in done.out
+    assert done.out.count("a power cut of each node; decides") == 2
 
 
 def test_a_change_that_no_twin_has_gets_no_pass(quorate):
-    edits = ("crm.txt", "192.0.2.201", "192.0.2.9"), ("dns.xml", "br0", "br1")
+    edits = ("crm.txt", "192.0.2.201", "192.0.2.9 password=sesame"), ("dns.xml", "br0", "br1")
     done = quorate("gate", company(Path("new"), VMS, *edits, node_gib=32), "--against", "today")
-    assert "a twin does not have it: ip of fence-east, <interface> of dns" in done.out
+    assert "ip of fence-east: 192.0.2.201 -> 192.0.2.9; not tested" in done.out
+    assert "<interface> of dns; not tested" in done.out
+    assert "sesame" not in done.out + str(stored())
     assert done.code == Exit.INVALID
 
 
 def test_a_new_error_of_the_check_fails_the_gate_though_the_tests_pass(quorate, lab):
     company(Path("new"), VMS, ("crm.txt", "enabled=true", "enabled=false"), node_gib=32)
-    done = quorate("gate", "new", "--against", "today")
+    done = quorate("gate", "new", "--against", "today", "--test-anyway")
     assert "new error of the check: " in done.out
-    assert done.code == json.loads(Path("reports/1/comparison.json").read_text())["status"] == 1
-    assert len(lab) == 1
+    assert done.code == stored()["status"] == 1
+    assert len(lab.runs) == 1
 
 
 def test_the_gate_says_that_the_nodes_memory_is_unknown(quorate):
     company(Path("old"), VMS)
     done = quorate("gate", company(Path("new"), VMS | {"a": 8}), "--against", "old", "--co")
-    assert "lacks the size of east, west, and a survivor needs 24576 MiB" in done.out
+    assert "a survivor needs 24 GiB, and has an unknown size" in done.out
 
 
 def test_repeat_runs_the_chosen_tests_on_both_sides(quorate, lab):
     assert quorate("gate", "corosync.token_ms=2000", "--repeat", "1").code == Exit.OK
-    assert [run[0] for run in lab] == ["changed", "unchanged"]
-    assert lab[0][1] == lab[1][1]
+    assert lab.sides == ["changed", "unchanged"]
+    assert lab.runs[0][1] == lab.runs[1][1]
 
 
 @pytest.mark.parametrize(
@@ -208,4 +222,4 @@ def test_a_change_that_only_drbd_9_has_is_named_as_not_tested(quorate):
         options = f"options {{ quorum majority; on-no-quorum {policy}; }} net {{"
         company(Path(name), VMS, ("drbd.res", "net {", options), node_gib=32)
     done = quorate("gate", "new", "--against", "old", "--co")
-    assert re.search(r"not tested, because a twin does not have it: .*on-no-quorum", done.out)
+    assert re.search(r"on-no-quorum.*not tested, because a twin does not have it", done.out)

@@ -2,14 +2,17 @@
 
 import json
 import subprocess
+from pathlib import Path
 from unittest.mock import MagicMock
 
 import pytest
 from quorate.errors import Exit
+from quorate.gate.choice import Choice
+from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Verdict
 from quorate.runs import gate
 from quorate.runs.comparison import Pair
-from quorate.runs.gate import Arguments, run_pytest
+from quorate.runs.gate import run_pytest
 
 from suites.checks.selftest.stored_runs import TOKEN, rounds
 
@@ -18,15 +21,15 @@ def test_both_sides_run_in_turn_on_one_lab(monkeypatch, tmp_path):
     done: list[tuple[str, ...]] = []
 
     def run_pytest(arguments):
-        done.append(tuple(arguments))
-        (tmp_path / "latest").unlink(missing_ok=True)
-        (tmp_path / "latest").symlink_to(str(len(done)))
+        done.append(tuple(arguments[:-1]))
+        (tmp_path / str(len(done))).mkdir()
+        Path(arguments[-1].partition("=")[2]).write_text(str(tmp_path / str(len(done))))
         return Exit.FAILED
 
     monkeypatch.setattr(gate, "run_pytest", run_pytest)
     unchanged, changed = ("suites",), ("suites", "--change=token")
-    pairs = gate.run_in_turn(Arguments(unchanged, changed), rounds=2, latest=tmp_path / "latest")
-    assert [(before.name, after.name) for before, after in pairs] == [("2", "1"), ("3", "4")]
+    (both := Rounds(unchanged, changed, Choice())).run(2)
+    assert [(before.name, after.name) for before, after in both.pairs] == [("2", "1"), ("3", "4")]
     assert done == [changed, unchanged, unchanged, changed]
 
 
@@ -46,15 +49,15 @@ def test_an_interruption_ends_the_command_after_pytest_has_cleaned_up(monkeypatc
 def gated(monkeypatch):
     """The runs that the gate finds instead of making them."""
     pairs: list[Pair] = []
-    monkeypatch.setattr("quorate.cli.gate_command.run_in_turn", lambda *_, **__: iter(pairs))
+    monkeypatch.setattr(Rounds, "_both", lambda self, _: setattr(self, "pairs", pairs))
     return pairs
 
 
 def test_a_change_that_breaks_a_promise_does_not_pass_the_gate(quorate, gated, tmp_path):
     gated += rounds(tmp_path, (20, 90), broken=[f"{TOKEN}: 90 s of 12 s"], verdict="fail")
-    done = quorate("gate", "corosync.token_ms=1000", "--", "suites/failover")
+    done = quorate("gate", "corosync.token_ms=2000", "--", "suites/failover")
     assert done.code == Exit.FAILED
-    assert f"newly broken: {TOKEN}: 90 s of 12 s (test_cut[web])" in done.out
+    assert f"newly broken: {TOKEN}: 90 s of 12 s" in done.out
     stored = tmp_path / "after0" / "comparison"
     found, page = (stored.with_suffix(suffix).read_text() for suffix in (".json", ".html"))
     assert json.loads(found)["outcomes"][0]["after"] == [Verdict.FAIL]
@@ -65,7 +68,7 @@ def test_a_change_that_breaks_a_promise_does_not_pass_the_gate(quorate, gated, t
 
 def test_a_harmless_change_passes_the_gate(quorate, gated, tmp_path):
     gated += rounds(tmp_path, (20, 21))
-    assert quorate("gate", "corosync.token_ms=1000", "--", "suites/failover").code == Exit.OK
+    assert quorate("gate", "corosync.token_ms=2000", "--", "suites/failover").code == Exit.OK
 
 
 def plain_run(folder, result):
@@ -86,7 +89,7 @@ def plain_run(folder, result):
 )
 def test_a_test_without_a_fault_counts_as_well(quorate, gated, tmp_path, result, code, printed):
     gated.append((plain_run(tmp_path / "before", ""), plain_run(tmp_path / "after", result)))
-    done = quorate("gate", "pacemaker.stonith_enabled=false", "--", "suites/smoke")
+    done = quorate("gate", "corosync.token_ms=2000", "-v", "--", "suites/smoke")
     assert done.code == code
     assert printed in done.out
 
@@ -94,13 +97,13 @@ def test_a_test_without_a_fault_counts_as_well(quorate, gated, tmp_path, result,
 def test_skipped_tests_compare_nothing(quorate, gated, tmp_path):
     skipped = [plain_run(tmp_path / name, "<skipped/>") for name in ("before", "after")]
     gated.append((skipped[0], skipped[1]))
-    done = quorate("gate", "corosync.token_ms=1000", "--", "suites/smoke")
+    done = quorate("gate", "corosync.token_ms=2000", "--", "suites/smoke")
     done.refuses("no test gave a verdict: all were skipped")
 
 
 def test_a_run_without_a_verdict_ends_the_gate_with_its_status(quorate, monkeypatch):
     monkeypatch.setattr(gate, "run_pytest", lambda _: Exit.LAB)
-    assert quorate("gate", "corosync.token_ms=1000", "--", "suites/failover").code == Exit.LAB
+    assert quorate("gate", "corosync.token_ms=2000", "--", "suites/failover").code == Exit.LAB
 
 
 def test_two_stored_runs_are_compared(quorate, tmp_path):

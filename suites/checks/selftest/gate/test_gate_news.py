@@ -6,6 +6,8 @@ from datetime import UTC, datetime
 
 import pytest
 from quorate.errors import Exit, InputError
+from quorate.gate.choice import Choice
+from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Gap, Verdict
 from quorate.record.finding import Finding
 from quorate.report.comparison import conclusions
@@ -83,15 +85,15 @@ def test_the_timers_of_hardware_are_not_compared_with_others(tmp_path):
 
 def test_the_gate_repeats_a_round_in_which_the_rate_changed(tmp_path, monkeypatch):
     runs = [*pair(tmp_path / "1", [PLAIN], [SLOW]), *pair(tmp_path / "2", [SLOW], [SLOW])]
-    monkeypatch.setattr(gate, "_run", lambda *_: runs.pop(0))
-    assert compare([*gate.run_in_turn(gate.Arguments([], []), rounds=1, latest=tmp_path)]).measures
+    monkeypatch.setattr(gate, "own_run", lambda *_: runs.pop(0))
+    assert Rounds([], [], Choice()).run(1).measures
     assert not runs
 
 
 @pytest.mark.parametrize(
     ("accepted", "tonight", "words"),
     [
-        ([PLAIN], [LOGGED, LOGGED], ("Failed", "red: test_cut (new in the log: cron: error #)")),
+        ([PLAIN], [LOGGED, LOGGED], ("Failed", "cut] new error in the log: cron: error #")),
         ([PLAIN], [RED], ("Failed", "(65 s of 45 s)\nStill red: none")),
         ([PLAIN], [LOGGED, PLAIN], ("Passed", "Newly red: none")),
         ([LOGGED], [LOGGED], ("Passed", "Newly red: none")),

@@ -71,10 +71,11 @@ def test_a_twin_says_that_its_nodes_memory_is_unknown_until_a_setting_states_it(
     assert spare_mib(load(twin, settings=stated)) < 0
 
 
-def test_a_twin_with_only_some_real_vms_says_that_it_shows_no_shortage(tmp_path):
-    plan = load(twin_of(company(tmp_path / "files", VMS, node_gib=32), "mail"))
-    assert not Sizes(plan).are_enforced
-    assert "while these VMs are not real: vm-shop, vm-dns" in " ".join(plan.twin.left_out)
+@pytest.mark.parametrize(("node_gib", "fits"), [(40, True), (32, False)])
+def test_the_vms_that_are_not_real_still_take_their_memory(tmp_path, node_gib, fits):
+    plan = load(twin_of(company(tmp_path / "files", VMS, node_gib=node_gib), "mail"))
+    assert Sizes(plan).are_enforced
+    assert (spare_mib(plan) >= 0) is fits
 
 
 def sides(change, file=None):

@@ -83,7 +83,7 @@ def test_the_last_good_cluster_stays_while_a_test_is_red(night):
     runs = len(all_runs(Path("reports")))
     done = night("--set=pacemaker.resource_stickiness=0", "--keep=9")
     assert line(done, "Changed since") == first
-    assert first.endswith("settings: pacemaker.resource_stickiness")
+    assert first.endswith("settings: pacemaker.resource_stickiness: 200 -> 0")
     assert "since these changes" in line(done, "Still red")
     assert len(all_runs(Path("reports"))) == runs + 1
     assert line(night("--keep=1"), "Changed since").endswith(": nothing")
@@ -101,7 +101,7 @@ def test_an_existing_cluster_gets_no_second_run_and_no_word_on_changes(night, mo
 def test_an_accepted_night_is_the_last_good_one(night, quorate):
     assert "Changed since" not in night("--set=pacemaker.resource_stickiness=0").out
     quorate("accept", "reports/latest")
-    assert line(night(), "Changed since").endswith("settings: pacemaker.resource_stickiness")
+    assert line(night(), "Changed since").endswith("pacemaker.resource_stickiness: 0 -> 200")
 
 
 def test_files_that_give_no_twin_get_no_pass_and_frozen_reads_none(night):

@@ -94,6 +94,11 @@ def test_a_silent_source_leaves_the_last_image(state, plan, tmp_path, settings):
     assert tonight.silent[0].startswith("no updates: ")
 
 
+def test_an_image_that_is_built_again_with_other_versions_is_another_cluster(tmp_path, plan):
+    old, new = (clusters.keep(tmp_path, plan, f"node-image-{'1' * 12}", {"a": v}) for v in "12")
+    assert [(one.before, one.after) for one in clusters.changes(old, new).packages] == [("1", "2")]
+
+
 def test_an_image_that_was_never_built_does_not_count_as_unchanged(tmp_path, plan):
     old = clusters.keep(tmp_path, plan, f"node-image-{'1' * 12}", {"tool": "1.0"})
     new = clusters.keep(tmp_path, plan, f"node-image-{'2' * 12}", {})

@@ -287,7 +287,7 @@ def redundant(**seconds):
         ({"db": 87, "wiki": 99}, {"erp": 85, "dc": 96, "wiki": 98}, []),
         ({"db": 87, "wiki": 99}, {"erp": 85, "dc": 300}, ["dc"]),
         ({"db": 20, "wiki": 99}, {"db": 85, "wiki": 99}, ["db"]),
-        ({"db": 69}, {"erp": 71}, ["erp"]),
+        ({"db": 50}, {"erp": 71}, ["erp"]),
     ],
 )
 def test_a_limit_that_the_former_vms_of_a_fault_had_missed_is_old(tmp_path, before, after, newly):

@@ -1,0 +1,100 @@
+"""The rows that need no lab: the findings and forecasts of the check, and the limits."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.build.sides import Sides
+from quorate.judge.limits import in_force
+from quorate.plan.plan import Acceleration
+from quorate.report import site_words
+from quorate.runs.promises import NOISE
+from quorate.runs.rows import Row, Standing, row_name
+from quorate.site.against import NO_TRANSITION, Difference, Worse, worse_forecasts
+from quorate.site.check import BrokenRule, Checked, Spot
+from quorate.site.forecast import Forecast
+from quorate.site.subjects import names_in
+from quorate.site.unchecked import named
+
+LIMITS = "limits"
+"""The name of a row. Once it is accepted, the limits follow the new timers."""
+
+
+def of_check(difference: Difference) -> Iterator[Row]:
+    """Yield the rows of `quorate check NEW --against OLD`."""
+    yield from map(_of_forecast, difference.worse)
+    for found in difference.new.of("error", "warning"):
+        rule, spots = found.rule, _new_spots(found, difference.old)
+        standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
+        first = (spots or found.remarks)[0]
+        text = f"new {rule.severity} of the check: {rule.title} {first.text}"
+        name = row_name("check", rule.name)
+        yield Row(name, standing if spots else Standing.NOT_WORSE, text, fix=first.instead)
+    lacking = difference.new.failed or [NO_TRANSITION] * (difference.actions is None)
+    if lacking:
+        yield Row("check:incomplete", Standing.UNKNOWN, f"not checked: {lacking[0]}")
+    for action in difference.actions or ():
+        old = difference.old.site.cib.resources.get(action.resource)
+        ends = action.what == "stops" and not action.after and not (old and old.is_fence_device)
+        standing, line = (
+            Standing.WORSE if ends else Standing.NOT_WORSE,
+            site_words.actions([action]),
+        )
+        yield Row(row_name(action.what, action.resource), standing, f"when applied: {next(line)}")
+
+
+def of_first_check(checked: Checked) -> Iterator[Row]:
+    """Yield the rows of a cluster without an earlier version: the losses that it cannot bear."""
+    cuts = (one for one in checked.forecasts if one.event == "power")
+    found = worse_forecasts([replace(one, shares_power=False) for one in cuts], [])
+    yield from (_of_forecast(one) for one in found if one.is_sure)
+
+
+def _new_spots(found: BrokenRule, old: Checked) -> list[Spot]:
+    """A warning is not new where it stood before, nor for a new VM if the others have it."""
+    same = [one for one in old.of("error", "warning") if one.rule.name == found.rule.name]
+    if found.rule.severity == "error" or not same:
+        return [*found.remarks]
+    had, names = {spot.subject for one in same for spot in one.remarks}, names_in(old.site)
+    others = (spot for spot in found.remarks if spot.subject not in had)
+    return [spot for spot in others if not names or {*spot.subject.split(",")} <= names]
+
+
+def _of_forecast(worse: Worse) -> Row:
+    after = worse.after
+    sizes = (after.memory_mib if worse.is_sure else _largest(after)).values()
+    lines = [
+        f"a survivor needs {gib(need)}, and has {gib(room) if room else 'an unknown size'}"
+        for need, room in sizes
+        if need > room
+    ]
+    rest = Worse(worse.before, replace(after, memory_mib={}))
+    lines += (line for line in site_words.worsening(rest) if not line.startswith("Before"))
+    text = f"{site_words.event(after)}: {named(lines, 2)}"
+    if worse.is_sure:
+        return Row(row_name("forecast", after.event), Standing.WORSE, text)
+    way_out = "`quorate collect` reads a node's memory; its utilization hv_memory states it"
+    return Row("forecast:memory", Standing.UNKNOWN, text, fix=way_out)
+
+
+def _largest(forecast: Forecast) -> dict[str, tuple[int, int]]:
+    sizes, most = forecast.memory_mib.items(), forecast.maximum_mib
+    return {node: (max(need, most.get(node, 0)), room) for node, (need, room) in sizes}
+
+
+def gib(mib: int) -> str:
+    """Return a size in words."""
+    return f"{mib / 1024:.4g} GiB" if mib >= 1024 else f"{mib} MiB"
+
+
+def of_limits(sides: Sides, accel: Acceleration, objectives: Path) -> Iterator[Row]:
+    """Yield a row if the new timers would widen the limits. Those that a user states never grow."""
+    old, new = (
+        in_force(objectives, one.timers(accel))[sides.unchanged.timers(accel)]
+        for one in (sides, replace(sides, limits_of=sides.changed))
+    )
+    was_s, now_s = (one["power_cut"]["hit"]["reads"]["longest_s"] for one in (old, new))
+    if old != new:
+        standing = Standing.WORSE if now_s > NOISE * was_s else Standing.NOT_WORSE
+        text = f"with the new timers, a failover may take {now_s:g} s; the limit is {was_s:g} s"
+        yield Row(LIMITS, standing, text, fix="keep the old timers, or accept the new limits")

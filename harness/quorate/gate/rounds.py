@@ -1,0 +1,75 @@
+"""The runs of a gate. A test runs without the change, or again, only if the answer needs it."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
+
+from quorate.gate.choice import Choice
+from quorate.judge.judgement import Verdict
+from quorate.progress import reporter
+from quorate.runs import gate as process
+from quorate.runs.comparison import Comparison, Pair, compare, skipped
+from quorate.runs.outcome import RUNS_FOR_A_RACE, unknown
+from quorate.runs.repeats import plain_name
+from quorate.runs.rows import Row, has_failed, to_repeat
+
+
+@dataclass
+class Rounds:
+    """Both sides of a change. Each method raises `Ended` if pytest ends without verdicts."""
+
+    unchanged: Sequence[str]
+    changed: Sequence[str]
+    """These two are arguments of pytest."""
+    choice: Choice
+    """Empty if the arguments name the tests."""
+    accepted: Collection[str] = ()
+    pairs: list[Pair] = field(default_factory=list)
+
+    def run(self, rounds: int | None) -> Comparison:
+        """Run the tests so often on both sides, or else once. Then repeat what may be chance."""
+        tests = [test.id for test in self.choice.chosen]
+        for _ in range(rounds or 0):
+            self._both(tests)
+        while tests and not rounds:
+            tests = self._once(tests)
+        for _ in range(RUNS_FOR_A_RACE - 1):
+            if tests := to_repeat(self._compared().rows):
+                reporter.say("a difference may be chance, so its test runs again on both sides")
+                self._both(tests)
+        found = self._compared()
+        return found.with_rows(self._missing(found), self.accepted)
+
+    def _compared(self) -> Comparison:
+        return compare(self.pairs, once=bool(self.choice.chosen)).with_rows((), self.accepted)
+
+    def _arguments(self, tests: Sequence[str], *, changed: bool) -> list[str]:
+        ids = tests if changed else [*dict.fromkeys(map(self.choice.without_change, tests))]
+        return [*(self.changed if changed else self.unchanged), *process.chosen(ids)]
+
+    def _both(self, tests: Sequence[str]) -> None:
+        """Each round begins with the other side, so that a machine that slows down slows both."""
+        order = (False, True) if len(self.pairs) % 2 else (True, False)
+        runs = {side: process.own_run(self._arguments(tests, changed=side)) for side in order}
+        self.pairs.append((runs[False], runs[True]))
+
+    def _once(self, tests: Sequence[str]) -> list[str]:
+        """Return the tests that `-x` has left, at a failure that is not the change's fault."""
+        before, after = None, process.own_run(self._arguments(tests, changed=True))
+        found = compare([(None, after)], once=True).outcomes
+        unclear = [one.test for one in found if not one.comparable and {*one.after} - {"invalid"}]
+        if unclear := [*unclear, *skipped([after])]:
+            reporter.say("each test without a clean pass now runs without the change")
+            before = process.own_run(self._arguments(unclear, changed=False))
+        self.pairs.append((before, after))
+        goes_on = any(Verdict.FAIL in one.after for one in found)
+        goes_on &= not has_failed(self._compared().rows)
+        return process.not_run(tests, [after]) if goes_on else []
+
+    def _missing(self, found: Comparison) -> Iterator[Row]:
+        """A test that does not decide may be skipped, if it is without the change too."""
+        old, new = (skipped(filter(None, runs)) for runs in zip(*self.pairs, strict=True))
+        judged, spared = {plain_name(one.test) for one in found.outcomes}, {*map(plain_name, old)}
+        for test in (test for test in self.choice.chosen if plain_name(test.id) not in judged):
+            is_spared = plain_name(self.choice.without_change(test.id)) in spared
+            if test in self.choice.deciding or not is_spared:
+                yield unknown(test.id, f"skipped: {new[test.id]}" if test.id in new else "not run")

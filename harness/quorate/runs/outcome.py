@@ -1,0 +1,216 @@
+"""The runs of one test before and after a change, as rows."""
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from zlib import crc32
+
+from quorate.judge.judgement import Judgement, Verdict
+from quorate.record.finding import Finding
+from quorate.record.rules.catalogue import sentence
+from quorate.runs.clock_rates import matching, mismatch
+from quorate.runs.promises import Growth, Promise, Promises, Reading, growth, guests_of
+from quorate.runs.repeats import lines_of_all, plain_name, valid
+from quorate.runs.rows import Row, Standing, row_name
+
+RUNS_FOR_A_TIME, RUNS_FOR_A_RACE = 2, 3
+"""On each side, until a difference is no chance. A race that is lost every other time is lost in
+none of three runs, and then in all of three, once in 64 gates."""
+CLEAN = Judgement(verdict=Verdict.PASS)
+
+
+@dataclass(frozen=True)
+class NewGap:
+    """A known gap that only the changed cluster meets, or that has grown."""
+
+    finding: Finding
+    why: str
+    times: int
+    repeats: int
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The verdicts of a test, and the promises that the changed cluster broke newly or further."""
+
+    test: str
+    before: tuple[Verdict, ...]
+    after: tuple[Verdict, ...]
+    broken: tuple[Finding, ...] = ()
+    """Empty if no run before the change is valid: the same promises may have been broken then."""
+    comparable: bool = True
+    """Whether both sides have a verdict about the cluster, at the same clock rate."""
+    rates: str = ""
+    """The clock rates of both sides, if repeats were left out because of them."""
+    gaps: tuple[NewGap, ...] = ()
+    new_lines: tuple[str, ...] = ()
+    """Errors in the logs of all repeats after the change, and of no test before it."""
+    rows: tuple[Row, ...] = ()
+
+    @property
+    def worse(self) -> bool:
+        """Whether it fails the gate."""
+        return any(row.standing is Standing.WORSE for row in self.rows)
+
+
+def short_name(test: str) -> str:
+    """Return a test's id without its file."""
+    return re.sub(r"^[^[]*(::|\.py\.)", "", test).removeprefix("test_")
+
+
+def unknown(test: str, why: str, fix: str = "", *, may_be_chance: bool = False) -> Row:
+    """Return the row of a test that gives no evidence."""
+    return Row(row_name("test", short_name(test)), Standing.UNKNOWN, why, test, fix, may_be_chance)
+
+
+def for_any_guest(test: str, guests: Collection[str]) -> str:
+    """Return a test's id without the VM that it was made for."""
+    names = "|".join(map(re.escape, sorted(guests, key=len, reverse=True)))
+    return re.sub(rf"\[({names})(?=[-\]])", "[", test)
+
+
+def earlier(
+    test: str, after: Sequence[Judgement], old: Mapping[str, list[Judgement]]
+) -> list[Judgement]:
+    """Return a test's runs among `old`, by plain names. For a new VM, those of the others."""
+    name, guests = plain_name(test), {guest for one in after for guest in guests_of(one)}
+    general = for_any_guest(name, guests)
+    alike = (one for other in old if for_any_guest(other, guests) == general for one in old[other])
+    return old.get(name) or [one for one in alike if for_any_guest(name, guests_of(one)) == name]
+
+
+def outcome_of(
+    test: str,
+    before: Sequence[Judgement],
+    after: Sequence[Judgement],
+    seen: Collection[str] = (),
+    *,
+    once: bool = False,
+) -> Outcome:
+    """Compare the runs of a test. `seen` are the error lines of all tests before the change.
+
+    With `once`, a pass without a known gap and without such a line needs no run before it.
+    """
+    old, new = (tuple(one.verdict for one in side) for side in (before, after))
+    if once and not valid(before) and all(map(_is_clean, valid(after))):
+        before = [CLEAN]
+    if not (valid(before) and valid(after)):
+        why = f"no valid run {'before' if valid(after) else 'after'} the change"
+        doubts = [sentence(doubt) for one in (*after, *before) for doubt in one.doubts]
+        row = unknown(test, ": ".join([why, *doubts[:1]]))
+        return Outcome(test, old, new, comparable=False, rows=(row,))
+    both = _Both(test, valid(before), valid(after))
+    promises, gaps = [*both.promises()], [*both.gaps()]
+    lines = sorted(lines_of_all(after) - {*seen})
+    if all(map(_ended_early, both.before)):  # they never came to where these would show
+        gaps, lines = [], []
+    rows = [*(row for row, _ in promises), *(row for row, _ in gaps), *map(both.line, lines)]
+    return Outcome(
+        test,
+        old,
+        new,
+        tuple(finding for row, finding in promises if row.standing is Standing.WORSE),
+        comparable=bool(both.timed),
+        rates=mismatch(before, after),
+        gaps=tuple(gap for _, gap in gaps),
+        new_lines=tuple(lines),
+        rows=(*rows, both.evidence()),
+    )
+
+
+def _is_clean(judged: Judgement) -> bool:
+    return judged.verdict is Verdict.PASS and not (judged.gaps or judged.new_lines)
+
+
+def _ended_early(judged: Judgement) -> bool:
+    """What would have followed a recovery that never came was not tested."""
+    return bool(judged.reads) and any(one.is_of("expected", "unended") for one in judged.broken)
+
+
+class _Both:
+    """The valid runs of a test on both sides."""
+
+    def __init__(self, test: str, before: list[Judgement], after: list[Judgement]) -> None:
+        self.test, self.before, self.after = test, before, after
+        self.old, self.new = [*map(Promises, before)], [*map(Promises, after)]
+        self.timed = [one for one in self.new if matching([one.judged], before)]
+        self._runs = min(len(before), len(after))
+
+    def _row(self, about: Promise, standing: Standing, text: str, runs: int) -> Row:
+        """`runs` on each side settle it."""
+        fault = short_name(for_any_guest(self.test, self.new[0].guests))
+        detail = f"{crc32(about.detail.encode()):08x}" if " " in about.detail else about.detail
+        name = row_name(about.rule, about.role, detail, fault)
+        return Row(name, standing, text, self.test, may_be_chance=self._runs < runs)
+
+    def evidence(self) -> Row:
+        """Return the row that says whether these runs can show a change at all."""
+        if not self.timed:
+            way_out = "run both with the same --set clock_rate=RATE"
+            return unknown(
+                self.test, mismatch(self.before, self.after), way_out, may_be_chance=True
+            )
+        if all(map(_ended_early, (*self.before, *self.after))):
+            why = "the cluster does not recover without the change either, which can hide more"
+            return unknown(self.test, why, "fix that failure first")
+        text = f"valid runs after the change: {len(self.after)}"
+        return Row(unknown(self.test, "").name, Standing.NOT_WORSE, text, self.test)
+
+    def promises(self) -> Iterator[tuple[Row, Finding]]:
+        """Yield each promise that is broken after the change. Times need one clock rate."""
+        for promise in dict.fromkeys(promise for one in self.new for promise in one.readings):
+            runs = self.new if promise.rule.startswith(("I", "limit.lost")) else self.timed
+            broken = (one for one in runs if any(own.is_broken for own in one.of(promise)))
+            if found := [one.against(self.old, promise) for one in broken]:
+                yield self._promise(promise, found, len(runs))
+
+    def _promise(
+        self, promise: Promise, found: list[tuple[Growth, Reading]], runs: int
+    ) -> tuple[Row, Finding]:
+        most, reading = max(found, key=lambda one: one[0])
+        is_usual = 2 * sum(bool(grown) for grown, _ in found) > runs
+        standing, needed = Standing.WORSE, RUNS_FOR_A_TIME
+        if most is Growth.CLEAR:
+            needed = RUNS_FOR_A_RACE if promise.rule == "I9" else 0
+        elif not is_usual:
+            standing, needed = Standing.NOT_WORSE, 0
+        elif most is Growth.CLOSE and self._runs < needed:
+            standing = Standing.UNKNOWN
+        was = [own for one in self.old for own in one.of(promise)]
+        label = "broken further" if any(one.is_broken for one in was) else "newly broken"
+        if standing is not Standing.WORSE:
+            label = f"close, in {len(found)} of {runs} runs" if most else "broken as before"
+        text = f"{label}: {sentence(reading.finding)}"
+        if was and reading.size != 1:
+            text += f"; before: {round(max(one.size for one in was), 1):g}"
+        return self._row(promise, standing, text, needed), reading.finding
+
+    def gaps(self) -> Iterator[tuple[Row, NewGap]]:
+        """Yield each known gap that is new or has grown. It is worse if all runs show that."""
+        met: dict[str, dict[Promises, NewGap]] = {}
+        for run, gap in ((one, own) for one in self.timed for own in one.judged.gaps):
+            why, reading = run.general(gap.why), run.read(gap.finding, is_broken=True)
+            if all(growth(old, reading) for old in self._like(why, run.about(gap.finding))):
+                met.setdefault(why, {}).setdefault(run, NewGap(reading.finding, gap.why, 0, 0))
+        for why, runs in met.items():
+            first, times, repeats = next(iter(runs.values())), len(runs), len(self.timed)
+            seen = "; ".join(filter(None, (sentence(first.finding), first.why)))
+            text = f"known gap newly met, in {times} of {repeats}: {seen}"
+            standing = Standing.WORSE if times == repeats else Standing.NOT_WORSE
+            row = self._row(Promise("gap", "", why), standing, text, RUNS_FOR_A_RACE)
+            yield row, NewGap(first.finding, first.why, times, repeats)
+
+    def _like(self, why: str, promise: Promise) -> Iterator[Reading]:
+        """Yield the earlier readings of a gap. Version 0.1.0 has its reason in the sentence."""
+        for run in self.old:
+            yield from (one._replace(is_broken=True) for one in run.of(promise))
+            for gap in run.judged.gaps:
+                if why in run.general(gap.why or str(gap.finding.facts.get("text"))):
+                    reading = run.read(gap.finding, is_broken=True)
+                    is_alike = run.about(gap.finding).rule == promise.rule
+                    yield reading if is_alike else reading._replace(size=float("inf"))
+
+    def line(self, text: str) -> Row:
+        """Return the row of an error that all runs after the change have logged."""
+        about = Promise("log", "", text)
+        return self._row(about, Standing.WORSE, f"new error in the log: {text}", RUNS_FOR_A_RACE)

@@ -1,0 +1,21 @@
+"""A new project, in which pytest collects for real, and the lab is left out."""
+
+import pytest
+from quorate.cli import night_runs
+from quorate.errors import Exit
+from quorate.runs import gate
+
+from suites.checks.selftest.gate.stand_in import StandIn
+
+
+@pytest.fixture
+def stand_in(pytester, quorate, monkeypatch):
+    assert quorate("init", "project").code == Exit.OK
+    monkeypatch.chdir("project")
+    monkeypatch.setenv("QUORATE_LAB_DIR", str(pytester.path / "labs"))
+    monkeypatch.setenv("QUORATE_ACCEL", "tcg")
+    lab = StandIn()
+    for module in (gate, night_runs):
+        monkeypatch.setattr(module, "run_module", lab)
+    monkeypatch.setattr("quorate.report.morning.write_report", lambda *_: None)
+    return lab

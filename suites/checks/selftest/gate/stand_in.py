@@ -1,0 +1,111 @@
+"""In the place of pytest and the lab: it stores the runs that a gate or a night asks for."""
+
+import re
+from collections import Counter
+from pathlib import Path
+
+from lxml import etree
+from quorate.errors import Exit
+from quorate.judge.judgement import Gap, Judgement, Service, Verdict
+from quorate.judge.results import Measured
+from quorate.record.finding import Finding
+from quorate.record.rules import conduct, promises, safety
+from quorate.runs import test_file
+from quorate.runs.night import night_of
+from quorate.runs.run_folder import make_run, point_latest
+
+VMS = ("shop", "mail", "dns")
+SKIPPED = "skipped"
+INVALID = Judgement(verdict=Verdict.INVALID)
+
+
+def judged(*found, vms=VMS, **others):
+    """Return the verdict of a test with these measurements and broken promises."""
+    limits = [Measured(**dict(one), met=one.value <= one.limit) for one in found if one.limit]
+    broken = tuple(one for one in found if not one.limit or one.value > one.limit)
+    return Judgement(
+        verdict=Verdict.FAIL if broken else Verdict.PASS,
+        broken=broken,
+        limits=tuple(limits),
+        reads=dict.fromkeys(vms, Service()),
+        **others,
+    )
+
+
+def outage(seconds, vm="shop"):
+    return promises.reads(vm, None, seconds, 45, objective="power_cut.hit")
+
+
+def resync(seconds, vm="shop"):
+    return promises.redundant(vm, None, seconds, 70, objective="power_cut.hit")
+
+
+def lost(writes):
+    return safety.lost("shop.file", losses={"lost": [*range(writes)]})
+
+
+def refused(vm):
+    text = f"drbd{VMS.index(vm)}: Result of promote operation for disk-{vm} on west: error"
+    return conduct.line("pacemaker-controld", 1, 1, machines=["west"], text=text)
+
+
+def gap(finding):
+    return judged(gaps=(Gap(finding=finding, why="a default of DRBD", remedy="set it"),))
+
+
+PASSED = judged()
+STUCK = judged(Finding(rule="expected", facts={"reason": "not in 90 s: shop runs on west"}))
+LOGGED = judged(new_lines=(conduct.new_line("cron", machines=["west"], text="oops", key="oops"),))
+
+
+def store(results):
+    """Store a run in the project, and return its folder."""
+    run, junit = make_run(Path("reports").resolve()), etree.Element("testsuite")
+    for test, result in results.items():
+        (folder := run / test_file.folder_name(test)).mkdir()
+        test_file.write(folder, test_file.About(id=test))
+        if result == SKIPPED:
+            module, _, name = test.replace(".py::", "::").partition("::")
+            case = etree.SubElement(junit, "testcase", classname=module, name=name)
+            etree.SubElement(case, "skipped", message="it cannot")
+        else:
+            (folder / "verdict.json").write_text(result.model_dump_json())
+    (run / "junit.xml").write_bytes(etree.tostring(junit))
+    point_latest(run)
+    return run
+
+
+class StandIn:
+    """`before` and `after` have, by a pattern of tests, the results of their runs in turn."""
+
+    def __init__(self):
+        self.before, self.after, self.is_edited = {}, {}, False
+        self.runs, self.counts = [], Counter()
+
+    def __call__(self, _, words, **__):
+        tests = [word.partition("=")[2] for word in words if "-chosen=" in word]
+        given = dict(word.split("=", 1) for word in words if "=" in word)
+        is_changed = "--quorate-change" in given or self.is_edited
+        side = "changed" if is_changed and "--quorate-kept-plan" not in given else "unchanged"
+        results, has_failed = {}, False
+        for test in tests or ["test_named[shop]"]:
+            if not (has_failed and "-x" in words) and (result := self._result(side, test)):
+                results[test] = result
+                has_failed |= result != SKIPPED and result.verdict == "fail"
+        self.runs.append((side, [*results], words))
+        run = store(results)
+        if night := night_of(run.parent):
+            night.write(run)
+        if note := given.get("--quorate-name-run"):
+            Path(note).write_text(str(run))
+        return Exit.FAILED if has_failed else Exit.OK
+
+    def _result(self, side, test):
+        table = self.after if side == "changed" else self.before
+        results = next((table[key] for key in table if re.search(key, test)), [PASSED])
+        self.counts[side, test] += 1
+        return results[: self.counts[side, test]][-1]
+
+    @property
+    def sides(self):
+        return [side for side, _, _ in self.runs]
