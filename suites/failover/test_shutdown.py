@@ -6,7 +6,7 @@ from quorate import Shutdown, nobody_fenced_but, runs_on
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
 
 
-@pytest.mark.concerns("stop")
+@pytest.mark.concerns("shutdown", "stop")
 def test_guest_moves_first_when_its_node_is_shut_down(cluster, guest, outcome):
     """Given a guest on a data node,
     when the administrator shuts that node down,

@@ -17,6 +17,7 @@ TOPICS = {
     "placement": "constraints, stickiness and utilization",
     "monitors": "monitors, and what follows a failure",
     "stop": "how a resource is stopped, or migrated",
+    "shutdown": "the orderly shutdown of a node",
     "ping": "the ping rule",
 }
 """The arguments of the mark `concerns`."""
@@ -32,6 +33,7 @@ SETTINGS = (
     (r"io[-_]error|flush|barrier|ko[-_]count|cache|error_policy|system_disks|guest_disk", "disks"),
     (r"^drbd |^plan (drbd|volumes|replication|storage)|\.drbd_", "replication"),
     (r"monitor|threshold|failure[-_]timeout|on-fail|failure-is-fatal|managed|mainten", "monitors"),
+    (r"^property shutdown", "shutdown"),
     (r"stop|demote|migrat|live|shutdown|^op_defaults |agent_scale", "stop monitors"),
     (r"^replica ", "replication placement"),
     (r"^(constraint|node|rsc_defaults) |stick|prefer|placement|priority|symmetric", "placement"),

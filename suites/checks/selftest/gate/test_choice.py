@@ -65,6 +65,7 @@ def today(tmp_path_factory):
         (("crm.txt", "vm-mail 50:", "vm-mail 5000:"), {"placement": ["mail"]}),
         (("crm.txt", "dns.xml op monitor interval=30s", "dns.xml"), {"monitors": ["dns"]}),
         (("crm.txt", "list=west", "list=west pcmk_delay_base=9"), {"fencing": ["mail"]}),
+        (("crm.txt", "enabled=true", "enabled=true shutdown-lock=true"), {"shutdown": []}),
         (("drbd.res", "protocol C", "protocol A"), {"replication": ["shop"]}),
         (("mail.xml", "'none'", "'unsafe'"), {"disks": ["mail"]}),
         (("mail.xml", ">4<", ">6<"), {"memory": ["mail"]}),
