@@ -8,6 +8,7 @@ pytestmark = [pytest.mark.network, pytest.mark.needs("two members")]
 
 
 @pytest.mark.core
+@pytest.mark.minutes
 @pytest.mark.concerns("fencing", "quorum")
 def test_one_node_survives_a_split(cluster, clients, inject, objectives):
     """Given two nodes that both reach their clients, their fence devices and any quorum device,
