@@ -28,7 +28,7 @@ def _setup(site: Site) -> FenceSetup[Resource]:
             for name, node in site.cib.nodes.items()
         },
         addresses={name_of(n): [one.value for one in addresses(n)] for n in site.corosync.nodes},
-        sbd_options=lambda node: sbd.options_on(site, node).text,
+        sbd_options=lambda node: sbd.running_options(site, node).text,
         has_sure_names=has_sure_names(site),
         place=partial(_place, site),
     )
@@ -117,6 +117,9 @@ def of(site: Site, node: str, online: Collection[str]) -> Fencing[Resource]:
 
 def _seen(site: Site, node: str, device: Resource, able: list[str]) -> list[Defect]:
     """Return what the nodes that may use a device lack for it, or else what it has told them."""
+    own = site.running.get(node) if "sbd" in device.type else None
+    if own and "sbd-slots" in own.outputs and not any(own.lines("sbd-slots", "watches")):
+        return [Defect("other", own.place("sbd-slots"), f"SBD on {node} watches no disk")]
     answers = fence_status.refusals(site, device.id, node, able)
     refusals = (Defect("no status", a.place, fence_status.complaint(site, a)) for a in answers)
     return [*_lacking(site, device, able)] or [*refusals]

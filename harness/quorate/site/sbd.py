@@ -58,6 +58,12 @@ def options_on(site: Site, node: str) -> Value:
     return next(own, Values(site.options.place))["SBD_OPTS"]
 
 
+def running_options(site: Site, node: str) -> Value:
+    """Return the name that a node's SBD runs with, as an option; if that is unknown, SBD_OPTS."""
+    lines = site.running[node].lines("sbd-slots", r"-n \S+") if node in site.running else ()
+    return next((Value("SBD_OPTS", one[0], place) for place, one in lines), options_on(site, node))
+
+
 def is_used(site: Site) -> bool:
     """Return whether the cluster's fencing relies on SBD."""
     by_disk = any(one.is_fence_device and "sbd" in one.type for one in site.resources)

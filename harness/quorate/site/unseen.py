@@ -31,6 +31,7 @@ COMMANDS = {
     "digests": "sha256sum",
     "paths": "stat",
     "sbd-dump": "sbd dump",
+    "sbd-slots": "sbd list",
     "virsh-capabilities": "virsh capabilities",
     "virsh-net-list": "virsh net-list",
 }

@@ -115,6 +115,12 @@ def configuration_of(resource: Resource) -> str:
     return path if path.startswith("/") and path.isprintable() else ""
 
 
+def agent_of(resource: Resource) -> str:
+    """Return the path of the script that starts a resource, or ""."""
+    own = (want.name for want in _of_agent(resource) if want.kind == "agent")
+    return "" if resource.is_fence_device else next(own, "")
+
+
 def _of_agent(resource: Resource) -> Iterator[Want]:
     provider, place = resource.agent.split(":")[1:-1], resource.place
     if resource.standard == "ocf" and provider:

@@ -100,13 +100,16 @@ def fencing_of(
     """
     others = [one for one in setup.nodes if one in online and one != node]
     found = _by_watchdog(setup, node, others)
+    # Pacemaker falls back to the watchdog only without levels. A failed last level ends a fencing.
+    resets, found.watchdog = found.watchdog, found.watchdog and not setup.levels_of(node)
     by_id = {one.id: one for one in setup.devices}
     for place, names in setup.attempts(node):
+        waits = resets and "watchdog" in names
         level = [by_id[name] for name in names if name in by_id]
         defects = [
             Defect("absent", place, f"there is no fence device {name}")
             for name in names
-            if name not in by_id and not (name == "watchdog" and found.watchdog)
+            if name not in by_id and not (name == "watchdog" and waits)
         ]
         for device in level:
             if setup.accepts(device, node):
@@ -118,18 +121,24 @@ def fencing_of(
                 defects.append(
                     Defect("other", place, f"{device.id} in its level is not for {node}")
                 )
-        if level and all(one.type in HELPERS for one in level):
+        only_helps = all(one.type in (*HELPERS, "fence_watchdog") for one in level)
+        if level and only_helps and not waits:
             defects.append(Defect("helper", place, f"{level[0].type} switches nothing off"))
         elif any("kdump" in one.type for one in level):
             defects.append(Defect("other", place, "its level succeeds only after a kernel dump"))
         found.defects += defects
-        if level and not defects:
+        if waits and only_helps and not defects:
+            found.watchdog = True
+        elif level and not defects:
             found.levels.append(level)
+    if resets and not found.works:
+        text = f"no level of {node} falls back to the device watchdog"
+        found.defects.append(Defect("other", setup.attempts(node)[-1][0], text))
     return found
 
 
 def _by_watchdog(setup: FenceSetup[D], node: str, others: list[str]) -> Fencing[D]:
-    """A node's levels need not name the watchdog: Pacemaker falls back to it."""
+    """Return whether a lost node resets itself, and Pacemaker may wait for that."""
     limits = (one for one in setup.configured if one.type == "fence_watchdog")
     is_on = trusts_watchdog(setup.option) and not is_false(setup.option("stonith-enabled"))
     if not (is_on and all(setup.accepts(one, node) for one in limits)):

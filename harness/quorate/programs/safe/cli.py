@@ -89,8 +89,8 @@ def of_options(options: argparse.Namespace, *, is_last: bool) -> Iterator[str]:
     else:
         is_busy = is_ill = False
         returning = options.step[1] if options.step and options.step[0] == "back" else ""
-        absent = options.without or returning
-        for reason in health(nodes, absent, options.discard or "", is_last=is_last):
+        absent, leaving = options.without or returning, options.take_out or ""
+        for reason in health(nodes, absent, options.discard or "", leaving, is_last=is_last):
             is_busy, is_ill = is_busy or reason.startswith(BUSY), True
             yield reason
         if not is_busy and (is_last or not is_ill):

@@ -125,21 +125,25 @@ def of_drbd(nodes: Members, node: str, absent: str, discard: str) -> Iterator[st
             yield from (f"DRBD {name} has {state}" for state in of_replica(replica, excused))
 
 
-def of_nodes(nodes: Members, absent: str, discard: str) -> Iterator[str]:
+def of_nodes(nodes: Members, absent: str, discard: str, leaving: str) -> Iterator[str]:
     """Ask each member. Pacemaker knows neither its links nor the state of its disks."""
     absent_id = nodes.ids.get(absent, "")
     for name in sorted((n for n in nodes.online if n != absent), key=is_here, reverse=True):
         answer = nodes.run(OF_NODE, name)
         found = *of_links(answer, absent_id), *of_votes(nodes, answer, absent_id)
-        found += *of_drbd(nodes, name, absent, discard), *of_sbd(nodes, name, absent)
+        # SBD takes a corrected file only after its node was taken out.
+        sbd = () if name == leaving else of_sbd(nodes, name, absent or leaving)
+        found += *of_drbd(nodes, name, absent, discard), *sbd
         yield from (f"{name}: {reason}" for reason in found)
 
 
-def health(nodes: Members, absent: str = "", discard: str = "", *, is_last: bool) -> Iterator[str]:
+def health(
+    nodes: Members, absent: str = "", discard: str = "", leaving: str = "", *, is_last: bool
+) -> Iterator[str]:
     """Yield what is wrong now. A wait logs in to no other node while this one has a reason."""
     absent = absent and nodes.named(absent)
     found = [*of_cluster(nodes, absent), *of_members(nodes.status, absent)]
     found += of_resources(nodes.status, absent, discard)
     yield from found
     if is_last or not found:
-        yield from islice(of_nodes(nodes, absent, discard), None if is_last else 1)
+        yield from islice(of_nodes(nodes, absent, discard, leaving), None if is_last else 1)

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from quorate.programs.safe.fences import fence_setup
 from quorate.programs.safe.members import Members
 from quorate.survival.fence_device import plug
-from quorate.survival.sbd_name import wrong_sbd_name
+from quorate.survival.sbd_name import RUNNING_NAMES, wrong_sbd_name
 
 PROCESSES = "ps -ww -eo args"
 
@@ -31,6 +31,8 @@ def of_sbd(nodes: Members, node: str, absent: str) -> Iterator[str]:
     plugs = [own for device in devices if (own := plug(device, node))]
     if wrong := wrong_sbd_name(node, setup.sbd_options(node), plugs):
         yield f"{wrong}, so the node would ignore its fencing; correct SBD_OPTS in /etc/default/sbd"
+    elif devices and (wrong := wrong_sbd_name(node, nodes.run(RUNNING_NAMES, node), plugs)):
+        yield f"{wrong}, which it had at its start; take {node} out, and reboot it"
     for other in (each for each in nodes.online if each not in (node, absent)):
         if sbd_slots(nodes, node) & sbd_slots(nodes, other):
             yield f"SBD watches the same slot as on {other}, so one fencing would reset both"

@@ -81,16 +81,16 @@ def _ports(own: Running, bridge: str) -> list[str]:
 
 
 def other_contents(site: Site) -> Iterator[Drift]:
-    """Yield the copies of Corosync's key, and of a server's configuration, that differ."""
+    """Yield the copies of Corosync's key, a server's configuration or an agent that differ."""
     for node, text, names in _copies(site, KEY, [*site.running]):
         at_boot = f"Corosync may not hear the others: {text}"
         yield Drift(site.running[node].digests[KEY].place, node, text, names, at_boot)
     for resource in site.resources:
-        path = wants.configuration_of(resource)
-        if path and not wants.is_on_storage(site, path):
-            nodes = [node for node in site.running if locations.may_be_chosen(site, resource, node)]
-            are_valid = all(starts.is_proved(site, resource, node) for node in nodes)
-            for node, text, names in () if are_valid else _copies(site, path, nodes):
+        nodes = [node for node in site.running if locations.may_be_chosen(site, resource, node)]
+        are_valid = all(starts.is_proved(site, resource, node) for node in nodes)
+        paths = wants.agent_of(resource), "" if are_valid else wants.configuration_of(resource)
+        for path in (one for one in paths if one and not wants.is_on_storage(site, one)):
+            for node, text, names in _copies(site, path, nodes):
                 place, caveat = (
                     site.running[node].digests[path].place,
                     f"{resource.id} may fail: {text}",

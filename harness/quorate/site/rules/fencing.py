@@ -145,7 +145,8 @@ def node_cannot_be_fenced(site: Site) -> Hits:
 
     Give the node a level with a device that cuts its power: `pcs stonith level add 2 NODE SWITCH`,
     or `fencing_topology` in crmsh. Remove a level that cannot work. Put the node into standby, and
-    test it with `stonith_admin --reboot NODE`.
+    test it with `stonith_admin --reboot NODE`. With SBD, the device of the last level may be
+    "watchdog".
     """
     yield from _unfenced(site, "helper", "other") if site.cib.whole else ()
 

@@ -222,7 +222,7 @@ def bridge_not_connected(site: Site) -> Hits:
 
 @rule("warning", alerts=True)
 def file_differs_on_node(site: Site) -> Hits:
-    """A server's configuration, or Corosync's key, is not the same on all nodes.
+    """A server's configuration, a resource agent or Corosync's key is not the same on all nodes.
 
     The server may not start after a failover, or may serve something else. With another key,
     Corosync does not join after its next start.

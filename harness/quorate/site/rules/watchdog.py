@@ -77,11 +77,14 @@ def sbd_name_wrong(site: Site) -> Hits:
     """
     is_used = sbd.is_used(site) or site.options["have-watchdog"].on
     for node in site.nodes if is_used else ():
-        value = sbd.options_on(site, node)
         of_disk = (one for one in fencing.devices(site) if "sbd" in one.type)
         plugs = [name for one in of_disk if (name := fence_device.plug(one, node))]
-        if wrong := wrong_sbd_name(node, value.text, plugs):
-            yield value.place, wrong, {"NAME": (plugs or [node])[0], "NODE": node}
+        filed, running = sbd.options_on(site, node), sbd.running_options(site, node)
+        names = {"NAME": (plugs or [node])[0], "NODE": node}
+        if wrong := wrong_sbd_name(node, filed.text, plugs):
+            yield filed.place, wrong, names
+        elif wrong := wrong_sbd_name(node, running.text, plugs):
+            yield running.place, f"{wrong}, which it had at its start", names
 
 
 @rule("warning")

@@ -220,6 +220,16 @@ def test_sbd_must_answer_to_the_name_of_its_node(two, agent, options, slot, why)
     assert (done.returncode, why in done.stderr) == (bool(why), True)
 
 
+@pytest.mark.parametrize(("owner", "status"), [("bravo", 0), ("alpha", 1)])
+def test_only_the_node_that_watches_a_foreign_slot_can_be_taken_out(two, owner, status):
+    two.start(fence=primitive("fence", agent="stonith::fence_sbd"), have_watchdog="true")
+    for node in ("alpha", "bravo"):
+        two.prints(node, "ps", "sbd: watcher: /dev/sdb - slot: 1 - uuid: 5a7c\n")
+        two.prints(node, "sbd", f"0\tformer\tclear\t\n1\t{owner}\tclear\t\n")
+    assert f"takes the name {owner}, which it had at its start" in two.run("quorate-safe").stderr
+    assert two.run("quorate-safe --take-out alpha").returncode == status
+
+
 def apart(paper, form, ours, theirs):
     """alpha is secondary, and has lost bravo. With DRBD 9, it reaches the tiebreaker charlie."""
     roles = {node: "Primary" if node == "bravo" else "Secondary" for node in paper.nodes}

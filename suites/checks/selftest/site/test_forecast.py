@@ -127,3 +127,21 @@ def test_an_agent_without_reboot_has_the_timeout_of_off(tmp_path, agent, action,
     waits = f"crm.txt | plug=1 | plug=1 power_wait=75 pcmk_{action}_timeout=100"
     cuts = checked(edited(tmp_path, f"crm.txt | fence_apc | {agent}", waits)).forecasts
     assert {one.resource: one.what for one in cuts[0].fates}["mail"] == fate
+
+
+@pytest.mark.parametrize(
+    ("levels", "how"),
+    [
+        ("west: fence-west", "watchdog"),
+        ("east: fence-east", "impossible"),
+        ("east: fence-east,watchdog", "impossible"),
+        ("east: fence-east watchdog", "watchdog"),
+    ],
+)
+def test_with_levels_the_watchdog_counts_only_if_one_names_it(tmp_path, levels, how):
+    sbd = "crm.txt | | property have-watchdog=true stonith-watchdog-timeout=20"
+    edits = "crm.txt | fence_apc | fence_kdump", sbd, f"crm.txt | | fencing_topology {levels}"
+    found = checked(edited(tmp_path, *edits))
+    errors = [one for one in found.findings if one.rule.name == "node-cannot-be-fenced"]
+    is_told = any("for east" in spot.text for one in errors for spot in one.remarks)
+    assert (found.forecasts[0].fencing, is_told) == (how, how == "impossible")
