@@ -13,23 +13,26 @@ cd /
 
 fact() { (IFS=$(printf '\t') && printf '%s\n' "$*"); }
 
-# The lines of files that a message names, as "line 5 of FILE" or "FILE:5".
-named_lines() {
-    sed -E 's,line ([0-9]+) of (/[^ :]+),\2:\1,g' | grep -oE '/[^ :"]+:[0-9]+' |
-        while IFS=: read -r file line; do sed -n "${line}p" "$file"; done
+# Takes the variables of a unit, and puts its command into $command.
+like_unit() {
+    shown=$([ -z "$1" ] || systemctl show -- "$1")
+    IFS='
+'
+    for pair in $({
+        printf '%s\n' "$shown" | sed -n 's/^Environment=//p' | xargs -r printf '%s\n'
+        printf '%s\n' "$shown" | sed -nE 's/^EnvironmentFiles?=(\S+).*/\1/p' | xargs -r sed -E "s/=([\"'])(.*)\1\s*$/=\2/"
+    } | grep -E '^[A-Z][A-Z0-9_]*=' | grep -vE '^(PATH|LC_ALL)='); do export "${pair?}"; done
+    unset IFS
+    command=$(printf '%s\n' "$shown" | sed -nE 's/^ExecStart=.*argv\[\]=([^;]*);.*/\1/p' | awk '{
+        for (rest = $0; match(rest, /[$][{]?[A-Z0-9_]+[}]?/); rest = substr(rest, RSTART + RLENGTH)) {
+            name = substr(rest, RSTART, RLENGTH); gsub(/[${}]/, "", name)
+            printf "%s%s", substr(rest, 1, RSTART - 1), ENVIRON[name]
+        }
+        print rest }')
 }
 
-# A server may quote a misspelt setting with its password.
-verdict() {
-    name=$1
-    shift
-    said=$("$@" 2>&1 </dev/null) && fact test 0 "$name" && return
-    fact test $? "$name" "$(printf '%s\n' "$said" | grep -vE 'AH0055[78]|NOTICE|[[:space:]]\[?warn' |
-        sed -E "s,=[^/ '\"][^ '\"]*,=****,g" | head -n 4 | tr -s '\n\t' '  ' | cut -c -400)"
-    { printf '%s\n' "$said" && printf '%s\n' "$said" | named_lines; } |
-        grep -oE "/[^] :;,'\"()]+" | while read -r path; do fact blames "$(readlink -m "$path")"; done
-    return 1
-}
+# The paths that follow an option in that command.
+given() { printf '%s\n' "$command" | grep -oE -- "$1[ =]+/\S+" | sed 's,^[^/]*,,' | grep .; }
 
 need() { "$2" "$3" "$4" >/dev/null && fact needs there "$1" || fact needs missing "$1" "${5-}"; }
 
@@ -48,11 +51,10 @@ need_sites() {
 
 need_user() { [ -z "$1" ] || need "the user $1" getent passwd "$1"; }
 
-# A file that root's test makes would keep the server from starting.
 as_user() {
     user=$1
     shift
-    setpriv --reuid "$(id -u "$user")" --regid "$(id -g "$user")" --init-groups "$@"
+    ${where-} setpriv --reuid "$(id -u "$user")" --regid "$(id -g "$user")" --init-groups "$@"
 }
 
 # The first value of some directives.
@@ -69,7 +71,7 @@ first() { for path; do [ -e "$path" ] && break; done && echo "$path"; }
 # of_apache FILE PROGRAM ENVFILES OPTION...
 of_apache() {
     [ ! -e /usr/sbin/start_apache2 ] || { fact untested "SUSE makes its configuration at the start" && return; }
-    file=${1:-$(first /etc/apache2/apache2.conf /etc/httpd/conf/httpd.conf)}
+    file=${1:-$(given ' -f' || first /etc/apache2/apache2.conf /etc/httpd/conf/httpd.conf)}
     program=$(first "$2" /usr/sbin/apache2 /usr/sbin/httpd)
     # shellcheck disable=SC1090
     for envfile in ${3:-/etc/apache2/envvars}; do [ ! -r "$envfile" ] || . "$envfile"; done
@@ -90,42 +92,39 @@ of_apache() {
     fact needs $client "wget or curl, for the status page"
 }
 
-# Its test makes a PID file and folders, so it gets empty copies of their places.
 of_nginx() {
-    set -- "${2:-nginx}" ${1:+-c "$1"}
-    has "$1" || return 0
-    own_run='names=$(readlink -m /etc/resolv.conf); text=$(cat "$names")
-        for top in /run /var/lib/nginx /var/cache/nginx; do
-            folders=$(find $top -maxdepth 1 -type d 2>/dev/null) || continue
-            mount -n -t tmpfs tmpfs $top && mkdir -p $folders || exit
-        done
-        case $names in /run/*) mkdir -p "${names%/*}" && echo "$text" >"$names" ;; esac; exec "$@"'
-    set -- unshare --mount sh -c "$own_run" sh "$@"
-    unshare --mount true || { fact untested "it may not make a mount namespace" && return; }
-    verdict "nginx -t" "$@" -t -q || return 0
+    file=${1:-$(given ' -c')}
+    set -- "${2:-nginx}" ${file:+-c "$file"}
+    has "$1" && verdict "nginx -t" "$@" -t -q || return 0
     all=$("$@" -T | sed 's/#.*//' | tr '{;' '\n\n')
     echo "$all" | values listen | listens
     echo "$all" | values root | need_sites
 }
 
+# of_haproxy FILE PROGRAM OPTIONS. Of a folder, it loads the files *.cfg.
 of_haproxy() {
-    file=${1:-/etc/haproxy/haproxy.cfg}
-    has "${2:-haproxy}" && verdict "haproxy -c" env "${2:-haproxy}" -c -f "$file" || return 0
-    values bind <"$file" | tr , '\n' | listens
-    values chroot <"$file" | need_paths
+    command="$command ${1:+-f $1} ${3-}"
+    files=$(given ' -f' || echo /etc/haproxy/haproxy.cfg)
+    set -- "${2:-haproxy}" -c
+    for file in $files; do set -- "$@" -f "$file"; done
+    has "$1" && verdict "haproxy -c" "$@" || return 0
+    all=$(for file in $files; do cat "$file" && echo || find -L "$file" -maxdepth 1 -name '*.cfg' -exec awk 1 {} +; done)
+    echo "$all" | values bind | tr , '\n' | listens
+    echo "$all" | values chroot | need_paths
 }
 
 # It has no test. It reads its file up to the first mistake, and the last option is one.
 redis_reads() {
     said=$(as_user "$@" --port 99999 2>&1)
     if ! echo "$said" | grep -q "^>>> 'port .99999"; then
-        echo "$said" | sed -nE "s/^>>> '(dir \S*|\w*).*/at \1:/p;\$p"
+        printf '%s\n' "$said" "$3" | tr '\n' ' '
         return 1
     fi
     # Redis 8 keeps an unknown setting for a module, and refuses it only later.
     grep -qE '^\s*(loadmodule|include)\s' "$3" ||
         ! grep -oE '^\s*[a-z][a-z-]*\s' "$3" | sort -u | while read -r word; do
-            grep -qaF -- "$word" "$(command -v "$2")" || echo "it has no setting $word"
+            grep -qaF -- "$word" "$(command -v "$2")" ||
+                echo "unknown setting $3:$(sed -n "/^\s*$word\s/{=;q}" "$3")"
         done | grep .
 }
 
@@ -133,14 +132,14 @@ redis_reads() {
 need_writable() {
     grep '^/' | while read -r path; do
         [ -e "$path" ] && place=$path || place=${path%/*}
-        as_user "$1" test -w "$place" && state=there || state=missing
+        (where=outside && as_user "$1" test -w "$place") && state=there || state=missing
         fact needs $state "the right of $1 to write $path" "$(readlink -m "$path")"
     done
 }
 
 # of_redis FILE PROGRAM USER
 of_redis() {
-    file=${1:-$(first /etc/redis.conf /etc/redis/redis.conf)}
+    file=${1:-$(given -server || first /etc/redis.conf /etc/redis/redis.conf)}
     has "${2:-redis-server}" && verdict "the user ${3:-redis}" id "${3:-redis}" &&
         verdict redis-server redis_reads "${3:-redis}" "${2:-redis-server}" "$file" || return 0
     values 'dir|logfile' <"$file" | grep -vE '^/(var/)?run/' | need_writable "${3:-redis}"
@@ -150,23 +149,37 @@ of_redis() {
 
 mysql_option() { echo "$options" | sed -n "s/^--$1=//p" | tail -n 1; }
 
-# of_mysql FILE PROGRAM USER. With an empty folder for its data, it touches no database.
+# of_mysql FILE PROGRAM USER FOLDER. With an empty folder for its data, it touches no database.
 of_mysql() {
     program=$(command -v mariadbd || command -v mysqld || first /usr/libexec/mysqld)
     has "$program" && verdict "the user ${3:-mysql}" id "${3:-mysql}" || return 0
-    user=${3:-mysql}
-    set -- ${1:+"--defaults-file=$1"}
+    user=${3:-mysql} data=${4-} file=${1:-$(given --defaults-file)}
+    set -- ${file:+"--defaults-file=$file"}
     options=$(my_print_defaults "$@" mysqld server mariadb mariadbd)
-    verdict "${program##*/} --help" mysql_reads "$program" "$@" || return 0
+    data=${data:-$(mysql_option datadir | grep . || echo /var/lib/mysql)}
+    # A table names the plugins of INSTALL SONAME. It may be on a disk that another node has now.
+    table=$(first "$data/mysql/plugin.MAD" "$data/mysql/plugin.MYD")
+    folder=$(first "$(mysql_option 'plugin[-_]dir')" /usr/lib64/mariadb/plugin /usr/lib64/mysql/plugin /usr/lib/mysql/plugin)
+    every=$(find "$folder/" -name '*.so' -printf '%f\n')
+    plugins=$(grep -aoF "$every" "$table" | sort -u)
+    if ! result=$(verdict "${program##*/} --help" mysql_reads "$program" "$@") &&
+        plugins=$every && mysql_reads "$program" "$@" >/dev/null; then
+        [ -e "$table" ] || result=$(fact untested "only its data tell which plugins it loads")
+        fact blames "$(readlink -m "$data/mysql")"
+    fi
+    printf '%s\n' "$result"
     port=$(mysql_option port)
     at_port "${port:-3306}" "$(mysql_option 'bind[-_]address' | tr , ' ')"
     { mysql_option tmpdir | tr : '\n'; mysql_option 'log[-_]error'; } | need_writable "$user"
 }
 
+# An option with `loose-` only warns. One with a dot is of a component, which the data name.
 mysql_reads() {
+    for plugin in $plugins; do set -- "$@" "--plugin-load-add=$plugin"; done
     said=$("$@" --help --verbose --user=nobody --datadir=/nonexistent \
         --skip-log-error --skip-log-bin 2>&1 >/dev/null)
-    ! echo "$said" | grep -iE "unknown (variable|option|suffix)|defaults (file|handling)|setting value"
+    ! echo "$said" | grep -viE "\[warning\]|variable '\w+\." |
+        grep -iE "unknown (variable|option|suffix)|defaults (file|handling)|setting value"
 }
 
 # of_postgres FILE PROGRAM USER FOLDER

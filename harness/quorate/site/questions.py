@@ -19,12 +19,13 @@ from quorate.site import (
 from quorate.site.read.corosync import addresses
 from quorate.site.read.hypervisor import cpu_answer, cpu_question
 from quorate.site.site import Site
+from quorate.survival.sbd_name import RUNNING_NAMES
 
 STACK = ("corosync", "pacemaker", "sbd", "corosync-qdevice")
 UNITS = (*(f"{name}.service" for name in STACK), "libvirtd.service", "libvirtd.socket")
 KEY = "/etc/corosync/authkey"
 SURVIVOR = Path(__file__).with_name("collect_survivor.sh")
-STARTS = Path(__file__).with_name("collect_starts.sh")
+STARTS = [Path(__file__).with_name(f"collect_{name}.sh") for name in ("sealed", "starts")]
 FSTAB = Path(__file__).with_name("collect_fstab.sh")
 NETWORK = Path(__file__).with_name("collect_network.sh")
 STATUS_S = 25
@@ -51,13 +52,15 @@ def _calls(site: Site, node: str) -> Iterator[str]:
     units = filter(_is_unit, map(wants.unit_of, site.resources))
     yield _answer("units", "units", (*UNITS, *filter(_is_unit, tiebreakers.units_of(site)), *units))
     files = filter(None, map(wants.configuration_of, site.resources))
-    yield _answer("digests", "digests", (KEY, *files))
+    agents = filter(None, map(wants.agent_of, site.resources))
+    yield _answer("digests", "digests", (KEY, *files, *agents))
     if any(want.kind == "address" for want in wanted):
         yield _answer("routes", "routes")
     if names := _ring_names(site):
         yield _answer("names", "resolve", names)
     if disks := sbd.disks(site, node):
         yield _answer("sbd-dump", "sbd_disks", disks)
+        yield _answer("sbd-slots", "soon", ("sh", "-c", RUNNING_NAMES))
 
 
 def of_boot(site: Site, node: str) -> Iterator[str]:
@@ -79,7 +82,11 @@ def _of_services(site: Site, node: str, within_s: float) -> Iterator[str]:
     allowed = (one for one in own if not locations.ban(site, one.id, node))
     calls = [["start", one.id, *call] for one in allowed for call in servers.tests(site, one)]
     if calls:
-        yield f"starts={shlex.quote(STARTS.read_text())}"
+        made = (one.param(name) for one in site.resources for name in ("directory", "link"))
+        tops = "/".join(path.strip("/").partition("/")[0] for path in made if path)
+        yield shlex.join(
+            ("export", f"tops={tops}", "starts=" + "".join(map(Path.read_text, STARTS)))
+        )
         lanes = ([*map(shlex.join, calls[number::LANES])] for number in range(LANES))
         yield _in_lanes("starts", within_s, lanes)
 

@@ -88,10 +88,11 @@ def tests(site: Site, resource: Resource) -> Iterator[list[str]]:
     kind, file = kind_of(resource), wants.configuration_of(resource)
     if not (kind and kind.test) or (file and wants.is_on_storage(site, file)):
         return
+    sealed = "sealed", wants.unit_of(resource)
     if kind.test.startswith("plain"):
-        yield from [kind.test.split()] * (not file)
+        yield from [[*sealed, *kind.test.split()]] * (not file)
     else:
-        yield [f"of_{kind.test}", file, *_arguments(kind, resource)]
+        yield [*sealed, f"of_{kind.test}", file, *_arguments(kind, resource)]
 
 
 def _arguments(kind: Server, resource: Resource) -> list[str]:
@@ -107,4 +108,7 @@ def _arguments(kind: Server, resource: Resource) -> list[str]:
     if kind.test == "postgres":
         folder = value("bindir") or value("pgctl").rpartition("/")[0]
         return [folder and f"{folder}/postgres", user, value("pgdata")]
-    return [program, user]
+    if kind.test == "haproxy" and resource.standard == "ocf":
+        main = value("conffile") or "/etc/haproxy/haproxy.cfg"
+        return [program, f"-f {main} {value('extraconf')}"]
+    return [program, user, value("datadir")]

@@ -30,7 +30,10 @@ GUIDES = {
         "nft 'table ip a { chain b { type filter hook input priority 0; th dport 5432 drop; }; }'",
         "stops TCP port 5432",
     ),
-    "redis": ("echo 'maxmemmory 1gb' >>/etc/redis/redis.conf", "it has no setting maxmemmory"),
+    "redis": (
+        "echo 'maxmemmory 1gb' >>/etc/redis/redis.conf",
+        "unknown setting, /etc/redis/redis.conf:",
+    ),
     "mail": ("", "does not listen at 10.88.0.100 port 25"),
 }
 """A mistake on pcmk-2, and its alert. The last guide has one of its own."""

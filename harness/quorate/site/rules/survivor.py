@@ -47,7 +47,8 @@ def start_would_fail(site: Site) -> Hits:
 
     At a failover to that node the start fails, and the resource stays down.
 
-    Fix what the line names on NODE. Compare it with the node that runs ID.
+    Fix what the line names on NODE. Compare it with the node that runs ID. A server's own test
+    prints its whole message there.
     """
     for one, place, text in lacked(site, "start"):
         yield place, text, {"NODE": one.node, "ID": one.resource.id}
