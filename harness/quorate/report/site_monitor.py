@@ -112,8 +112,9 @@ def metrics(health: Health, cluster: str, now_s: float, duration_s: float) -> st
 
 
 def _of_losses(health: Health) -> Iterator[Sample]:
-    """While something was not read, no failover is known to work."""
-    is_blind = any(one.status == Status.UNKNOWN or one.rule == "node-silent" for one in health.open)
+    """While something was not read, or a service is down already, no failover is known to work."""
+    rules = "node-silent", "service-runs-nowhere"
+    is_blind = any(one.status == Status.UNKNOWN or one.rule in rules for one in health.open)
     for node, down in _down(health).items():
         if down or not (is_blind or node in _doubtful(health)):
             yield "failover_ok", {"node": node}, int(not down)

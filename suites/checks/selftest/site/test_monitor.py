@@ -19,6 +19,9 @@ from quorate.site.site import Site
 from suites.checks.selftest.manual import sample
 from suites.checks.selftest.site.collected import visits
 
+NOWHERE = "".join(
+    f'<rsc_location id="no-{n}" rsc="WebSite" node="pcmk-{n}" score="-INFINITY"/>' for n in (1, 2)
+)
 NO_BRIDGE = "bravo/running/links.out | br-lan | br-old"
 SAMPLE = re.compile(r'(\w+)\{((?:\w+="(?:[^"\\\n]|\\.)*",?)+)\} ([\d.]+)')
 
@@ -194,6 +197,7 @@ def test_from_the_debian_tree_it_means_the_machine(quorate, tmp_path, monkeypatc
         ("pcmk-2/running/links.out | ,LOWER_UP | ", 0),
         ("pcmk-2/running/df.out | | tmpfs 800 800 0 100% /run", None),
         ("*/cib.xml | count-WebSite | count-ipmi-1", None),
+        (f"*/cib.xml | <constraints/> | <constraints>{NOWHERE}</constraints>", None),
     ],
 )
 def test_an_alert_that_breaks_a_step_changes_the_metric(edit, value):
