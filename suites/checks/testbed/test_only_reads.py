@@ -1,4 +1,4 @@
-"""A call of `quorate monitor` leaves the files of a node as they are."""
+"""A call of `quorate monitor` leaves the files of a node as they are, and locks no account."""
 
 import re
 
@@ -48,3 +48,12 @@ def test_no_file_owner_or_mode_changes_with_sound_and_with_broken_servers(bed):
     on_node("echo '  blance first' >>/etc/haproxy/conf.d/farm.cfg")
     assert refused("broken") == {"WebSite", *UNITS}
     on_node("! systemctl start haproxy")
+
+
+def test_a_corrected_password_ends_the_pause_of_the_logins(bed):
+    """Pacemaker starts the device again, which shows that its login works."""
+    password = "ssh pcmk-1 crm_resource -r ipmi-1 -p password -v "
+    bed.vary(f"{password} former-word")
+    assert "no login before" in monitor(bed, "wrong")
+    bed.vary(f"{password} $BMC_PASSWORD")
+    assert "fence-device-unreachable" not in monitor(bed, "corrected")
