@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Runs a function of collect_starts.sh where it can change no file of the node.
 SCRATCH=/sys/dev # each node has this folder, and no server reads it
 NO_WRITE='Read-only file system|No space left on device'
@@ -11,13 +12,13 @@ PHRASES="$PHRASES|value|(configuration )?parameter|number of arguments)"
 # sealed UNIT FUNCTION ARGUMENT...: $starts has both files. As a slave, the namespace lets go of a
 # disk that the cluster unmounts.
 sealed() {
-    # shellcheck disable=SC2154
+    # shellcheck disable=SC2154,SC2016
     node=/proc/$$/ns/mnt unshare --mount --ipc --propagation slave \
         sh -c "$starts"'read_only || exit; like_unit "$1"; shift; ("$@"); true' sh "$@" ||
         fact untested "the node's files cannot be made read-only for its test"
 }
 
-outside() { nsenter --mount="$node" "$@"; }
+outside() { nsenter --mount="${node:?}" "$@"; }
 
 read_only() {
     [ -e "$node" ] && [ "$(readlink "$node")" != "$(readlink /proc/self/ns/mnt)" ] || return
