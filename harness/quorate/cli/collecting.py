@@ -78,13 +78,15 @@ class Collecting:
         each = (getattr(item, "fixturenames", ()) for item in self._items)
         return self.is_here and not all(map(OF_A_LAB.isdisjoint, each))
 
-    def candidates(self, *, returns: bool = False) -> Iterator[Candidate]:
+    def candidates(
+        self, *, returns: bool = False, before: Plan | None = None
+    ) -> Iterator[Candidate]:
         """Yield the tests, also those that the cluster cannot run.
 
         Raises:
             InputError: a mark has an unknown argument.
         """
-        both = self.sides.unchanged.topology, self.sides.changed.topology
+        both = (before or self.sides.unchanged).topology, self.sides.changed.topology
         for item in self._items:
             marks, guest = frozenset(mark.name for mark in item.iter_markers()), guest_of(item)
             topics = _arguments(item, "concerns")

@@ -117,7 +117,11 @@ def _test(
     gating: "Gating", screen: "_Screen", rows: list[Row], minutes: int | None, repeat: int | None
 ) -> None:
     """Choose the tests, and list or run them."""
-    sides, choice, lists = gating.sides, Choice(), only_lists(screen.given)
+    sides, choice, lists = (
+        gating.sides,
+        Choice(peers=gating.concerns.peers),
+        only_lists(screen.given),
+    )
     if gating.is_named:
         repeat = repeat or ROUNDS
         if lists and (status := run_pytest(gating.rounds(choice, ()).changed)):

@@ -81,6 +81,7 @@ def begin(
             origin.renew(tonight)
     if (nightly := _nightly(start, more)).keeps_cluster:
         nightly.take_cluster(tonight, frozen=frozen)
+    if nightly.is_ready:
         nightly.check(tonight, accepted)
         for line in open_rows(nightly.rows):
             reporter.say(line)
@@ -155,7 +156,7 @@ def settle(
     """Run the new reds on the last good cluster, and what may be chance again on both."""
     stale = [*tonight.silent, *(["today's files give no twin"] if tonight.untested else [])]
     if not nightly.keeps_cluster:
-        return Cluster(stale, accepted=accepted)
+        return Cluster(stale, rows=nightly.rows, accepted=accepted)
     reports, new = nightly.reports, nightly.keep()
     tonight.cluster = new.folder.name  # its image may have been built since
     tonight.write_to_runs(reports)

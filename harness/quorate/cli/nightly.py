@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from datetime import datetime
 from math import ceil, inf
 from pathlib import Path
@@ -10,12 +9,12 @@ from pathlib import Path
 from quorate.cli.collecting import Collecting
 from quorate.cli.launch import Launch
 from quorate.cli.night_cluster import COLLECTED, todays_image
-from quorate.gate.checked import LIMITS
-from quorate.gate.choice import Candidate, deciding
+from quorate.gate.choice import Candidate, deciding, untestable
 from quorate.gate.words import minutes
 from quorate.lab.images import image, updates
 from quorate.lab.images.image import Image
 from quorate.night import clusters, files
+from quorate.night.check import rows_of
 from quorate.night.clusters import Kept
 from quorate.night.order import IN_TURN, fitting, in_order
 from quorate.night.table import undecided
@@ -23,7 +22,7 @@ from quorate.plan.twin import CIB
 from quorate.runs import night as nights
 from quorate.runs.history import History
 from quorate.runs.night import Night
-from quorate.runs.rows import Row, accepting
+from quorate.runs.rows import Row
 
 BLAMED = 2
 """If the cluster has changed, a night keeps the time to run so many tests on the last good one."""
@@ -78,24 +77,10 @@ class Nightly(Collecting):
 
     def check(self, tonight: Night, accepted: Sequence[str]) -> None:
         """Check tonight's cluster against the last good one, and keep the limits of that."""
-        good, plan = nights.last_good(self.reports, tonight.began), self.sides.unchanged
-        kept = clusters.by_name(self.reports, good.cluster if good else "")
-        sides = clusters.sides(kept, plan) if kept else None
-        old, new = (
-            files.by_name(self.reports, one.files if one else "") for one in (good, tonight)
-        )
-        self.rows = files.rows(old, new, sides) if new else []
-        if sides and not (old and any(row.name.startswith("part:") for row in self.rows)):
-            self.rows += self.plan_rows(sides)
-        whose = clusters.by_name(
-            self.reports, nights.limits_after(self.reports, good) if good else ""
-        )
-        if whose and (rows := self.limit_rows(replace(self.sides, limits_of=whose.plan))):
-            self.rows += rows
-            if LIMITS not in accepted:
-                tonight.limits = whose.folder.name
-                self.options.append(f"--quorate-limits-of={whose.file}")
-        self.rows = accepting(self.rows, accepted)
+        good = nights.last_good(self.reports, tonight.began) if self.is_here else None
+        self.rows = rows_of(self.reports, tonight, good, self, accepted)
+        if whose := clusters.by_name(self.reports, tonight.limits):
+            self.options.append(f"--quorate-limits-of={whose.file}")
 
     @property
     def warnings(self) -> list[str]:
@@ -134,7 +119,7 @@ class Nightly(Collecting):
         old = clusters.by_name(self.reports, good.cluster if good and self.is_here else "")
         judged_s = {test: began.timestamp() for test, (began, _) in history.judged.items()}
         self.passed = {*history.judged} - {*history.reds}
-        tests = [*self.candidates(returns=True)]
+        tests = [*self.candidates(returns=True, before=old.plan if old else None)]
         new, last = clusters.by_name(self.reports, tonight.cluster), self._last(tonight.began)
         if self.needs_lab:
             self.start_s = self.estimate.start_s(builds=bool(new and last and new != last))
@@ -148,6 +133,7 @@ class Nightly(Collecting):
         left_s = seconds - self.start_s - self.blame_s
         reds, accepted = history.reds, history.accepted_reds
         must = deciding([one for one in tests if one.can_run], concerns) if old != new else {}
+        self.rows += (row for row in untestable(tests, concerns) if row.test)
         self.deciding = [row.test for row in undecided(self.reports, tonight, (t.id for t in must))]
         first = [test for test in must if test.id in self.deciding]
         order = in_order(

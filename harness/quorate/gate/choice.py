@@ -80,7 +80,7 @@ class Choice:
 
     def without_change(self, test: str) -> str:
         """Return the test that stands for this one on the unchanged cluster."""
-        new = next((one.guest for one in self.chosen if one.id == test), "")
+        new = max((vm for vm in self.peers if for_any_guest(test, [vm]) != test), default="")
         return test.replace(f"[{new}", f"[{self.peers.get(new, new)}", 1)
 
     def rows(self, build_s: float, runs: int) -> Iterator[Row]:

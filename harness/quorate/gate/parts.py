@@ -89,7 +89,14 @@ def _safe(setting: Setting, value: str) -> str:
     if setting.name == setting.area:  # an alert, a tag or the like, as a whole
         return ""
     is_address = re.search("ip|addr|host", setting.name) and re.fullmatch(r"[\d.: ]+", value)
-    is_word = setting.name in ("resource", "agent", "target-role", "protocol", "on-no-quorum")
+    is_word = setting.name in (
+        "resource",
+        "agent",
+        "target-role",
+        "protocol",
+        "on-no-quorum",
+        "on-congestion",
+    )
     return value if is_address or is_word else shown(setting.name, value)
 
 
@@ -116,16 +123,18 @@ def _names(site: Site) -> set[str]:
 
 
 def _definitions(old: Site, new: Site, plan: Plan | None) -> Iterator[Row]:
-    """Of several copies of a definition, a twin has the first. The check judges any memory."""
+    """Of several copies of a definition, a twin has the first. The check judges a balloon."""
     real = {vm.resource for vm in plan.vms} if plan else set()
     in_twin = [new.definition_of(guest) for guest in new.guests if guest.id in real]
     for name in dict.fromkeys(one.name for one in new.definitions):
         was, now = ([_parts(one) for one in s.definitions if one.name == name] for s in (old, new))
+        sizes = {one.memory_mib for one in (*old.definitions, *new.definitions) if one.name == name}
+        has_size = len(sizes) == 1 or bool(plan and Sizes(plan).are_enforced)
         is_real = any(one and one.name == name for one in in_twin)
         for part in sorted({part for one in was + now for part in one}) if was else ():
             then, after = ([*dict.fromkeys(one.get(part, "") for one in own)] for own in (was, now))
             if then != after:
-                is_kept = "memory" in part.lower() and part != "memoryBacking"
+                is_kept = has_size and part in ("memory", "currentMemory")
                 is_kept |= is_real and part in ("cache", "error_policy")
                 values = " -> ".join(_values([*filter(None, own)]) for own in (then, after))
                 text = f"<{part}> of {name}" + ("" if "[" in values else f": {values}")

@@ -13,7 +13,7 @@ from quorate.runs.test_file import suite_of
 from quorate.runs.versions import read_versions
 from quorate.site.unchecked import named
 
-NO_TWINS = "No test ran, because no twin has this change."
+NO_TWINS = "No test ran, because the twins do not differ, or there are none."
 CHECK_FAILS = "No test ran, because the check fails the change. --test-anyway runs them."
 NAMED = "Only the tests that you have named run, and not those that the gate would choose."
 SO_FAR = {

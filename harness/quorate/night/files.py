@@ -7,12 +7,7 @@ from pathlib import Path
 
 from pydantic import TypeAdapter, ValidationError
 
-from quorate.build.sides import Sides
 from quorate.files import write_text
-from quorate.gate import checked, parts
-from quorate.runs.rows import Row
-from quorate.site.against import compare
-from quorate.site.check import check
 from quorate.site.read.files import Files
 from quorate.site.secrets import masked
 
@@ -39,16 +34,6 @@ def by_name(reports: Path, name: str) -> Files | None:
         return _FILES.validate_json((reports / FOLDER / name).read_bytes())
     except (OSError, ValidationError):
         return None
-
-
-def rows(old: Files | None, new: Files, twins: Sides | None) -> list[Row]:
-    """Return the check of today's files, and the parts in which they differ from the old ones."""
-    if old is None:
-        return [*checked.of_first_check(check(new))]
-    if old == new:
-        return []
-    found = compare(new, old)
-    return [*checked.of_check(found), *parts.of_sites(found.old.site, found.new.site, twins)]
 
 
 def remove_others(reports: Path, names: Collection[str]) -> None:

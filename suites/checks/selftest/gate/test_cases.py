@@ -244,3 +244,9 @@ def test_the_gate_of_the_manual(quorate):
     old = company(Path("cluster"), {"erp": 32, "db": 24}, node_gib=64)
     new = company(Path("new"), {"erp": 32, "db": 24, "crm": 16}, node_gib=64)
     assert_is_excerpt(sample("gate-check"), quorate("gate", new, "--against", old).out)
+
+
+def test_a_night_without_an_edit_has_no_rows(night):
+    night()
+    assert line(night(), "Changed since").endswith(": nothing")
+    assert not night_of(Path("reports/latest")).rows

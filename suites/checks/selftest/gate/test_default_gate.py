@@ -223,3 +223,12 @@ def test_a_change_that_only_drbd_9_has_is_named_as_not_tested(quorate):
         company(Path(name), VMS, ("drbd.res", "net {", options), node_gib=32)
     done = quorate("gate", "new", "--against", "old", "--co")
     assert re.search(r"on-no-quorum.*not tested, because a twin does not have it", done.out)
+
+
+def test_a_larger_current_memory_is_a_change_of_the_twin(quorate):
+    for name, gib in (("old", 2), ("new", 4)):
+        current = f"</memory><currentMemory unit='GiB'>{gib}</currentMemory>"
+        company(Path(name), VMS, ("shop.xml", "</memory>", current), node_gib=32)
+    done = quorate("gate", "new", "--against", "old")
+    assert (done.code, "[shop-memory]: 1 pass" in done.out) == (Exit.OK, True)
+    assert "<currentMemory> of shop: 2 GiB -> 4 GiB" in done.out
