@@ -29,8 +29,12 @@ class Worse:
     before: Forecast | None
     """None for an event on a new node."""
     after: Forecast
-    is_sure: bool = True
-    """False if guests only need more of a node whose memory is not known."""
+
+    @property
+    def is_sure(self) -> bool:
+        """False if guests only need more of a node whose memory is not known."""
+        before, after = self.before, self.after
+        return bool(after.fates or _risks(after) - _risks(before) or _lack(after) > _lack(before))
 
 
 @dataclass
@@ -165,11 +169,10 @@ def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]
         fates = [
             one for one in after.fates if _suffers(after, one, was.get(one.resource), migrated)
         ]
-        is_sure = bool(fates or _risks(after) - _risks(before) or _lack(after) > _lack(before))
-        if is_sure or _grown(before, after):
-            same = [was[one.resource] for one in fates if one.resource in was]
-            then = before and replace(before, fates=same)
-            yield Worse(then, replace(after, fates=fates), is_sure)
+        same = [was[one.resource] for one in fates if one.resource in was]
+        worse = Worse(before and replace(before, fates=same), replace(after, fates=fates))
+        if worse.is_sure or _grown(before, after):
+            yield worse
 
 
 def _lack(forecast: Forecast | None) -> int:
