@@ -35,7 +35,7 @@ VENV_IS := $(if $(wildcard .venv/tree),tree,host)
 help: ## show this list
 	@awk -F ':.* ## ' '/^[a-z-]+:.* ## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
 	@printf '\nTo test Quorate itself (suites/checks/README.md):\n'
-	@awk -F ':.* ### ' '/^[a-z-]+:.* ### / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.* ### ' '/^[a-z-]+:.* ### / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
 check: ## check the files of your own cluster, without the lab: make check FILES=cluster/
 	$(if $(FILES),,$(error name the files, as in: make check FILES=examples/cluster-with-mistakes))
@@ -48,9 +48,15 @@ failover: ready ## run the quick failover tests on the real lab: power cuts and 
 tools: ready ## install all of Quorate: the lab, and the programs that `quorate check` uses
 	@flock --close Makefile $(INSTALL) check-packages.txt
 
-test: lint tools ### lint, then the harness's own tests (no lab needed)
+SELFTEST := $(BIN)/pytest suites/checks/selftest --numprocesses=auto --timeout=90
+
+test: lint tools ### lint, then the quick self-tests (no lab needed)
 	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
-	$(BIN)/pytest suites/checks/selftest --numprocesses=auto --timeout=90 $(ARGS)
+	$(SELFTEST) -m 'not slow and not programs' $(ARGS)
+
+test-programs: ready-dev tools ### the other self-tests, which start many programs (no lab needed)
+	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
+	$(SELFTEST) -m 'programs and not slow' $(ARGS)
 
 lint: ready-dev ### style, types, the direction of imports, and shell scripts
 	$(BIN)/ruff check
@@ -182,4 +188,4 @@ endif
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help advice blind check check-host servers migration docs drawn failover tools test lint prove night kills existing testbed forecast pages installed foreign kvm-proof mutants bench up down clean ready ready-dev .tools host anew
+.PHONY: help advice blind check check-host servers migration docs drawn failover tools test test-programs lint prove night kills existing testbed forecast pages installed foreign kvm-proof mutants bench up down clean ready ready-dev .tools host anew

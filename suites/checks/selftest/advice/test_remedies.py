@@ -11,6 +11,7 @@ from suites.checks.selftest.advice.remedies import ADVICE, code_in, pattern_of, 
 from suites.checks.selftest.advice.running import Running
 from suites.checks.selftest.site.example import crm_statements
 
+pytestmark = pytest.mark.programs
 REMEDIES, HARMFUL = read("remedies*.txt"), read("harmful.txt")
 RUN = [remedy for remedy in REMEDIES if not remedy.of("not run:")]
 NEEDS_A_NODE = re.compile(

@@ -14,6 +14,7 @@ from suites.checks.selftest.advice.handlers import TIMEOUT_S
 from suites.checks.selftest.advice.pair import VOTES, Pair
 from suites.checks.selftest.site.test_wrappers import RELEASED
 
+pytestmark = pytest.mark.programs
 WRAPPER = wrapper(TIMEOUT_S)
 FAULTY = (RELEASED / "0.3.0.txt").read_text().replace("SECONDS + 20", f"SECONDS + {TIMEOUT_S // 4}")
 UNWRAPPED = "#!/bin/sh\nexec /usr/lib/drbd/crm-fence-peer.sh --timeout 86400"

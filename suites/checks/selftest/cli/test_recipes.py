@@ -12,6 +12,7 @@ from quorate.errors import Exit
 
 from suites.checks.selftest.manual import sample
 
+pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
 OWN = """
 import os

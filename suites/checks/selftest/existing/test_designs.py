@@ -16,6 +16,8 @@ from quorate.waiting import Timeout
 from suites.checks.selftest.existing.test_guard import fault_of, guard_of, rewrite
 from suites.checks.selftest.judge.test_topologies import of_plan
 
+pytestmark = pytest.mark.programs
+
 
 def test_drbd_9_is_awaited_after_a_fault_and_observed(connect, nodes, monkeypatch):
     nodes.edit("drbd-version", "8.4.11", "9.2.12")

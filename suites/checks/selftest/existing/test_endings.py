@@ -23,6 +23,7 @@ from suites.checks.selftest.existing.loopback import free_port
 from suites.checks.selftest.existing.test_guard import fault_of
 from suites.checks.selftest.node_answers import CIB
 
+pytestmark = pytest.mark.programs
 START = "alpha systemctl --no-block start corosync corosync-qdevice pacemaker"
 
 

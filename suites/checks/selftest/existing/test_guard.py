@@ -18,6 +18,7 @@ from quorate.record.timeline import Timeline
 
 from suites.checks.selftest.existing.loopback import free_port
 
+pytestmark = pytest.mark.programs
 DEGRADED = [
     ("crm_mon", 'online="true"', 'online="false"', "alpha is offline"),
     ("crm_mon", 'standby="false"', 'standby="true"', "alpha is in standby"),

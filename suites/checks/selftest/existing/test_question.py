@@ -19,6 +19,7 @@ from suites.checks.selftest.runbook.paper import (
     promotable,
 )
 
+pytestmark = pytest.mark.programs
 HANDLER = (
     '<config><common><section name="handlers"><option name="fence-peer" value="by-stonith"/>'
     "</section></common></config>"

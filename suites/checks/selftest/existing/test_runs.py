@@ -8,6 +8,7 @@ from quorate.target.inventory import FAULTS, Inventory
 
 from suites.checks.selftest.bad_inputs.conftest import OPTIONS
 
+pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
 NAMED = "--cluster-name=quorate"
 

@@ -19,6 +19,7 @@ from quorate.target.user_ssh import UserSsh
 
 from suites.checks.selftest.existing.loopback import eventually
 
+pytestmark = pytest.mark.programs
 KILLED = """
 import os, pathlib, sys
 from quorate.existing import timer

@@ -28,6 +28,7 @@ from suites.checks.selftest.gate.stand_in import (
 )
 from suites.checks.selftest.manual import assert_is_excerpt, sample
 
+pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
 VMS = {"shop": 8, "mail": 4, "dns": 4}
 HANDLERS = """common { disk { fencing resource-and-stonith; } handlers {

@@ -10,6 +10,7 @@ from quorate.errors import Exit
 from suites.checks.selftest.gate.company import company
 from suites.checks.selftest.gate.stand_in import SKIPPED, STUCK, judged, outage
 
+pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
 VMS = {"shop": 8, "mail": 4, "dns": 4}
 CUT = "suites/failover/test_power_cut.py::test_guest_moves_when_its_node_loses_power"

@@ -17,6 +17,7 @@ from quorate.plan.sources import PackageSource, digest_of_sources, wrong_sources
 
 from suites.checks.selftest.gate.company import company, twin_of
 
+pytestmark = pytest.mark.programs
 SIGN = """set -e
 export GNUPGHOME=$(mktemp -d)
 trap 'gpgconf --kill all; rm -r $GNUPGHOME' EXIT

@@ -9,10 +9,13 @@ from pathlib import Path
 import pytest
 from quorate.lab import cpu_priority
 
-pytestmark = pytest.mark.skipif(
-    os.geteuid() != 0 or not Path("/proc/self/autogroup").exists(),
-    reason="needs root, and a kernel with automatic groups",
-)
+pytestmark = [
+    pytest.mark.programs,
+    pytest.mark.skipif(
+        os.geteuid() != 0 or not Path("/proc/self/autogroup").exists(),
+        reason="needs root, and a kernel with automatic groups",
+    ),
+]
 RUN = """
 import os, subprocess, threading
 from quorate.lab import cpu_priority

@@ -13,6 +13,7 @@ from quorate.runs.night import all_runs, night_of
 
 from suites.checks.selftest.gate.company import company
 
+pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
 VMS = {"shop": 8, "mail": 4}
 TESTS = """

@@ -14,6 +14,8 @@ from quorate.runs.night import Night
 
 from suites.checks.selftest.gate.test_own_packages import STATUS, archive
 
+pytestmark = pytest.mark.programs
+
 
 @pytest.fixture
 def state(tmp_path):

@@ -7,8 +7,11 @@ import time
 from itertools import islice
 from pathlib import Path
 
+import pytest
+
 from suites.checks.selftest.node_agent.agent import at_s, processes, qemu, runs
 
+pytestmark = pytest.mark.programs
 LINE = (
     r"boot={} at=\d+\.\d{{6}} runs=\S* open=\S* primary=\S* served=\S* free=\d+ waited=\S+"
     r" calculation=\d+\.\d{{3}}\n"

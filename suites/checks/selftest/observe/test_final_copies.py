@@ -16,6 +16,8 @@ from suites.checks.selftest.lab_files import (
 )
 from suites.checks.selftest.node_answers import node_answer
 
+pytestmark = pytest.mark.programs
+
 
 @pytest.fixture
 def lab(plan, state, shell):

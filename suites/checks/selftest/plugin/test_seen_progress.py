@@ -9,6 +9,7 @@ import sys
 import pytest
 from quorate.paths import CHECKOUT
 
+pytestmark = pytest.mark.programs
 CODE = """
 import pytest
 from quorate.progress import reporter

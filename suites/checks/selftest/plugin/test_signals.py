@@ -14,6 +14,7 @@ from quorate.report.page import write_report
 from quorate.signals import own_timeout
 from quorate.waiting import wait_until
 
+pytestmark = pytest.mark.programs
 TESTS = """
 import os, pathlib, signal, time
 import pytest

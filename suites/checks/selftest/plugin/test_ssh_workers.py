@@ -10,6 +10,7 @@ from quorate.errors import Exit
 
 from suites.checks.selftest.plugin.sshd import sshd
 
+pytestmark = pytest.mark.programs
 TESTS = """
 import os, pathlib, signal, time
 import psutil, pytest

@@ -8,6 +8,7 @@ from quorate.errors import Exit, InputError
 from quorate.plan import load as module
 from quorate.plan.load import check_labs
 
+pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
 TESTS = """
 import time

@@ -10,6 +10,7 @@ import pytest
 from lxml import etree
 from quorate.fixtures.migration import manual
 
+pytestmark = pytest.mark.programs
 VM = '<primitive id="{}" class="ocf" provider="heartbeat" type="VirtualDomain"/>'
 CIB = f"""<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0">
 <configuration><crm_config/><nodes/>

@@ -10,6 +10,7 @@ import pytest
 from quorate.fixtures.migration import manual
 from quorate.paths import CHECKOUT
 
+pytestmark = pytest.mark.programs
 MIB = 2**20
 DATA = b"a" * MIB + bytes(MIB) + b"c" * MIB
 OLD = b"x" * 4 * MIB

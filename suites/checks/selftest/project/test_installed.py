@@ -13,6 +13,7 @@ from quorate.programs import node_files
 
 from suites.checks.installed.installation import elsewhere, install, own_suite, packages
 
+pytestmark = pytest.mark.programs
 PROJECT = tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["project"]
 LOADED = """
 from quorate.host.doctor import HOST_PACKAGES

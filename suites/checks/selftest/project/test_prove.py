@@ -15,6 +15,7 @@ from rich.console import Console
 from suites.checks.prove import __main__ as module
 from suites.checks.prove.__main__ import Proof, Wanted
 
+pytestmark = pytest.mark.programs
 LOST = Finding(rule="I5", subject="web.redis", facts={"losses": {"lost": [3]}})
 APART = Finding(rule="I7.no_dc")
 ENDED = Finding(rule="expected", facts={"reason": "ended early: I5: web.redis: lost 1 (3)"})

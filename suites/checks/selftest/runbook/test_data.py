@@ -7,6 +7,7 @@ from suites.checks.selftest.runbook.outputs import drbd_8, drbd_9
 from suites.checks.selftest.runbook.paper import FENCE, RECORD, primitive
 from suites.checks.selftest.runbook.terminal import paste
 
+pytestmark = pytest.mark.programs
 ROLES = {"alpha": "Primary", "bravo": "Secondary", "charlie": "Secondary"}
 DOMAIN = """<domain id='1'><devices>
 <disk><driver type='raw'/><source dev='/dev/drbd1'></source><target dev='vda'/></disk>

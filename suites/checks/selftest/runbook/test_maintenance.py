@@ -10,6 +10,7 @@ from suites.checks.selftest.runbook import outputs
 from suites.checks.selftest.runbook.paper import DRBD, RECORD, location, pairs, primitive
 from suites.checks.selftest.runbook.terminal import paste
 
+pytestmark = pytest.mark.programs
 QNETD = {"quorum.device.net.host": outputs.address("alpha")}
 VM = primitive("web", pairs("instance_attributes", "web", config="/etc/web.xml"))
 

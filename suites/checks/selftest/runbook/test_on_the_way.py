@@ -5,6 +5,7 @@ import pytest
 from suites.checks.selftest.runbook.paper import colocation, location, pairs, primitive, promotable
 from suites.checks.selftest.runbook.terminal import paste
 
+pytestmark = pytest.mark.programs
 WEB, DB = primitive("web"), primitive("db")
 OUT = {"alpha": pairs("instance_attributes", "alpha", standby="on")}
 STICKY = pairs("meta_attributes", "web", resource_stickiness=100)

@@ -11,6 +11,7 @@ from suites.checks.selftest.runbook.paper import DRBD, colocation, location, pai
 from suites.checks.selftest.runbook.terminal import paste
 from suites.checks.selftest.runbook.test_safe import CAPTURED
 
+pytestmark = pytest.mark.programs
 TWO = {"alpha": "Primary", "bravo": "Secondary"}
 THREE = TWO | {"charlie": "Secondary"}
 SCORES = {"alpha": 10000, "bravo": 1000}

@@ -13,6 +13,7 @@ from suites.checks.selftest.runbook.paper import (
     promotable,
 )
 
+pytestmark = pytest.mark.programs
 WEB, DB, FS = (primitive(name) for name in ("web", "db", "fs"))
 ON_ALPHA = location("web", "alpha", 50)
 WITH_PRIMARY = colocation("web", "pg-clone", more='with-rsc-role="Promoted"')

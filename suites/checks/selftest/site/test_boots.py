@@ -16,6 +16,7 @@ from quorate.site.twin.versions import collected
 from suites.checks.selftest.site.booting import BOOTS, Node
 from suites.checks.selftest.site.collected import visits
 
+pytestmark = pytest.mark.programs
 RULES = (
     boot.fstab_device_missing,
     boot.fstab_swap_missing,

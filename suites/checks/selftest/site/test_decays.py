@@ -13,6 +13,8 @@ from quorate.site.site import Site
 
 from suites.checks.selftest.site.collected import DECAYS, visits
 
+pytestmark = pytest.mark.programs
+
 
 def report(health):
     health.checked.forecast_from(present(health.checked.site))

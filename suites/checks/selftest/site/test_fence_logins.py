@@ -16,6 +16,7 @@ from quorate.site.site import Site
 
 from suites.checks.selftest.site.collected import visits
 
+pytestmark = pytest.mark.programs
 NODES = "alpha", "bravo", "arbiter"
 SSH = """script=$(cat)
 case $script in

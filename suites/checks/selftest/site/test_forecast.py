@@ -7,6 +7,7 @@ from quorate.report.site_words import event, outcome
 
 from suites.checks.selftest.site.example import EXAMPLE, THIRD, checked, edited
 
+pytestmark = pytest.mark.programs
 CUT = "If east loses power now"
 
 

@@ -21,6 +21,7 @@ from quorate.site.twin import folder, make, overrides
 from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited
 from suites.checks.selftest.site.twins import twin_of
 
+pytestmark = pytest.mark.programs
 SECOND = (
     "crm.txt | | primitive web VirtualDomain config=/vms/Win.2019.xml",
     "crm.txt | | colocation on-store inf: ( mail web ) store",

@@ -11,6 +11,7 @@ from quorate.site.check import clusters
 from quorate.site.simulation import present
 from quorate.site.twin import folder, make
 
+pytestmark = pytest.mark.programs
 NODES = """node 1: east
 node 2: west
 primitive power stonith:fence_apc ip=192.0.2.9 pcmk_host_map="east:1;west:2"

@@ -22,6 +22,7 @@ from suites.checks.selftest.manual import sample
 from suites.checks.selftest.site.example import EXAMPLE, edited
 from suites.checks.selftest.site.twins import reported, succeeds, twin_of
 
+pytestmark = pytest.mark.programs
 FORMER = Path(__file__).with_name("twin-0.3.0")
 SECOND_DRBD = (
     "crm.txt | | primitive logs ocf:linbit:drbd drbd_resource=logs",

@@ -10,6 +10,7 @@ from quorate.site.twin.make import read_back
 
 from suites.checks.selftest.site.twins import reported, succeeds, twin_of
 
+pytestmark = pytest.mark.programs
 TWO = "node 1: east\nnode 2: west\n"
 WEB = """primitive front IPaddr2 ip=192.0.2.80 nic=bond0
 primitive site systemd:httpd

@@ -21,6 +21,7 @@ from suites.checks.drawn.forecasts import down_by_check, down_by_safe
 from suites.checks.selftest.site.example import crm_statements, edited
 from suites.checks.selftest.site.test_rules import MISTAKES
 
+pytestmark = pytest.mark.programs
 MODULES = {module.__name__ for module in (fencing, quorum, watchdog)}
 OF_RULES = [
     (f"{name} {place}", edits.splitlines())

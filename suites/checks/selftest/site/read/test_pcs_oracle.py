@@ -12,6 +12,7 @@ from quorate.site.simulation import present
 
 from suites.checks.selftest.site.read.reading import meaning, site_of
 
+pytestmark = pytest.mark.programs
 EMPTY = """<cib validate-with="pacemaker-3.7" crm_feature_set="3.10.0" epoch="1" num_updates="0"
 admin_epoch="0"><configuration><crm_config/><nodes><node id="1" uname="east"/>
 <node id="2" uname="west"/></nodes><resources/><constraints/></configuration><status/></cib>"""
