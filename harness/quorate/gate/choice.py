@@ -42,7 +42,7 @@ class Candidate:
     @property
     def is_cut(self) -> bool:
         """Whether it is the plain power cut of a node."""
-        return self.is_core and (bool(self.node) or "/test_power_cut.py::" in self.id)
+        return self.is_core and "power" in self.marks and bool(self.node or not self.guest)
 
     @property
     def function(self) -> str:
@@ -140,7 +140,7 @@ def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, 
 
 
 def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
-    """Yield each topic without a test, and each main test that the change itself rules out.
+    """Yield each setting without a test, and each main test that the change itself rules out.
 
     It may bring another one for the same topic, as live migration does for a move.
     """
@@ -151,8 +151,10 @@ def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
     for test in {for_any_guest(one.id, [one.guest]): one for one in reversed(lost)}.values():
         if test.topics[:1] not in gained:
             yield unknown(test.id, "the change takes away what this test needs, so it cannot run")
+    topics = {topic for test in tests if test.can_run for topic in test.topics}
+    tested = {what for one in concerns.topics if one.topic in topics for what in one.what}
     for concern in concerns.topics:
-        if not any(concern.topic in test.topics for test in tests if test.can_run):
+        if not tested.issuperset(concern.what):
             text = f"no test of {concern.topic} fits this cluster: {named(concern.what, 2)}"
             yield Row(row_name("topic", concern.topic), Standing.UNKNOWN, text)
 
@@ -164,7 +166,7 @@ def by_importance(tests: Sequence[Candidate], concerns: Concerns) -> Reasons:
     yield from _in_turn(_concerned(own, concern) for concern in concerns.topics)
     yield from ((test, OWN) for test in own if test.is_usual and concerns.blind)
     core = [test for test in tests if test.is_core]
-    yield from ((test, CORE) for test in core if test.is_cut)
+    yield from ((test, CORE) for test in core if test.node or test.is_cut)
     yield from ((test, CORE) for test in core if _is_for(test, concerns.guests[:1]))
     yield from _in_turn(_concerned(tests, concern) for concern in concerns.topics)
     blind = (Concern(topic, ["a blind choice"]) for topic in TOPICS if concerns.blind)

@@ -77,7 +77,7 @@ def test_an_edit_of_the_files_concerns_its_own_vm_or_node(today, tmp_path, edit,
 
 
 CUTS = [
-    Candidate(f"cut[{vm}]", 100, is_core=True, guest=vm, node=node)
+    Candidate(f"cut[{vm}]", 100, is_core=True, guest=vm, node=node, marks=frozenset({"power"}))
     for vm, node in (("a", "east"), ("b", "west"), ("c", "east"))
 ]
 MOVES = [Candidate(f"move[{vm}]", 100, is_core=True, guest=vm, is_usual=vm == "a") for vm in "abc"]
@@ -111,3 +111,11 @@ def test_an_own_test_with_a_topic_runs_for_that_and_for_a_blind_choice():
 
 def test_one_test_runs_however_short_the_time_is():
     assert chosen([], seconds=-1)[0] == "cut[a]"
+
+
+def test_a_setting_is_unknown_only_if_none_of_its_topics_has_a_test():
+    token, rings = Concern("token", ["token_ms"]), Concern("rings", ["token_ms"])
+    assert [row.name for row in choose(TESTS, Concerns([token], []), 0).untestable] == [
+        "topic:token"
+    ]
+    assert not choose(TESTS, Concerns([token, rings], []), 0).untestable

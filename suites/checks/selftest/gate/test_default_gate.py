@@ -33,6 +33,7 @@ def test_a_harmless_change_runs_once_and_ends_on_one_screen(quorate, lab):
     [(side, tests, arguments)] = lab.runs
     assert (done.code, side) == (Exit.OK, "changed")
     assert [f"{CUT}[web]", f"{CUT}[shop]"] == [test for test in tests if "power_cut" in test][:2]
+    assert done.out.count("a power cut of each node") == 3
     assert "test_my_cluster" not in done.out
     assert "--keep-lab" in arguments
     end = done.out.split("\n\n")[-1].splitlines()

@@ -1,0 +1,19 @@
+"""The files that a night keeps, on what `quorate collect` has read from real labs."""
+
+import pytest
+from quorate.gate import checked, parts
+from quorate.night import files
+from quorate.paths import CHECKOUT
+from quorate.site.against import compare
+from quorate.site.check import clusters
+
+pytestmark = pytest.mark.programs
+
+
+@pytest.mark.parametrize("design", ["", "-two-nodes", "-shared-disk"])
+def test_kept_files_are_the_same_sound_cluster(tmp_path, design):
+    [read] = clusters([CHECKOUT / f"suites/checks/selftest/captured/collected{design}.tar.xz"])
+    found = compare(files.by_name(tmp_path, files.keep(tmp_path, read)), read)
+    assert found.new.forecasts
+    assert not [*checked.of_first_check(found.new), *checked.of_check(found)]
+    assert not [*parts.of_sites(found.old.site, found.new.site, None)]
