@@ -24,7 +24,7 @@ from quorate.progress import reporter
 from quorate.pytest_plugin.beat import Beat
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
-from quorate.pytest_plugin.stash import BEGAN, RUN, about
+from quorate.pytest_plugin.stash import BEGAN, RUN, about, is_lab_failure
 from quorate.pytest_plugin.unnamed import unnamed
 from quorate.pytest_plugin.use import home
 from quorate.report.allure import complete
@@ -179,6 +179,20 @@ def show_progress(config: pytest.Config) -> None:
     reporter.on_new_line = end_line
 
 
+def _is_brief(config: pytest.Config) -> bool:
+    """In a gate, each test has told its verdict, and the gate's last screen follows."""
+    return bool(config.getoption("quorate_name_run", None)) and config.get_verbosity() < 1
+
+
+def pytest_sessionfinish(session: pytest.Session) -> None:
+    """Let a gate's run repeat no failure. An error of the lab stands nowhere else."""
+    terminal = session.config.pluginmanager.get_plugin("terminalreporter")
+    if terminal and _is_brief(session.config):
+        failed = terminal.stats.get("failed", [])
+        if not (terminal.stats.get("error") or any(map(is_lab_failure, failed))):
+            session.config.option.tbstyle = "no"
+
+
 def pytest_terminal_summary(
     terminalreporter: pytest.TerminalReporter, config: pytest.Config
 ) -> None:
@@ -190,10 +204,11 @@ def pytest_terminal_summary(
             Path(junit), {test: "\n".join(leading(judged[test], folders[test])) for test in judged}
         )
     if judged:
+        _count_gaps(terminalreporter, judged)
+    if judged and not _is_brief(config):
         terminalreporter.section("verdicts")
         for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):
             terminalreporter.write_line(line)
-        _count_gaps(terminalreporter, judged)
     if settings(config).repeat > 1:
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)

@@ -56,7 +56,8 @@ def _entries(rows: Iterable[Row]) -> list[list[str]]:
     said: set[str] = set()
     for row in (row for row in rows if row.name not in found):
         advice = [line for line in _advice(row) if line not in said]
-        found[row.name] = [f"[{row.name}] {row.text}", *advice]
+        doubt = "(too few runs to be sure) " if row.may_be_chance else ""
+        found[row.name] = [f"[{row.name}] {doubt}{row.text}", *advice]
         said.update(advice)
     return [*found.values()]
 

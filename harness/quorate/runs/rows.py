@@ -50,7 +50,9 @@ def row_name(*parts: object) -> str:
 def accepting(rows: Iterable[Row], names: Collection[str]) -> list[Row]:
     """Return the rows, the worst first. This user has accepted those with one of the names."""
     marked = (replace(row, accepted_by=user()) if row.name in names else row for row in rows)
-    return sorted(dict.fromkeys(marked), key=lambda row: [*Standing].index(row.standing))
+    return sorted(
+        dict.fromkeys(marked), key=lambda row: ([*Standing].index(row.standing), row.may_be_chance)
+    )
 
 
 def answer(rows: Iterable[Row]) -> Exit:

@@ -234,3 +234,14 @@ def test_a_larger_current_memory_is_a_change_of_the_twin(quorate):
     done = quorate("gate", "new", "--against", "old")
     assert (done.code, "[shop-memory]: 1 pass" in done.out) == (Exit.OK, True)
     assert "<currentMemory> of shop: 2 GiB -> 4 GiB" in done.out
+
+
+@pytest.mark.parametrize(
+    ("fixture", "more", "is_told"), [("", [], False), ("", ["-v"], True), ("missing", [], True)]
+)
+def test_pytest_repeats_a_failure_only_with_v(quorate, lab, pytester, fixture, more, is_told):
+    Path("test_it.py").write_text(f"def test_it(timeline, {fixture}): assert 0")
+    quorate("gate", "corosync.token_ms=2000", "--repeat=1", "test_it.py", *more)
+    done = pytester.runpytest(*lab.runs[0][2], "--quorate-name-run=note")
+    assert done.ret
+    assert bool(re.search("= (FAILURES|ERRORS) =", done.stdout.str())) is is_told
