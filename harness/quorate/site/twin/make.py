@@ -48,6 +48,9 @@ DOMAIN = """<domain type="kvm"><name>{vm.domain}</name><devices><disk>
 <driver cache="{vm.disk.cache}" error_policy="{vm.disk.error_policy}"/><source dev="{path}"/>
 </disk></devices></domain>"""
 WHY = "`quorate check` says why"
+PROBES = {"echo_period_ms": 96, "write_period_ms": 192}
+"""At the moments of the reads, so that a VM wakes once for all. With the periods of hardware, the
+probes of three VMs take two thirds of an emulated node."""
 
 
 @dataclass(frozen=True)
@@ -225,7 +228,7 @@ def _timings(plan: Plan, objectives: dict[str, Any]) -> dict[str, Any]:
     usual = plan.at("timings.kvm")
     patience_s = max(usual.patience_s, 30 + max(ceil(hit["writes"]["longest_s"]) for hit in hits))
     rejoin_s = usual.rejoin_patience_s + patience_s - usual.patience_s
-    measured = content(profile_file("hardware-timers"), Plan)["timings"]["kvm"]
+    measured = content(profile_file("hardware-timers"), Plan)["timings"]["kvm"] | PROBES
     return {
         "timings": {"kvm": measured | {"patience_s": patience_s, "rejoin_patience_s": rejoin_s}}
     }
