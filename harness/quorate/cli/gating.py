@@ -24,6 +24,8 @@ NAMES_TESTS = ("-k", "-m", "--lf", "--last-failed", "--pyargs")
 BRIEF = ("--tb=line", "-rN", "--no-header", "--show-capture=no")
 """With these options, pytest tells each failure once."""
 SECOND = "changed"
+ONE_RATE = "--quorate-set=twin.is_small=false"
+"""Times are compared only at one clock rate."""
 
 
 class Gating(Collecting):
@@ -78,6 +80,8 @@ class Gating(Collecting):
         A lab has one cluster. So a change that is built gets a second lab, and neither stays up.
         """
         common = [*(BRIEF if self.config.get_verbosity() < 1 else ()), *self.start.arguments]
+        if self.sides.unchanged.twin.is_small != self.sides.changed.twin.is_small:
+            common.append(ONE_RATE)
         changed = [*common, self._change, *["--quorate-limits-of=changed"] * (LIMITS in accepted)]
         if not self.sides.is_built:
             return Rounds([*common, "--keep-lab"], [*changed, "--keep-lab"], choice, accepted)

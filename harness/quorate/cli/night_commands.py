@@ -86,7 +86,7 @@ def night(
         explored: list[str] = []
         if exploration and end_s and {*statuses.values()} <= {*ORDINARY}:
             statuses["explore"], explored = _explore(exploration, reports, tonight, end_s)
-        history = History(reports, tonight.began, [one.id for one in nightly.order if minutes])
+        history = History(reports, tonight.began, nightly.in_turn if minutes else ())
         problems = [*table.problems(history, statuses), *filter(None, [tonight.untested])]
         status = table.conclude(tonight, history, cluster, statuses)
         tonight.write_to_runs(reports)

@@ -86,6 +86,8 @@ def begin(
         for line in open_rows(nightly.rows):
             reporter.say(line)
     if nightly.may_order:
+        has_all = bool(origin and not (origin.guests or frozen or tonight.untested))
+        nightly.takes_turns = has_all and bool(more) and hours.fit_s < inf and nightly.needs_lab
         nightly.put_in_order(tonight, hours.left_s)
     tonight.write(reports)
     return tonight, nightly

@@ -2,6 +2,8 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime
 from math import ceil, inf
 from pathlib import Path
@@ -9,7 +11,9 @@ from pathlib import Path
 from quorate.cli.collecting import Collecting
 from quorate.cli.launch import Launch
 from quorate.cli.night_cluster import COLLECTED, todays_image
+from quorate.errors import InputError
 from quorate.gate.choice import Candidate, deciding, untestable
+from quorate.gate.twins import Twins
 from quorate.gate.words import minutes
 from quorate.lab.images import image, updates
 from quorate.lab.images.image import Image
@@ -18,11 +22,14 @@ from quorate.night.check import rows_of
 from quorate.night.clusters import Kept
 from quorate.night.order import IN_TURN, fitting, in_order
 from quorate.night.table import undecided
+from quorate.night.turns import real_vms
 from quorate.plan.twin import CIB
 from quorate.runs import night as nights
 from quorate.runs.history import History
 from quorate.runs.night import Night
 from quorate.runs.rows import Row
+from quorate.site.twin.folder import edited_limits
+from quorate.site.unchecked import named
 
 BLAMED = 2
 """If the cluster has changed, a night keeps the time to run so many tests on the last good one."""
@@ -42,9 +49,13 @@ class Nightly(Collecting):
         self.passed: set[str] = set()
         """The tests whose last valid result is a pass."""
         self.deciding: list[str] = []
-        """Without their results, a cluster that is not the last good one gets no pass."""
+        """Without their results, a cluster gets no pass."""
         self.rows: list[Row] = []
         """Those that need no test."""
+        self.takes_turns = False
+        """Whether only some VMs of the twin need to be real."""
+        self.absent: dict[str, Candidate] = {}
+        """The tests of the other VMs, by their ids."""
         self.start_s = self.blame_s = 0.0
         self._image: Image | None = None
 
@@ -85,9 +96,11 @@ class Nightly(Collecting):
     @property
     def warnings(self) -> list[str]:
         """Further lines for the summary."""
+        absent = sorted({test.guest for test in self.absent.values()})
+        turns = [f"VMs that were not real, and wait their turn: {named(absent)}"] * bool(absent)
         built = self._image if self._image and self._image.sources.is_file() else None
         lacks = built and updates.lacks_security(self.sides.built, built)
-        return [f"Warning: {updates.NO_SECURITY}"] if lacks else []
+        return turns + [f"Warning: {updates.NO_SECURITY}"] * bool(lacks)
 
     def has_image(self, old: Kept) -> bool:
         """Return whether a kept cluster can be built again, with the packages that it had."""
@@ -119,20 +132,24 @@ class Nightly(Collecting):
         old = clusters.by_name(self.reports, good.cluster if good and self.is_here else "")
         judged_s = {test: began.timestamp() for test, (began, _) in history.judged.items()}
         self.passed = {*history.judged} - {*history.reds}
-        tests = [*self.candidates(returns=True, before=old.plan if old else None)]
         new, last = clusters.by_name(self.reports, tonight.cluster), self._last(tonight.began)
+        concerns = clusters.concerns(old, self.sides.unchanged, new.versions if new else {})
+        if self.takes_turns:
+            self._take_turns(tonight, history, concerns.guests)
+        each = self.candidates(returns=True, before=old.plan if old else None)
+        tests = [test for test in each if test.id not in self.absent]
         if self.needs_lab:
-            self.start_s = self.estimate.start_s(builds=bool(new and last and new != last))
+            builds = bool(self.absent or (new and last and new != last))
+            self.start_s = self.estimate.start_s(builds=builds)
         if old and new and old != new:
             longest_s = max(
                 (test.seconds for test in tests if test.is_core and test.can_run), default=0
             )
             whole_s = self.estimate.start_s(builds=True) + BLAMED * longest_s
             self.blame_s = min(whole_s if self.needs_lab else 0, seconds / 4)
-        concerns = clusters.concerns(old, self.sides.unchanged, new.versions if new else {})
         left_s = seconds - self.start_s - self.blame_s
         reds, accepted = history.reds, history.accepted_reds
-        must = deciding([one for one in tests if one.can_run], concerns) if old != new else {}
+        must = deciding([one for one in tests if one.can_run], concerns)
         self.rows += (row for row in untestable(tests, concerns) if row.test)
         self.deciding = [row.test for row in undecided(self.reports, tonight, (t.id for t in must))]
         first = [test for test in must if test.id in self.deciding]
@@ -147,6 +164,32 @@ class Nightly(Collecting):
         )
         done = {test for test, at_s in judged_s.items() if at_s == tonight.began.timestamp()}
         self.order = {test: why for test, why in order.items() if test.id not in done}
+
+    def _take_turns(self, tonight: Night, history: History, concerned: Sequence[str]) -> None:
+        """Run on a twin with fewer real VMs. A test of the project, or a profile, may use any."""
+        tests, plan, reds = [*self.candidates()], self.sides.unchanged, {*history.reds}
+        needed = [*concerned, *(one.guest for one in tests if one.guest and one.id in reds)]
+        earlier = ((test, began) for test, (began, _) in history.judged.items())
+        judged_s = {test: began.timestamp() for test, began in earlier if began != tonight.began}
+        real, own = (
+            real_vms(plan, needed, tests, judged_s),
+            files.by_name(self.reports, tonight.files),
+        )
+        if not own or real == [*plan.guests] or any(test.is_own for test in tests):
+            return
+        with suppress(InputError):
+            [twin] = Twins.of([own], real, self.reports).folders
+            self.estimate = replace(self.estimate, plan=self.settings.read_plan(file=twin))
+            self.options.append(f"--quorate-plan={twin}")
+            if edited_limits(self.settings.plan_file):
+                self.options.append(f"--quorate-objectives={self.settings.objectives}")
+            self.absent = {test.id: test for test in tests if test.guest not in ("", *real)}
+
+    @property
+    def in_turn(self) -> list[str]:
+        """All tests of a night that has not the time for each."""
+        absent = (test for test in self.absent.values() if test.is_usual and test.can_run)
+        return [test.id for test in (*self.order, *absent)]
 
     def estimated(self, seconds: float) -> Iterator[str]:
         """Yield the tests and the minutes for each reason, and those of the whole night."""

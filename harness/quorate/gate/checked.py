@@ -32,7 +32,7 @@ def of_check(difference: Difference) -> Iterator[Row]:
         yield Row(name, standing if spots else Standing.NOT_WORSE, text, fix=first.instead)
     lacking = difference.new.failed or [NO_TRANSITION] * (difference.actions is None)
     if lacking:
-        yield Row("check:incomplete", Standing.UNKNOWN, f"not checked: {lacking[0]}")
+        yield incomplete(lacking[0])
     for action in difference.actions or ():
         old = difference.old.site.cib.resources.get(action.resource)
         ends = action.what == "stops" and not action.after and not (old and old.is_fence_device)
@@ -45,9 +45,16 @@ def of_check(difference: Difference) -> Iterator[Row]:
 
 def of_first_check(checked: Checked) -> Iterator[Row]:
     """Yield the rows of a cluster without an earlier version: the losses that it cannot bear."""
-    cuts = (one for one in checked.forecasts if one.event == "power")
+    cuts = [one for one in checked.forecasts if one.event == "power"]
     found = worse_forecasts([replace(one, shares_power=False) for one in cuts], [])
     yield from (_of_forecast(one) for one in found if one.is_sure)
+    if lacking := checked.not_read or ["the files allow no forecast of a power cut"] * (not cuts):
+        yield incomplete(lacking[0])
+
+
+def incomplete(why: str) -> Row:
+    """Return the row of a check that has not seen all that it needs."""
+    return Row("check:incomplete", Standing.UNKNOWN, f"not checked: {why}")
 
 
 def _new_spots(found: BrokenRule, old: Checked) -> list[Spot]:

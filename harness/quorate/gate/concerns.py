@@ -14,7 +14,8 @@ from quorate.site.twin.make import read_back
 from quorate.site.unchecked import named
 
 NO_SETTING = (
-    r"twin\.(?!disks|versions|sbd_|others_mib)|timings\.\w+\.(\w*patience_s|calculation_ms)"
+    r"twin\.(?!disks|versions|sbd_|others_mib)"
+    r"|timings\.\w+\.(\w*patience_s|calculation_ms|\w+_period_ms)"
 )
 """Keys of a plan that describe a cluster or a run."""
 FROM_FILES = rf"({'|'.join(IN_FILES)}|timings|fencing|volumes)\.|data_disk_mib|guests\..*address"

@@ -16,7 +16,6 @@ from quorate.lab.checkpoint import MANIFEST
 from quorate.lab.state import State
 from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.timers import Timers
-from quorate.plan.twin import CLOCK_RATE
 from quorate.runs.junit import durations
 from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
@@ -65,8 +64,8 @@ class Estimate:
         """The clock rate that the lab is likely to have."""
         if self._has_kvm or "clock_rate" in self.plan.model_fields_set:
             return self.plan.clock_rate
-        usual = CLOCK_RATE if self.plan.twin else USUAL_RATE
-        return chosen_rate(self.state, rate_range_of(self.plan)) or usual
+        rates = rate_range_of(self.plan)
+        return chosen_rate(self.state, rates) or USUAL_RATE * rates.share
 
     def build_s(self, sides: Sides) -> float:
         """Return the time until the first test with a change, if the images are there."""

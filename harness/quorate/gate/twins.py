@@ -11,6 +11,7 @@ from quorate.errors import InputError
 from quorate.gate import checked, parts
 from quorate.gate.concerns import Concerns, changed_settings
 from quorate.plan.load import load
+from quorate.plan.plan import Plan
 from quorate.runs.rows import Row, Standing
 from quorate.site.against import Difference
 from quorate.site.read.files import Files
@@ -85,14 +86,21 @@ def of_difference(
 
 
 def enough_vms(sides: Sides, concerns: Concerns) -> list[str]:
-    """Return the VMs that a change concerns, and one on each node before it and after it.
-
-    With three data nodes, only a real VM says on which of them it needs memory.
-    """
+    """Return the VMs that a change concerns, and one on each node before it and after it."""
     real = {*concerns.guests}
     for plan in (sides.unchanged, sides.changed):
-        for guest in plan.guests.values():
-            homes = {one.prefers for name, one in plan.guests.items() if name in real}
-            if guest.prefers not in homes or not guest.domain or plan.data_nodes[2:]:
-                real.add(guest.name)
+        real = with_one_on_each_node(real, plan, [*plan.guests])
     return sorted(real)
+
+
+def with_one_on_each_node(vms: set[str], plan: Plan, order: Sequence[str]) -> set[str]:
+    """Add the first VM of each node that has none, and all services.
+
+    With three data nodes, add all: only a real VM says on which of them it needs memory.
+    """
+    real = {*vms}
+    for guest in (plan.guests[name] for name in order):
+        homes = {one.prefers for name, one in plan.guests.items() if name in real}
+        if guest.prefers not in homes or not guest.domain or plan.data_nodes[2:]:
+            real.add(guest.name)
+    return real

@@ -60,7 +60,7 @@ class RateRange(NamedTuple):
 
 USUAL, OF_A_TWIN = RateRange(RATE, 1, 1), RateRange(f"{RATE}-twin", 0.2, 2)
 """A twin has the timeouts of hardware. Its limits expect a calculation in 0.25 ms, not in 1.3."""
-OF_A_SMALL_TWIN, FEW_GUESTS = RateRange(f"{RATE}-small-twin", 0.3, 2), 3
+OF_A_SMALL_TWIN = RateRange(f"{RATE}-small-twin", 0.3, 2)
 """With six real VMs, the survivor's CPU is the limit. With two, it idles two thirds of the time."""
 
 
@@ -68,7 +68,7 @@ def rate_range_of(plan: Plan) -> RateRange:
     """Return the clock rates from which a lab chooses for a plan."""
     if not plan.twin:
         return USUAL
-    return OF_A_SMALL_TWIN if len(plan.guests) <= FEW_GUESTS else OF_A_TWIN
+    return OF_A_SMALL_TWIN if plan.twin.is_small else OF_A_TWIN
 
 
 def measure_slowness(node: Image) -> float:

@@ -34,6 +34,9 @@ def rows_of(
     sides = clusters.sides(kept, run.sides.unchanged) if kept else None
     old, new = (files.by_name(reports, one.files) if one else None for one in (good, tonight))
     rows, edits = list[Row](), list[Row]()
+    for night, found_files in ((good, old), (tonight, new)) if tonight.files else ():
+        if night and night.files and not found_files:
+            rows.append(checked.incomplete(f"{files.FOLDER}/{night.files} is missing or damaged"))
     if new and not old:
         rows += checked.of_first_check(check(new))
     elif new and old and new != old:

@@ -23,8 +23,8 @@ SERVERS = "/etc/lab-servers"
 """On the nodes: the configuration of each service that is no VM."""
 TIE = "lab-tie"
 """The id of a constraint that only places the resources at their first start."""
-CLOCK_RATE = 0.12
-"""That of emulated nodes on a usual machine, as in the profile hardware-timers."""
+FEW_GUESTS = 3
+"""The most that are real in a small twin."""
 IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
 """Sections of a plan that the files of a twin take the place of."""
 FORMER_PREFIX = re.compile(r"\btwin_(?=(membership|drbd|guests|resources)\b)")
@@ -108,6 +108,8 @@ class Twin(StrictModel):
     """The real memory of the VMs, as the files state it."""
     others_mib: dict[Id, int] = Field(default={}, description="MiB by resource")
     """The memory of the VMs that are not real. Each node must have room for them too."""
+    is_small: bool = Field(default=False, description="true or false")
+    """Whether its guests are so few that emulated nodes keep up with faster clocks."""
     versions: dict[str, str] = Field(default={}, description="versions by package")
     """What the real nodes have. The lab installs these versions, where the archive has them."""
     timers: Timers = Timers()

@@ -12,7 +12,7 @@ from quorate.plan.load import merge, nested, plan_from, profile_file
 from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.strict_yaml import content
 from quorate.plan.timers import Timers
-from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9
+from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
 from quorate.site import tools
 from quorate.site.check import check_site, secrets_of
 from quorate.site.read.files import Files
@@ -179,6 +179,7 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
         "mixed": mixed_in(twin, settings),
         "lacks": lacking(site, vms),
         "versions": versions,
+        "is_small": len(vms) <= FEW_GUESTS,
         **({"has_drbd_9": True} if of_9 else {}),
     }
     for part in (placement_of(twin, vms), _facts(twin), _timings(plan, objectives)):

@@ -251,3 +251,23 @@ def test_a_night_without_an_edit_has_no_rows(night):
     night()
     assert line(night(), "Changed since").endswith(": nothing")
     assert not night_of(Path("reports/latest")).rows
+
+
+def test_a_night_says_that_the_files_of_the_last_good_one_are_gone(night):
+    night()
+    files("cluster", STOP)
+    shutil.rmtree("reports/files")
+    assert (done := night()).code == 10
+    assert "is missing or damaged" in line(done, "Unknown")
+
+
+def test_a_first_night_without_a_forecast_gets_no_pass(night, monkeypatch):
+    monkeypatch.setattr("quorate.site.check.forecasts", lambda *_: [])
+    assert (done := night()).code == 10
+    assert "[check:incomplete]" in line(done, "Unknown")
+
+
+def test_a_narrowed_night_does_not_stand_for_the_power_cuts(night):
+    assert night("-k", "by_a_person").code == 0
+    assert (done := night(*FEW)).code == 10
+    assert "loses_power" in line(done, "Unknown")

@@ -1,0 +1,73 @@
+"""Which VMs are real in the twin of a night, and at which clock rate they run."""
+
+from pathlib import Path
+
+import pytest
+from quorate.host.speed import rate_for, rate_range_of
+from quorate.plan.load import load
+from quorate.plan.sizes import Sizes
+
+from suites.checks.selftest.gate.company import company, twin_of
+from suites.checks.selftest.gate.stand_in import STUCK
+
+pytestmark = pytest.mark.programs
+pytest_plugins = ["pytester"]
+VMS = dict.fromkeys(("shop", "mail", "dns", "wiki", "git", "chat"), 4)
+
+
+def option(stand_in, name):
+    given = dict(word.split("=", 1) for word in stand_in.runs[0][2] if "=" in word)
+    return given.get(f"--quorate-{name}")
+
+
+@pytest.fixture
+def night(quorate, stand_in):
+    """Runs a night, and returns its summary and the plan of its tests."""
+
+    def run(*words):
+        stand_in.runs.clear()
+        done = quorate("night", "-m", "core", *words)
+        return done, load(Path(option(stand_in, "plan") or "twin"))
+
+    ini = Path("pytest.ini")
+    ini.write_text(ini.read_text().replace("plan.yml", "twin") + "quorate_files = cluster\n")
+    company(Path("cluster"), VMS, node_gib=32)
+    return run
+
+
+def test_each_vm_has_its_turn_and_a_turn_is_no_change(night):
+    real = set()
+    for _ in range(3):
+        done, plan = night("--minutes=180")
+        assert done.code == 0, done.out
+        assert (len(plan.guests), next(iter(plan.guests))) == (3, "shop")
+        assert {vm.prefers for vm in plan.vms} == {"east", "west"}
+        assert Sizes(plan).need_mib(plan.nodes["east"]) == 24 * 1024
+        assert f"wait their turn: {min({*VMS} - {*plan.guests})}" in done.out
+        real |= {*plan.guests}
+    assert real == {*VMS}
+    assert "): nothing\n" in done.out
+
+
+def test_a_changed_vm_and_one_with_a_red_test_are_real_with_the_users_limits(night, stand_in):
+    night("--minutes=180")
+    stand_in.before = {r"its_node_loses_power\[wiki": [STUCK]}
+    night("--minutes=180")
+    company(Path("cluster"), VMS | {"git": 6}, node_gib=32)
+    Path("twin/objectives.yml").write_text("kvm: {power_cut: {hit: {reads: {longest_s: 9}}}}")
+    done, plan = night("--minutes=180")
+    assert (done.code, [*plan.guests]) == (1, ["shop", "wiki", "git", "chat"])
+    assert Path(option(stand_in, "objectives")).samefile("twin/objectives.yml")
+
+
+def test_a_night_with_time_for_all_tests_has_all_vms(night):
+    assert [*night()[1].guests] == [*VMS]
+
+
+def test_a_small_twin_has_faster_clocks_but_both_sides_of_a_gate_have_one_rate(quorate, stand_in):
+    old, new = (company(Path(f"{n}-vms"), dict([*VMS.items()][:n]), node_gib=32) for n in (3, 4))
+    assert [rate_for(1.6, rate_range_of(load(twin_of(one)))) for one in (old, new)] == [0.15, 0.1]
+    quorate("gate", new, "--against", old, "--guest", "shop,mail,dns,wiki", "--test-anyway")
+    assert not load(
+        Path(option(stand_in, "plan")), settings=[option(stand_in, "set")]
+    ).twin.is_small
