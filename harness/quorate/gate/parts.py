@@ -15,6 +15,7 @@ from quorate.plan.sizes import Sizes
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check import secrets_of
 from quorate.site.read.xml import Guest
+from quorate.site.rules.nodes import units
 from quorate.site.secrets import shown
 from quorate.site.site import Site
 from quorate.site.unchecked import named
@@ -31,8 +32,17 @@ ONLY_TELLS = (
 NOTIFIES = r"/usr/lib/drbd/notify(-split-brain|-out-of-sync|-io-error)?\.sh( [\w@.+-]+)?;?"
 TRANSLATED = r"constraint .*|stonith (delay|pcmk_host_list|fencing level)|replica monitor .*"
 """A twin has them in other words."""
+UNITS = ("corosync", "pacemaker", "drbd", "libvirt-guests")
+"""Those that `quorate collect` reads."""
 OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "wrapper")
 """The kinds of files that a twin has at most a few settings of."""
+PROTECTIONS = {
+    **{(unit, key): "" for unit in UNITS for key in ("CPUWeight", "OOMScoreAdjust")},
+    ("pacemaker", "CPUWeight"): "systemd",
+    ("pacemaker", "OOMScoreAdjust"): "memory",
+    ("corosync", "OOMScoreAdjust"): "memory",
+}
+"""Each with the section of a twin's plan that has it."""
 
 
 def of_plans(sides: Sides) -> Iterator[Row]:
@@ -67,6 +77,7 @@ def of_sites(old: Site, new: Site, twins: Sides | None) -> Iterator[Row]:
             text = f"{setting}: {_values(sides[0])} -> {_values(sides[1])}"
             yield _row(_name(setting), secrets[0].hide(secrets[1].hide(text)), why)
     yield from _definitions(old, new, plan)
+    yield from _protections(old, new, kept)
     yield from _files(old, new)
 
 
@@ -155,6 +166,17 @@ def _parts(guest: Guest) -> dict[str, str]:
     return found
 
 
+def _protections(old: Site, new: Site, kept: Changed) -> Iterator[Row]:
+    """Yield the settings of systemd that protect the cluster. A twin has those of the worst node."""
+    for (unit, key), section in PROTECTIONS.items():
+        was, now = (sorted(own[key].number for _, own in units(one, unit)) for one in (old, new))
+        if was != now:
+            is_kept = any(one.name.partition(".")[0] in (section, "stack") for one in kept)
+            values = " -> ".join(_values([f"{n}" for n in own if n]) for own in (was, now))
+            why = "" if section and is_kept and len({*now}) == 1 else LACKS
+            yield _row([unit, key], f"{key} of {unit}: {values}", why)
+
+
 def _files(old: Site, new: Site) -> Iterator[Row]:
     """Yield the files and the commands that differ, and that neither check nor twin follows."""
     for name, _ in sorted(_texts(old) ^ _texts(new)):
@@ -169,5 +191,6 @@ def _files(old: Site, new: Site) -> Iterator[Row]:
 
 def _texts(site: Site) -> set[tuple[str, str]]:
     sources = site.files.of(*OF_THE_NODES)
-    texts = {one.name: " ".join(re.sub(r"(?m)^\s*#.*", "", one.text).split()) for one in sources}
+    elsewhere = r"(?m)^(\s*#|CPUWeight=|OOMScoreAdjust=).*"
+    texts = {one.name: " ".join(re.sub(elsewhere, "", one.text).split()) for one in sources}
     return {(Path(name).name, text) for name, text in (texts | site.files.digests).items()}

@@ -64,6 +64,11 @@ class Chain:
         return self.silent_s or min(filter(None, (link.at_s for link in self.links)), default=0)
 
     @property
+    def is_of_setting(self) -> bool:
+        """Whether its first cause is a setting, so that no line of a log can add to it."""
+        return bool(self) and not self.fetch and self.links[-1].at_s is None
+
+    @property
     def cause(self) -> "Chain":
         """It without its effect."""
         return replace(self, links=self.links[1:])

@@ -55,4 +55,21 @@ def _setting(pair: Element, verb: str) -> tuple[str, str]:
         fix = "Give the node more capacity, or the resources less."
         return f"the capacity is too small for the utilization {setting}", fix
     way = "Lower" if pair.get("name") == "resource-stickiness" else "Remove"
-    return f"the setting {setting} {verb}", f"{way} {setting}."
+    command = _removal(pair) if way == "Remove" else []
+    pasted = f": `{shlex.join(command)}`" if command else ""
+    return f"the setting {setting} {verb}", f"{way} {setting}{pasted}."
+
+
+def _removal(pair: Element) -> list[str]:
+    """Return the command that deletes a setting by its name, if there is one."""
+    within, owner, *_ = pair.iterancestors()
+    name = pair.get("name", "")
+    delete = ["crm_attribute", "--delete", "--name", name]
+    if owner.tag in ("crm_config", "rsc_defaults", "op_defaults"):
+        return [*delete, "--type", str(owner.tag)]
+    if owner.tag in ("node", "transient_attributes"):
+        node = next(pair.iterancestors("node", "node_state")).get("uname", "")
+        return [*delete, "--node", node, *["--lifetime=reboot"] * (owner.tag != "node")]
+    if within.tag == "meta_attributes" and owner.tag != "op":
+        return ["crm_resource", "-r", owner.get("id", ""), "--meta", "--delete-parameter", name]
+    return []

@@ -5,6 +5,7 @@ from typing import Literal
 
 from quorate.judge.measures.phases import exclusions
 from quorate.judge.measures.spans import primary, running
+from quorate.record.effects import effects_of
 from quorate.record.events import ClusterView
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations, requests
@@ -81,7 +82,8 @@ def _unfenced(record: Record, host: str, fault_s: float) -> Step | None:
     """Return the missing step if the node had to be fenced."""
     if any(node == host and line.at_s >= fault_s for line, node in requests(record)):
         return "fencing"
-    if not any(host in fault.may_be_fenced for fault in record.faults):
+    sudden = (one for one in record.faults if effects_of(record, one).power != "shut down")
+    if not any(host in fault.may_be_fenced for fault in sudden):
         return None
     if any(line.at_s >= fault_s for line in exclusions(record, host)):
         return "fencing"

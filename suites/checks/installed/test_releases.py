@@ -16,8 +16,8 @@ COMMITS = {
     "0.2.0": "b33f5a6",
     "0.3.0": "2165132",
     "0.4.0": "6d78bfe",
-    "0.5.0": "4fcce4a0",
-    "0.6.0": "c61b64d1",
+    "0.5.0": "aada903",
+    "0.6.0": "f37c6ff8",
 }
 EXAMPLES = {
     "own-fault": "--objectives=examples/own-fault/objectives.yml",

@@ -38,6 +38,10 @@ EXPECTED = (
         (Period.IN_FAULT, Period.AFTER_CHANGE),
     ),
     Expected(
+        r"^pidof: can't read from \d+/stat$",
+        "pidof reads all processes, and one of them has ended meanwhile",
+    ),
+    Expected(
         r"^pacemaker-fenced: +error: pcmk_delay_base: empty value in mapping$",
         "the fencer of Pacemaker 3.0 logs this for a delay that names no node, and applies it",
     ),

@@ -271,3 +271,19 @@ def test_a_narrowed_night_does_not_stand_for_the_power_cuts(night):
     assert night("-k", "by_a_person").code == 0
     assert (done := night(*FEW)).code == 10
     assert "loses_power" in line(done, "Unknown")
+
+
+@pytest.mark.parametrize(
+    ("unit", "weights", "status"),
+    [("pacemaker", [100, 100], 0), ("pacemaker", [100, "[not set]"], 10), ("drbd", [9, 9], 10)],
+)
+def test_a_cpu_weight_is_tested_if_the_twin_has_it(quorate, stand_in, unit, weights, status):
+    def shown(*each):
+        for node, weight in zip(("east", "west"), each, strict=True):
+            yield f"systemctl_show_{node}.txt", "", f"Id={unit}.service\nCPUWeight={weight}\n"
+
+    old = files("old", *shown("[not set]", "[not set]"))
+    done = quorate("gate", files("new", *shown(*weights)), "--against", old)
+    assert done.code == status, done.out
+    assert (f"[part:{unit}:CPUWeight]" in done.out) == bool(status)
+    assert ("are_busy" in str(stand_in.runs)) == (not status)
