@@ -7,6 +7,8 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.exhaustion]
 
 SPARE = "choom --adjust -1000 --pid $(cat /run/libvirt/qemu/{}.pid)"
 """The OOM killer takes the largest VM of a node, which may be another one than the test's."""
+ENLARGE = "choom --adjust 500 --pid $(cat /run/libvirt/qemu/{}.pid)"
+"""A real VM is far larger than Corosync, which locks 180 MiB. Its scaled copy in a twin is not."""
 
 
 @pytest.mark.needs("vm", "restart in place")
@@ -32,6 +34,8 @@ def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
     for other in cluster.guests:
         if other != guest and other.kind == "vm" and cluster.host_of(other) == host:
             cluster.run(host, SPARE.format(other.domain))
+    if cluster.plan.twin:
+        cluster.run(host, ENLARGE.format(guest.domain))
 
     with inject(Stress(host, "protected_memory")):
         pass  # the fault is in place once the kernel has ended a program

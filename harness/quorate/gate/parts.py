@@ -167,7 +167,7 @@ def _parts(guest: Guest) -> dict[str, str]:
 
 
 def _protections(old: Site, new: Site, kept: Changed) -> Iterator[Row]:
-    """Yield the settings of systemd that protect the cluster. A twin has those of the worst node."""
+    """Yield the settings of systemd that protect the cluster. A twin has the worst node's."""
     for (unit, key), section in PROTECTIONS.items():
         was, now = (sorted(own[key].number for _, own in units(one, unit)) for one in (old, new))
         if was != now:

@@ -286,4 +286,4 @@ def test_a_cpu_weight_is_tested_if_the_twin_has_it(quorate, stand_in, unit, weig
     done = quorate("gate", files("new", *shown(*weights)), "--against", old)
     assert done.code == status, done.out
     assert (f"[part:{unit}:CPUWeight]" in done.out) == bool(status)
-    assert ("are_busy" in str(stand_in.runs)) == (not status)
+    assert ("processors" in str(stand_in.runs)) == (not status)
