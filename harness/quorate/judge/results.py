@@ -17,6 +17,7 @@ from quorate.record.events import (
     RedundancyObjective,
 )
 from quorate.record.finding import Finding
+from quorate.record.journal_lines import confirmations
 from quorate.record.power import Stretch
 from quorate.record.rules import promises
 from quorate.record.rules.rule import Rule
@@ -27,6 +28,8 @@ Excused = Callable[[Stretch], float]
 Timed = OutageObjective | PhaseObjective | RedundancyObjective
 LAST_REQUEST = timedelta(seconds=1)
 """Shortest unfinished outage that counts. A shorter one may be a slow last request."""
+STARVED = "starved_node.hit"
+"""Such a guest answers now and then until its node is fenced. That is no worse than silence."""
 
 
 class Measured(Finding):
@@ -84,7 +87,11 @@ def _of_outages(
         own = (o for o in outages if from_s < o.ended_s <= until_s)
         rest = (replace(o, ended_s=o.ended_s - excused(Stretch(o.began_s, o.ended_s))) for o in own)
         counting = [o for o in rest if o.length > timedelta()]
-        return _against(objective, rule, subject, counting)
+        apart = _against(objective, rule, subject, counting)
+        if apart.met or objective.name != STARVED:
+            return apart
+        whole = _against(objective, rule, subject, _silent_until_fenced(record, counting))
+        return whole if whole.met else apart
 
     if objective.service == "reads":
         results = [
@@ -109,6 +116,15 @@ def _of_outages(
         yield against(promises.writes, store, outages if asked else None)
     if not stores:
         yield against(promises.writes, guest, None)
+
+
+def _silent_until_fenced(record: Record, outages: Sequence[Outage]) -> list[Outage]:
+    """Return the outages as if the guest had not answered between the fault and the fencing."""
+    fault_s = min((fault.at_s for fault in record.faults), default=record.end_s)
+    fenced_s = min((line.at_s for line, _ in confirmations(record)), default=fault_s)
+    early = [one for one in outages if fault_s < one.ended_s and one.began_s < fenced_s]
+    whole = (replace(last, began_s=early[0].began_s) for last in early[-1:])
+    return [*whole, *(one for one in outages if one not in early)]
 
 
 def _result(found: Finding, met: bool | None) -> Measured:
