@@ -17,11 +17,12 @@ from quorate.plan.plan import Plan
 from quorate.progress import reporter
 from quorate.record.events import FaultInjecting, FaultStep, PowerChange, Step, Triggered
 from quorate.record.events.effects import Effects
+from quorate.record.overload import hangs
 from quorate.record.power import POWER_LOST
 from quorate.record.rules.disturbed import STEPS
 from quorate.record.timeline import Timeline
 from quorate.target.shell import DEFAULT_DEADLINE
-from quorate.target.target import Target, Unsupported, require, running_plan
+from quorate.target.target import Capability, Target, Unsupported, require, running_plan
 from quorate.waiting import Timeout, wait_until
 
 BITE = timedelta(seconds=30)
@@ -167,7 +168,7 @@ class Injector:
 
     def _register_undo(self, fault: Fault, name: str) -> "_Undo":
         undo = _Undo(fault, name, self._target, self._timeline, self._expiry)
-        self._undo.callback(undo.lift)
+        self._undo.callback(undo.clean_up)
         return undo
 
     def _prove_gone(self, fault: Fault, name: str) -> None:
@@ -208,6 +209,19 @@ class _Undo:
         if not self.is_done:
             self.fault.lift(self._target)
             self._end("lifted")
+
+    def clean_up(self) -> None:
+        """Lift it after a failed test. A lab's node that hangs takes no command, so it is reset."""
+        if self.is_done:
+            return
+        record, victims = self._timeline.record(), [node.name for node in self.fault.victims]
+        may_reset = self.fault.ends_with_boot and Capability.BASELINE in self._target.capabilities
+        if may_reset and victims and all(hangs(record, node) for node in victims):
+            for node in victims:
+                self._target.power.power_off(node)
+                self._target.power.power_on(node)
+            self.forget()
+        self.lift()
 
     def forget(self) -> None:
         """Leave the fault alone: its victims lost their power, and it ended with that."""

@@ -16,6 +16,7 @@ from quorate.plan.elements import Node
 from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, FirstBoot, JournalLine, JournalRead
 from quorate.record.observers import JOURNALS
+from quorate.record.overload import hangs
 from quorate.record.power import SILENT_S, away, losses_of_power
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
@@ -109,8 +110,9 @@ class Journals(Observer):
     def _read_after_boot(self, node: Node) -> None:
         if self._can_be_left(node):
             raise Unreachable(f"{node}: it boots, and has logged nothing of the fault")
-        with suppress(Timeout):
-            wait_until(f"{node} answers", lambda: self._answers(node), within=BOOTING)
+        if not hangs(self._timeline.record(), node.name):
+            with suppress(Timeout):
+                wait_until(f"{node} answers", lambda: self._answers(node), within=BOOTING)
         self._read(node)
 
     def _can_be_left(self, node: Node) -> bool:

@@ -14,6 +14,7 @@ from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.recovery import Recovery, Step, recovery
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations
+from quorate.record.overload import hangs
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.cause import Inquiry
 from quorate.report.injected import beyond_faults, faults_behind, used_up
@@ -96,7 +97,7 @@ def state(
         what = [_broken(judged, lead, unmet), *_suffered(judged, lead)]
         cause = inquiry.of_promise(lead)
     faults = faults_behind(record, lead)
-    lack = inquiry.overfull(lead) or used_up(lead, faults, evidence, test)
+    lack = inquiry.overfull(lead) or used_up(record, lead, evidence, test)
     cause = beyond_faults(lack or _beyond_lead(cause, lead), faults, evidence)
     noted = "" if cause or stay else next(_noted(judged, record, lead), "")
     is_own_reason = lead.is_of("expected") and not unmet
@@ -128,9 +129,12 @@ def _beyond_lead(cause: Chain, lead: Finding) -> Chain:
 def _lead(judged: Judgement, record: Record | None) -> Finding:
     """Return the first by `GRAVEST`. An assertion may end a test in the midst of a recovery."""
     rules = GRAVEST.split()
+    is_unseen = record and any(hangs(record, node) for node in record.topology.nodes)
 
     def rank(finding: Finding) -> int:
         unmet = unmet_of(record, finding)
+        if finding.is_of("expected") and is_unseen:  # no condition about such a node holds
+            return len(rules)
         if finding.is_of("expected") and (unmet is None or unmet.waited_s is None):
             return rules.index("assertion")
         return next((place for place, rule in enumerate(rules) if finding.is_of(rule)), len(rules))

@@ -13,6 +13,7 @@ from quorate.incident.troubles import Trouble
 from quorate.record.events import FaultInjecting
 from quorate.record.expected_lines import Alarm
 from quorate.record.finding import Finding
+from quorate.record.overload import hangs, is_load
 from quorate.record.timeline import Record
 from quorate.report.recorded_evidence import RECORD
 
@@ -66,11 +67,9 @@ def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evid
     return cause
 
 
-def used_up(
-    broken: Finding, faults: Sequence[FaultInjecting], evidence: Evidence, test: Path
-) -> Chain:
+def used_up(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:
     """Return what gave up on a node whose CPUs or memory the test has taken."""
-    loads = [one for one in faults if one.form.get("kind") in ("stress", "pressure")]
+    loads = [*filter(is_load, faults_behind(record, broken))]
     is_other_alarm = broken.is_of("I9") and broken.facts.get("alarm") not in ALARMS
     if not loads or not broken.is_of(*BY_LACK) or is_other_alarm:
         return Chain()
@@ -78,7 +77,9 @@ def used_up(
     file = test / f"{node}-protection.txt"
     settings = file.read_text(errors="replace") if file.is_file() else ""
     late = _timed_out(evidence, node, fault.at_s)
-    if not late and not broken.is_of("limit"):
+    if not late and hangs(record, node):
+        late = configured(f"{node} hung, and was not fenced", RECORD)
+    if not late and not broken.is_of("limit", "unended"):
         return Chain()
     match fault.form.get("resource"):
         case "processors":

@@ -10,7 +10,8 @@ from quorate.faults.fault import as_json
 from quorate.fixtures.stack.memory import SETTINGS
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
-from quorate.record.events import FaultInjecting, FaultStep, JournalLine
+from quorate.record.events import FaultInjecting, FaultStep, JournalLine, NodeLoad, ObservationEnds
+from quorate.record.finding import Finding
 from quorate.record.rules import promises
 from quorate.record.timeline import Record
 from quorate.report.failure import state
@@ -110,3 +111,13 @@ def test_only_the_level_at_which_it_broke_is_named(tmp_path, from_s, named):
 def test_a_load_explains_no_lost_write(tmp_path):
     lost = promises.lost_writes("web", None, 1, 0, objective="unaffected")
     assert "min_ttl" not in str(told(under(Stress(ALPHA, "memory")), tmp_path, broken=lost))
+
+
+def test_a_node_that_hangs_without_memory_gets_the_fix_without_its_journal(tmp_path):
+    events = [e for e in under(Stress(ALPHA, "memory")).events if not isinstance(e, FaultStep)]
+    heard = NodeLoad.model_construct(node="alpha", at_s=at(5))
+    record = Record([*events, heard, ObservationEnds(at_s=at(50))])
+    broken = Finding(rule="expected", facts={"reason": "did not hold: web runs on alpha"})
+    parts = told(record, tmp_path, "", broken=broken)
+    assert "alpha hung, and was not fenced, because alpha had no free memory" in parts["Cause"]
+    assert pasted(parts["Fix"], tmp_path) == "--create memory.conf"
