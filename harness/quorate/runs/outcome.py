@@ -16,6 +16,12 @@ from quorate.runs.rows import Row, Standing, row_name
 RUNS_FOR_A_TIME, RUNS_FOR_A_RACE = 2, 3
 """On each side, until a difference is no chance. A race that is lost every other time is lost in
 none of three runs, and then in all of three, once in 64 gates."""
+STALLS, THRASHING = ("limit.reads", "limit.writes", "limit.echoes", "unended", "expected"), 0.25
+"""A node without free memory stalls for 2 s or for a minute, by chance."""
+THRASHES = (
+    "the node stalls without the change too, for a random time; "
+    "first apply `quorate rules node-hangs-without-memory`"
+)
 CLEAN = Judgement(verdict=Verdict.PASS)
 
 
@@ -122,6 +128,12 @@ def _is_clean(judged: Judgement) -> bool:
     return judged.verdict is Verdict.PASS and not (judged.gaps or judged.new_lines)
 
 
+def _has_thrashed(judged: Judgement) -> bool:
+    """Return whether it failed while the programs of a node waited for memory much of the time."""
+    waits = (load.memory_wait for level in judged.performance for load in level.nodes.values())
+    return judged.verdict is Verdict.FAIL and max(waits, default=0.0) > THRASHING
+
+
 def _ended_early(judged: Judgement) -> bool:
     """What would have followed a recovery that never came was not tested."""
     return bool(judged.reads) and any(one.is_of("expected", "unended") for one in judged.broken)
@@ -183,6 +195,9 @@ class _Both:
         text = f"{label}: {sentence(reading.finding)}"
         if was and reading.size != 1:
             text += f"; before: {round(max(one.size for one in was), 1):g}"
+        if most and reading.finding.is_of(*STALLS) and all(map(_has_thrashed, self.before)):
+            standing, needed = Standing.UNKNOWN, 0
+            text = f"{sentence(reading.finding)}; {THRASHES}"
         return self._row(promise, standing, text, needed), reading.finding
 
     def gaps(self) -> Iterator[tuple[Row, NewGap]]:

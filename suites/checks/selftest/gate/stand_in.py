@@ -7,6 +7,7 @@ from pathlib import Path
 from lxml import etree
 from quorate.errors import Exit
 from quorate.judge.judgement import Gap, Judgement, Service, Verdict
+from quorate.judge.measures.performance import Load, Performance
 from quorate.judge.results import Measured
 from quorate.record.finding import Finding
 from quorate.record.rules import conduct, promises, safety
@@ -47,6 +48,12 @@ def lost(writes):
 def refused(vm):
     text = f"drbd{VMS.index(vm)}: Result of promote operation for disk-{vm} on west: error"
     return conduct.line("pacemaker-controld", 1, 1, machines=["west"], text=text)
+
+
+def thrashing(*found):
+    load = Load(free_mib=25, processor_wait=0.3, memory_wait=0.7, disk_wait=0.5)
+    level = Performance("memory of east used up", 15, {}, {}, {"east": load}, ())
+    return judged(*found, performance=(level,))
 
 
 def gap(finding):

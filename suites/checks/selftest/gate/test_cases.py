@@ -25,6 +25,7 @@ from suites.checks.selftest.gate.stand_in import (
     refused,
     resync,
     store,
+    thrashing,
 )
 from suites.checks.selftest.manual import assert_is_excerpt, sample
 
@@ -97,6 +98,9 @@ CASES = {
     "an invalid power cut": Case(10, "test:guest_moves_when_its", after=[INVALID]),
     "an old outage that grows": both(1, "limit.reads:hit", [outage(46)], [outage(130)]),
     "an old outage that stays": both(0, "", [outage(46)], [outage(50, "dns")]),
+    "a stall that grows": both(10, "limit.reads", [thrashing(outage(46))], [thrashing(outage(99))]),
+    "a stall that is new": both(1, "", [PASSED], [thrashing(outage(99))]),
+    "a stall that loses writes": both(1, "I5:", [thrashing(outage(46))], [thrashing(lost(1))]),
     "lost writes that grow": both(1, "I5:", [lost(1)], [lost(500)]),
     "a refusal in each run": both(1, "", [PASSED], [refused("shop")]),
     "a refusal on both sides": both(0, "", [refused("shop")], [refused("dns")]),
