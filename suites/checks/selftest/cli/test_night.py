@@ -57,9 +57,12 @@ def own_process():
 
 
 @pytest.mark.usefixtures("own_process")
-def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here):
+def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here, pytester, capsys):
     Path("interrupt-b").touch()
     assert quorate(*OWN).code == Exit.INTERRUPTED
+    listed = pytester.runpytest("-p", "quorate.pytest_plugin.night", "--co", "test_own.py")
+    assert "the night continues: 1 judged, 2 left" in listed.outlines
+    capsys.readouterr()
     Path("interrupt-b").unlink()
     done = quorate(*OWN)
     assert (done.code, Path("order").read_text()) == (Exit.FAILED, "abbc")
@@ -71,14 +74,6 @@ def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here):
     assert "failed 1 of 3" in heading
     assert "was interrupted" not in heading
     assert "was interrupted" in min(here.glob("*/report.html")).read_text()
-
-
-@pytest.mark.usefixtures("here", "own_process")
-def test_a_night_that_continues_says_how_many_tests_are_left(quorate, pytester):
-    Path("interrupt-b").touch()
-    quorate(*OWN)
-    listed = pytester.runpytest("-p", "quorate.pytest_plugin.night", "--co", "test_own.py")
-    assert "the night continues: 1 judged, 2 left" in listed.outlines
 
 
 @pytest.mark.parametrize(("mark", "runs"), [("quick", 1), ("slow", 2)])

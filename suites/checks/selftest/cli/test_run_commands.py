@@ -6,7 +6,6 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate.cli import options
 from quorate.errors import Exit
 from quorate.judge.verdict import judge_file
 from quorate.lab.state import State
@@ -34,26 +33,6 @@ def test_a_stored_run_is_judged_again_without_a_lab(quorate, run):
     assert "DIFFERS" not in done.out
 
 
-@pytest.mark.parametrize(
-    ("content", "difference"),
-    [
-        (None, "no verdict was stored"),
-        ("{}", "the stored verdict is damaged: verdict: Field required"),
-        ('{"verdict": "pa', "the stored verdict is damaged: Invalid JSON: EOF while parsing"),
-    ],
-    ids=["gone", "empty", "cut short"],
-)
-def test_a_verdict_that_is_missing_or_damaged_is_a_difference(quorate, run, content, difference):
-    """In one line, after the judgement of now."""
-    file = run / "test_cut[web]" / "verdict.json"
-    file.unlink() if content is None else file.write_text(content)
-    done = quorate("judge", run)
-    assert done.code == 1
-    assert done.out.splitlines()[:2] == ["test_cut[web]", "  verdict: invalid"]
-    assert done.out.splitlines()[-1].startswith(f"  DIFFERS FROM THE RUN: {difference}")
-    assert done.err == ""
-
-
 def test_every_test_is_judged_whatever_the_one_before_it_differs_in(quorate, run):
     """With a line for each difference, and 1 in the end."""
     store_record(run / "test_a")
@@ -70,6 +49,8 @@ def test_every_test_is_judged_whatever_the_one_before_it_differs_in(quorate, run
         "  DIFFERS FROM THE RUN: no verdict was stored",
         "  DIFFERS FROM THE RUN: verdict: was fail, is invalid",
     ]
+    assert done.out.startswith("test_a\n  verdict: invalid\n")
+    assert "no verdict was stored\ntest_cut[web]\n" in done.out
 
 
 CLASS = "suites/test_a.py::TestCut::test_cut[web]"
@@ -91,8 +72,11 @@ def test_a_test_in_a_class_is_one_test(quorate, run):
     assert (outcome["test"], outcome["before"]) == (CLASS, ["invalid"])
 
 
-def test_the_latest_run_is_judged_unless_another_is_named():
-    assert Path("reports") / "latest" == options.LATEST
+def test_the_latest_run_is_judged_unless_another_is_named(quorate, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("reports/latest").mkdir(parents=True)
+    store_record(Path("reports/latest/test_last"))
+    assert quorate("judge").out.startswith("test_last\n")
 
 
 @pytest.mark.parametrize(

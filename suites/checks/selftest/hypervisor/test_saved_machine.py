@@ -179,14 +179,19 @@ def test_a_damaged_machine_names_the_way_out(lacks, hypervisor, tmp_path):
         hypervisor.restore({"alpha": memory})
 
 
-def test_the_hypervisor_saves_and_restores_all_machines(hypervisor, monkeypatch):
-    done: list[str] = []
+def test_all_saved_machines_are_restored_with_the_paths_of_this_lab(hypervisor, qemu, monkeypatch):
+    memories = {name: qemu.memory.with_stem(name) for name in ("alpha", "bravo")}
+    restored = {}
 
-    def note(kind):
-        return lambda _, *of: done.append(" ".join(map(str, [kind, *of])))
+    def start(file, xml, _):
+        memories[Path(file).stem].touch()
+        restored[Path(file).stem] = xml
 
-    monkeypatch.setattr("quorate.lab.hypervisor.save", note("save"))
-    monkeypatch.setattr("quorate.lab.hypervisor.restore", note("restore"))
-    hypervisor.save({"alpha": Path("/a"), "bravo": Path("/b")})
-    hypervisor.restore({"alpha": Path("/a")}, "here")
-    assert sorted(done) == ["restore /a here", "save alpha /a", "save bravo /b"]
+    qemu.lookupByName, qemu.restoreFlags = dict.fromkeys(memories, qemu).get, start
+    with monkeypatch.context() as patch:
+        patch.setattr(hypervisor, "_libvirt", qemu)
+        hypervisor.save(memories)
+        hypervisor.restore(memories, lambda xml: xml.replace("/disks/", "/here/"))
+    for name, memory in memories.items():
+        assert f"share=off,mem-path={memory}" in restored[name]
+        assert "/here/" in restored[name]

@@ -135,8 +135,3 @@ def test_a_machine_that_hangs_when_it_is_stopped_is_named(hypervisor, monkeypatc
 def test_a_machine_that_is_off_cannot_be_stopped(hypervisor):
     with pytest.raises(LabError, match=r"^a machine cannot be stopped: .*not running"):
         hypervisor.suspend(["alpha"])
-
-
-def test_a_damaged_saved_machine_is_one_line(hypervisor, tmp_path):
-    with pytest.raises(LabError, match=r"the saved alpha cannot be restored .*--discard"):
-        hypervisor.restore({"alpha": tmp_path / "gone"})

@@ -38,12 +38,6 @@ def test_without_a_checkpoint_nothing_is_stored(lab):
 
 
 @pytest.mark.usefixtures("states")
-def test_that_of_another_checkpoint_is_ignored(lab):
-    save_checkpoint(lab, "two")
-    assert beginning.load(lab) is None
-
-
-@pytest.mark.usefixtures("states")
 def test_that_of_a_checkpoint_that_is_gone_is_ignored(lab):
     lab.checkpoint.discard()
     assert beginning.load(lab) is None

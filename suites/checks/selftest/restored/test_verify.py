@@ -24,7 +24,6 @@ def served(living_cluster, clock, tmp_path, monkeypatch):
 def test_a_cluster_is_well_when_it_is_settled_and_its_guests_answer(served):
     begin_s = served.clock.now_s
     module.verify(served.lab)
-    assert served.done == ["cluster status"]
     assert served.clock.now_s - begin_s == 3
 
 

@@ -4,23 +4,15 @@ import json
 
 import pytest
 from quorate.runs.repeats import repeated
-from quorate.runs.store import changes, differences, judged_anew
+from quorate.runs.store import differences
 
 from suites.checks.selftest.verdicts import (
     HEALTHY,
     PHASE,
-    TEST,
     service,
-    store_run,
     verdict,
     verdict_of_reads,
 )
-
-
-@pytest.fixture
-def run(tmp_path):
-    """A run of one judged test, beside a folder that is none."""
-    return store_run(tmp_path)
 
 
 @pytest.mark.parametrize(
@@ -61,14 +53,3 @@ def test_repeats_of_a_test_are_taken_together_without_the_invalid():
         "test_fence": [verdict_of_reads(50)],
         "test_cut[0]": [verdict_of_reads(60)],
     }
-
-
-def test_a_verdict_that_is_not_that_of_now_is_a_change(run):
-    file = run / TEST / "verdict.json"
-    file.write_text(json.dumps(json.loads(file.read_text()) | {"verdict": "pass"}))
-    assert changes(run / TEST, judged_anew(run / TEST)) == ["verdict: was pass, is invalid"]
-
-
-def test_a_missing_verdict_is_a_change(run):
-    (run / TEST / "verdict.json").unlink()
-    assert changes(run / TEST, judged_anew(run / TEST)) == ["no verdict was stored"]

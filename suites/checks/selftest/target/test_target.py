@@ -1,14 +1,7 @@
-"""What a target offers, and who needs more; the lab and the fake are targets."""
+"""What a target offers, and who needs more."""
 
 import pytest
-from quorate.target.target import Capability, Target, Unsupported, require
-
-
-def test_the_lab_and_the_fake_are_targets_that_offer_all(lab, target):
-    """mypy sees that they have all parts."""
-    both: tuple[Target, ...] = (lab, target)
-    for one in both:
-        require(one, Capability, "a test")
+from quorate.target.target import Capability, Unsupported, require
 
 
 @pytest.mark.parametrize(
@@ -25,6 +18,9 @@ def test_what_is_lacking_is_named_with_what_is_there(target, offered, needs, rea
         require(target, map(Capability, needs), "a flood")
 
 
-def test_who_needs_nothing_is_content(target):
-    target.capabilities = frozenset()
-    require(target, (), "a test")
+@pytest.mark.parametrize(
+    ("offered", "needs"), [((), ()), (Capability, [Capability.POWER]), (Capability, Capability)]
+)
+def test_who_needs_only_what_is_offered_is_content(target, offered, needs):
+    target.capabilities = frozenset(offered)
+    require(target, needs, "a test")

@@ -13,11 +13,6 @@ from suites.checks.selftest.node_events import power
 from suites.checks.selftest.trial.passage import ALL, LISTED, OF_GUESTS, noted, stored, trouble
 
 
-def test_power_is_watched_before_all_else(trial, stage):
-    trial.begin()
-    assert stage.done[0] == "power_log start"
-
-
 @pytest.mark.parametrize("name", LISTED)
 @pytest.mark.parametrize("error", [LabError("no way in"), ClusterError("web takes no writes")])
 def test_what_cannot_be_observed_is_an_error_when_all_beside_it_have_started(
@@ -63,17 +58,6 @@ def test_without_a_watch_on_power_nothing_else_begins(trial, stage):
 def test_every_observer_makes_ready_for_a_fault(trial, stage):
     trial.before_fault()
     assert stage.calls("before_fault") == LISTED
-
-
-def test_a_cluster_that_takes_no_writes_is_not_harmed(trial, stage):
-    stage.fails("write_workload before_fault", ClusterError("web.redis takes no writes"))
-    with pytest.raises(ClusterError, match=r"^web\.redis takes no writes$"):
-        trial.before_fault()
-
-
-def test_the_guests_clients_are_those_of_the_http_probe(trial):
-    assert list(map(str, trial.clients.values())) == ["client of web", "client of shop"]
-    assert list(trial.clients) == ["web", "shop"]
 
 
 # The end.

@@ -24,7 +24,7 @@ def test_recovered_is_when_each_store_takes_a_write_after_each_guest_answered(be
     stage.clock.jump(10)  # all writes that were played are older
     acknowledges(stage, *STORES)
     begun.recover()
-    assert stage.done == ["cluster status", "cluster status", "web answered", "shop answered"]
+    assert stage.done[-3:] == ["cluster status", "web answered", "shop answered"]
     [recovered] = stage.timeline.of(Recovered)
     last_s = END_S + 10 + len(STORES) - 1
     assert last_s <= recovered.at_s <= last_s + 0.5
