@@ -76,3 +76,19 @@ def test_a_file_for_the_other_acceleration_is_named(file, plan):
 def test_the_classes_of_the_first_release_make_objectives():
     shipped = load(KVM)
     assert Objectives(**{name: getattr(shipped, name) for name in COMPLETE}) == shipped
+
+
+@pytest.mark.parametrize(
+    ("text", "stated"),
+    [
+        ("tcg: {power_cut: {hit: {redundant_again_s: 70}}}", True),
+        ("kvm: {power_cut: {hit: {redundant_again_s: 70}}}", False),
+        ("tcg: {isolation: {hit: {redundant_again_s: 70}}}", False),
+        ("tcg: {power_cut: {hit: {lost_writes: 1}}}", False),
+        ("tcg: {power_cut: {bystander: {lost_writes: 1}}}", False),
+    ],
+)
+def test_a_time_until_redundancy_is_stated_only_where_it_is_written(file, text, stated):
+    file.write_text(text)
+    *_, redundancy = load(TCG, file).power_cut.hit.events_for("web")
+    assert redundancy.stated is stated
