@@ -16,7 +16,7 @@ from quorate.errors import AS_ROOT, LabError
 from quorate.host.checks import Requirement
 from quorate.host.doctor import HOST_PACKAGES
 from quorate.host.tree.common import HOST, MARK
-from quorate.lab import choices, this_machine
+from quorate.lab import accel, choices, this_machine
 from quorate.lab.keys import redact
 from quorate.lab.state import State
 
@@ -86,6 +86,7 @@ def _lab_files(state: State) -> Iterator[Path]:
     yield from sorted((state.root / choices.FOLDER).glob("*"))
     yield from state.root.glob("steps.json")
     yield from state.root.glob("debian.log")
+    yield from state.root.glob(accel.CONSOLE)
     for folder in (state.folder, state.consoles):
         yield from sorted(folder.glob("*.log"))
 

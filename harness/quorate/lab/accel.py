@@ -4,12 +4,13 @@ The existence of `/dev/kvm` is no proof: it may open, create a machine and a CPU
 a stock kernel (a paravirtual backend behaves like that).
 """
 
+import re
 from pathlib import Path
 
 from quorate.errors import LabError
 from quorate.lab import choices, this_machine
 from quorate.lab.images.image import Image
-from quorate.lab.probe import run_probe
+from quorate.lab.probe import KERNEL, run_probe
 from quorate.lab.state import State
 from quorate.plan.plan import Acceleration
 from quorate.progress import reporter
@@ -19,11 +20,22 @@ PROOF_LIMIT_S, DEMANDED_LIMIT_S = 30.0, 600.0
 """Limits of the proof, with `auto` and with `kvm`. A KVM that misses the first is slower than
 emulation."""
 WORKS = "a guest has started"
+ENDS = f"echo; echo {WORKS}; busybox stty sane; busybox reboot -f"
+MACHINE, FIRMWARE = "pc", "/usr/share/qemu/qboot.rom"
+"""Those of the lab's guests."""
 START_GUEST = f"""modprobe -q kvm_amd || modprobe -q kvm_intel
-guest='qemu-system-x86_64 -accel kvm -m 16 -nodefaults -display none -no-reboot'
-[ -e /usr/bin/qemu-system-x86_64 ] || guest=true
-[ -c /dev/kvm ] && $guest -boot reboot-timeout=0 && echo {WORKS}"""
-"""The guest's firmware finds no disk and resets, which ends QEMU. A bare image has no QEMU."""
+if [ ! -c /dev/kvm ]; then echo 'error: the node has no /dev/kvm'
+elif [ ! -e /usr/bin/qemu-system-x86_64 ]; then echo {WORKS}
+else
+  cp /dev/vdc /dev/kernel && cp /dev/vdd /dev/initrd
+  qemu-system-x86_64 -accel kvm -cpu host -machine {MACHINE},hpet=off -bios {FIRMWARE} -m 128 \\
+    -nodefaults -display none -no-reboot -serial stdio -kernel /dev/kernel -initrd /dev/initrd \\
+    -append '{KERNEL} edd=off nokaslr rdinit=/bin/busybox -- sh -c "{ENDS}"' < /dev/null
+fi"""
+"""The guest boots Linux, says so, and ends. A bare image has no QEMU."""
+CAUSE = re.compile(r"(Kernel panic|error: |qemu-system\S+ (?!warning)).*")
+CONSOLE = "kvm-probe.log"
+"""In the folder of all labs."""
 IN_A_VM = "this machine is a VM, so guests would be nested twice; `--accel kvm` tries that"
 REBOOTS = "a nested guest can reboot this Zen 4 CPU (CVE-2024-53114); update the kernel for KVM"
 
@@ -88,10 +100,14 @@ def _lacking() -> str | None:
 def _prove(state: State, node: Image, limit_s: float) -> str | None:
     if choices.recall(state, "kvm") == WORKS:
         return None
+    state.root.mkdir(parents=True, exist_ok=True)
+    file = state.root / CONSOLE
     try:
         with reporter.step("trying KVM"):
-            console = run_probe(node, Acceleration.KVM, START_GUEST, limit_s=limit_s)
-        reason = None if WORKS in console else "a node under KVM cannot start a guest"
+            console = run_probe(node, Acceleration.KVM, START_GUEST, limit_s=limit_s, console=file)
+        cause = found[0].strip() if (found := CAUSE.search(console)) else "it ended without a word"
+        has_started = WORKS in console.splitlines()
+        reason = None if has_started else f"a node under KVM cannot start a guest: {cause}"
     except LabError as error:
         reason = f"KVM failed: {error}"
     choices.remember(state, "kvm", reason or WORKS)

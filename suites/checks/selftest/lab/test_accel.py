@@ -1,15 +1,15 @@
 """KVM is used when a node under it can start a guest."""
 
-import subprocess
-from types import SimpleNamespace
-
 import pytest
 from quorate.errors import LabError
-from quorate.lab import accel, choices, this_machine
+from quorate.host.bug_report import bug_report
+from quorate.lab import accel, choices, probe, this_machine
 from quorate.lab.images.image import Image
+from quorate.paths import FIXTURES
 from quorate.plan.plan import Acceleration
 
 KVM, TCG = Acceleration.KVM, Acceleration.TCG
+PAUSE = "KVM internal error. Suberror: 1\nemulation failure\n"
 
 
 @pytest.fixture
@@ -25,16 +25,17 @@ def choose(state, tmp_path, boots, monkeypatch):
     monkeypatch.setattr(accel, "MODULES", tmp_path)
 
     def on(wanted, *, device=".", flags="vmx", nested="Y", code=0, out=accel.WORKS, err=""):
-        def run(command, **_):
-            boots.append(command)
-            if code is None:
-                raise subprocess.TimeoutExpired(command, 8)
-            return SimpleNamespace(returncode=code, stdout=out, stderr=err)
+        def command(*_):
+            boots.append(wanted)
+            ending = {None: "exec sleep 999", -6: "kill -ABRT $$"}.get(code, f"exit {code}")
+            return ["sh", "-c", f'printf %s "$0"; printf %s "$1" >&2; {ending}', out, err]
 
+        for limit in ("PROOF_LIMIT_S", "DEMANDED_LIMIT_S"):
+            monkeypatch.setattr(accel, limit, 0 if code is None and not err else 600)
         (parameters / "nested").write_text(f"{nested}\n")
         monkeypatch.setattr(accel, "DEVICE", tmp_path / device)
         monkeypatch.setattr(this_machine, "cpu", lambda: {"flags": flags})
-        monkeypatch.setattr(subprocess, "run", run)
+        monkeypatch.setattr(probe, "probe_command", command)
         return accel.choose(wanted, state, Image(tmp_path))
 
     return on
@@ -58,9 +59,11 @@ def test_emulation_by_name_needs_no_proof(choose, boots):
         ({"nested": "N"}, "load kvm_intel with nested=1"),
         ({"nested": "0"}, "nested virtualization is off"),
         ({"out": "failed to initialize kvm"}, "a node under KVM cannot start a guest"),
+        ({"out": f"cmdline: {accel.WORKS}\n[1.2] Kernel panic - oops\n"}, "Kernel panic - oops"),
+        ({"code": None, "err": PAUSE}, "has paused: KVM internal error. Suberror: 1"),
         ({"code": None}, "a test VM gave no result in"),
         ({"code": 1, "err": "qemu: warning\nqemu: no room\n"}, "qemu: no room"),
-        ({"code": -6}, "qemu ended with -6"),
+        ({"code": -6, "out": ""}, "qemu ended with -6"),
     ],
 )
 def test_auto_falls_back_in_one_line_until_the_cause_is_fixed(lack, reason, choose, terminal):
@@ -128,3 +131,14 @@ def test_after_a_failed_build_auto_keeps_the_emulated_cluster(choose, state, ter
     (state.checkpoint / "manifest.json").touch()
     assert choose("auto") is TCG
     assert "(alpha does not answer); `--accel kvm` tries again" in terminal.getvalue()
+
+
+def test_the_report_of_doctor_has_the_console_of_a_failed_probe(choose, state, tmp_path):
+    choose("auto", code=None, err=PAUSE)
+    assert "emulation failure" in bug_report(state, [], tmp_path / "log.txt")
+
+
+def test_the_probe_has_the_firmware_and_the_machine_of_the_guests():
+    definition = (FIXTURES / "stack/templates/guest.xml.j2").read_text()
+    assert f"machine='{accel.MACHINE}'" in definition
+    assert f">{accel.FIRMWARE}</loader>" in definition
