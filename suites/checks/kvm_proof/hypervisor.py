@@ -6,34 +6,27 @@ guests in them.
 
 import os
 import re
-import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 
 from quorate.command import run
 from quorate.errors import LabError
 from quorate.host.doctor import HOST_PACKAGES
 from quorate.lab.images import debian, node
-from quorate.lab.images.disk import overlay
 from quorate.lab.images.image import RECIPES, Image, cached, digest_of
 from quorate.lab.images.wanted import CLOUD_KERNEL
-from quorate.lab.machines import KERNEL
 from quorate.lab.state import State
 from quorate.paths import CHECKOUT
 
 RELEASES = {(3, 11): "bookworm", (3, 13): "trixie"}
 """Debian release by Python version. This machine's Python downloads the wheels, so the hypervisor
 needs the same version."""
-CPUS, MEMORY_MIB, ROOT_MIB, WORK_MIB = 2, 8192, 8192, 20480
-"""With one processor, the cluster did not settle within ten minutes."""
-OPTIONS = "panic=-1 kvm_amd.nested=1 systemd.hostname=hypervisor systemd.mask=libvirtd.service"
+ROOT_MIB, WORK_MIB = 8192, 20480
 LOCK = CHECKOUT / "requirements.lock"
 MARKER = re.compile(r" ; [^\\\n]*")
 """A condition on the Python release in the lock file. It is removed, because the two machines may
 have different releases."""
 INSTALL = Path(__file__).with_name("install.sh")
-END = "kvm-proof: exit status "
 
 
 def release_for_python() -> str:
@@ -63,6 +56,7 @@ def build(state: State) -> Image:
         unconditional.write_text(MARKER.sub("", LOCK.read_text()))
         fetch = [sys.executable, "-m", "pip", "download", "-q", "--no-deps", "--require-hashes"]
         run([*fetch, "-r", unconditional, "-d", wheels], hint="is the Python registry reachable?")
+        run([*fetch[:-1], "setuptools", "wheel", "-d", wheels], hint="libvirt-python needs them")
         hook = f'sh {INSTALL} "$1" {wheels} {LOCK}'
         rootfs = debian.unpack(release, RECIPES / "node", work, more=packages, hooks=[hook])
         node.assemble(rootfs, work, root_mib=ROOT_MIB)
@@ -85,27 +79,3 @@ def take(disk: Path, folder: str, target: Path) -> None:
     """Copy a folder of a disk made by `fill` to `target`. The machine must be off."""
     target.mkdir(parents=True, exist_ok=True)
     run(["debugfs", "-R", f"rdump {folder} {target}", disk], hint="is the disk full?")
-
-
-def boot(image: Image, scratch: Path, work: Path) -> Iterator[str]:
-    """Run the machine until it turns itself off. Yield the lines of its console."""
-    system = scratch / "system.qcow2"
-    overlay(system, image.disk)
-    words = f"{KERNEL} {OPTIONS}"
-    command = [
-        *("setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-nodefaults"),
-        *("-accel", "tcg,thread=multi,tb-size=1024", "-cpu", "EPYC,+svm,+npt,-cx16,check=off"),
-        *("-machine", "q35,hpet=off", "-smp", str(CPUS), "-m", str(MEMORY_MIB), "-no-reboot"),
-        *("-display", "none", "-monitor", "none", "-nic", "none", "-serial", "stdio"),
-        *("-kernel", str(image.kernel), "-initrd", str(image.initrd), "-append", words),
-        *("-drive", f"if=virtio,format=qcow2,cache=unsafe,file={system}"),
-        *("-drive", f"if=virtio,format=raw,cache=unsafe,file={work}"),
-        *("-device", "virtio-rng-pci"),
-    ]
-    quiet = subprocess.DEVNULL
-    with subprocess.Popen(command, stdin=quiet, stdout=subprocess.PIPE, text=True) as machine:
-        assert machine.stdout is not None
-        try:
-            yield from machine.stdout
-        finally:
-            machine.kill()

@@ -115,12 +115,11 @@ def unchanged(host: Host) -> None:
 
 def nesting(host: Host) -> None:
     """`auto` emulates without nested virtualization, and chooses KVM once that is on."""
-    accel.PROOF_LIMIT_S = PATIENCE_S  # this KVM is slower than `auto` accepts
     _shell("rmmod kvm_amd && modprobe kvm_amd nested=0")
     assert accel.choose("auto", host.state, IMAGE) is Acceleration.TCG
     modules, accel.MODULES = accel.MODULES, host.state.folder  # the probe alone must find it, too
     assert accel.choose("auto", host.state, IMAGE) is Acceleration.TCG
-    assert choices.recall(host.state, "kvm") == "a node under KVM cannot start a guest"
+    assert "the node has no /dev/kvm" in (choices.recall(host.state, "kvm") or "")
     accel.MODULES = modules
     _shell("rmmod kvm_amd && modprobe kvm_amd nested=1")
     assert accel.choose("auto", host.state, IMAGE) is Acceleration.KVM

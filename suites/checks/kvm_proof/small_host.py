@@ -1,27 +1,24 @@
-"""The small host: an emulated Debian with what a user's machine has (small_host.sh).
-
-It has one CPU, because QEMU 7.2 does not emulate KVM reliably with two.
-"""
+"""The small host: an emulated Debian with what a user's machine has (small_host.sh)."""
 
 import os
 import shutil
-import subprocess
 import sysconfig
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
+from itertools import groupby
 from pathlib import Path
 
-from quorate.errors import Exit, LabError
+from quorate.errors import Exit
 from quorate.lab.images import debian, node
-from quorate.lab.images.image import RECIPES, Image, cached, digest_of
+from quorate.lab.images.image import RECIPES, Image, cached, digest_of, for_nodes
 from quorate.lab.images.wanted import CLOUD_KERNEL
-from quorate.lab.probe import CPUS, probe_command
+from quorate.lab.probe import probe_command
 from quorate.lab.state import State
+from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
-from quorate.progress import reporter
 
 from suites.checks.checkout import copy_checkout
-from suites.checks.kvm_proof import hypervisor
+from suites.checks.kvm_proof import emulator, hypervisor
 
 PACKAGES = (
     *("apparmor", "dnsmasq-base", "iptables", "libfaketime", "libvirt-daemon-system"),
@@ -31,8 +28,6 @@ PACKAGES = (
 UNUSED = shutil.ignore_patterns("libvirt*", "scipy*", "numpy*", "matplotlib*", "mypy", "pip")
 """Libraries that stay out: large ones, and the binding that must fit the host's own libvirt."""
 SCRIPT = Path(__file__).with_suffix(".sh")
-LIMIT_S = 3600
-"""Ends a host that hangs. On a crowded machine a sound one takes many times its usual minutes."""
 
 
 def prove(state: State, target: Path, checks: Sequence[str]) -> int:
@@ -41,18 +36,15 @@ def prove(state: State, target: Path, checks: Sequence[str]) -> int:
     Raises:
         LabError: the host cannot be built, or ended before its checks.
     """
-    image, status = _image(state), None
+    image, status = _image(state), 0
     with tempfile.TemporaryDirectory(dir=state.root, prefix=".kvm-proof-") as scratch:
-        with reporter.step("filling the host's disk"):
-            _fill(Path(scratch), image)
-        with (target / "console.log").open("w", buffering=1) as console:
-            for line in _boot(image, Path(scratch), checks):
-                print(line, end="", flush=True)
-                console.write(line)
-                if line.startswith(hypervisor.END):
-                    status = int(line.removeprefix(hypervisor.END))
-    if status is None:
-        raise LabError(f"the host ended before its checks; see {target}/console.log")
+        _fill(Path(scratch), for_nodes(state, load()))
+        more = ["-m", "2048", "-drive", f"if=virtio,format=raw,file={scratch}/work.raw"]
+        for is_nested, names in groupby(checks, "nesting".__eq__):
+            script = f"set -- {' '.join(names)}\n{SCRIPT.read_text()}"
+            probe = probe_command(image, Acceleration.TCG, script, Path(scratch))
+            options = [*probe[probe.index("-machine") :], *more]
+            status += emulator.run_host(state, options, target / "console.log", slow=is_nested)
     return Exit.FAILED if status else Exit.OK
 
 
@@ -67,28 +59,9 @@ def _image(state: State) -> Image:
 
 
 def _fill(scratch: Path, image: Image) -> None:
-    """Make a disk with this checkout, its libraries, and the host's own image for its machines."""
+    """Make a disk with this checkout, its libraries, and the nodes' image for its machines."""
     tree = scratch / "tree"
     copy_checkout(("harness", "fixtures", "suites"), tree)
     shutil.copytree(sysconfig.get_path("purelib"), tree / "libraries", ignore=UNUSED)
     shutil.copytree(image.folder, tree / "image", copy_function=os.link)
     hypervisor.fill(scratch / "work.raw", tree)
-
-
-def _boot(image: Image, scratch: Path, checks: Sequence[str]) -> Iterator[str]:
-    script = f"set -- {' '.join(checks)}\n{SCRIPT.read_text()}"
-    command = [
-        *("setpriv", "--pdeathsig", "KILL", "timeout", str(LIMIT_S)),
-        *probe_command(image, Acceleration.TCG, script, scratch),
-        *("-m", "2048", "-cpu", f"{CPUS[Acceleration.TCG]},-hypervisor"),  # it passes for hardware
-        *("-drive", f"if=virtio,format=raw,file={scratch / 'work.raw'}"),
-    ]
-    env = {**os.environ, "TMPDIR": str(scratch), "GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"}
-    with subprocess.Popen(
-        command, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, errors="replace"
-    ) as host:
-        assert host.stdout is not None
-        try:
-            yield from host.stdout
-        finally:
-            host.kill()

@@ -2,7 +2,7 @@
 (
     set -e
     mount /dev/vda2 /var
-    mount -o noinit_itable /dev/vdc /srv
+    mount -o noinit_itable /dev/vde /srv
     mount -t securityfs none /sys/kernel/security
     mount -t cgroup2 none /sys/fs/cgroup
     mount -t tmpfs none /run
@@ -21,6 +21,6 @@
 
     cd /srv
     HOME=/root TERM=dumb PYTHONPATH=/srv/harness:/srv/libraries \
-        python3 -u -m suites.checks.kvm_proof.in_small_host "$@"
+        timeout 3600 python3 -u -m suites.checks.kvm_proof.in_small_host "$@"
 )
 echo "kvm-proof: exit status $?"

@@ -1,80 +1,66 @@
-"""`make kvm-proof ARGS=--whole-lab`: the smoke suite with `--accel kvm`.
+"""`make kvm-proof ARGS=--whole-lab`: a lab under KVM, from the wheel, with the limits of `kvm`."""
 
-An emulated Debian machine is the hypervisor (see hypervisor.py). This checkout runs in it.
-"""
-
+import os
+import shlex
 import shutil
+import sys
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 
+from quorate.command import run
 from quorate.errors import LabError
 from quorate.lab.images.image import both
+from quorate.lab.machines import KERNEL
 from quorate.lab.state import State
+from quorate.paths import CHECKOUT
 from quorate.plan.load import load
-from quorate.progress import reporter
+from quorate.plan.twin import plan_file
+from quorate.runs.run_folder import FACTS, read_values
 
-from suites.checks.checkout import copy_checkout
-from suites.checks.kvm_proof import hypervisor
-from suites.checks.kvm_proof.hypervisor import END
+from suites.checks.kvm_proof import emulator, hypervisor
 
-CHECKOUT = (
-    "harness",
-    "fixtures",
-    "suites",
-    "docs",
-    "conftest.py",
-    "pytest.ini",
-    "pyproject.toml",
-    "README.md",
-    "examples",
-)
 RUN = Path(__file__).with_name("run.sh")
-ATTEMPTS = 3
-"""With two processors QEMU 7.2 does not emulate KVM reliably. In three of four runs the kernel of
-the hypervisor panicked in KVM ("corrupted stack end detected inside scheduler"), or the machine
-ended by itself. Only such an end leads to another attempt; a result of the tests does not."""
+TESTS = ("smoke", "failover", "-m", "quick", "-k", "smoke or its_node_loses_power[{}]")
+OPTIONS = "panic=-1 kvm.halt_poll_ns=0 systemd.hostname=hypervisor systemd.mask=libvirtd.service"
 
 
-def prove(state: State, target: Path) -> int:
-    """Build and boot the machine, show and store its console. Return pytest's exit status.
+def prove(state: State, target: Path, tests: Sequence[str], plan: Path | None) -> int:
+    """Run tests in the host, copy their reports to `target`, and return their exit status.
 
     Raises:
-        LabError: the machine cannot be built, or ended before its tests.
+        LabError: the host cannot be built, it ended early, or its lab did not use KVM.
     """
-    for attempt in range(1, ATTEMPTS + 1):
-        status = _attempt(state, target, f"console-{attempt}.log")
-        if status is not None:
-            return status
-        print(f"quorate: the hypervisor ended early, attempt {attempt} of {ATTEMPTS}")
-    raise LabError(f"the hypervisor ended early {ATTEMPTS} times; see reports/kvm-proof")
-
-
-def _attempt(state: State, target: Path, name: str) -> int | None:
-    """Boot the machine once, with its console in the file `name`.
-
-    Returns None if the machine ended before its tests.
-    """
-    status: int | None = None
     with tempfile.TemporaryDirectory(dir=state.root, prefix=".kvm-proof-") as scratch:
-        image, disk = hypervisor.build(state), Path(scratch) / "work.raw"
-        with reporter.step("filling the hypervisor's disk"):
-            _fill(disk, state, Path(scratch) / "tree")
-        with (target / name).open("w") as console:
-            for line in hypervisor.boot(image, Path(scratch), disk):
-                print(line, end="", flush=True)
-                console.write(line)
-                if line.startswith(END):
-                    status = int(line.removeprefix(END))
-        if status is not None:
-            hypervisor.take(disk, "/reports", target)
+        disk = Path(scratch, "work.raw")
+        hypervisor.fill(disk, _project(state, Path(scratch, "tree"), tests, plan))
+        image = hypervisor.build(state)
+        options = [
+            *("-nodefaults", "-machine", "q35,hpet=off", "-m", "8192", "-no-reboot"),
+            *("-display", "none", "-serial", "stdio", "-device", "virtio-rng-pci"),
+            *("-kernel", str(image.kernel), "-initrd", str(image.initrd)),
+            *("-append", f"{KERNEL} {OPTIONS}"),
+            *("-drive", f"if=virtio,format=qcow2,snapshot=on,file={image.disk}"),
+            *("-drive", f"if=virtio,format=raw,cache=unsafe,file={disk}"),
+        ]
+        status = emulator.run_host(state, options, target / "console.log", slow=True)
+        hypervisor.take(disk, "/reports", target)
+    if not status and read_values(target / "reports/latest" / FACTS).get("profile") != "kvm":
+        raise LabError(f"no lab has run under KVM; {target}/console.log says why")
     return status
 
 
-def _fill(disk: Path, state: State, tree: Path) -> None:
-    """Fill the disk with this checkout and the images of its lab."""
-    plan = load()
-    copy_checkout(CHECKOUT, tree)
-    shutil.copy(RUN, tree)
-    for image in both(state, plan):
-        shutil.copytree(image.folder, tree / ".lab" / "images" / image.folder.name)
-    hypervisor.fill(disk, tree)
+def _project(state: State, tree: Path, tests: Sequence[str], file: Path | None) -> Path:
+    """Make the folder with the wheel, the plan, its images, and the script of the host."""
+    plan = load(file) if file else load()
+    build = [sys.executable, "-m", "hatchling", "build", "--target=wheel", f"--directory={tree}"]
+    run(build, cwd=CHECKOUT, hint="type `make tools`")
+    words = [*tests] or [word.format(next(iter(plan.guests))) for word in TESTS]
+    if file:
+        shutil.copytree(plan.twin.folder, tree / "plan") if plan.twin else (tree / "plan").mkdir()
+        shutil.copy(plan_file(file), tree / "plan/plan.yml")
+        words.append("--plan=plan/plan.yml")
+    (tree / RUN.name).write_text(f"set -- {shlex.join(words)}\n{RUN.read_text()}")
+    for folder in (image.folder for image in both(state, plan)):
+        shutil.copytree(folder, tree / ".lab/images" / folder.name, copy_function=os.link)
+    return tree
