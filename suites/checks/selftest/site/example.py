@@ -91,7 +91,7 @@ def edited(folder, *edits):
 
 
 def _texts(edits):
-    texts = {file.name: file.read_text() for file in EXAMPLE.iterdir()}
+    texts = {file.name: file.read_text() for file in EXAMPLE.glob("*.*")}
     # Most clusters call DRBD's own script, so the edits begin with that.
     texts["drbd.res"] = texts["drbd.res"].replace(WRAPPER, '/usr/lib/drbd/crm-fence-peer.sh";')
     for edit in (one for name in edits for one in BASES.get(name.strip(), [name])):

@@ -5,7 +5,7 @@ import pytest
 from suites.checks.selftest.site.example import EXAMPLE
 from suites.checks.selftest.site.read.reading import meaning, site_of
 
-TEXTS = {one.name: one.read_text() for one in sorted(EXAMPLE.iterdir())}
+TEXTS = {one.name: one.read_text() for one in sorted(EXAMPLE.glob("*.*"))}
 COROSYNC = TEXTS["corosync.conf"]
 CIB = """<cib><configuration><crm_config/><nodes><node id="1" uname="east"/></nodes><resources>
 <primitive id="a" class="lsb" type="a"/></resources><constraints/></configuration></cib>"""

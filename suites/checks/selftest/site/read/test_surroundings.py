@@ -10,7 +10,7 @@ from suites.checks.selftest.site.example import EXAMPLE
 from suites.checks.selftest.site.read.reading import site_of
 
 SCRIPT = "pcs resource create a Dummy\npcs resource create b Dummy\npcs constraint order a then b\n"
-PARTS = {file.name: file.read_text() for file in EXAMPLE.iterdir()} | {"script": SCRIPT}
+PARTS = {file.name: file.read_text() for file in EXAMPLE.glob("*.*")} | {"script": SCRIPT}
 AROUND = {
     "mail": "hi,\n\nnode west doesn't come back. we have this:\n{}order of it is fine, i think\n",
     "log": "{}Jan  3 10:00:01 west crmd[7]: error: call=4 {{\n[ 12.5] drbd0: can't open\n",
