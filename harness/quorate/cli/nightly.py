@@ -171,10 +171,8 @@ class Nightly(Collecting):
         needed = [*concerned, *(one.guest for one in tests if one.guest and one.id in reds)]
         earlier = ((test, began) for test, (began, _) in history.judged.items())
         judged_s = {test: began.timestamp() for test, began in earlier if began != tonight.began}
-        real, own = (
-            real_vms(plan, needed, tests, judged_s),
-            files.by_name(self.reports, tonight.files),
-        )
+        real = real_vms(plan, needed, tests, judged_s)
+        own = files.by_name(self.reports, tonight.files)
         if not own or real == [*plan.guests] or any(test.is_own for test in tests):
             return
         with suppress(InputError):

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 from copy import deepcopy
+from itertools import product
 from pathlib import Path
 
 from lxml import etree
@@ -36,13 +37,6 @@ UNITS = ("corosync", "pacemaker", "drbd", "libvirt-guests")
 """Those that `quorate collect` reads."""
 OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "wrapper")
 """The kinds of files that a twin has at most a few settings of."""
-PROTECTIONS = {
-    **{(unit, key): "" for unit in UNITS for key in ("CPUWeight", "OOMScoreAdjust")},
-    ("pacemaker", "CPUWeight"): "systemd",
-    ("pacemaker", "OOMScoreAdjust"): "memory",
-    ("corosync", "OOMScoreAdjust"): "memory",
-}
-"""Each with the section of a twin's plan that has it."""
 
 
 def of_plans(sides: Sides) -> Iterator[Row]:
@@ -77,7 +71,7 @@ def of_sites(old: Site, new: Site, twins: Sides | None) -> Iterator[Row]:
             text = f"{setting}: {_values(sides[0])} -> {_values(sides[1])}"
             yield _row(_name(setting), secrets[0].hide(secrets[1].hide(text)), why)
     yield from _definitions(old, new, plan)
-    yield from _protections(old, new, kept)
+    yield from _protections(old, new, plan if kept else None)
     yield from _files(old, new)
 
 
@@ -166,15 +160,18 @@ def _parts(guest: Guest) -> dict[str, str]:
     return found
 
 
-def _protections(old: Site, new: Site, kept: Changed) -> Iterator[Row]:
-    """Yield the settings of systemd that protect the cluster. A twin has the worst node's."""
-    for (unit, key), section in PROTECTIONS.items():
-        was, now = (sorted(own[key].number for _, own in units(one, unit)) for one in (old, new))
+def _protections(old: Site, new: Site, plan: Plan | None) -> Iterator[Row]:
+    """Yield the settings of systemd that protect the cluster. A twin has one for all nodes."""
+    weight = plan.systemd.pacemaker_cpu_weight if plan and "processor" in plan.stack else 0
+    score = plan.memory.oom_score_adj if plan and "memory" in plan.stack else 0
+    in_twin = {("pacemaker", "CPUWeight"): weight}
+    in_twin |= {(unit, "OOMScoreAdjust"): score for unit in ("corosync", "pacemaker")}
+    for unit, key in product(UNITS, ("CPUWeight", "OOMScoreAdjust")):
+        was, now = ({own[key].number for _, own in units(one, unit)} for one in (old, new))
         if was != now:
-            is_kept = any(one.name.partition(".")[0] in (section, "stack") for one in kept)
-            values = " -> ".join(_values([f"{n}" for n in own if n]) for own in (was, now))
-            why = "" if section and is_kept and len({*now}) == 1 else LACKS
-            yield _row([unit, key], f"{key} of {unit}: {values}", why)
+            values = " -> ".join(_values([*map(str, sorted(own - {0}))]) for own in (was, now))
+            is_kept = plan and now == {in_twin.get((unit, key))}
+            yield _row([unit, key], f"{key} of {unit}: {values}", "" if is_kept else LACKS)
 
 
 def _files(old: Site, new: Site) -> Iterator[Row]:

@@ -110,7 +110,9 @@ def state(
         fix=one_line(
             cause.fix or (HINTS[at.step].format(guest=at.guest, node=at.node) if at else "")
         ),
-        new_before=[] if is_own_reason or cause.is_of_setting else inquiry.new_before(cause, lead),
+        new_before=[]
+        if is_own_reason or lack or cause.is_of_setting
+        else inquiry.new_before(cause, lead),
         differences=[
             one_line(evidence.inputs.hide(f"{text} ({rule})"))
             for rule, text in differences(inquiry.running)

@@ -6,6 +6,7 @@ from quorate.night import files
 from quorate.paths import CHECKOUT
 from quorate.site.against import compare
 from quorate.site.check import clusters
+from quorate.site.twin.make import make
 
 pytestmark = pytest.mark.programs
 
@@ -17,3 +18,5 @@ def test_kept_files_are_the_same_sound_cluster(tmp_path, design):
     assert found.new.forecasts
     assert not [*checked.of_first_check(found.new), *checked.of_check(found)]
     assert not [*parts.of_sites(found.old.site, found.new.site, None)]
+    kept, fresh = make(found.new.site.files), make(read)
+    assert (kept.files, kept.plan) == (fresh.files, fresh.plan)
