@@ -6,6 +6,7 @@ import pytest
 from quorate.host.speed import rate_for, rate_range_of
 from quorate.plan.load import load
 from quorate.plan.sizes import Sizes
+from quorate.pytest_plugin.settings import plan_of
 
 from suites.checks.selftest.gate.company import company, twin_of
 from suites.checks.selftest.gate.stand_in import STUCK
@@ -58,6 +59,15 @@ def test_a_changed_vm_and_one_with_a_red_test_are_real_with_the_users_limits(nig
     done, plan = night("--minutes=180")
     assert (done.code, [*plan.guests]) == (1, ["shop", "wiki", "git", "chat"])
     assert Path(option(stand_in, "objectives")).samefile("twin/objectives.yml")
+
+
+def test_pytest_finds_each_test_of_the_night_on_its_twin(night, stand_in, pytester):
+    _, plan = night("--minutes=180")
+    _, tests, words = stand_in.runs[0]
+    done = pytester.inline_run(*words, "--collect-only", "--assert=plain")
+    session = done.getcall("pytest_collection_finish").session
+    assert [item.nodeid for item in session.items] == tests
+    assert [*plan_of(session.config).guests] == [*plan.guests]
 
 
 def test_a_night_with_time_for_all_tests_has_all_vms(night):
