@@ -15,6 +15,7 @@ from quorate.errors import InputError
 from quorate.gate.choice import Candidate, deciding, untestable
 from quorate.gate.twins import Twins
 from quorate.gate.words import minutes
+from quorate.judge.derived_limits import DEFAULT
 from quorate.lab.images import image, updates
 from quorate.lab.images.image import Image
 from quorate.night import clusters, files
@@ -28,7 +29,6 @@ from quorate.runs import night as nights
 from quorate.runs.history import History
 from quorate.runs.night import Night
 from quorate.runs.rows import Row
-from quorate.site.twin.folder import edited_limits
 from quorate.site.unchecked import named
 
 BLAMED = 2
@@ -166,7 +166,12 @@ class Nightly(Collecting):
         self.order = {test: why for test, why in order.items() if test.id not in done}
 
     def _take_turns(self, tonight: Night, history: History, concerned: Sequence[str]) -> None:
-        """Run on a twin with fewer real VMs. A test of the project, or a profile, may use any."""
+        """Run on a twin with fewer real VMs. A test of the project, or a profile, may use any.
+
+        The user's own limits are for the start of all VMs.
+        """
+        if self.settings.objectives.resolve() != DEFAULT.resolve():
+            return
         tests, plan, reds = [*self.candidates()], self.sides.unchanged, {*history.reds}
         needed = [*concerned, *(one.guest for one in tests if one.guest and one.id in reds)]
         earlier = ((test, began) for test, (began, _) in history.judged.items())
@@ -179,8 +184,6 @@ class Nightly(Collecting):
             [twin] = Twins.of([own], real, self.reports).folders
             self.estimate = replace(self.estimate, plan=self.settings.read_plan(file=twin))
             self.options.append(f"--quorate-plan={twin}")
-            if edited_limits(self.settings.plan_file):
-                self.options.append(f"--quorate-objectives={self.settings.objectives}")
             self.absent = {test.id: test for test in tests if test.guest not in ("", *real)}
 
     @property

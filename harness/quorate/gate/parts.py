@@ -15,6 +15,7 @@ from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check import secrets_of
+from quorate.site.read.source import Source
 from quorate.site.read.xml import Guest
 from quorate.site.rules.nodes import units
 from quorate.site.secrets import shown
@@ -188,6 +189,14 @@ def _files(old: Site, new: Site) -> Iterator[Row]:
 
 def _texts(site: Site) -> set[tuple[str, str]]:
     sources = site.files.of(*OF_THE_NODES)
-    elsewhere = r"(?m)^(\s*#|CPUWeight=|OOMScoreAdjust=).*"
-    texts = {one.name: " ".join(re.sub(elsewhere, "", one.text).split()) for one in sources}
+    texts = {one.name: " ".join(_other_settings(one).split()) for one in sources}
     return {(Path(name).name, text) for name, text in (texts | site.files.digests).items()}
+
+
+def _other_settings(source: Source) -> str:
+    """Return a file without its comments, and without what `_protections` compares."""
+    blocks = re.split(r"\n\s*\n", source.text)
+    for place, block in enumerate(blocks):
+        if source.kind == "units" and re.search(rf"(?m)^Id=({'|'.join(UNITS)})\.service", block):
+            blocks[place] = re.sub(r"(?m)^(CPUWeight|OOMScoreAdjust)=.*", "", block)
+    return re.sub(r"(?m)^\s*#.*", "", "\n".join(blocks))

@@ -47,7 +47,7 @@ def run_probe(
         LabError: QEMU failed, paused or did not end. The message is the reason in a few words.
     """
     with tempfile.TemporaryDirectory(prefix="quorate-probe-") as folder:
-        file = console or Path(folder, "console")
+        file = Path(folder, "console")  # its own, because several labs may probe at once
         with file.open("w") as output:
             machine = subprocess.Popen(
                 [*in_own_session(), *probe_command(image, accel, script, Path(folder))],
@@ -63,6 +63,8 @@ def run_probe(
             machine.kill()
             machine.wait()
             log.debug("probe: %s", text := file.read_text(errors="replace"))
+            if console:
+                console.write_text(text)
     if status:
         raise LabError((text.strip().splitlines() or [f"qemu ended with {status}"])[-1])
     return text

@@ -291,3 +291,10 @@ def test_a_cpu_weight_is_tested_if_the_twin_has_it(quorate, stand_in, unit, weig
     assert done.code == status, done.out
     assert (f"[part:{unit}:CPUWeight]" in done.out) == bool(status)
     assert ("processors" in str(stand_in.runs)) == (not status)
+
+
+@pytest.mark.usefixtures("stand_in")
+def test_the_weight_of_another_service_does_not_pass_beside_a_tested_change(quorate):
+    old, new = (("systemctl_show.txt", "", f"Id=libvirtd.service\nCPUWeight={n}") for n in (99, 1))
+    done = quorate("gate", files("new", STOP, new), "--against", files("old", old))
+    assert (done.code, "[part:systemctl_show.txt]" in done.out) == (10, True)

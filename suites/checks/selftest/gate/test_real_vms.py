@@ -50,15 +50,19 @@ def test_each_vm_has_its_turn_and_a_turn_is_no_change(night):
     assert "): nothing\n" in done.out
 
 
-def test_a_changed_vm_and_one_with_a_red_test_are_real_with_the_users_limits(night, stand_in):
+def test_a_changed_vm_and_one_with_a_red_test_are_real(night, stand_in):
     night("--minutes=180")
     stand_in.before = {r"its_node_loses_power\[wiki": [STUCK]}
     night("--minutes=180")
     company(Path("cluster"), VMS | {"git": 6}, node_gib=32)
-    Path("twin/objectives.yml").write_text("kvm: {power_cut: {hit: {reads: {longest_s: 9}}}}")
     done, plan = night("--minutes=180")
     assert (done.code, [*plan.guests]) == (1, ["shop", "wiki", "git", "chat"])
-    assert Path(option(stand_in, "objectives")).samefile("twin/objectives.yml")
+
+
+def test_the_users_limits_are_tested_with_all_vms(night):
+    night("--minutes=180")
+    Path("twin/objectives.yml").write_text("kvm: {power_cut: {hit: {reads: {longest_s: 9}}}}")
+    assert [*night("--minutes=180")[1].guests] == [*VMS]
 
 
 def test_pytest_finds_each_test_of_the_night_on_its_twin(night, stand_in, pytester):

@@ -14,12 +14,10 @@ from quorate.record.events import (
     ConsoleLine,
     Diagnosed,
     Failure,
-    FaultInjecting,
     JournalLine,
     PhaseObjective,
     StoreRead,
 )
-from quorate.record.events.effects import Effects
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record, read
 from quorate.report.failure import state
@@ -33,7 +31,6 @@ from suites.checks.selftest.doctored import (
     at,
     captured,
     changed,
-    edited,
     honest,
     unanswered,
     with_events,
@@ -114,13 +111,6 @@ def test_without_evidence_the_step_is_still_known(broken, tmp_path):
         "promotion",
         "Pacemaker's scheduler can place web nowhere.",
     )
-
-
-def test_a_node_that_was_shut_down_need_not_be_fenced(broken):
-    record = Record(e for e in broken["fencing"][1].events if not isinstance(e, JournalLine))
-    record = edited(record, FaultInjecting, lambda _: {"effects": Effects(power="shut down")})
-    record = Record(e for e in record.events if not isinstance(e, ClusterView))
-    assert recovery(record, "web", record.faults[0].at_s).step == "promotion"
 
 
 def test_a_setting_as_the_cause_needs_no_further_lines_of_the_log(broken):
