@@ -42,7 +42,7 @@ def met_without(record: Record, broken: Finding, excused: Excused, *, slow: bool
     """
     for objective in _timed(record):
         if any(_finding(one) == broken for one in results_of(record, objective)):
-            limits = _prolonged(record, objective) if slow else objective
+            limits = _prolonged(record, objective, broken) if slow else objective
             eased = results_of(record, limits, excused=excused, slow=slow)
             same = (
                 one for one in eased if (one.rule, one.subject) == (broken.rule, broken.subject)
@@ -96,12 +96,15 @@ def _timed(record: Record) -> list[Timed]:
     return [one for one in stated if is_measurable(record, one)]
 
 
-def _prolonged(record: Record, objective: Timed) -> Timed:
+def _prolonged(record: Record, objective: Timed, broken: Finding) -> Timed:
     """Return the objective with limits for the speed that the machine had in the longest outage.
 
-    Corosync's timeouts are part of the time until a new membership, at any speed.
+    Corosync's timeouts are part of the time until a new membership, at any speed. A phase
+    counts alone: a node that is busy in it may have been idle for most of the outage.
     """
     period = _period(record, objective)
+    if isinstance(objective, PhaseObjective) and broken.from_s and broken.until_s:
+        period = broken.from_s - AROUND_S, broken.until_s + AROUND_S
     factor = lengthening(record, *period) if period else slowness(record)
     waits = isinstance(objective, PhaseObjective) and objective.ends_with == "membership"
     fixed_s = (1 + CONSENSUS) * record.opened.token_s if waits else 0.0
