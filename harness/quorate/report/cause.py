@@ -38,6 +38,7 @@ OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
 """These log the test's own commands."""
 STOPS = (Kind.PLANNED, Kind.FAILED, Kind.NOT_FENCED)
 """The last of these is where a recovery has stopped."""
+PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
 LOADED = {
     "split-brain-discards": "after-sb-",
     "replication-asynchronous": "with protocol [AB]",
@@ -137,7 +138,8 @@ class Inquiry:
             return effect.because(
                 mistake(evidence, self.running, "corosync-not-reloaded", of="token|consensus")
             )
-        return (at.step == "answer" and self._of_answer(at)) or self._about(at.guest)
+        late = at.step == "answer" and (self._of_answer(at) or self._early_start(at))
+        return late or self._about(at.guest)
 
     def of_promise(self, broken: Finding) -> Chain:
         """Return why any other promise was broken."""
@@ -209,8 +211,26 @@ class Inquiry:
             "Pacemaker promoted a replica before DRBD had missed its peer. DRBD needs up to "
             f"{timers.disconnect_s:.1f} s for that, and Corosync {timers.membership_s:.1f} s"
         )
-        fix = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
-        return logged(text, refused[0], fix)
+        return logged(text, refused[0], PING_INT)
+
+    def _early_start(self, at: Recovery) -> Chain:
+        """Return that a VM booted while DRBD waited for its dead peer, as two primaries allow."""
+        topology = self.record.topology
+        guest, timers = topology.guests[at.guest], topology.timers
+        starts_s = [one.first_s for one in running(self.record, at.guest) if one.node == at.node]
+        lost, closed = (
+            [line for line in self._logs(text, f"drbd {guest.volume}: ") if line.node == at.node]
+            for text in ("-> NetworkFailure", "Connection closed")
+        )
+        if not (starts_s and lost and closed and timers.late_disconnect_s):
+            return Chain()
+        text = (
+            f"{guest} was started before DRBD had missed its peer (ping-int "
+            f"{timers.drbd_ping_int_s:g}), and DRBD held its writes until "
+            f"{closed[0].at_s - max(starts_s):.0f} s after that start"
+        )
+        is_early = self.record.settled_s < max(starts_s) < lost[0].at_s
+        return logged(text, closed[0], PING_INT) if is_early else Chain()
 
     def _logs(self, pattern: str, name: str) -> list[Line]:
         """Return the first line of each node's kernel that has a pattern and a name."""

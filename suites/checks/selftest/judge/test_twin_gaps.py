@@ -8,6 +8,7 @@ from quorate.record.events import (
     JournalLine,
     Opened,
     OutageObjective,
+    PhaseObjective,
     RedundancyObjective,
     ResyncSpedUp,
     StoreRead,
@@ -179,3 +180,15 @@ def test_the_gaps_hide_no_harm(rule):
     assert judged.verdict == "fail"
     assert any(one.is_of(rule) for one in judged.broken)
     assert {gap.finding.rule for gap in judged.gaps} == {"I9.retried", "limit.redundant"}
+
+
+@pytest.mark.parametrize(("missed_s", "is_cause"), [(0, False), (18, True)])
+def test_a_vm_that_starts_before_drbd_has_missed_its_peer_gets_that_cause(
+    tmp_path, missed_s, is_cause
+):
+    record = edited(
+        twin(), JournalLine, lambda e: {"at_s": e.at_s + missed_s * ("drbd web: " in e.text)}, 0, 12
+    )
+    limit = PhaseObjective(at_s=at(-1), name="cut", guest="web", ends_with="answer", longest_s=0.5)
+    record = plus(record, limit)
+    assert ("ping-int 1;" in state(judge(record), record, tmp_path).fix) == is_cause
