@@ -27,6 +27,7 @@ nav:
   - Your own cluster:
       - check.md
       - twin.md
+      - own-vm.md
       - changes.md
       - night.md
       - existing-cluster.md

@@ -16,8 +16,9 @@ def run(
     cwd: Path | None = None,
     stdin: str = "",
     deadline_s: float | None = None,
+    logs: bool = True,
 ) -> str:
-    """Run a command on this machine, log its output line by line, and return it.
+    """Run a command on this machine, and return its output, which it `logs` line by line.
 
     The output includes standard error. `hint` is the remedy in an error message.
 
@@ -46,11 +47,11 @@ def run(
         ) from None
     except subprocess.TimeoutExpired:
         raise LabError(f"{words[0]} gave no result in {deadline_s:.0f} s; {hint}") from None
-    return _output(Path(words[0]).name, done, hint)
+    return _output(Path(words[0]).name, done, hint, logs=logs)
 
 
-def _output(name: str, done: "subprocess.CompletedProcess[str]", hint: str) -> str:
-    for line in done.stdout.splitlines():
+def _output(name: str, done: "subprocess.CompletedProcess[str]", hint: str, *, logs: bool) -> str:
+    for line in done.stdout.splitlines() if logs else ():
         log.debug("%s: %s", name, line)
     if done.returncode:
         last = (done.stdout.strip().splitlines() or ["no output"])[-1]

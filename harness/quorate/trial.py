@@ -20,6 +20,7 @@ from quorate.judge.measures.slowness import slowness
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation, Observers, all_observers
+from quorate.observe.own_vm import note_silent_vm
 from quorate.observe.stuck_boot import note_stuck_boots
 from quorate.plan.elements import Node
 from quorate.progress import log, reporter
@@ -185,6 +186,7 @@ class Trial:
                 reason=first_line(error), blame=blame(error), since_s=since_s, unmet=unmet
             )
             self._timeline.note(failure)
+            note_silent_vm(self._cluster.target, self._timeline)
             note_stuck_boots(self._cluster.target, self._timeline)
         judgement = self.judge()
         if judgement.verdict is Verdict.INVALID:

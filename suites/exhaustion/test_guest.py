@@ -7,7 +7,9 @@ from quorate.suites.monitors import reaction_time
 pytestmark = [pytest.mark.one_guest, pytest.mark.minutes, pytest.mark.exhaustion]
 
 
-@pytest.mark.parametrize("resource", ["memory", "processor", "disk"])
+@pytest.mark.parametrize(
+    "resource", [pytest.param("memory", marks=pytest.mark.concerns("own-vm")), "processor", "disk"]
+)
 def test_nothing_moves_when_a_guest_uses_up_its_own_resource(
     cluster, guest, bystander, inject, objectives, resource
 ):

@@ -6,7 +6,7 @@ import sys
 import pytest
 from quorate import wait_until
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
+pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.needs("small guests")]
 
 
 def test_console_shows_a_guest_that_cannot_mount_its_root(migration, cluster, guest, tmp_path):

@@ -3,7 +3,7 @@
 import pytest
 from quorate import nothing_failed, runs_on
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
+pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.needs("small guests")]
 
 VOLUME_GROUP = "vg_guests"
 VOLUMES = f"/dev/{VOLUME_GROUP}"

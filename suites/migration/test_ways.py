@@ -2,7 +2,12 @@
 
 import pytest
 
-pytestmark = [pytest.mark.one_guest, pytest.mark.operations, pytest.mark.minutes]
+pytestmark = [
+    pytest.mark.one_guest,
+    pytest.mark.operations,
+    pytest.mark.needs("small guests"),
+    pytest.mark.minutes,
+]
 
 
 def test_guest_leaves_and_arrives_live(migration, stage, fail_over, cluster, guest, objectives):

@@ -9,7 +9,7 @@ MORE_MIB = 64
 SECTORS = "cat /sys/block/vda/size"
 
 
-@pytest.mark.needs("vm", "drbd", "own volume")
+@pytest.mark.needs("vm", "drbd", "own volume", "small guests")
 def test_grown_disk_fails_over(cluster, guest, administrator, outcome):
     """Given a running VM,
     when the administrator grows its disk by the runbook, and then its node loses power,

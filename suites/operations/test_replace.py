@@ -6,7 +6,7 @@ from quorate import PowerOff
 pytestmark = [pytest.mark.operations, pytest.mark.returns, pytest.mark.minutes]
 
 
-@pytest.mark.needs("templates", "drbd", "arbitrator", "two hosts", "cold move")
+@pytest.mark.needs("templates", "drbd", "arbitrator", "two hosts", "cold move", "small guests")
 def test_empty_machine_replaces_a_dead_node(cluster, administrator, outcome):
     """Given a data node that was lost with all its disks,
     when an empty machine takes its place by the runbook, and then the other data node loses power,

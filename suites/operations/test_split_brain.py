@@ -12,7 +12,7 @@ FORCE = """cibadmin --delete --xpath "//rsc_location[starts-with(@id, '{ban}')]"
 REFUSED = r"^kernel: (block )?drbd[^:]*: .*(?i:split.brain|error receiving|meta conn|Alone)"
 
 
-@pytest.mark.needs("templates", "drbd", "one primary", "third vote")
+@pytest.mark.needs("templates", "drbd", "one primary", "third vote", "small guests")
 def test_split_brain_costs_only_the_writes_that_the_runbook_names(
     cluster, guest, runbook, probe, inject, write_ledger, trial
 ):

@@ -11,6 +11,7 @@ from quorate.build.component import build, digest, load_stack
 from quorate.build.settle import (
     AGAIN,
     LAB_ERRORS,
+    await_first_boot,
     clean_history,
     come_to_rest,
     sync_files,
@@ -141,8 +142,9 @@ def _taken_over(lab: Lab, *, keep: bool) -> bool:
 
 
 def _steps(lab: Lab) -> int:
-    """Return the number of steps of a build. The comparison of replicas is one more."""
-    return len(lab.plan.stack) + OTHER_STEPS + (1 if replicated(lab.topology) else 0)
+    """Return the number of steps of a build. Replicas and an image are one more each."""
+    more = bool(replicated(lab.topology)) + bool(lab.plan.own_vm)
+    return len(lab.plan.stack) + OTHER_STEPS + more
 
 
 def _build(lab: Lab, *, keep: bool) -> None:
@@ -166,6 +168,8 @@ def _settle(lab: Lab) -> None:
     """Wait until a new cluster has settled, and both copies of each disk are equal."""
     with reporter.step("waiting for the cluster to settle and the guests to serve"):
         lab.found = read_settings(lab)
+        if vm := lab.plan.own_vm:
+            await_first_boot(lab, vm)
         verify(lab, within=lab.timings.rejoin_patience)
         if lab.plan.twin:
             come_to_rest(lab)

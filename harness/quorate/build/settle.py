@@ -7,15 +7,17 @@ from quorate.build.serving import guests_serve, silent_services
 from quorate.cluster.asking import some_member
 from quorate.cluster.cluster import Cluster
 from quorate.cluster.conditions import nothing_failed, online, runs_on, settled
-from quorate.errors import ClusterError, LabError
+from quorate.errors import ClusterError, InputError, LabError
 from quorate.faults.operations import Move
 from quorate.lab import hypervisor
 from quorate.lab.lab import Lab
+from quorate.observe.own_vm import look_at
 from quorate.plan.plan import GuestPlan
 from quorate.plan.twin import TIE
 from quorate.record.timeline import Timeline
+from quorate.services.probes import problem_of
 from quorate.target.target import Target
-from quorate.waiting import wait_for, wait_until
+from quorate.waiting import Timeout, wait_for, wait_until
 
 AGAIN = timedelta(seconds=2)
 LAB_ERRORS = (LabError, ClusterError, OSError, hypervisor.LIBVIRT_ERROR)
@@ -42,9 +44,33 @@ def verify_serving(target: Target, within: timedelta) -> None:
     Raises:
         Timeout: after `within`.
     """
-    wait_until("all guests answer over HTTP", lambda: guests_serve(target.plan), within=within)
+    wait_until("all guests answer", lambda: guests_serve(target.plan), within=within)
     silent = partial(silent_services, target.plan)
     wait_for("all services answer", silent, lambda names: not names, within=within)
+
+
+def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
+    """Wait until the user's own VM serves. If it does not before any fault, no test can tell more.
+
+    Raises:
+        InputError: it does not. The message names the files with its screen and its console.
+    """
+    Cluster(lab, Timeline()).wait_until(settled(lab.plan), within=lab.timings.rejoin_patience)
+    said, within = [""], timedelta(seconds=2 * vm.restart_s + 30)
+
+    def answers() -> bool:
+        said[0] = problem_of(vm) or silent_services(lab.plan, [vm])
+        return not said[0]
+
+    try:
+        wait_until(f"{vm} has booted and answers", answers, within=within, every=AGAIN)
+    except Timeout:
+        if not (seen := look_at(lab, vm)):
+            raise
+        raise InputError(
+            f"guests.{vm}: no answer at {vm.address} within {within.seconds} s ({said[0]}); see "
+            f"{' and '.join(map(str, seen[1]))}, and check firmware, card, probe and restart_s"
+        ) from None
 
 
 def come_to_rest(target: Target) -> None:

@@ -9,6 +9,7 @@ from typing import Any, Protocol
 from quorate.build.component import load_stack
 from quorate.changes.change import Change
 from quorate.errors import InputError
+from quorate.plan import own_vm
 from quorate.plan.load import Overlay
 from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.sizes import Sizes
@@ -17,6 +18,7 @@ from quorate.plan.timers import Timers
 OF_MACHINES = (
     *("nodes.*.memory_mib", "nodes.*.cpus", "system_disks", "release", "packages", "sources"),
     *("components", "twin.scale", "twin.versions"),
+    *(f"guests.*.{key}" for key in (*own_vm.KEYS, "image_mib", "image_stamp")),
 )
 """The keys that a new build of a twin takes. Its files say all else."""
 

@@ -20,7 +20,7 @@ from pydantic import Field, PrivateAttr, field_validator
 from quorate.errors import InputError, OldName
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.paths import FIXTURES
-from quorate.plan.load import merge, parse_setting
+from quorate.plan.load import merge, parse_setting, with_paths
 from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Plan
 from quorate.plan.sources import SOURCES, PackageSource, SourceName, anchored, wrong_sources
@@ -127,6 +127,8 @@ def load_change(name: str) -> Change:
     file = Path(name)
     if plan_file(file) != file:
         return _other_twin(plan_file(file))
+    if re.match(r"guests\.[^./=]+\.image=", name):
+        return _setting(name)
     if "/" not in name and file.suffix not in (".yml", ".yaml"):
         if "=" in name:
             return _setting(name)
@@ -153,7 +155,7 @@ def load_change(name: str) -> Change:
 def _read(file: Path) -> Change:
     raw = anchored(content(file, Change), file)
     if isinstance(raw.get("plan"), dict):
-        anchored(raw["plan"], file)
+        with_paths(raw["plan"], file)
     if "title" not in raw and raw.keys() & (Plan.model_fields.keys() - Change.model_fields.keys()):
         raise InputError(f"{file}: this is a plan; a change has a `title`, and this below `plan`")
     change = checked(raw, Change, source=str(file))
@@ -174,7 +176,7 @@ def _other_twin(plan: Path) -> Change:
 
 def _setting(text: str) -> Change:
     change = Change(title=text, plan=dict(parse_setting(text, "--change")))
-    change._name = text
+    change._name = re.sub("=.*/", "=", text)
     return change
 
 

@@ -17,7 +17,7 @@ from quorate.gate.choice import Candidate
 from quorate.gate.estimate import Estimate
 from quorate.gate.parts import of_plans
 from quorate.gate.plan_files import files_of
-from quorate.gate.topics import TOPICS
+from quorate.gate.topics import INSIDE, TOPICS
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.paths import SUITES
@@ -101,7 +101,7 @@ class Collecting:
                 self.estimate.test_s(item.nodeid, timed, has_fault=has_fault),
                 is_own=not (shipped_name(item.path) or _is_sample(item)),
                 is_core="core" in marks,
-                topics=topics,
+                topics=tuple(one for one in topics if one != INSIDE or (guest and guest.login)),
                 guest=guest.name if guest else "",
                 node=guest.prefers if guest and "per_node" in marks else "",
                 is_usual=is_usual(item),

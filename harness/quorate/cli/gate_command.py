@@ -74,22 +74,23 @@ def gate(
     choice, and run on both sides in turn. -v prints the whole check and all tables. Exits with 1 if
     something is worse, and otherwise with 10 if something is unknown.
     """
-    from quorate.cli.gating import Gating  # pytest is slow to import
+    from quorate.cli.gating import Gating, given_file  # pytest is slow to import
 
     given = [*[f"--quorate-plan={plan}"] * bool(plan), *(selection or ())]
     screen, real = _Screen(given, listed(accept)), listed(guest)
+    own = given_file(given, "plan")
     if real and not against:
         raise InputError("--guest chooses the VMs of a new twin; add --against FILES")
     if against and not _is_of_plan(change):
         difference = compared([Path(change)], against, forecast=True)
         screen.details(site_check.text(difference.new, difference))
-        rows, twins = of_difference(difference, real, screen.reports)
+        rows, twins = of_difference(difference, real, screen.reports, own)
         if not twins:
             screen.end(screen.table(rows), [], [words.NO_TWINS])
         gating = Gating(given, "", twins)
     else:
         _check(change)
-        twins = Twins.of([one_cluster(against)], real, screen.reports) if against else None
+        twins = Twins.of([one_cluster(against)], real, screen.reports, own) if against else None
         rows = (gating := Gating(given, change, twins)).plan_rows(gating.sides)
     if gating.is_named and minutes:
         raise InputError("--minutes is for the tests that the gate chooses; name none")

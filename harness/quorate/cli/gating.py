@@ -68,7 +68,9 @@ class Gating(Collecting):
             and {*self.sides.changed.guests} - {*real}
         ):
             with suppress(InputError):
-                twins = Twins.of(self.twins.versions, real, self.start.reports)
+                twins = Twins.of(
+                    self.twins.versions, real, self.start.reports, self.twins.folders[0]
+                )
                 overlays = {one.name: one.plan for one in self.sides.changes}
                 self.settings.read_plan(overlays, twins.folders[0])
                 return Gating(*self._given, twins)
@@ -98,12 +100,16 @@ class Gating(Collecting):
             take_down(self.settings.state, self.second_lab(SECOND))
 
 
-def _edited_limits(selection: Sequence[str]) -> list[str]:
-    """Return the option for the limits that the user has written into the project's twin."""
+def given_file(selection: Sequence[str], option: str) -> Path | None:
+    """Return the file that the options, the project or a variable name, as for `plan`."""
     options = [*options_of(project_at(Path.cwd())), *with_joined_values(selection)]
     given = {option_name(word): word.partition("=")[2] for word in options}
-    if given.get("objectives") or os.environ.get("QUORATE_OBJECTIVES"):
-        return []
-    plan = given.get("plan") or os.environ.get("QUORATE_PLAN")
-    file = folder.edited_limits(Path(plan)) if plan else None
+    name = given.get(option) or os.environ.get(f"QUORATE_{option.upper()}")
+    return Path(name) if name else None
+
+
+def _edited_limits(selection: Sequence[str]) -> list[str]:
+    """Return the option for the limits that the user has written into the project's twin."""
+    plan = given_file(selection, "plan")
+    file = folder.edited_limits(plan) if plan and not given_file(selection, "objectives") else None
     return [f"--quorate-objectives={file}"] if file else []

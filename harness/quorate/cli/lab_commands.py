@@ -158,6 +158,8 @@ def down(
     state = State(lab_dir, lab)
     if not state.folder.is_dir():
         print(f"lab {lab}: there is none")
+        if discard:
+            _delete_copies(state)
         return
     require_root()
     with state.lock():
@@ -170,6 +172,22 @@ def down(
             discard_all(state)
             forget_unused(state)
             print(f"lab {lab}: its checkpoints are deleted")
+    if discard:
+        _delete_copies(state)
+
+
+def _delete_copies(state: State) -> None:
+    """A gate, a night and each worker have labs of their own, whose names begin with this one's."""
+    from quorate.lab.own_image import delete_copies
+
+    for one in (one for one in (state, *state.others) if one.own_vm.exists()):
+        if one != state and not one.name.startswith(f"{state.name[:32].rstrip('-')}-"):
+            print(f"a copy of your image is left; type: quorate down --discard --lab {one.name}")
+            continue
+        with one.lock():
+            Capsule(one).stop()
+            delete_copies(one)
+        print(f"lab {one.name}: the copies of your image are deleted")
 
 
 @app.command()

@@ -181,7 +181,7 @@ class Nightly(Collecting):
         if not own or real == [*plan.guests] or any(test.is_own for test in tests):
             return
         with suppress(InputError):
-            [twin] = Twins.of([own], real, self.reports).folders
+            [twin] = Twins.of([own], real, self.reports, Path(plan.twin.folder)).folders
             self.estimate = replace(self.estimate, plan=self.settings.read_plan(file=twin))
             self.options.append(f"--quorate-plan={twin}")
             self.absent = {test.id: test for test in tests if test.guest not in ("", *real)}

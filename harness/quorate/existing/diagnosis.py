@@ -7,13 +7,14 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 
 from quorate.cluster.snapshot import MEMBERSHIP, parse_membership
-from quorate.existing import probes, question
+from quorate.existing import question
 from quorate.existing.presence import best_view
 from quorate.existing.rejoin import strays
 from quorate.existing.target import ExistingCluster, top_of
 from quorate.existing.ties import ordered_after, serving_node, tied_to
 from quorate.record.events import Diagnosed
 from quorate.record.status import Pacemaker
+from quorate.services import probes
 from quorate.site import listeners
 from quorate.site.firewall import Packet, dropped_by
 from quorate.site.secrets import masked_log

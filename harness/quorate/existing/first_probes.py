@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import ip_address
 
-from quorate.existing import mysql_probe
 from quorate.existing.target import top_of
 from quorate.existing.ties import ordered_after, tied_to
+from quorate.services import mysql_probe
 from quorate.site.listeners import Listener, Sockets
 from quorate.site.read.cib import Resource
 from quorate.site.servers import ADDRESSES, NO_SERVICE, kind_of

@@ -8,7 +8,7 @@ from textwrap import indent
 
 from quorate.cluster.cluster import Cluster
 from quorate.errors import ClusterError, LabError, Unsupported, without_state
-from quorate.existing import fence_proof, hazards, health, probes, question, rejoin, rescue
+from quorate.existing import fence_proof, hazards, health, question, rejoin, rescue
 from quorate.existing.coverage import Coverage
 from quorate.existing.faults import FAULTS, Allowable, Fence, Move, PowerCut, Standby
 from quorate.existing.presence import best_view
@@ -24,6 +24,7 @@ from quorate.programs.safe import Aftermath, Harm
 from quorate.progress import reporter
 from quorate.record.events import Diagnosed
 from quorate.record.timeline import Timeline
+from quorate.services import probes
 from quorate.site.check import BrokenRule, Checked, check_site
 
 SETTLING = timedelta(minutes=5)
@@ -143,7 +144,9 @@ class Guard:
                 self.prove(cluster, fault)
             self.wait_until_healed()
             cluster.wait_for_pacemaker(within=self._target.timings.patience)
-            probes.wait_until_answered(self._target.inventory)
+            probes.wait_until_answered(
+                self._target.inventory.services, self._target.inventory.restart_s
+            )
             self.passed(cluster)
         self.require_sound()
 

@@ -10,7 +10,6 @@ from quorate.cluster.node_state import NodeState
 from quorate.existing.agents import SshTransport, can_run_agents
 from quorate.existing.boot_log import BootLog
 from quorate.existing.diagnosis import diagnose
-from quorate.existing.probes import Probes
 from quorate.existing.target import ExistingCluster
 from quorate.faults.fault import succeeds
 from quorate.observe.agents import NodeAgents
@@ -21,6 +20,7 @@ from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
 from quorate.record.events import Failure, FaultInjecting
 from quorate.record.timeline import Timeline
+from quorate.services.probes import Probes
 from quorate.site.topology import key_of
 from quorate.target.target import Target
 

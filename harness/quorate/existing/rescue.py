@@ -5,7 +5,7 @@ from contextlib import suppress
 from datetime import timedelta
 
 from quorate.errors import ClusterError, Invalid
-from quorate.existing import probes, question
+from quorate.existing import question
 from quorate.existing.faults import Move
 from quorate.existing.presence import best_view
 from quorate.existing.target import ExistingCluster, top_of
@@ -13,6 +13,7 @@ from quorate.existing.ties import serving_node
 from quorate.faults.fault import succeeds
 from quorate.plan.elements import Guest
 from quorate.record.events import Diagnosed
+from quorate.services import probes
 from quorate.site.topology import key_of
 from quorate.waiting import wait_until
 

@@ -15,7 +15,6 @@ from pathlib import Path
 
 from quorate.cluster import node_state
 from quorate.errors import Unsupported
-from quorate.existing import probes
 from quorate.existing.diagnosis import why_alone
 from quorate.existing.faults import Allowable
 from quorate.existing.presence import Present, best_view
@@ -26,6 +25,7 @@ from quorate.existing.ties import tied_to
 from quorate.files import write_text
 from quorate.plan.mistakes import first_of
 from quorate.record.status import Pacemaker
+from quorate.services import probes
 from quorate.site.read.cib import INFINITY, Resource
 from quorate.site.site import Site
 from quorate.target.shell import ShellError

@@ -1,14 +1,16 @@
 """Faults of a guest, injected on the node that runs it."""
 
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import KW_ONLY
 from datetime import timedelta
 from functools import partial
+from pathlib import Path
 from typing import Any, Literal
 
 from pydantic.dataclasses import dataclass
 
-from quorate.errors import Invalid
+from quorate.errors import Invalid, Unsupported
 from quorate.faults.fault import NodeFault
 from quorate.faults.impact import Impact
 from quorate.faults.process import KILLED, MARK
@@ -17,7 +19,9 @@ from quorate.plan.references import Guest, Node
 from quorate.plan.topology import Topology
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
+from quorate.target.shell import Unreachable
 from quorate.target.target import Target
+from quorate.target.vm_login import run_in
 from quorate.waiting import Timeout, wait_for
 
 VIRSH = "virsh --quiet --connect qemu:///system"
@@ -28,6 +32,8 @@ ASK = """timeout 5 bash -c '
 exec 3<> /dev/tcp/{address}/7008 && echo {word} >&3 && head -n 1 <&3' 2> /dev/null"""
 """The port of /sbin/use-up, which each guest of the lab has (fixtures/images/guest)."""
 FREE, PLACED = "free", ("used up", "booted anew")
+STATES = (FREE, *PLACED, "ended", "in use")
+USE_UP = Path(__file__).with_name("use_up.sh")
 BOOT = timedelta(minutes=2)
 """A guest whose disk is full may boot anew, because its services end."""
 REPORTS = {
@@ -130,6 +136,11 @@ sleep 1; {VIRSH} inject-nmi $domain"""
     GONE = f"! test -e {RESETS}"
     LIFT = f"rm -f {RESETS}"
 
+    def check_fit(self, plan: Plan) -> None:
+        super().check_fit(plan)
+        if self.guest.image:
+            raise Unsupported(f"{self.name} needs the kernel of the lab's small guest")
+
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         pattern = r"^kernel: Kernel panic - not syncing: NMI"
         yield reported_by(self.guest, self.node, pattern, "the fault causes this panic")
@@ -154,6 +165,11 @@ class GuestStress(GuestFault):
     revert_time = timedelta(seconds=10)
     """The guest ends the program before it answers."""
 
+    def check_fit(self, plan: Plan) -> None:
+        super().check_fit(plan)
+        if self.guest.image and not plan.guests[self.guest.name].login:
+            raise Unsupported(f"{self.name} needs SSH; write `login` and `key` for {self.guest}")
+
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         if self.resource in REPORTS:
             yield reported_by(self.guest, self.node, *REPORTS[self.resource])
@@ -168,6 +184,8 @@ class GuestStress(GuestFault):
             self._ask(target, self.resource)
         except Timeout:
             reason = f"no honest test: {self.guest} has no program that uses up resources"
+            if self.guest.image:
+                reason = f"no root in {self.guest} over SSH; check `login`, `key` and its sudo"
             raise Invalid(reason) from None
 
     def bites(self, target: Target) -> bool:
@@ -189,9 +207,15 @@ class GuestStress(GuestFault):
     def _ask(self, target: Target, word: str) -> str:
         """Return the guest's answer, as soon as it gives one."""
         answer = partial(self._answer, target, word)
-        return wait_for(f"{self.guest} answers on port 7008", answer, bool, within=BOOT)
+        way = "over SSH" if self.guest.image else "on port 7008"
+        return wait_for(f"{self.guest} answers {way}", answer, bool, within=BOOT)
 
     def _answer(self, target: Target, word: str) -> str:
+        if self.guest.image:
+            with suppress(Unreachable):
+                said = run_in(target.plan.guests[self.guest.name], USE_UP.read_text(), word).stdout
+                return next((state for state in STATES if state in said.splitlines()), "")
+            return ""
         command = ASK.format(address=self.guest.address, word=word)
         return target.shell.run(self.elsewhere(target), command).stdout.strip()
 

@@ -9,6 +9,7 @@ from typing import Annotated, Any, Literal
 from pydantic import Field
 from pydantic.dataclasses import dataclass
 
+from quorate.errors import Unsupported
 from quorate.faults.block_device import drbd
 from quorate.faults.fault import NodeFault, run_when_reachable, succeeds
 from quorate.faults.impact import Impact
@@ -93,6 +94,8 @@ drbdadm $options --c-plan-ahead=0 --resync-rate=${{rate_kib}}k $volume"""
     def check_fit(self, plan: Plan) -> None:
         """At DRBD's default rate, the first share would take longer than the injection may."""
         super().check_fit(plan)
+        if self.guest.image:
+            raise Unsupported(f"{self.name} would copy all of your image, with its empty space")
         require_features(plan.topology, ["fast resync"] if self.percent else [], self.name)
 
     def words(self, plan: Plan) -> dict[str, Any]:

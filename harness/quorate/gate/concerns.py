@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from quorate.build.sides import Sides
 from quorate.gate.settings import Changed, Setting, differing, of_files, of_plan
-from quorate.gate.topics import topics_of
+from quorate.gate.topics import INSIDE, topics_of
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
 from quorate.site.site import Site
@@ -15,10 +15,12 @@ from quorate.site.unchecked import named
 
 NO_SETTING = (
     r"twin\.(?!disks|versions|sbd_|others_mib)"
-    r"|timings\.\w+\.(\w*patience_s|calculation_ms|\w+_period_ms)"
+    r"|timings\.\w+\.(\w*patience_s|calculation_ms|\w+_period_ms)|guests\.\S+\.image_mib"
 )
 """Keys of a plan that describe a cluster or a run."""
-FROM_FILES = rf"({'|'.join(IN_FILES)}|timings|fencing|volumes)\.|data_disk_mib|guests\..*address"
+FROM_FILES = (
+    rf"({'|'.join(IN_FILES)}|timings|fencing|volumes)\.|data_disk_mib|guests\..*(address|\.mac$)"
+)
 """Keys of a twin's plan that follow from its files."""
 SCRIPT = "a script"
 OF_A_NEW_GUEST = ("memory", "placement")
@@ -68,6 +70,8 @@ def concerns_of(sides: Sides) -> Concerns:
         is_of_device = not plan.topology.fencing.devices.keys().isdisjoint(names)
         if not (topics := ["fencing"] if is_of_device else topics_of(setting)):
             blind.append(_unknown(setting))
+        if setting.name == f"guests.{plan.own_vm}.memory_mib":
+            topics.append(INSIDE)
         for topic in topics:
             found.setdefault(topic, Concern(topic)).what.append(str(setting))
             alike.setdefault((topic, setting.name.rpartition(".")[2], *now), []).extend(guests)

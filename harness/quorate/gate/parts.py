@@ -45,7 +45,9 @@ def of_plans(sides: Sides) -> Iterator[Row]:
     is_twin, lacks_sizes = bool(sides.changed.twin), Sizes(sides.changed).unknown
     for setting, (was, now) in changed_settings(sides).items():
         why = "a twin does not have the real CPUs" * (is_twin and setting.name.endswith(".cpus"))
-        if lacks_sizes and setting.name.endswith(".memory_mib"):
+        if (vm := sides.changed.own_vm) and is_twin and setting.name.endswith(".memory_mib"):
+            why = f"beside your image, only the memory of {vm} is real" * (setting.owner != vm.name)
+        elif lacks_sizes and setting.name.endswith(".memory_mib"):
             why = f"the twin lacks the memory of {named(lacks_sizes)}, and its README says why"
         yield _row(_name(setting), f"{setting}: {_values(was)} -> {_values(now)}", why)
     yield from (_row([act], act) for act in acts(sides))

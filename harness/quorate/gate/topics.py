@@ -4,6 +4,7 @@ import re
 
 from quorate.gate.settings import Setting
 
+INSIDE = "own-vm"
 TOPICS = {
     "memory": "the memory of nodes and VMs",
     "cpu": "their CPUs",
@@ -19,9 +20,11 @@ TOPICS = {
     "stop": "how a resource is stopped, or migrated",
     "shutdown": "the orderly shutdown of a node",
     "ping": "the ping rule",
+    INSIDE: "the image and the memory of your own VM, for a test that needs its `login`",
 }
 """The arguments of the mark `concerns`."""
 SETTINGS = (
+    (r"^plan guests\.(image|format|firmware)", f"stop monitors {INSIDE}"),
     (r"memory|min_ttl|oom_|twin\.(scale|others_mib)", "memory"),
     (r"cpu", "cpu"),
     (r"^ping |^plan ping\.|ping_(dampen|lost|start|monitor)", "ping"),

@@ -17,6 +17,7 @@ from quorate.site.against import Difference
 from quorate.site.read.files import Files
 from quorate.site.twin import folder
 from quorate.site.twin.make import guest_names, make
+from quorate.site.twin.own_vm import Entries, entries_of
 
 TWINS = "twins"
 """Their folder in `reports`."""
@@ -30,17 +31,22 @@ class Twins:
     folders: Sequence[Path]
 
     @classmethod
-    def of(cls, versions: Sequence[Files], real: Sequence[str], reports: Path) -> "Twins":
+    def of(
+        cls, versions: Sequence[Files], real: Sequence[str], reports: Path, plan: Path | None = None
+    ) -> "Twins":
         """Make them. `real` are VMs of any version; by default all are.
+
+        They get the user's own VM from the twin in `plan`.
 
         Raises:
             InputError: there can be no twin, or somebody has edited its folder.
         """
         known = [guest_names(files) if real else [] for files in versions]
-        folders = []
+        folders, entries = [], entries_of(plan)
         for files, own in zip(versions, known, strict=True):
             wanted = [one for one in real if one in own or not any(one in vms for vms in known)]
-            folders.append(_stored(files, wanted or own[:1], reports / TWINS))
+            wanted += (name for name in entries if name in own)
+            folders.append(_stored(files, wanted or own[:1], reports / TWINS, entries))
         return cls(versions, folders)
 
     @property
@@ -49,17 +55,18 @@ class Twins:
         return Sides((), load(self.folders[0]), load(self.folders[-1]), is_built=True)
 
 
-def _stored(files: Files, real: Sequence[str], twins: Path) -> Path:
+def _stored(files: Files, real: Sequence[str], twins: Path, entries: Entries) -> Path:
     """The folder is named for its content, so that its checkpoint is found again."""
     made = make(files, real)
-    digest = hashlib.sha256(repr((made.files, made.plan)).encode()).hexdigest()[:8]
+    own = {name: entry for name, entry in entries.items() if name in made.plan["guests"]}
+    digest = hashlib.sha256(repr((made.files, made.plan, own)).encode()).hexdigest()[:8]
     place = twins / f"{re.sub(r'[^A-Za-z0-9-]', '_', Path(files.name).name)[:40]}-{digest}"
-    folder.write(made, place)
+    folder.write(made, place, own)
     return place
 
 
 def of_difference(
-    difference: Difference, real: Sequence[str], reports: Path
+    difference: Difference, real: Sequence[str], reports: Path, plan: Path | None = None
 ) -> tuple[list[Row], Twins | None]:
     """Return the rows of a change of the files, and its twins if a test can tell them apart.
 
@@ -68,7 +75,7 @@ def of_difference(
     """
     old, new, rows = difference.old.site, difference.new.site, [*checked.of_check(difference)]
     try:
-        twins = Twins.of((old.files, new.files), real, reports)
+        twins = Twins.of((old.files, new.files), real, reports, plan)
     except InputError as error:
         if "--guest " in str(error).partition(";")[0] or not any(row.is_open for row in rows):
             raise
@@ -94,11 +101,11 @@ def enough_vms(sides: Sides, concerns: Concerns) -> list[str]:
 
 
 def with_one_on_each_node(vms: set[str], plan: Plan, order: Sequence[str]) -> set[str]:
-    """Add the first VM of each node that has none, and all services.
+    """Add the first VM of each node that has none, the user's own VM, and all services.
 
     With three data nodes, add all: only a real VM says on which of them it needs memory.
     """
-    real = {*vms}
+    real = {*vms, *(guest.name for guest in plan.guests.values() if guest.image)}
     for guest in (plan.guests[name] for name in order):
         homes = {one.prefers for name, one in plan.guests.items() if name in real}
         if guest.prefers not in homes or not guest.domain or plan.data_nodes[2:]:

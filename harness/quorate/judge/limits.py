@@ -1,7 +1,7 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, replace
 from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
@@ -11,6 +11,7 @@ from pydantic import Field, create_model
 
 from quorate.errors import InputError
 from quorate.judge.derived_limits import DEFAULT as DEFAULT, LONGEST_S, limits_of, too_low
+from quorate.judge.waits import RESTARTED
 from quorate.plan.load import merge
 from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Acceleration
@@ -26,6 +27,7 @@ from quorate.record.events import (
 )
 
 LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
+ACCESSES = ("reads", "writes")
 COUNT = "a whole number from 0 to 1000"
 
 
@@ -92,6 +94,8 @@ class GuestObjective:
     limits: BystanderLimits
     states_redundancy: bool = field(default=True, kw_only=True, compare=False)
     """False if `redundant_again_s` is the shipped limit, and not one that you have written."""
+    stated: frozenset[str] = field(default=frozenset(ACCESSES), kw_only=True, compare=False)
+    """Of `reads` and `writes`, those whose longest outage you have written."""
 
     def events_for(self, guest: str) -> Iterator[Event]:
         """Yield the events that put these limits for a guest on record."""
@@ -110,7 +114,24 @@ class GuestObjective:
     def of_outages(self) -> "GuestObjective":
         """Return it without phases and redundancy, which a test measures for only one fault."""
         kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
-        return GuestObjective(self.name, BystanderLimits(**kept))
+        return GuestObjective(self.name, BystanderLimits(**kept), stated=self.stated)
+
+    def of_own_vm(self, restart_s: int) -> "GuestObjective":
+        """Return it for the user's own VM. A limit that the user has written stays as it is.
+
+        A real server logs each read, so its reads may wait while its writes are held. Its boot
+        and its resync take their own time.
+        """
+        limits, is_restarted = self.limits, self.name.removesuffix(".hit") in RESTARTED
+        longest_s = min(LONGEST_S, limits.writes.longest_s + restart_s * is_restarted)
+        own: dict[str, object] = {}
+        for access in {*ACCESSES} - self.stated:
+            usual: OutageLimits = getattr(limits, access)
+            own[access] = usual.model_copy(update={"longest_s": longest_s})
+        if isinstance(limits, HitLimits):
+            own["phases"] = limits.phases and limits.phases.model_copy(update={"answer_s": None})
+            own["redundant_again_s"] = limits.redundant_again_s if self.states_redundancy else None
+        return replace(self, limits=limits.model_copy(update=own))
 
     def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
         phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}
@@ -249,10 +270,17 @@ def warnings_of(file: Path, accel: Acceleration, timers: Timers) -> Iterator[str
         yield f"a healthy cluster can fail: {first_of(low)}; raise the limit with --objectives FILE"
 
 
-def load(accel: Acceleration, file: Path = DEFAULT, timers: Timers | None = None) -> Objectives:
+def load(
+    accel: Acceleration,
+    file: Path = DEFAULT,
+    timers: Timers | None = None,
+    *,
+    is_derived: bool = False,
+) -> Objectives:
     """Read the objectives of an acceleration. The file states what differs from the shipped one.
 
     With `timers`, the shipped limits grow with them. Another file's limits stand as written.
+    `is_derived` says that `quorate twin` has written them, and not the user.
 
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
@@ -267,7 +295,22 @@ def load(accel: Acceleration, file: Path = DEFAULT, timers: Timers | None = None
         )
         for name in CLASSES
     }
-    return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
+    mark = partial(
+        _with_stated, derived=limits.model_dump() if is_derived else limits_of(accel, timers)
+    )
+    shipped = {
+        name: FaultObjectives(mark(of.hit), mark(of.bystander)) for name, of in shipped.items()
+    }
+    return Objectives(unaffected=mark(unaffected), own=_OwnClasses(own), **shipped)
+
+
+def _with_stated(objective: GuestObjective, derived: Mapping[str, Any]) -> GuestObjective:
+    """A twin's file lists all limits, so only another value shows that the user has written one."""
+    for key in objective.name.split("."):
+        derived = derived.get(key, {})
+    own = objective.limits.model_dump()
+    stated = (a for a in ACCESSES if own[a]["longest_s"] != derived.get(a, {}).get("longest_s"))
+    return replace(objective, stated=frozenset(stated))
 
 
 def in_force(

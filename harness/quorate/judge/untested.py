@@ -54,6 +54,10 @@ def _unobserved(record: Record) -> Iterator[str]:
     for name, guest in record.topology.guests.items():
         if not _takes_writes(record, name):
             yield f"writes to {name}"
+        if guest.image:
+            yield f"alarms on the console of {name}, and whether it rebooted in place"
+            if guest.firmware == "uefi" and record.opened.acceleration == "tcg":
+                yield f"the UEFI boot of {name}, which a GRUB of the lab replaces in emulation"
         if guest.kind != "vm" and not agents_see(record, name):
             yield f"where {name} ran, apart from what Pacemaker says"
 
@@ -85,6 +89,9 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     for one in invariants_of(record):
         offered.setdefault(one.number, []).extend(coverage(record, one))
     offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
+    for vm in (guest for guest in record.topology.guests.values() if guest.image):
+        offered["I9"].append(False)
+        offered["I5"].append(_takes_writes(record, vm.name))
     for number in OF_STORAGE if record.topology.unseen_storage else ():
         offered[number].append(False)
     return {

@@ -19,13 +19,14 @@ from quorate.judge.measures import outage
 from quorate.judge.measures.at_stake import at_stake
 from quorate.judge.measures.performance import performance
 from quorate.judge.measures.phases import detections_s, phases
+from quorate.judge.measures.shortage import shortages
 from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses
 from quorate.judge.untested import states_of_invariants, untested
 from quorate.record.events import Failure, StoreRead, StoreUnread, Write
 from quorate.record.events.client import ServiceRemark
 from quorate.record.finding import Doubt, Finding
 from quorate.record.inferred_power import with_power
-from quorate.record.observers import ECHOES
+from quorate.record.observers import ECHOES, pinged
 from quorate.record.rules import disturbed, promises
 from quorate.record.timeline import Damaged, Record, read
 
@@ -48,7 +49,7 @@ def judge(record: Record) -> Judgement:
     verdict = _verdict(sure, broken, reasons)
     stores = record.opened.stores
     # An inventory has one probe for each service, which may be neither TCP nor ping.
-    guests = record.opened.guests if record.offers(ECHOES.name) else ()
+    guests = pinged(record) if record.offers(ECHOES.name) else ()
     return Judgement(
         format=max(record.opened.format, 4),
         verdict=verdict,
@@ -76,7 +77,7 @@ def judge(record: Record) -> Judgement:
         detections_s={node: round(time_s, 3) for node, time_s in detections_s(record).items()},
         acknowledged=_acknowledged(record, stores),
         at_stake=at_stake(record),
-        remarks={e.service: e.text for e in record.of(ServiceRemark)},
+        remarks={e.service: e.text for e in record.of(ServiceRemark)} | shortages(record),
         losses={e.store: losses(record, e.store) for e in record.of(StoreRead)},
         limits=tuple(objectives.measured(record)),
         performance=tuple(performance(record)),

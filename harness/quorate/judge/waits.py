@@ -10,6 +10,7 @@ FENCED = (
 )
 """The classes of fault in which a node is fenced."""
 MOVED = (*FENCED, "planned_move", "lan_loss")
+RESTARTED = (*MOVED, "guest_crash", "full_thin_pool")
 Waits = Iterator[tuple[str, tuple[float, ...]]]
 
 

@@ -4,12 +4,28 @@ from pathlib import Path
 
 from lxml import etree
 
+from quorate.plan.own_vm import gateway_of
 from quorate.plan.plan import Plan
 
 POOL = """<pool type='dir'><name>lab</name><target><path>{}</path></target></pool>"""
 NETWORK = """<network><name>{0}</name><bridge name='lab-{0}' stp='off' delay='0'/>
-<ip address='{1}' netmask='{2}'>{3}</ip></network>"""
+<ip address='{1}' netmask='{2}'>{3}</ip>{4}</network>"""
 LEASES = "<dhcp><range start='{}' end='{}'/>{}</dhcp>"
+
+
+def network_of(plan: Plan, name: str) -> str:
+    """Return a network. On `lan`, the hypervisor is also the router of the user's own VM."""
+    leases, router = leases_of(plan) if name == "mgmt" else "", ""
+    if name == "lan" and (vm := plan.own_vm):
+        lease, gateway = (
+            f"<dhcp><host mac='{vm.mac}' ip='{vm.address}'/></dhcp>",
+            gateway_of(plan, vm),
+        )
+        if gateway.ip == plan.gateway(name):
+            leases = lease
+        else:
+            router = f"<ip address='{gateway.ip}' netmask='{gateway.netmask}'>{lease}</ip>"
+    return NETWORK.format(name, plan.gateway(name), plan.segment(name).netmask, leases, router)
 
 
 def leases_of(plan: Plan) -> str:

@@ -25,9 +25,11 @@ OPEN = re.compile(r'chardev = "(\w+)"\s+nr = .*\s+name = "console\.(.+)"\s+port 
 class Port:
     """The console of one guest on one node."""
 
-    def __init__(self, state: State, machine: libvirt.virDomain, guest: str) -> None:
+    def __init__(
+        self, state: State, machine: libvirt.virDomain, guest: str, *, private: bool = False
+    ) -> None:
         self.node: str = machine.name()
-        self.log = state.consoles / f"{self.node}-{guest}.log"
+        self.log = state.console(self.node, guest, private=private)
         self._machine, self._guest = machine, guest
         self._read = 0
 
@@ -94,7 +96,8 @@ def ports_of(guest: str, state: State, plan: Plan) -> list[Port]:
     libvirt.registerErrorHandler(lambda *_: None, None)
     try:
         hypervisor = libvirt.open(Capsule(state).libvirt_uri)
-        ports = [Port(state, hypervisor.lookupByName(n.name), guest) for n in plan.data_nodes]
+        machines = (hypervisor.lookupByName(node.name) for node in plan.data_nodes)
+        ports = [Port(state, m, guest, private=bool(plan.guests[guest].image)) for m in machines]
     except libvirt.libvirtError as error:
         raise LabError(f"lab {state.name!r} is not ready ({error}); wait until it is up") from None
     return sorted(ports, key=lambda port: port.log.stat().st_mtime if port.log.exists() else 0)

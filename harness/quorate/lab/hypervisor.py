@@ -10,10 +10,9 @@ from lxml import etree
 from quorate.errors import LabError, first_line
 from quorate.lab import reject_rule
 from quorate.lab.domain_xml import (
-    NETWORK,
     POOL,
     card_of,
-    leases_of,
+    network_of,
     with_appended_consoles,
     with_link,
 )
@@ -61,9 +60,7 @@ class Hypervisor:
         restored cluster would begin every test with a lost token.
         """
         for name in plan.networks:
-            leases = leases_of(plan) if name == "mgmt" else ""
-            xml = NETWORK.format(name, plan.gateway(name), plan.segment(name).netmask, leases)
-            self._make_network(xml)
+            self._make_network(network_of(plan, name))
 
     def _make_network(self, xml: str) -> None:
         try:

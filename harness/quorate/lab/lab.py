@@ -12,12 +12,12 @@ from typing import IO
 
 from quorate import lab_time
 from quorate.errors import LabError
-from quorate.lab import accel, cpu_priority, reject_rule, this_machine
+from quorate.lab import accel, cpu_priority, own_image, reject_rule, this_machine
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.checkpoint import Checkpoint, derived, discard_all, prune, unrestorable
 from quorate.lab.fence_device import start_fence_device
 from quorate.lab.hypervisor import Hypervisor
-from quorate.lab.images import image
+from quorate.lab.images import firmware, image
 from quorate.lab.keys import make_keys, redact
 from quorate.lab.lab_host import Cables, LabHost
 from quorate.lab.machines import Machines, definition_digest
@@ -74,11 +74,12 @@ class Lab:
 
         Raises:
             LabBusy: another run holds the lab.
-            InputError: the plan needs more memory than this machine has.
+            InputError: the plan needs more memory than this machine has, or its image is unfit.
             LabError: this process is not root, an image cannot be built, or KVM does not work.
         """
         require_root()
         check_memory(self.plan)
+        own_image.check(self.state, self.plan)
         self._lock = self.state.lock()
         if priority and (why := cpu_priority.take()):
             reporter.say(f"the lab has no CPU priority over other programs: {why}")
@@ -87,6 +88,8 @@ class Lab:
         resolve(self.plan, self.state.plan)
         make_keys(self.state.keys)
         self.node_image, self.guest_image = image.both(self.state, self.plan, bare=bare)
+        if self.plan.own_vm:
+            firmware.files(self.state)
         slow_clocks = self._wanted_accel == "auto" and self.plan.clock_rate != 1
         wanted = Acceleration.TCG if slow_clocks else self._wanted_accel
         self.accel = accel.choose(wanted, self.state, self._image_for_proof(wanted))
@@ -130,6 +133,11 @@ class Lab:
     def timings(self) -> Timings:
         """See `Target.timings`."""
         planned = self.plan.timings[self.plan.timers(self.accel)]
+        if vm := self.plan.own_vm:
+            waits = ("patience_s", "rejoin_patience_s")
+            planned = planned.model_copy(
+                update={k: getattr(planned, k) + vm.restart_s for k in waits}
+            )
         return timings_of_lab(planned, self.found.settings) if self.found else planned
 
     @property
@@ -207,7 +215,7 @@ class Lab:
     def take_over(self, stack: str) -> bool:
         """Take over another lab's checkpoint with its keys. Return False if none fits this one."""
         digest = self.digest(stack)
-        for other in self.state.others:
+        for other in () if self.plan.own_vm else self.state.others:  # each has its own copy
             theirs = Checkpoint(other.checkpoint, other.disks)
             if theirs.valid_for(digest):
                 with suppress(OSError, LabError):  # it is being deleted

@@ -5,15 +5,15 @@ import tempfile
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import pairwise
 from pathlib import Path
 
 import psutil
 
 from quorate.lab.capsule import Capsule
 from quorate.lab.hypervisor import Hypervisor
-from quorate.lab.images.disk import BLOCK, extract, first_difference
+from quorate.lab.regions import Pieces, first_difference, of_volume, regions_of
 from quorate.lab.state import State
+from quorate.plan.elements import Guest, Node
 from quorate.plan.plan import Plan
 from quorate.storage import thin
 from quorate.storage.thin import SECTOR
@@ -53,6 +53,15 @@ class LabHost:
         files = sorted(self.state.consoles.glob("*.log"), key=lambda file: file.stem)
         return {file.stem: file for file in files}
 
+    @property
+    def private(self) -> Path:
+        """See `Host.private`."""
+        return self.state.own_vm
+
+    def console_of(self, node: Node, guest: Guest) -> Path:
+        """See `Host.console_of`."""
+        return self.state.console(node.name, guest.name, private=bool(guest.image))
+
     def logs(self) -> Mapping[str, Path]:
         """See `Host.logs`."""
         return {name: self.state.folder / name for name in LOGS}
@@ -83,9 +92,6 @@ class Cables:
 
 VOLUMES = "dmsetup table"
 DATA = "vdb"
-Pieces = dict[int, int | None]
-"""By the offset in a volume at which a piece begins: its offset on the disk. Both in bytes. A piece
-of a thin volume that was never written has none."""
 
 
 def compare_copies(
@@ -110,6 +116,7 @@ def compare_copies(
     differ = {}
     with tempfile.TemporaryDirectory(dir=disks.parent) as folder:
         copies = _copy_disks(plan, hypervisor, disks, Path(folder))
+        regions = {node: regions_of(copy) for node, copy in copies.items()}
         for name, volume in plan.volumes.items():
             size = (sizes_mib or {}).get(name, volume.size_mib) << 20
             found = {
@@ -118,7 +125,8 @@ def compare_copies(
                 for node in volume.nodes
             }
             if all(name in offsets for offsets in found.values()):
-                differ[name] = _compare(copies, {n: found[n][name] for n in found}, size=size)
+                one, other = (of_volume(regions[node], found[node][name], size) for node in found)
+                differ[name] = first_difference(one, other, size=size)
     return differ
 
 
@@ -167,28 +175,3 @@ def _copy_disks(plan: Plan, hypervisor: Hypervisor, disks: Path, folder: Path) -
         for name, copy in copies.items():
             shutil.copyfile(disks / f"{name}-{DATA}.qcow2", copy)
     return copies
-
-
-def _compare(disks: dict[str, Path], pieces: dict[str, Pieces], *, size: int) -> int | None:
-    files = [_assembled(disks[node], own, size) for node, own in pieces.items()]
-    return first_difference(*files)
-
-
-def _assembled(disk: Path, pieces: Pieces, size: int) -> Path:
-    """Return a sparse file with a volume. One call of qemu-img gets all of its pieces."""
-    bounds = pairwise([*sorted(begin for begin in pieces if begin < size), size])
-    used = [(at, begin, end - begin) for begin, end in bounds if (at := pieces[begin]) is not None]
-    first = min((at for at, _, _ in used), default=0)
-    last = max((at + length for at, _, length in used), default=SECTOR)
-    region, volume = disk.with_suffix(".raw"), disk.with_suffix(".volume")
-    extract(disk, region, offset=first, size=last - first)
-    if used == [(first, 0, size)]:
-        return region
-    with region.open("rb") as source, volume.open("wb") as target:
-        target.truncate(size)
-        for at, begin, length in used:
-            source.seek(at - first)
-            target.seek(begin)
-            for done in range(0, length, BLOCK):
-                target.write(source.read(min(BLOCK, length - done)))
-    return volume

@@ -17,7 +17,7 @@ import vagrant
 
 from quorate.command import run
 from quorate.errors import LabError
-from quorate.lab import shared_disk
+from quorate.lab import own_image, shared_disk
 from quorate.lab.capsule import Capsule
 from quorate.lab.emulator import EMULATOR
 from quorate.lab.images.disk import SEE_LOG, overlay
@@ -29,7 +29,7 @@ from quorate.lab.vagrant_plugin import lend_plugin
 from quorate.plan.elements import Node
 from quorate.plan.plan import NETWORKS, Acceleration, NodePlan, Plan, Role
 from quorate.plan.sizes import Sizes
-from quorate.progress import log
+from quorate.progress import log, reporter
 
 VAGRANTFILE = Path(__file__).with_name("Vagrantfile")
 BOX, BOX_VERSION = "quorate-node", "1.0.0"
@@ -106,6 +106,11 @@ class Machines:
         lend_plugin(self.state.folder / "vagrant")
         self._seed_media(guest)
         self._seed_second_system_disks(node)
+        if vm := self.plan.own_vm:
+            with reporter.step(f"copying the image of {vm}"):
+                base = own_image.base_disk(self.state, self.plan, vm)
+            for name in vm.disk.nodes:
+                overlay(self.state.disks / f"{name}-{DATA}.qcow2", base)
         if shared_disk.users(self.plan):
             shared_disk.create(self.state.disks / shared_disk.FILE, self.plan)
         self._write_values(capsule, node, accel)
@@ -201,8 +206,10 @@ class Machines:
 
     def _guest_consoles(self, node: NodePlan) -> dict[str, str]:
         """Return by guest the file of its console output on that node."""
-        consoles = self.state.consoles
-        return {guest: str(consoles / f"{node.name}-{guest}.log") for guest in self.plan.guests}
+        return {
+            name: str(self.state.console(node.name, name, private=bool(guest.image)))
+            for name, guest in self.plan.guests.items()
+        }
 
     def _command_line(self, node: NodePlan, accel: Acceleration) -> str:
         """Return the kernel command line with the node's name and the lab's public SSH key.

@@ -96,6 +96,15 @@ class State:
         """Output of each machine's serial console."""
         return self.folder / "consoles"
 
+    def console(self, node: str, guest: str, *, private: bool) -> Path:
+        """Return the file with a guest's output on a node. Reports take only `*.log`."""
+        return self.consoles / f"{node}-{guest}.{'private' if private else 'log'}"
+
+    @property
+    def own_vm(self) -> Path:
+        """The copy of the user's disk image, and what that VM has shown."""
+        return self.folder / "own-vm"
+
     @property
     def keys(self) -> Path:
         """Secrets of this lab, readable by its owner only."""

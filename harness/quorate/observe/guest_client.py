@@ -6,6 +6,7 @@ from typing import Protocol
 
 from quorate import lab_time
 from quorate.errors import Invalid, Unsupported
+from quorate.judge.limits import GuestObjective
 from quorate.observe.observer import wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD
 from quorate.plan.elements import Guest
@@ -72,7 +73,10 @@ class GuestClient:
             probe.require(objectives.power_cut.hit)
         """
         for objective in objectives:
-            for event in objective.events_for(self.guest.name):
+            limits = objective
+            if self.guest.image and isinstance(objective, GuestObjective):
+                limits = objective.of_own_vm(self.guest.restart_s)
+            for event in limits.events_for(self.guest.name):
                 staged = from_now and isinstance(event, OutageObjective)
                 self._timeline.note(
                     event.model_copy(update={"from_now": True}) if staged else event

@@ -48,8 +48,8 @@ def all_observers(target: Target, timeline: Timeline, run: str) -> list[Observer
         Consoles(target, timeline),
         HostLoad(target, timeline),
         FinalState(target, timeline),
-        ReadProbe(guests, timeline, patience=timings.patience),
-        IcmpProbe(guests, timeline, usual=echoes),
+        ReadProbe(guests, timeline, patience=timings.patience, own_vm=target.plan.own_vm),
+        IcmpProbe([guest for guest in guests if not guest.image], timeline, usual=echoes),
         WriteWorkload(guests, timeline, run=run, period=writes),
         PowerLog(target, timeline),
     ]

@@ -33,7 +33,8 @@ class Backoff:
     about four requests a second, at even intervals.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, least_ticks: int = 1) -> None:
+        self._least_ticks = least_ticks
         self._open = 0
         self._ticks = 0
         self._rested_s = 0.0
@@ -41,7 +42,10 @@ class Backoff:
     def due(self) -> bool:
         """Return whether to send a request at this tick."""
         self._ticks += 1
-        if self._ticks < self._open - 1 or lab_time.now_s() < self._rested_s:
+        if (
+            self._ticks < max(self._least_ticks, self._open - 1)
+            or lab_time.now_s() < self._rested_s
+        ):
             return False
         self._ticks = 0
         return True

@@ -3,7 +3,7 @@
 import asyncio
 import threading
 from collections.abc import Callable, Iterable
-from contextlib import aclosing
+from contextlib import AsyncExitStack, aclosing
 from datetime import timedelta
 from functools import partial
 
@@ -13,14 +13,18 @@ from quorate.observe.observer import Observer, observer_thread
 from quorate.observe.pace import PROBE_PERIOD, Backoff, next_due_s
 from quorate.observe.service_reader import ServiceReader
 from quorate.plan.elements import Guest
+from quorate.plan.lab_elements import GuestPlan
 from quorate.record.events import Read, ReadHeld
 from quorate.record.observers import READS
 from quorate.record.timeline import Timeline
 from quorate.services.catalogue import READ, packaged_of
 from quorate.services.connection import RefusedError
+from quorate.services.probes import Probes
 from quorate.services.service import Readable
 
 FIRST_ANSWER = timedelta(seconds=60)
+OWN_VM_TICKS = 4
+"""A real page costs far more than that of the small guest, so it is read at every fourth tick."""
 
 
 class ReadProbe(Observer):
@@ -35,11 +39,15 @@ class ReadProbe(Observer):
         *,
         patience: timedelta,
         reader: Callable[[], Readable] = READ,
+        own_vm: GuestPlan | None = None,
     ) -> None:
-        self._reader = reader
+        self._reader, self._own_vm = reader, own_vm
         self.of = {guest.name: GuestClient(guest, timeline, patience=patience) for guest in guests}
         self._timeline = timeline
         self._backoffs = {name: Backoff() for name in self.of}
+        if own_vm:
+            self.of[own_vm.name].probed = "its probe"
+            self._backoffs[own_vm.name] = Backoff(OWN_VM_TICKS)
         self._end = threading.Event()
         self.readers = [
             ServiceReader(service, client)
@@ -78,12 +86,17 @@ class ReadProbe(Observer):
             raise group.exceptions[0] from None
 
     async def _ask_repeatedly(self) -> None:
-        async with aclosing(self._reader()) as service, asyncio.TaskGroup() as questions:
+        async with AsyncExitStack() as stack, asyncio.TaskGroup() as questions:
+            readers = dict.fromkeys(
+                self.of, await stack.enter_async_context(aclosing(self._reader()))
+            )
+            if vm := self._own_vm:
+                readers[vm.name] = await stack.enter_async_context(aclosing(Probes.of(vm)))
             due_s = lab_time.now_s()
             while not self._end.is_set():
                 for name, client in self.of.items():
                     if self._backoffs[name].due():
-                        questions.create_task(_ask(service, client, self._backoffs[name]))
+                        questions.create_task(_ask(readers[name], client, self._backoffs[name]))
                     else:
                         self._timeline.note(ReadHeld(guest=name))
                 due_s = next_due_s(due_s, PROBE_PERIOD)

@@ -22,7 +22,7 @@ from quorate.record.observers import WRITES
 from quorate.record.timeline import Timeline
 from quorate.services.catalogue import Writer, stores_of
 from quorate.services.client import ServiceClient
-from quorate.services.connection import RefusedError
+from quorate.services.connection import RefusedError, refused
 
 PERIOD_BEFORE_FAULT = 4 * PROBE_PERIOD
 """Longest period while the first fault is prepared, so that some writes are in flight then."""
@@ -111,7 +111,7 @@ class WriteWorkload(Observer):
         end_s = lab_time.now_s() + (service.delivery.total_seconds() if service else 0.0)
         with closing(store):
             while True:
-                is_last, found = lab_time.now_s() >= end_s, _found(store)
+                is_last, found = lab_time.now_s() >= end_s, _found(store, self._run)
                 if is_last or not isinstance(found, StoreRead) or owed <= {*found.found}:
                     return found
                 lab_time.sleep(RETRY.total_seconds())
@@ -187,7 +187,7 @@ def _push(store: Writer, run: str, number: int) -> Write:
     try:
         held = store.write(entry(run, store.name, number))
     except RefusedError as error:
-        problem = str(error)
+        problem = str(refused(store.guest, str(error)))
     ended_s = lab_time.now_s()
     return Write(
         at_s=sent_s,
@@ -195,17 +195,21 @@ def _push(store: Writer, run: str, number: int) -> Write:
         number=number,
         ended_s=ended_s,
         acknowledged_s=None if problem else ended_s,
-        held=held,
+        held=None if store.guest.image else held,
         problem=problem,
     )
 
 
-def _found(store: Writer) -> StoreRead | StoreUnread | Blind:
-    """Read a store. Return its content, or why it is not known and whose failure that is."""
+def _found(store: Writer, run: str) -> StoreRead | StoreUnread | Blind:
+    """Read a store. Return its content, or why it is not known and whose failure that is.
+
+    Of the user's own VM, only the entries of this run are taken: the others may be secret.
+    """
     problem = ""
     for _ in range(ATTEMPTS):
         try:
-            return StoreRead(store=store.name, found=tuple(store.read_all()))
+            found = (e for e in store.read_all() if not store.guest.image or str(e).startswith(run))
+            return StoreRead(store=store.name, found=tuple(found))
         except RefusedError as error:
             problem = str(error)
         except LabError as error:

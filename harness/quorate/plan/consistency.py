@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 from itertools import combinations
 
+from quorate.plan import own_vm
 from quorate.plan.names import check_names
 from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, Acceleration, Plan, Role
 from quorate.plan.shared_disk import check_shared_disk
@@ -32,6 +33,7 @@ def inconsistencies(plan: Plan) -> list[str]:
         check_names,
         _check_networks,
         _check_addresses,
+        own_vm.mistakes,
         _check_guests,
         _check_volumes,
         _check_placement,
@@ -156,7 +158,8 @@ def _addresses(plan: Plan) -> Iterator[tuple[str, str, IPv4Address]]:
         for network, address in node.addresses.items():
             yield f"nodes.{node}.addresses.{network}", network, address
     for guest in plan.guests.values():
-        yield f"guests.{guest}.address", "lan", guest.address
+        if not guest.image or guest.address in plan.networks["lan"]:
+            yield f"guests.{guest}.address", "lan", guest.address
 
 
 def _check_guests(plan: Plan) -> Iterator[str]:
@@ -236,7 +239,7 @@ def _check_services(plan: Plan) -> Iterator[str]:
     for guest in plan.guests.values():
         for name in (name for name, uses in Counter(guest.services).items() if uses > 1):
             yield f"guests.{guest}.services: {name} is there twice; remove one of them"
-        if guest.services == ("http",) and guest.kind == "vm":
+        if guest.services == ("http",) and guest.kind == "vm" and not guest.image:
             yield f"guests.{guest}.services: nothing takes writes; write one more, as [http, file]"
 
 

@@ -30,11 +30,11 @@ def name_nodes(nodes: dict[str, NodePlan], interfaces: dict[str, str], *, two_no
 
 
 def name_guests(guests: dict[str, GuestPlan], storage: StorageKind, *, live: bool) -> None:
-    """Give each guest its names in the stack, and its number."""
+    """Give each guest its names in the stack, and its MAC address."""
     for number, (name, guest) in enumerate(guests.items(), start=1):
         volume = "" if storage == "none" else name
-        guests[name] = guest.named(name, resource=name, domain=name, volume=volume, live=live)
-        guests[name]._number = number
+        names = {"resource": name, "domain": name, "mac": f"52:54:00:77:ff:{number:02x}"}
+        guests[name] = guest.named(name, volume=volume, live=live, **names)
 
 
 def pair_for(

@@ -25,6 +25,7 @@ SIGN = r"^(address [0-9a-fA-F:.]+|(mount|pidfile) /.+|unit [\w@:.\\-]+)$"
 Sign = Annotated[str, Field(pattern=SIGN)]
 """What shows on a node that a service runs there: `address 192.0.2.7`, `mount /srv/www`, or its
 process, as `pidfile /run/nginx.pid` or `unit nginx.service`."""
+RESTART_S = 120
 
 
 class Role(StrEnum):
@@ -127,6 +128,12 @@ class Guest(Named):
     """Whether Pacemaker moves it by live migration."""
     nodes: NodeNames = ()
     """The data nodes on which it may run. By default those of its volume, or else all."""
+    image: str = Field(default="", pattern=r"^[^\x00-\x1f]*$", description="the path of a file")
+    """The disk image of your own VM. The lab runs a copy of it instead of its small guest."""
+    firmware: Literal["bios", "uefi"] = "bios"
+    """How that image boots."""
+    restart_s: int = Field(default=RESTART_S, ge=0, le=900, description="whole seconds up to 900")
+    """Its time to stop and to start. The shipped limits of its outages grow by that."""
     _disk: Volume | None = PrivateAttr(None)
 
     @property

@@ -52,6 +52,10 @@ FEATURES: dict[str, tuple[str, Callable[[Topology], object]]] = {
         lambda t: all(guest.volume and not guest.disk.mount for guest in t.guests.values()),
     ),
     "vm": ("a VM", lambda t: t.by_domain),
+    "small guests": (
+        "only small guests of the lab, and no image of your own",
+        lambda t: not any(guest.image for guest in t.guests.values()),
+    ),
     "second guest": ("a second guest", lambda t: len(t.guests) > 1),
     "idle node": (
         "a data node without a guest",

@@ -2,9 +2,9 @@
 
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network
-from typing import Annotated
+from typing import Annotated, Literal
 
-from pydantic import BeforeValidator, Field, PrivateAttr
+from pydantic import AfterValidator, BeforeValidator, Field
 from pydantic_core import PydanticCustomError
 
 from quorate.plan.elements import LAX, FenceDevice, Guest, Node, Role, Volume
@@ -22,6 +22,10 @@ def _no_number(value: object) -> object:
     return value
 
 
+def _no_name(text: str) -> str:
+    return text and str(IPv4Address(text))
+
+
 Address = Annotated[
     IPv4Address, LAX, Field(description="an IPv4 address"), BeforeValidator(_no_number)
 ]
@@ -34,6 +38,10 @@ Network = Annotated[
 SERVICE_NAME = r"^[a-z][a-z0-9-]{0,30}$"
 ServiceName = Annotated[str, Field(pattern=SERVICE_NAME)]
 ServiceNames = Annotated[tuple[ServiceName, ...], LAX]
+PROBES = "http://HOST/PATH, tcp://HOST:PORT, ping://HOST, or a service as dns://HOST"
+MAC = r"^[0-9a-fA-F][02468aceACE](:[0-9a-fA-F]{2}){5}$"
+CARD = r"^en((p0)?s([2-9]|[12][0-9]|30)|p([1-9]|1[0-9])s0)$"
+LARGEST_MIB = 2**16
 
 
 class NodePlan(Node, Partial):
@@ -61,18 +69,32 @@ class GuestPlan(Guest, Partial):
         default=("redis", "file"), min_length=1, description="names of services, as [dns, mail]"
     )
     """What it serves beside its page over HTTP."""
-    _number: int = PrivateAttr(0)
-
-    @property
-    def mac(self) -> str:
-        """MAC address of its network card. It is the same on every node."""
-        return f"52:54:00:77:ff:{self._number:02x}"
+    mac: str = Field(default="", pattern=MAC, description="a MAC address, as 52:54:00:12:34:56")
+    """That of its network card. It is the same on every node."""
+    format: Literal["raw", "qcow2", ""] = Field(default="", description="raw or qcow2")
+    """That of `image`. It is never guessed."""
+    card: str = Field(default="enp1s0", pattern=CARD, description="a name as enp1s0 or ens3")
+    """The name of the network card in `image`. The machine type and the PCI slot follow from it."""
+    gateway: Annotated[str, AfterValidator(_no_name)] = Field("", description="an IPv4 address")
+    """The router that `image` uses, by default .1. The probes come from this address."""
+    probe: str = Field(default="", description=PROBES)
+    """How clients read the service in `image`, with its own IPv4 address."""
+    write: ServiceNames = Field(default=(), description="services to write to, as [postgresql]")
+    """The services in `image` that get numbered writes. Without any, lost writes are not tested."""
+    login: str = Field(default="", pattern=r"^(\w[\w.@-]{0,63})?$", description="a user's name")
+    """For SSH to `image`: root, or a user with sudo. Exhaustion inside the VM needs it."""
+    key: str = Field(default="", description="the path of a private SSH key")
+    """The key of that login, without a passphrase."""
+    image_mib: int = Field(default=0, ge=0, description="MiB")
+    """The size of the disk in `image`. Quorate sets it."""
+    image_stamp: str = ""
+    """Tells the versions of `image` apart, since each needs a new cluster. Quorate sets it."""
 
 
 class VolumePlan(Volume, Partial):
     """A volume, and its size in the lab."""
 
-    size_mib: int = Field(default=256, ge=8, le=2**16, description="MiB from 8 to 65536")
+    size_mib: int = Field(default=256, ge=8, le=LARGEST_MIB, description="MiB from 8 to 65536")
     """Its size, by default `guest_disk_mib`."""
 
 

@@ -17,6 +17,7 @@ import psutil
 from quorate.errors import InputError, OldName
 from quorate.files import write_text
 from quorate.paths import FIXTURES
+from quorate.plan import own_vm
 from quorate.plan.consistency import inconsistencies
 from quorate.plan.mistakes import first_of
 from quorate.plan.parts import KINDS, inherited, without_removed, wrong_names
@@ -74,14 +75,22 @@ def load(
     if "three-hosts" in profiles and {"two-nodes", "qdevice"} & {*profiles}:
         raise InputError("--profile three-hosts: two-nodes and qdevice have two hosts; write one")
     overlays: list[tuple[str, Overlay]] = [
-        *((str(path), anchored(content(path, Plan), path)) for path in map(profile_file, profiles)),
+        *(
+            (str(path), with_paths(content(path, Plan), path))
+            for path in map(profile_file, profiles)
+        ),
         *(changes or {}).items(),
         *((f"--set {setting}", parse_setting(setting)) for setting in settings),
     ]
     file = plan_file(file)
     if os.path.isdir(file):  # noqa: PTH112  # it never raises
         raise InputError(f"{file}: is no twin; name a plan's file, or type `quorate twin {file}`")
-    return plan_from(located(anchored(content(file, Plan), file), file), str(file), overlays)
+    return plan_from(located(with_paths(content(file, Plan), file), file), str(file), overlays)
+
+
+def with_paths(plan: dict[str, Any], file: Path) -> dict[str, Any]:
+    """Return the keys of a plan in some file, with absolute paths."""
+    return own_vm.with_files(anchored(plan, file), file)
 
 
 def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] = ()) -> Plan:
@@ -97,7 +106,11 @@ def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] =
         raw = without_removed(merge(raw, overlay))
     names = ", ".join(name for name, _ in overlays)
     source = f"{file} with {names}" if names else file
-    plan = checked(raw, Plan, source=source)
+    plan = checked(raw := own_vm.with_address(raw), Plan, source=source)
+    if vm := plan.own_vm:
+        plan = checked(
+            merge(raw, own_vm.needs(plan, vm, raw["guests"][vm.name])), Plan, source=source
+        )
     parts = [overlay for _, overlay in overlays]
     plan.twin.as_read.update(evened(plan.twin, parts))
     plan.twin.node_mib.update(sized(plan.twin, map(str, plan.data_nodes), parts))
@@ -183,7 +196,7 @@ def parse_setting(text: str, option: str = "--set") -> Overlay:
     if not equals or not all(names) or len(names) > DEEPEST:
         raise InputError(f"{option} {text}: write a key of the plan and its value, as a.b=1")
     try:
-        return anchored(nested({key: parse(value)}), Path.cwd() / "setting")
+        return with_paths(nested({key: parse(value)}), Path.cwd() / "setting")
     except NotPlain as error:
         raise InputError(f"{option} {text}: the value: {error}") from None
 
@@ -239,7 +252,12 @@ def check_memory(plan: Plan, available_mib: int | None = None) -> None:
     if needed_mib > total_mib * MOST_MEMORY:
         share = int(total_mib * MOST_MEMORY) // len(plan.nodes)
         key, way_out = "nodes.*.memory_mib", f"write {share} or less for each"
-        if plan.twin.scale:
+        if vm := plan.own_vm:
+            over_mib = (needed_mib - int(total_mib * MOST_MEMORY)) // len(vm.nodes) + 1
+            key, left_mib = f"guests.{vm}.memory_mib", vm.memory_mib - over_mib
+            way_out = f"each data node must hold {vm}, so write {left_mib} or less"
+            way_out = way_out if left_mib >= own_vm.LEAST_MIB else "use a larger machine"
+        elif plan.twin.scale:
             key, way_out = "twin.scale", f"write more than {plan.twin.scale}"
         elif plan.twin:
             way_out += f"; {plan.twin.without_sizes}"

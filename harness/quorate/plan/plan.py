@@ -301,6 +301,11 @@ class Plan(Partial):
         return tuple(guest for guest in self.guests.values() if guest.kind == "vm")
 
     @property
+    def own_vm(self) -> GuestPlan | None:
+        """The guest that is a copy of the user's disk image, if there is one."""
+        return next((guest for guest in self.guests.values() if guest.image), None)
+
+    @property
     def arbitrator(self) -> NodePlan:
         """The member that runs no guest. A test that asks for a missing one is skipped."""
         require_features(self.topology, ["arbitrator"])
@@ -354,6 +359,6 @@ class Plan(Partial):
     @property
     def build_digest(self) -> str:
         """Hash of what a checkpoint depends on. The image has what comes from `sources`."""
-        told = {"__all__": {"calculation_ms"}}, {"folder", "replaced", "left_out"}
+        told = {"__all__": {"calculation_ms"}}, {"folder", "replaced", "left_out", "devices"}
         built = self.model_dump_json(exclude={"timings": told[0], "twin": told[1], "sources": True})
         return hashlib.sha256(built.encode()).hexdigest()[:16]

@@ -3,6 +3,7 @@
 A twin's plan states the real sizes, and the lab divides them by `twin.scale`. A VM takes memory
 only when it writes to it, and a node's own need varies by more than a small VM has. So where the
 sizes matter, each VM takes all of its memory at its start, and the VMs of a node share one limit.
+The user's own VM cannot be scaled, so each node of its lab holds all VMs.
 """
 
 from dataclasses import dataclass
@@ -57,12 +58,12 @@ class Sizes:
     def are_enforced(self) -> bool:
         """Whether VMs take all of their memory, and share the limit of their node."""
         if self.plan.twin.scale:
-            return not self.unknown
+            return not (self.unknown or self.plan.own_vm)
         return any(node.guests_mib < self.need_mib(node) for node in self.plan.data_nodes)
 
     def vm_mib(self, vm: GuestPlan) -> int:
         """Return the memory of a VM."""
-        if not (scale := self.plan.twin.scale):
+        if vm.image or not (scale := self.plan.twin.scale):
             return vm.memory_mib
         return max(GUEST_MIB, vm.memory_mib // scale) if self.are_enforced else GUEST_MIB
 
@@ -79,7 +80,7 @@ class Sizes:
         """Return the memory of a node's machine."""
         if not (self.plan.twin.scale and node in self.plan.data_nodes):
             return node.memory_mib
-        smallest_mib = len(self.vms_on(node)) * (GUEST_MIB + QEMU_MIB)
+        smallest_mib = sum(self.vm_mib(vm) + QEMU_MIB for vm in self.vms_on(node))
         return node_mib_for(self.limit_mib(node) if self.are_enforced else smallest_mib)
 
     @property

@@ -108,6 +108,8 @@ class Twin(StrictModel):
     """The real memory of the VMs, as the files state it."""
     others_mib: dict[Id, int] = Field(default={}, description="MiB by resource")
     """The memory of the VMs that are not real. Each node must have room for them too."""
+    devices: dict[str, dict[str, str]] = Field(default={}, description="keys of a guest, by VM")
+    """`firmware`, `card` and `mac` of each VM's definition. They hold if it gets an `image`."""
     is_small: bool = Field(default=False, description="true or false")
     """Whether its guests are so few that emulated nodes keep up with faster clocks."""
     versions: dict[str, str] = Field(default={}, description="versions by package")

@@ -9,7 +9,7 @@ from ruamel.yaml import YAML
 from quorate import lab_time
 from quorate.cluster.cluster import Cluster
 from quorate.errors import ClusterError, Exit, InputError, Invalid, LabError, Unsupported
-from quorate.existing import probes, restore
+from quorate.existing import restore
 from quorate.existing.coverage import WHOLE
 from quorate.existing.faults import Allowable, Fence
 from quorate.existing.guard import Guard
@@ -28,6 +28,7 @@ from quorate.pytest_plugin.settings import PLAN, plan_of, settings
 from quorate.pytest_plugin.stash import RUN
 from quorate.record.timeline import Timeline
 from quorate.runs.run_folder import milestones
+from quorate.services import probes
 from quorate.target.inventory import load_inventory
 from quorate.target.target import Target
 from quorate.trial import Trial

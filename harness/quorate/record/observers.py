@@ -78,8 +78,14 @@ def _reads(record: Record) -> Iterator[Watched]:
         yield Watched(service, asked_s, limits=_own_limits(record, service))
 
 
+def pinged(record: Record) -> list[str]:
+    """Return the guests that get pings. The firewall of the user's own VM may drop them."""
+    own = {name for name, guest in record.topology.guests.items() if guest.image}
+    return [name for name in record.opened.guests if name not in own]
+
+
 def _echoes(record: Record) -> Iterator[Watched]:
-    for guest in record.opened.guests:
+    for guest in pinged(record):
         yield Watched(guest, [e.at_s for e in record.of(IcmpSample) if e.guest == guest])
 
 

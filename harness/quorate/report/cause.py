@@ -123,7 +123,7 @@ class Inquiry:
     def diagnosed(self, subject: str, node: str | None = None) -> Chain:
         """Return what was found on the nodes about a guest or a node, while the failure lasted."""
         for one in self.record.of(Diagnosed):
-            if one.subject == subject and node in (None, one.node):
+            if one.cause and one.subject == subject and node in (None, one.node):
                 return configured(one.cause, RECORD, one.fix)
         return Chain()
 

@@ -19,6 +19,7 @@ from quorate.record.timeline import Damaged, Record, read
 from quorate.report.cause import Inquiry
 from quorate.report.injected import beyond_faults, faults_behind, used_up
 from quorate.report.limits import STEPS, missed
+from quorate.report.own_vm import inside
 from quorate.report.recorded_evidence import evidence_of
 from quorate.report.running_state import broken_rules, differences, running_site
 from quorate.report.unmet import stays, unmet_of
@@ -96,7 +97,7 @@ def state(
     else:
         what = [_broken(judged, lead, unmet), *_suffered(judged, lead)]
         cause = inquiry.of_promise(lead)
-    faults = faults_behind(record, lead)
+    faults, cause = faults_behind(record, lead), inside(record, judged, lead, cause)
     lack = inquiry.overfull(lead) or used_up(record, lead, evidence, test)
     cause = beyond_faults(lack or _beyond_lead(cause, lead), faults, evidence)
     noted = "" if cause or stay else next(_noted(judged, record, lead), "")

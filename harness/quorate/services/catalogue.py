@@ -91,8 +91,8 @@ def packaged_of(guest: Guest) -> list[type[GuestService]]:
 
 
 def packaged_in(plan: Plan) -> list[type[GuestService]]:
-    """Return `packaged_of` all VMs, each service once, sorted by kind."""
-    vms = (guest for guest in plan.guests.values() if guest.kind == "vm")
+    """Return `packaged_of` the lab's VMs, each service once, sorted by kind."""
+    vms = (guest for guest in plan.guests.values() if guest.kind == "vm" and not guest.image)
     services = {service for guest in vms for service in packaged_of(guest)}
     return sorted(services, key=lambda service: service.kind)
 

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 
 from quorate import lab_time
 from quorate.plan.elements import Guest
-from quorate.services.connection import RefusedError, raise_if_ours
+from quorate.services.connection import RefusedError, address_of, raise_if_ours, refused
 from quorate.services.guest_service import GuestService
 
 T = TypeVar("T")
@@ -28,7 +28,7 @@ class ServiceClient:
         self.service = service
         self.name = f"{guest.name}.{service.kind}"
         """As records name the service: `office.dns`."""
-        self._address = str(guest.address)
+        self.guest = guest
         self._errors: tuple[type[Exception], ...] = (OSError, RefusedError, *service.errors)
         self._client: GuestService | None = None
         self._request: Future[Any] | None = None
@@ -76,7 +76,7 @@ class ServiceClient:
         except self._errors as error:
             raise_if_ours(error)
             problem = str(error) if isinstance(error, RefusedError) else ""
-            raise RefusedError(problem or type(error).__name__) from None
+            raise refused(self.guest, problem or type(error).__name__) from None
 
     def _idle_client(self, deadline_s: float) -> GuestService:
         """Return the client of the last request if that ends well, or else a new one.
@@ -84,12 +84,13 @@ class ServiceClient:
         A late request gets the time of this one too. Otherwise a busy server would get one login
         after the other, and finish none.
         """
+        address = address_of(self.guest)
         if self._request and not wait([self._request], _left_s(deadline_s)).done:
             self.close()
             raise RefusedError("TimeoutError")
         if self._request and self._request.exception():
             self.close()
-        self._client = self._client or self.service(self._address)
+        self._client = self._client or self.service(address)
         return self._client
 
 

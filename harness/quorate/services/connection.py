@@ -7,6 +7,7 @@ from datetime import timedelta
 
 from quorate import lab_time
 from quorate.errors import LabError
+from quorate.plan.elements import Guest
 
 PATIENCE = timedelta(seconds=2)
 """Time-out of one write, including the connection. A later answer is no acknowledgement."""
@@ -20,10 +21,35 @@ OURS = frozenset(
 )
 """Errors of this machine: it has no file, memory, port or route left to send a request. A guest
 that does not answer gives other errors: refused, timed out, or unreachable (EHOSTUNREACH)."""
+LAB_BRIDGE = "lab-lan"
 
 
 class RefusedError(Exception):
     """A guest did not acknowledge or answer a request. The message says what went wrong."""
+
+
+def address_of(guest: Guest) -> str:
+    """Return a guest's address for a request of this thread.
+
+    Raises:
+        LabError: it is the user's own VM, and outside a lab that address leads to production.
+    """
+    try:
+        if guest.image:
+            socket.if_nametoindex(LAB_BRIDGE)
+    except OSError:
+        raise LabError(
+            f"the copy of {guest} is only asked inside its lab; type `quorate up`"
+        ) from None
+    return str(guest.address)
+
+
+def refused(guest: Guest, problem: str) -> RefusedError:
+    """Return the error of a request. It quotes no answer of the user's own VM."""
+    if guest.image:
+        ours = re.match(r"[A-Z][A-Za-z]+$|no reply$|(answer|error) \d+", problem)
+        problem = ours[0] if ours else "a wrong answer"
+    return RefusedError(problem)
 
 
 class LineConnection:

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import ClassVar
 
 from quorate.plan.elements import Guest
-from quorate.services.connection import LineConnection
+from quorate.services.connection import LineConnection, address_of
 
 
 class Service:
@@ -41,8 +41,12 @@ class Store(Service, ABC):
     def __init__(self, guest: Guest) -> None:
         self.name = f"{guest.name}.{self.kind}"
         """As records name the store: `web.file`."""
-        self._address = str(guest.address)
+        self.guest = guest
         self._connection = LineConnection(self._address, self.port)
+
+    @property
+    def _address(self) -> str:
+        return address_of(self.guest)
 
     @abstractmethod
     def write(self, entry: str) -> int | None:

@@ -15,19 +15,18 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Annotated, Literal, get_args
-from urllib.parse import SplitResult, urlsplit
 
 from pydantic import Field
 
 from quorate.errors import InputError
-from quorate.plan.lab_elements import ServiceName
+from quorate.plan.elements import RESTART_S as RESTART_S
+from quorate.plan.lab_elements import PROBES
 from quorate.plan.mistakes import cut, first_of
 from quorate.plan.plain_yaml import NotPlain, read_text
 from quorate.plan.plan import Plan
+from quorate.plan.probed import HOST as HOST, Probed as Probed
 from quorate.plan.strict_yaml import StrictModel, read
 
-HOST = r"^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$"
-"""An address or a host name. The pattern excludes what SSH would read as an option or a user."""
 Host = Annotated[str, Field(pattern=HOST)]
 USER = r"^\w[\w.@-]{0,63}$"
 NAME = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}"
@@ -36,26 +35,7 @@ FaultName = Literal["move", "standby", "fence", "cut-link", "kill-corosync", "po
 FAULTS: tuple[str, ...] = get_args(FaultName)
 Allowed = Literal[FaultName, "double-fencing", "split-brain"]
 """A fault, or a harm that it may do."""
-PROBES = "http://HOST/PATH, tcp://HOST:PORT, ping://HOST, or a service as dns://HOST"
 REVERT_AFTER_S = 60
-RESTART_S = 120
-
-
-class Probed(StrictModel):
-    """How the clients of one Pacemaker resource reach it."""
-
-    probe: str = Field(description=PROBES)
-    write: list[ServiceName] = Field(default=[], description="services to write to, as [redis]")
-
-    @property
-    def url(self) -> SplitResult:
-        """The parts of `probe`."""
-        return urlsplit(self.probe)
-
-    @property
-    def host(self) -> str:
-        """The only address that gets requests for this resource."""
-        return self.url.hostname or ""
 
 
 class _File(StrictModel):
@@ -101,8 +81,11 @@ class Inventory:
     """Whether it has only `key` and `nodes`, as in version 0.2.0."""
 
     def is_of(self, plan: Plan) -> bool:
-        """Return whether it leaves the description of the cluster to that plan."""
-        return self.is_former and self.addresses.keys() == plan.nodes.keys()
+        """Return whether it leaves the description of the cluster to that plan.
+
+        The address of the user's own VM is that of production, so only a lab may use its plan.
+        """
+        return self.is_former and not plan.own_vm and self.addresses.keys() == plan.nodes.keys()
 
 
 def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
@@ -172,19 +155,7 @@ def _mistakes(content: _File) -> Iterator[str]:
         if owners.setdefault(host, name) != name:
             yield f"nodes.{cut(name)}: is {cut(owners[host])}'s address; write its own"
     for name, service in content.services.items():
-        if not _is_probe(service):  # it is not quoted, since it may hold a password
+        if not service.is_valid:  # it is not quoted, since it may hold a password
             yield f"services.{cut(name)}.probe: write {PROBES}"
     if content.allow and not content.services:
         yield "services: missing; a fault needs at least one service to probe"
-
-
-def _is_probe(service: Probed) -> bool:
-    try:
-        url, port = service.url, service.url.port
-    except ValueError:
-        return False
-    if not (url.scheme and re.match(HOST, service.host) and service.probe.isprintable()):
-        return False
-    is_bare = url.path in ("", "/") and not url.username
-    fits = url.scheme in ("tcp", "mysql") if port else url.scheme != "tcp"
-    return url.scheme in ("http", "https") or (is_bare and fits)

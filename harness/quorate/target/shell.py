@@ -111,13 +111,14 @@ class SshShell(BaseShell):
         addresses: Mapping[str, str] | None = None,
         *,
         reads_ssh_config: bool = True,
+        user: str = "root",
     ) -> None:
         """`addresses` override the plan's management addresses, by the node's name.
 
         A lab reads no ssh_config: the user's `ProxyJump` or `Port` would lead away from its nodes.
         """
         self._overrides = {**RUNNERS, "load_ssh_configs": reads_ssh_config}
-        self._key = key
+        self._key, self._user = key, user
         self._addresses = addresses or {}
         self._connections: dict[str, Connection] = {}
         self._lock = threading.Lock()
@@ -242,7 +243,7 @@ class SshShell(BaseShell):
         limit = lab_time.machine_s(CONNECT_DEADLINE)
         connection = Connection(
             self._addresses.get(node.name, str(node.addresses["mgmt"])),
-            user="root",
+            user=self._user,
             config=Config(overrides=self._overrides),
             connect_timeout=int(limit),
             connect_kwargs={

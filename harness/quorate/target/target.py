@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Protocol, TypeVar
 
 from quorate.errors import Unsupported as Unsupported
-from quorate.plan.elements import Node
+from quorate.plan.elements import Guest, Node
 from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
@@ -161,6 +161,13 @@ class Host(Protocol):
 
     def logs(self) -> Mapping[str, Path]:
         """Return the logs of the programs that run the nodes, by name. A file may be missing."""
+
+    @property
+    def private(self) -> Path:
+        """The folder for what the user's own VM shows. No report gets any of it."""
+
+    def console_of(self, node: Node, guest: Guest) -> Path:
+        """Return the file with the output of a guest on a node."""
 
     def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
         """Compare both copies of each volume, by default with the sizes of the plan.

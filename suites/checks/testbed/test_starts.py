@@ -61,7 +61,7 @@ echo ready; read -r _; kill $!
 """
 PROBING = """
 import socket, sys
-from quorate.existing.probes import problems
+from quorate.services.probes import problems
 from quorate.target.inventory import Probed
 services = {"db": Probed(probe="tcp://192.0.2.1:3306")}
 print([problems(services) for _ in range(12)][-1])

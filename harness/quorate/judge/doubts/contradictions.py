@@ -140,8 +140,9 @@ def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str)
 
 def _consoles(record: Record, guest: str) -> Missed:
     booted = not all(arrived(record, guest, p.started_s) for p in processes(record, guest)[1:])
-    is_vm = record.topology.guests[guest].kind == "vm"
-    if is_vm and booted and _new_hosts(record, guest) and not record.of(ConsoleLine):
+    vm = record.topology.guests[guest]
+    is_read = vm.kind == "vm" and not vm.image
+    if is_read and booted and _new_hosts(record, guest) and not record.of(ConsoleLine):
         yield "it booted", AGENT
 
 

@@ -114,6 +114,7 @@ class Diagnosed(Event):
     node: str
     """Where it fails; empty for a guest that the scheduler keeps from each node that is left."""
     cause: str
+    """Empty if the user's own VM runs, and nothing in it shows why it is silent."""
     fix: str = ""
 
 

@@ -11,8 +11,10 @@ from ruamel.yaml import YAML
 
 from quorate.errors import InputError, one_line
 from quorate.files import write_text
+from quorate.plan.load import merge
 from quorate.plan.twin import OBJECTIVES, PLAN, plan_file
 from quorate.site.twin.make import Made
+from quorate.site.twin.own_vm import Entries, split
 
 WRITTEN = ".quorate-twin"
 """Has the digest of each file that was written."""
@@ -38,19 +40,28 @@ def summary(made: Made) -> str:
     return "\n".join(lines) + "\n"
 
 
-def write(made: Made, folder: Path) -> list[str]:
+def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
     """Write or renew a folder. Return the files that were kept, each now beside a `NAME.new`.
+
+    `own` has the entry of the user's own VM. By default, that of the folder stays.
 
     Raises:
         InputError: it has other files, or edits that may not fit the new files.
     """
+    before, entries = split(folder / PLAN)
+    own = entries if own is None else own
+    for name in own.keys() - made.plan["guests"].keys():
+        why = f"{name} has your image, and is not in the new twin"
+        raise InputError(f"{folder / PLAN}: {why}; add --guest {name}, or remove that file")
     files = made.files | {
         OBJECTIVES: limits_text(made.objectives),
         "README": summary(made),
-        PLAN: ABOUT_PLAN + _yaml(made.plan),
+        PLAN: ABOUT_PLAN + _yaml(merge(made.plan, {"guests": own})),
     }
     known = _known(folder)
-    known |= {_digest(text.encode()) for text in files.values()}
+    known |= {_digest(text.encode()) for text in (*files.values(), ABOUT_PLAN + _yaml(made.plan))}
+    if entries and _digest((ABOUT_PLAN + _yaml(before)).encode()) in known:
+        known.add(_digest((folder / PLAN).read_bytes()))
     there = (name for name in files if (folder / name).exists())
     edited = [name for name in there if _digest((folder / name).read_bytes()) not in known]
     if others := [name for name in edited if name != OBJECTIVES]:

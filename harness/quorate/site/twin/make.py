@@ -31,6 +31,7 @@ from quorate.site.twin.machines import machines_of
 from quorate.site.twin.memory import most_vms, sizes_of
 from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes
+from quorate.site.twin.own_vm import devices_of
 from quorate.site.twin.placement import placement_of, unsettled
 from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons
 from quorate.site.twin.servers import page_of
@@ -173,6 +174,9 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
         "replaced": notes.replaced.lines(hide, ON_PAGE),
         "left_out": notes.left_out.lines(hide, ON_PAGE),
         "disks": {vm.name: vm.disk.model_dump(exclude_defaults=True) for vm in vms},
+        "devices": {
+            vm.name: devices_of(own) for vm in vms if (own := site.definition_of(vm.owner))
+        },
         "ping_attribute": topology.ping_attribute,
         "tie_breaker": topology.quorum.tie_breaker,
         "as_read": settings,

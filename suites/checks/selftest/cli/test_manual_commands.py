@@ -63,6 +63,16 @@ def prepare_project(quorate):
     shutil.copy(CAPTURED / "cib-settled-alpha.xml", "new.xml")
 
 
+def prepare_own_vm(quorate):
+    """Make a twin with the VM db, and type the keys of the page into it."""
+    for file in filter(Path.is_file, [*Path("cluster").rglob("*")]):
+        file.write_text(file.read_text().replace("mail", "db"))
+        file.rename(file.with_name(file.name.replace("mail", "db")))
+    quorate("twin", "cluster")
+    plan, keys = Path("twin/plan.yml"), sample("own-vm").partition("  db:\n")[2]
+    plan.write_text(plan.read_text().replace("    memory_mib: 4096\n", keys, 1))
+
+
 def parsed(name, *words):
     command, words = commands()[name], [*words]
     if hasattr(command, "commands"):
@@ -113,6 +123,8 @@ def test_each_command_works_after_those_above_it(page, collected, quorate):
         Path("examples").symlink_to(CHECKOUT / "examples")
     else:
         prepare_project(quorate)
+    if page.name == "own-vm.md":
+        prepare_own_vm(quorate)
     for line in COMMAND.findall(page.read_text("utf-8").replace("\\\n", "")):
         type_in(shlex.split(re.split(r" [>|] ", line)[0], comments=True), collected)
 

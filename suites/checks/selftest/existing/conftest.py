@@ -32,7 +32,7 @@ def nodes(daemons, tmp_path, monkeypatch):
     daemons.reset(tmp_path)
     monkeypatch.setattr("quorate.site.collect.SCRIPT", tmp_path / "collect.sh")
     monkeypatch.setattr("quorate.cluster.snapshot.SURVEY", "\ncat survey-$NODE")
-    monkeypatch.setattr("quorate.existing.probes.PATIENCE", 30)
+    monkeypatch.setattr("quorate.services.probes.PATIENCE", 30)
     monkeypatch.setattr("quorate.existing.fence_power.PAUSES_S", [0])
     monkeypatch.setattr("quorate.programs.safe.forecast", lambda *_: Aftermath([], [], {}, {}, []))
     for module in ("timer", "guard"):

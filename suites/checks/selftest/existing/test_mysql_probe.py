@@ -4,7 +4,7 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from quorate.existing import mysql_probe, probes
+from quorate.services import mysql_probe, probes
 from quorate.target.inventory import Probed
 
 GREETING = b"\x0a11.8.3-MariaDB\0"

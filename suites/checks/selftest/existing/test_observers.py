@@ -8,12 +8,12 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 from quorate import lab_time
 from quorate.errors import InputError
-from quorate.existing import probes
 from quorate.existing.agents import SshTransport
 from quorate.existing.boot_log import BootLog
 from quorate.observe.agents import NodeAgents
 from quorate.record.events import Failure, NodeSample, PowerChange
 from quorate.record.timeline import Timeline
+from quorate.services import probes
 from quorate.target.inventory import Probed, load_inventory
 
 from suites.checks.selftest.existing.loopback import free_port

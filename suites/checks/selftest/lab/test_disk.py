@@ -23,47 +23,6 @@ def test_an_overlay_reads_as_its_base_and_keeps_what_is_written(tmp_path):
     assert identical == "Images are identical.\n"
 
 
-def qcow2(file, content):
-    raw = file.with_suffix(".raw")
-    raw.write_bytes(content)
-    disk.to_qcow2(raw, file)
-    return file
-
-
-def test_a_stretch_of_an_overlay_is_cut_out_with_what_lies_below(tmp_path):
-    base = qcow2(tmp_path / "base.qcow2", b"1" * MIB + b"x" * MIB + b"y" * MIB)
-    disk.overlay(tmp_path / "top.qcow2", base)
-    disk.extract(tmp_path / "top.qcow2", tmp_path / "part", offset=MIB, size=2 * MIB)
-    assert (tmp_path / "part").read_bytes() == b"x" * MIB + b"y" * MIB
-
-
-@pytest.mark.parametrize(
-    ("one", "other", "offset"),
-    [
-        ("xy", "xy", None),
-        ("xy", "xz", 1),
-        ("xy", "zy", 0),
-        ("x_y_", "x_y_", None),
-        ("x_y_", "x_z_", 2),
-        ("x_", "xy", 1),
-        ("x0", "x_", None),
-        ("__", "__", None),
-        ("", "", None),
-    ],
-)
-def test_the_first_block_that_differs_is_named(tmp_path, one, other, offset):
-    """Of blocks that are written, zeros among them, and holes."""
-    files = [tmp_path / "one", tmp_path / "other"]
-    for file, blocks in zip(files, (one, other), strict=True):
-        with file.open("wb") as target:
-            for number, block in enumerate(blocks):
-                target.seek(number * MIB)
-                target.write(b"" if block == "_" else block.replace("0", "\0").encode() * MIB)
-            target.truncate(len(blocks) * MIB)
-    expected = None if offset is None else offset * MIB
-    assert disk.first_difference(*files) == expected
-
-
 @pytest.fixture
 def rootfs(tmp_path):
     """A small root folder, as Debian leaves it."""

@@ -1,10 +1,10 @@
-"""The probes that an inventory names: HTTP, TCP, MySQL, ping, or a service's read. None writes."""
+"""The probes of the user's services: HTTP, TCP, MySQL, ping, or a service's read. None writes."""
 
 import asyncio
 import shutil
 import ssl
 import subprocess
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import aclosing, closing, suppress
 from datetime import timedelta
 from functools import cache
@@ -13,14 +13,15 @@ import httpx
 
 from quorate import lab_time
 from quorate.errors import InputError
-from quorate.existing import mysql_probe
 from quorate.plan.elements import Guest
+from quorate.plan.lab_elements import GuestPlan
+from quorate.plan.probed import Probed
+from quorate.services import mysql_probe
 from quorate.services.catalogue import SERVICES, clients_of
 from quorate.services.client import ServiceClient
-from quorate.services.connection import RefusedError, raise_if_ours
+from quorate.services.connection import RefusedError, address_of, raise_if_ours, refused
 from quorate.services.http import PATIENCE
 from quorate.services.service import Readable
-from quorate.target.inventory import Inventory, Probed
 from quorate.waiting import wait_until
 
 PLAIN = ("http", "https", "tcp", "ping")
@@ -32,16 +33,24 @@ _trusted = cache(ssl.create_default_context)
 class Probes(Readable):
     """Reads each service as the inventory says, by the guest's name. No answer has a boot id."""
 
-    def __init__(self, services: Mapping[str, Probed]) -> None:
+    def __init__(self, services: Mapping[str, Probed], *, verifies: bool = True) -> None:
         self._services = services
         # Neither a proxy nor a redirect leads to another address.
-        self._http = httpx.AsyncClient(timeout=None, trust_env=False, verify=_trusted())
+        self._http = httpx.AsyncClient(
+            timeout=None, trust_env=False, verify=verifies and _trusted()
+        )
         self._clients = {name: _client(one) for name, one in services.items()}
         self._reads: dict[ServiceClient, asyncio.Task[str]] = {}
+
+    @classmethod
+    def of(cls, vm: GuestPlan) -> "Probes":
+        """Return that of the user's own VM. Its certificate has a name, and a lab has no DNS."""
+        return cls({vm.name: Probed(probe=vm.probe)}, verifies=False)
 
     async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
         """See `Readable.read`."""
         del connected
+        address_of(guest)
         try:
             async with asyncio.timeout(lab_time.machine_s(PATIENCE)):
                 problem = await self._ask(guest.name)
@@ -49,7 +58,7 @@ class Probes(Readable):
             raise_if_ours(error)
             problem = UNTRUSTED if "CERTIFICATE_VERIFY" in str(error) else type(error).__name__
         if problem:
-            raise RefusedError(problem)
+            raise refused(guest, problem)
         return ""
 
     async def aclose(self) -> None:
@@ -74,7 +83,7 @@ class Probes(Readable):
         return f"answer {reply.status_code}" if reply.is_error else ""
 
 
-def mistakes(services: Mapping[str, Probed]) -> Iterator[str]:
+def mistakes(services: Mapping[str, Probed], key: str = "services") -> Iterator[str]:
     """Yield each unknown service. Ask only when each conftest.py has added its own."""
     for name, service in services.items():
         kind = service.url.scheme
@@ -82,13 +91,13 @@ def mistakes(services: Mapping[str, Probed]) -> Iterator[str]:
             _client(service)
             clients_of(Guest(address=service.host, services=tuple(service.write)))
         except InputError as error:
-            yield f"services.{name}: {str(error).partition(': ')[2]}"
+            yield f"{key}.{name}: {str(error).partition(': ')[2]}"
         if not (kind in PLAIN or service.url.port) and kind in (one.kind for one in SERVICES):
-            yield f"services.{name}.probe: {kind} is only written to; write tcp://HOST:PORT"
+            yield f"{key}.{name}.probe: {kind} is only written to; write tcp://HOST:PORT"
         if "http" in service.write:
-            yield f"services.{name}.write: http is only read; leave it out"
+            yield f"{key}.{name}.write: http is only read; leave it out"
         if kind == "ping" and not shutil.which("ping"):
-            yield f"services.{name}.probe: no ping; type: sudo apt-get install iputils-ping"
+            yield f"{key}.{name}.probe: no ping; type: sudo apt-get install iputils-ping"
 
 
 def silent(services: Mapping[str, Probed]) -> list[str]:
@@ -99,24 +108,30 @@ def silent(services: Mapping[str, Probed]) -> list[str]:
 
 def problems(services: Mapping[str, Probed]) -> dict[str, str]:
     """Probe each service once, and return what is wrong, by the service's name."""
-
-    async def ask() -> dict[str, str]:
-        found = {}
-        async with aclosing(Probes(services)) as probes:
-            for name, service in services.items():
-                try:
-                    await probes.read(Guest(address=service.host).named(name), lambda: None)
-                except RefusedError as error:
-                    found[name] = str(error)
-        return found
-
-    return asyncio.run(ask())
+    guests = [Guest(address=service.host).named(name) for name, service in services.items()]
+    return asyncio.run(_problems(Probes(services), guests))
 
 
-def wait_until_answered(inventory: Inventory) -> None:
+def problem_of(vm: GuestPlan) -> str:
+    """Probe the user's own VM once, and return what is wrong, or ""."""
+    return asyncio.run(_problems(Probes.of(vm), [vm])).get(vm.name, "")
+
+
+async def _problems(probes: Probes, guests: Iterable[Guest]) -> dict[str, str]:
+    found = {}
+    async with aclosing(probes):
+        for guest in guests:
+            try:
+                await probes.read(guest, lambda: None)
+            except RefusedError as error:
+                found[guest.name] = str(error)
+    return found
+
+
+def wait_until_answered(services: Mapping[str, Probed], restart_s: int) -> None:
     """Wait for services that have just been started. Raises Timeout."""
-    within = timedelta(seconds=inventory.restart_s)
-    wait_until("each service answers", lambda: not silent(inventory.services), within=within)
+    within = timedelta(seconds=restart_s)
+    wait_until("each service answers", lambda: not silent(services), within=within)
 
 
 def warnings(services: Mapping[str, Probed]) -> Iterator[str]:

@@ -1,0 +1,155 @@
+"""The user's disk image: its checks, and its copy below the data nodes' disks.
+
+The image is only ever read. The copy, and all that is made of it, stays in the lab's own folder.
+"""
+
+import fcntl
+import hashlib
+import json
+import os
+import shutil
+import struct
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+from typing import BinaryIO
+
+from quorate.command import run
+from quorate.errors import InputError, LabError, one_line
+from quorate.lab.images.disk import SEE_LOG
+from quorate.lab.state import State
+from quorate.plan.lab_elements import LARGEST_MIB, GuestPlan
+from quorate.plan.own_vm import QCOW2, measured
+from quorate.plan.plan import Plan
+from quorate.plan.probed import Probed
+from quorate.plan.sizes import Sizes
+from quorate.services import probes
+
+OFFSET, SECTOR = 2**20, 512
+"""LVM's first extent begins at this byte of a disk."""
+CONVERT = "make a plain copy with `qemu-img convert -O qcow2`"
+CUT = "is cut off or damaged; copy it again"
+DATA_FILE = 1 << 2
+"""Among the incompatible features of qcow2."""
+WRITER = 101
+"""QEMU locks this byte of each image that it may write."""
+FLOCK = struct.Struct("hhqqi4x")
+ONLY_LEAKS = 3
+"""The status of `qemu-img check` for unused clusters, which do no harm."""
+
+
+def check(state: State, plan: Plan) -> None:
+    """Check the services and the files of the plan's own VM, if it has one.
+
+    Raises:
+        InputError: the image cannot be used, or this machine has no room for it.
+    """
+    if not (vm := plan.own_vm):
+        return
+    for wrong in probes.mistakes({vm.name: Probed(probe=vm.probe, write=[*vm.write])}, "guests"):
+        raise InputError(wrong)
+    if vm.key and not os.path.isfile(vm.key):  # noqa: PTH113  # it never raises
+        raise InputError(one_line(f"guests.{vm}.key: there is no file {vm.key}; correct the path"))
+    if _base(state, plan, vm).is_file():
+        return
+    try:
+        problem = next(_problems(vm), "") or _lack_of_room(state, plan, vm)
+    except OSError as error:
+        problem = f"cannot be read ({error.strerror}); correct the path"
+    if problem:
+        raise InputError(one_line(f"guests.{vm}.image: {vm.image} {problem}"))
+
+
+def _problems(vm: GuestPlan) -> Iterator[str]:
+    """Each check relies on those before it. qemu-img would open the files that a header names."""
+    image = Path(vm.image)
+    if not image.is_file():
+        other = "is no regular file; copy the disk to one with `qemu-img convert`"
+        yield other if image.exists() else "does not exist; correct the path"
+    with image.open("rb") as file:
+        if _is_written(file):
+            yield "is in use by a VM; name a copy of a snapshot, or shut the VM down"
+        head = file.read(2 * SECTOR)
+    if measured(image)[1] != vm.image_stamp:
+        yield "has changed since this plan was read; wait until its copy is complete"
+    if len(head) < 2 * SECTOR:
+        yield CUT
+    if head.startswith(QCOW2) and vm.format == "raw":
+        yield "is a qcow2 file; write `format: qcow2`"
+    if vm.image_mib > LARGEST_MIB:
+        yield f"has {vm.image_mib} MiB, more than {LARGEST_MIB >> 10} GiB; shrink a copy of it"
+    yield from _of_raw(head, image) if vm.format == "raw" else _of_qcow2(head, image)
+
+
+def _is_written(file: BinaryIO) -> bool:
+    asked = FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, WRITER, 1, 0)
+    return bool(FLOCK.unpack(fcntl.fcntl(file, fcntl.F_OFD_GETLK, asked))[0] != fcntl.F_UNLCK)
+
+
+def _of_raw(head: bytes, image: Path) -> Iterator[str]:
+    if head[SECTOR - 2 : SECTOR] != b"\x55\xaa":
+        yield f"is no raw disk with a partition table; if it has another format, {CONVERT}"
+    if head[SECTOR:].startswith(b"EFI PART"):  # it names the last sector, which has its backup
+        sectors = struct.unpack_from("<Q", head, SECTOR + 32)[0] + 1
+    else:
+        sectors = max(map(sum, struct.iter_unpack("<8xII", head[446:510])))
+    if sectors * SECTOR > image.stat().st_size:
+        yield CUT
+
+
+def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
+    if not head.startswith(QCOW2):
+        yield f"is no qcow2 file; write `format: raw` if it is that, or else {CONVERT}"
+    version, backing, encryption, features = struct.unpack_from(">4xIQ16xI36xQ", head)
+    if backing or (version > 2 and features & DATA_FILE):
+        yield f"needs a {'backing' if backing else 'data'} file; {CONVERT}"
+    if encryption:
+        yield f"is encrypted; {CONVERT}"
+    command = ["qemu-img", "check", "-q", "-f", "qcow2", str(image)]
+    if subprocess.run(command, capture_output=True, check=False).returncode not in (0, ONLY_LEAKS):
+        yield CUT
+
+
+def _lack_of_room(state: State, plan: Plan, vm: GuestPlan) -> str:
+    """The checkpoint needs room for the memory of all nodes."""
+    measure = ["qemu-img", "measure", "--output=json", "-O", "qcow2", "-f", vm.format, vm.image]
+    needed_mib = (json.loads(run(measure, hint=SEE_LOG))["required"] >> 20) + Sizes(plan).lab_mib
+    folder = next(one for one in state.folder.absolute().parents if one.exists())
+    free_mib = shutil.disk_usage(folder).free >> 20
+    lack = f"needs {needed_mib} MiB in {folder}, which has {free_mib}"
+    return f"{lack}; free some, or move the lab with --lab-dir" if free_mib < needed_mib else ""
+
+
+def _base(state: State, plan: Plan, vm: GuestPlan) -> Path:
+    inputs = repr((vm.image, vm.format, vm.image_stamp, plan.data_disk_mib))
+    return state.own_vm / f"{hashlib.sha256(inputs.encode()).hexdigest()[:12]}.qcow2"
+
+
+def base_disk(state: State, plan: Plan, vm: GuestPlan) -> Path:
+    """Return a data disk that has the image where the first logical volume will lie.
+
+    Both replicas are overlays of it, so they are equal without a first resync.
+
+    Raises:
+        LabError: it cannot be made, or the image changed meanwhile.
+    """
+    base, part = _base(state, plan, vm), state.own_vm / "part"
+    if base.is_file():
+        return base
+    shutil.rmtree(state.own_vm, ignore_errors=True)
+    state.own_vm.mkdir(mode=0o700)
+    region = f"driver=raw,offset={OFFSET},file.driver=qcow2,file.file.filename={part}"
+    copy = ["convert", "-n", "--target-is-zero", "--target-image-opts", "-f", vm.format]
+    run(["qemu-img", "create", "-f", "qcow2", part, f"{plan.data_disk_mib}M"], hint=SEE_LOG)
+    run(["qemu-img", *copy, vm.image, region], hint="is the disk full?")
+    if measured(Path(vm.image))[1] != vm.image_stamp:
+        raise LabError(f"{vm.image} has changed while it was copied; name a file that is at rest")
+    return part.rename(base)
+
+
+def delete_copies(state: State) -> None:
+    """Delete all that can hold data of an image. The lab must be down."""
+    saved = (state.checkpoint, state.derived, state.frozen)
+    for folder in (*saved, state.disks, state.consoles, state.own_vm):  # the last one tells of all
+        if folder.exists():
+            shutil.rmtree(folder)

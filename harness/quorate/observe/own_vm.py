@@ -1,0 +1,84 @@
+"""A look at the user's own VM when its service is silent.
+
+What the VM shows may be secret. It goes to the lab's folder, and the record gets only our words.
+"""
+
+import base64
+import re
+import shlex
+from contextlib import suppress
+from pathlib import Path
+
+from quorate.errors import LabError
+from quorate.plan.elements import Node
+from quorate.plan.plan import GuestPlan
+from quorate.record.events import Diagnosed
+from quorate.record.timeline import Timeline
+from quorate.services.probes import problem_of
+from quorate.target.target import Capability, Target
+from quorate.target.vm_login import run_in
+
+SCREEN = "virsh -q screenshot {} /run/screen > /dev/null && base64 /run/screen && rm /run/screen"
+FAILED = """
+units=$(systemctl list-units --state=failed --plain --no-legend | cut -d ' ' -f 1)
+for unit in $units; do journalctl -b -q -n 30 -u "$unit"; done
+dmesg | grep 'Killed process' | grep -v '(tail)'"""
+RESTART = "Set `Restart=always` for its unit, with `systemctl edit`."
+SIGNS = (
+    (
+        r"Killed process|oom-kill",
+        "the OOM killer in {} killed a program, and the service did not start again",
+        f"{RESTART} `OOMScoreAdjust=-900` protects it.",
+    ),
+    (r"No space left", "a unit in {} failed on the full disk, and did not start again", RESTART),
+    (
+        r"(?i)(lock|\bpid)\b.*(exists|stale)|stale.*(lock|pid)|already running",
+        "a unit in {} refuses to start, because a lock file was left from before the fault",
+        "Keep that lock file or PID file in /run, which is empty after a boot.",
+    ),
+    (r"Failed", "a unit in {} has failed, and did not start again", RESTART),
+)
+"""A pattern for the output of `FAILED`, the cause, and the fix."""
+UNSEEN = (
+    "Check that it boots without help, that no lock file outlasts a crash, and that its unit has "
+    "`Restart=always`."
+)
+
+
+def note_silent_vm(target: Target, timeline: Timeline) -> None:
+    """Note why the VM does not serve, if it runs."""
+    vm = target.plan.own_vm
+    if not vm or Capability.HOST not in target.capabilities or target.gone:
+        return
+    with suppress(LabError):
+        if problem_of(vm) and (seen := look_at(target, vm)):
+            node, files = seen
+            log = _log_of(vm)
+            if log:
+                files.append(target.host.private / "failed-units.txt")
+                files[-1].write_text(log)
+            known = (sign[1:] for sign in SIGNS if re.search(sign[0], log))
+            cause, fix = next(known, ("", UNSEEN))
+            fix += " With `login`, Quorate reads its failed units." * (not vm.login)
+            fix += f" See {', '.join(map(str, files))}."
+            timeline.note(
+                Diagnosed(subject=vm.name, node=node.name, cause=cause.format(vm), fix=fix)
+            )
+
+
+def look_at(target: Target, vm: GuestPlan) -> tuple[Node, list[Path]] | None:
+    """Save the VM's screen and its serial console. Return None if no node shows it."""
+    for node in (node for node in target.topology.nodes_of(vm) if not target.is_off(node)):
+        with suppress(LabError):
+            shot = target.shell.check(node, SCREEN.format(shlex.quote(vm.domain)))
+            screen, console = (target.host.private / one for one in ("screen.png", "console.txt"))
+            screen.write_bytes(base64.b64decode(shot))
+            console.write_bytes(target.host.console_of(node, vm).read_bytes())
+            return node, [screen, console]
+    return None
+
+
+def _log_of(vm: GuestPlan) -> str:
+    with suppress(LabError):
+        return run_in(vm, FAILED).stdout if vm.login else ""
+    return ""

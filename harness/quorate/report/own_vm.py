@@ -1,0 +1,55 @@
+"""The causes of a failed test that lie inside the user's own VM."""
+
+from quorate.incident.chain import Chain, configured
+from quorate.judge.judgement import Judgement
+from quorate.judge.measures.write_loss import Losses, guest_of
+from quorate.record.events import Diagnosed, DomainChange, JournalLine
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+from quorate.report.recorded_evidence import RECORD
+
+ASKED = "Issuing graceful shutdown request for domain {}."
+BUTTON = (
+    "In {0}, set `HandlePowerKey=poweroff` in /etc/systemd/logind.conf, or install acpid. "
+    "If it only needs more time, raise the timeout of its stop operation."
+)
+SYNC = (
+    "Let its server sync before it answers: `synchronous_commit = on` and `fsync = on` for "
+    "PostgreSQL, `innodb_flush_log_at_trx_commit = 1` for MariaDB, `appendfsync always` for Redis."
+)
+SLOW_STOP_S = 60
+"""A VM that still runs so long after its power button has not obeyed it."""
+
+
+def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> Chain:
+    """Return the cause, given the one that the cluster's own evidence shows."""
+    vm = next((guest for guest in record.topology.guests.values() if guest.image), None)
+    if vm is None or not (lead.is_of("expected") or guest_of(lead.subject) == vm.name):
+        return outside
+    if lead.is_of("I5"):
+        losers = {
+            guest_of(s) for s, of in judged.losses.items() if isinstance(of, Losses) and of.lost
+        }
+        text = f"only {vm} lost writes, so it probably confirms them before they are on its disk"
+        return outside or (configured(text, RECORD, SYNC) if losers == {vm.name} else outside)
+    if not lead.is_of("expected", "unended", "limit"):
+        return outside
+    if waited_s := _unheeded_s(record, vm.name, vm.domain):
+        text = f"{vm} did not shut down within {waited_s:.0f} s after its ACPI power button"
+        return configured(text, RECORD, BUTTON.format(vm))
+    for seen in (one for one in record.of(Diagnosed) if one.subject == vm.name):
+        text = seen.cause or f"{vm} runs on {seen.node}, but its service does not answer"
+        return configured(text, RECORD, seen.fix) if seen.cause or not outside else outside
+    return outside
+
+
+def _unheeded_s(record: Record, guest: str, domain: str) -> float:
+    """Return for how long Pacemaker waited in vain for a shutdown, or 0."""
+    for asked in (line for line in record.of(JournalLine) if ASKED.format(domain) in line.text):
+        own = (e for e in record.of(DomainChange) if (e.guest, e.node) == (guest, asked.node))
+        end = next((e for e in own if e.at_s > asked.at_s and e.detail.startswith("Stopped")), None)
+        waited_s = (end.at_s if end else record.observed_until_s) - asked.at_s
+        is_hit = any(asked.node in fault.may_be_fenced for fault in record.faults)
+        if end.detail == "Stopped Destroyed" if end else waited_s > SLOW_STOP_S and not is_hit:
+            return waited_s
+    return 0

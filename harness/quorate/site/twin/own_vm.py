@@ -1,0 +1,59 @@
+"""The user's own VM in a twin: its devices from the files, and its entry in the twin's plan."""
+
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from copy import deepcopy
+from pathlib import Path
+from typing import Any
+
+from quorate.errors import InputError
+from quorate.plan.lab_elements import CARD, MAC
+from quorate.plan.own_vm import KEYS, with_files
+from quorate.plan.plan import Plan
+from quorate.plan.sizes import GUEST_MIB
+from quorate.plan.strict_yaml import content
+from quorate.plan.twin import plan_file
+from quorate.site.read.hypervisor import machine_of
+from quorate.site.read.xml import Guest
+
+Entries = Mapping[str, Mapping[str, Any]]
+"""By VM: the keys that the user has written."""
+
+
+def devices_of(definition: Guest) -> dict[str, str]:
+    """Return the firmware and the first network card, as far as a plan can state them."""
+    root, is_q35 = definition.root, "q35" in machine_of(definition)
+    mac, bus, slot = (
+        str(root.xpath(f"string(devices/interface[1]/{path})"))
+        for path in ("mac/@address", "address/@bus", "address/@slot")
+    )
+    card = "enp1s0" if is_q35 else "ens3"
+    with suppress(ValueError):
+        card = f"enp{int(bus, 0)}s{int(slot, 0)}" if is_q35 else f"ens{int(slot, 0)}"
+    is_uefi = root.xpath("os[@firmware='efi' or loader/@type='pflash']")
+    return {
+        "firmware": "uefi" if is_uefi else "bios",
+        **({"card": card} if re.match(CARD, card) else {}),
+        **({"mac": mac} if re.match(MAC, mac) else {}),
+    }
+
+
+def split(file: Path) -> tuple[dict[str, Any], Entries]:
+    """Return a twin's plan as it was before the user added an image, and what was added."""
+    with suppress(InputError, AttributeError, KeyError, TypeError):  # it is missing, or no twin's
+        plan, entries = content(file, Plan), {}
+        for name, guest in (one for one in plan["guests"].items() if "image" in one[1]):
+            entries[name] = {key: guest.pop(key) for key in KEYS if key in guest}
+            real_mib = plan["twin"].get("vm_mib", {}).get(name, GUEST_MIB)
+            if guest["memory_mib"] != real_mib:
+                entries[name]["memory_mib"], guest["memory_mib"] = guest["memory_mib"], real_mib
+        return plan, entries
+    return {}, {}
+
+
+def entries_of(plan: Path | None) -> Entries:
+    """Return the entries of a twin, for the use in another folder."""
+    entries = split(plan_file(plan))[1] if plan else {}
+    located = with_files({"guests": deepcopy(entries)}, plan_file(plan or Path()))["guests"]
+    return {name: {key: located[name][key] for key in keys} for name, keys in entries.items()}

@@ -1,0 +1,75 @@
+"""Limits, verdicts and causes for the user's own VM. The record is a doctored real power cut."""
+
+from types import SimpleNamespace
+
+import pytest
+from quorate.judge import limits
+from quorate.judge.verdict import judge
+from quorate.observe.write_workload import _found
+from quorate.plan.load import load
+from quorate.plan.plan import Acceleration
+from quorate.record.events import ConsoleLine, IcmpSample, Opened, StoreRead, Write
+from quorate.record.timeline import Record
+from quorate.report.failure import state
+from quorate.services.connection import refused
+from quorate.services.postgresql import TABLES
+
+from suites.checks.selftest.doctored import edited, honest
+from suites.checks.selftest.manual import sample
+
+
+def own(record, **opened):
+    topology = load().topology
+    topology.guests["web"] = topology.guests["web"].model_copy(update={"image": "/srv/web.raw"})
+    kept = (e for e in record.events if not (isinstance(e, IcmpSample) and e.guest == "web"))
+    return edited(
+        Record(kept).without(ConsoleLine), Opened, lambda _: {"topology": topology, **opened}
+    )
+
+
+def test_it_passes_without_pings_and_console_and_says_what_was_not_seen():
+    judged = judge(own(honest()))
+    assert (judged.verdict, judged.invariants["I5"]) == ("pass", "held")
+    assert judged.invariants["I9"] == "held in part"
+    assert any("console of web" in one.subject for one in judged.untested)
+
+
+def test_without_write_lost_writes_are_not_tested():
+    kept = (
+        e for e in honest().events if not (isinstance(e, Write | StoreRead) and "web" in e.store)
+    )
+    judged = judge(own(Record(kept), stores=("shop.redis", "shop.file")))
+    assert (judged.verdict, judged.invariants["I5"]) == ("pass", "held in part")
+    assert "writes to web" in [one.subject for one in judged.untested]
+
+
+@pytest.mark.parametrize(("losers", "is_blamed"), [(("web",), True), (("web", "shop"), False)])
+def test_it_is_blamed_for_lost_writes_only_if_no_other_guest_lost_any(tmp_path, losers, is_blamed):
+    record = edited(
+        own(honest()), StoreRead, lambda e: {"found": e.found[e.store.startswith(losers) :]}
+    )
+    assert ("synchronous_commit" in state(judge(record), record, tmp_path).fix) == is_blamed
+
+
+def test_only_shipped_limits_of_a_restart_grow(tmp_path):
+    file = tmp_path / "objectives.yml"
+    file.write_text("power_cut: {hit: {reads: {longest_s: 40}}}")
+    found = limits.load(Acceleration.KVM, file)
+    hit, bystander = (one.of_own_vm(100).limits for one in vars(found.power_cut).values())
+    assert (hit.reads.longest_s, hit.writes.longest_s, hit.lost_writes) == (40, 126, 0)
+    assert (hit.phases.fenced_s, hit.phases.answer_s) == (5, None)
+    assert (bystander.reads.longest_s, bystander.writes.longest_s) == (16, 16)
+
+
+def test_nothing_that_it_holds_or_says_gets_on_record(planned, lab):
+    vm = planned().own_vm
+    store = SimpleNamespace(name="shop.redis", guest=vm, read_all=lambda: ["secret", "3f2a 1"])
+    assert _found(store, "3f2a").found == ("3f2a 1",)
+    said = ("answered 'secret'", "error 1130: secret", "TimeoutError")
+    assert [str(refused(vm, one)) for one in said] == ["a wrong answer", "error 1130", said[2]]
+    lab.host.console_of(lab.plan.data_nodes[0], vm).write_text("secret")
+    assert not lab.host.consoles()
+
+
+def test_the_manual_has_the_tables_that_the_labs_own_server_gets():
+    assert sample("own-vm-tables").replace(";", "").strip() == TABLES.strip()
