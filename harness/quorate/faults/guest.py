@@ -22,7 +22,7 @@ from quorate.record.events.effects import Effects
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 from quorate.target.vm_login import run_in
-from quorate.waiting import Timeout, wait_for
+from quorate.waiting import Timeout, wait_for, wait_until
 
 VIRSH = "virsh --quiet --connect qemu:///system"
 PAUSED = f"{VIRSH} domstate $domain | grep -qx paused"
@@ -187,6 +187,9 @@ class GuestStress(GuestFault):
             if self.guest.image:
                 reason = f"no root in {self.guest} over SSH; check `login`, `key` and its sudo"
             raise Invalid(reason) from None
+        if self.guest.image:  # it has far more to use up than the small guest
+            with suppress(Timeout):
+                wait_until(self.name, partial(self.bites, target), within=BOOT)
 
     def bites(self, target: Target) -> bool:
         """The guest's kernel reports it, or the guest has booted anew with the program running."""
@@ -213,7 +216,8 @@ class GuestStress(GuestFault):
     def _answer(self, target: Target, word: str) -> str:
         if self.guest.image:
             with suppress(Unreachable):
-                said = run_in(target.plan.guests[self.guest.name], USE_UP.read_text(), word).stdout
+                vm = target.plan.guests[self.guest.name]
+                said = run_in(vm, USE_UP.read_text(), word, anew=word == self.resource).stdout
                 return next((state for state in STATES if state in said.splitlines()), "")
             return ""
         command = ASK.format(address=self.guest.address, word=word)

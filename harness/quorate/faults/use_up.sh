@@ -18,6 +18,13 @@ fill() {
     sleep 1800
 }
 
+# In one read. A program that grows step by step loses its own code from memory, and the VM then
+# stands still for minutes without an OOM kill.
+take_memory() {
+    kib=$(($(counter meminfo MemTotal: 2) + $(counter meminfo SwapTotal: 2) - 1024))
+    dd if=/dev/zero of=/dev/null bs="${kib}k" count=1 iflag=fullblock
+}
+
 is_used_up() {
     case $what in
         memory) [ "$(counter vmstat oom_kill 2)" -gt "$kills" ] ;;
@@ -30,7 +37,7 @@ case $1 in
     run)
         echo "$2 $PPID $boot $(counter vmstat oom_kill 2)" > $mark && sync $mark
         case $2 in
-            memory) while :; do tail /dev/zero; done ;;
+            memory) while :; do take_memory; sleep 5; done ;; # the pause lets `stop` in
             processor) while :; do :; done ;;
             disk) for one in $(disks); do fill "$one" & done; wait ;;
         esac

@@ -22,7 +22,7 @@ SCREEN = "virsh -q screenshot {} /run/screen > /dev/null && base64 /run/screen &
 FAILED = """
 units=$(systemctl list-units --state=failed --plain --no-legend | cut -d ' ' -f 1)
 for unit in $units; do journalctl -b -q -n 30 -u "$unit"; done
-dmesg | grep 'Killed process' | grep -v '(tail)'"""
+dmesg | grep 'Killed process' | grep -v '(dd)'"""
 RESTART = "Set `Restart=always` for its unit, with `systemctl edit`."
 SIGNS = (
     (

@@ -2,6 +2,7 @@
 
 import shlex
 from datetime import timedelta
+from functools import cache
 from pathlib import Path
 
 from quorate.plan.elements import Node, Role
@@ -12,16 +13,22 @@ from quorate.target.shell import Result, SshShell
 DEADLINE = timedelta(minutes=1)
 
 
-def run_in(vm: GuestPlan, script: str, *words: str) -> Result:
+def run_in(vm: GuestPlan, script: str, *words: str, anew: bool = True) -> Result:
     """Run a script for sh as root. It gets its own text as $0, so no file of it is needed.
+
+    Without `anew`, it uses the last login: a VM without free memory hardly completes another.
 
     Raises:
         Unreachable: the VM does not answer, or refuses the login.
     """
     machine = Node(role=Role.DATA, addresses={"mgmt": address_of(vm)}).named(vm.name)
-    shell = SshShell(Path(vm.key), reads_ssh_config=False, user=vm.login)
+    shell = _shell(vm.login, vm.key)
     command = [*(() if vm.login == "root" else ("sudo", "-n")), "sh", "-c", script, script, *words]
-    try:
-        return shell.run(machine, shlex.join(command), deadline=DEADLINE)
-    finally:
+    if anew:
         shell.forget(machine)
+    return shell.run(machine, shlex.join(command), deadline=DEADLINE)
+
+
+@cache
+def _shell(user: str, key: str) -> SshShell:
+    return SshShell(Path(key), reads_ssh_config=False, user=user)
