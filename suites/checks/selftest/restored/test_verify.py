@@ -32,7 +32,7 @@ def test_a_cluster_is_well_when_it_is_settled_and_its_guests_answer(served):
     [
         ({"dc": None}, timedelta(seconds=90), "^not in 90 s: the cluster is settled"),
         ({"failures": ("web",)}, timedelta(seconds=90), "nothing has failed"),
-        ({}, timedelta(seconds=1), "^not in 1 s: all guests answer over HTTP"),
+        ({}, timedelta(seconds=1), "^not in 1 s: all guests answer"),
     ],
     ids=["not settled", "failed", "not served"],
 )
