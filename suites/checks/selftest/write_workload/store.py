@@ -1,5 +1,6 @@
 """A fake store, and the events of its writes."""
 
+from quorate.plan.elements import Guest
 from quorate.record.events import FaultInjecting, Write
 
 RUN = "3f2a"
@@ -11,6 +12,7 @@ class FakeStore:
 
     def __init__(self, name):
         self.name = name
+        self.guest = Guest(address="127.0.0.1")
         self.entries: list[str] = []
         self.problem: Exception | None = None
         self.problems: list[Exception] = []
