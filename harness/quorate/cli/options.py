@@ -56,7 +56,8 @@ _NODE = typer.Argument(help="A node of the plan.", show_default=False)
 _COMMAND = typer.Argument(help="Command to run on the node. Default: a login shell.")
 _DISCARD = typer.Option(
     "--discard",
-    help="Delete the checkpoints too. The next start measures this machine and builds again.",
+    help="Delete the checkpoints too, and all copies of your own VM. The next start measures this "
+    "machine and builds again.",
 )
 _MOMENT = typer.Argument(help="RUN/TEST, as printed by the run.", show_default=False)
 _RUN = typer.Argument(help="Folder of a run.", show_default="reports/latest")
