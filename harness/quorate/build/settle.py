@@ -11,7 +11,7 @@ from quorate.errors import ClusterError, InputError, LabError
 from quorate.faults.operations import Move
 from quorate.lab import hypervisor
 from quorate.lab.lab import Lab
-from quorate.observe.own_vm import look_at
+from quorate.observe.own_vm import save_screen
 from quorate.plan.plan import GuestPlan
 from quorate.plan.twin import TIE
 from quorate.record.timeline import Timeline
@@ -65,7 +65,7 @@ def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
     try:
         wait_until(f"{vm} has booted and answers", answers, within=within, every=AGAIN)
     except Timeout:
-        if not (seen := look_at(lab, vm)):
+        if not (seen := save_screen(lab, vm)):
             raise
         raise InputError(
             f"guests.{vm}: no answer at {vm.address} within {within.seconds} s ({said[0]}); see "

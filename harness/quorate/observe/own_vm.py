@@ -51,7 +51,7 @@ def note_silent_vm(target: Target, timeline: Timeline) -> None:
     if not vm or Capability.HOST not in target.capabilities or target.gone:
         return
     with suppress(LabError):
-        if problem_of(vm) and (seen := look_at(target, vm)):
+        if problem_of(vm) and (seen := save_screen(target, vm)):
             node, files = seen
             log = _log_of(vm)
             if log:
@@ -66,7 +66,7 @@ def note_silent_vm(target: Target, timeline: Timeline) -> None:
             )
 
 
-def look_at(target: Target, vm: GuestPlan) -> tuple[Node, list[Path]] | None:
+def save_screen(target: Target, vm: GuestPlan) -> tuple[Node, list[Path]] | None:
     """Save the VM's screen and its serial console. Return None if no node shows it."""
     for node in (node for node in target.topology.nodes_of(vm) if not target.is_off(node)):
         with suppress(LabError):
