@@ -32,7 +32,7 @@ def timed_limits(accel: Acceleration, timers: Timers) -> Classes:
     """Return those that depend on timers. A shorter timer makes no limit tighter."""
     usual, found = dict(waits(_reference().topology_with(accel).timers)), {}
     for key, seconds in waits(timers):
-        if limit_s := _at(_shipped()[accel], key):
+        if limit_s := limit_at(_shipped()[accel], key):
             more_s = sum(
                 max(0, s - usual_s) for s, usual_s in zip(seconds, usual[key], strict=True)
             )
@@ -45,13 +45,14 @@ def too_low(classes: Classes, timers: Timers) -> list[str]:
     return [
         f"{key} is {limit_s:g} s, but the plan's timers alone can take {sum(seconds):.1f} s"
         for key, seconds in waits(timers)
-        if (limit_s := _at(classes, key)) and limit_s <= sum(seconds)
+        if (limit_s := limit_at(classes, key)) and limit_s <= sum(seconds)
         if timers.holds_writes or ".bystander." not in key
     ]
 
 
-def _at(classes: Classes, key: str) -> Any:
-    return reduce(lambda part, name: part.get(name, {}), key.split("."), classes)
+def limit_at(classes: Classes, key: str) -> Any:
+    """Return the limit with a dotted key, or an empty mapping."""
+    return reduce(lambda part, name: part.get(name) or {}, key.split("."), classes)
 
 
 def _on_real_servers(classes: Classes, restart_s: int) -> Classes:

@@ -1,6 +1,6 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, fields, replace
 from difflib import get_close_matches
 from functools import partial
@@ -10,13 +10,14 @@ from typing import Any
 from pydantic import Field, create_model
 
 from quorate.errors import InputError
-from quorate.judge.derived_limits import DEFAULT as DEFAULT, LONGEST_S, limits_of, too_low
+from quorate.judge.derived_limits import DEFAULT as DEFAULT, LONGEST_S, limit_at, limits_of, too_low
 from quorate.judge.waits import RESTARTED
 from quorate.plan.load import merge
 from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import StrictModel, checked, content
 from quorate.plan.timers import Timers
+from quorate.plan.twin import Writer
 from quorate.record.events import (
     Access,
     Event,
@@ -27,7 +28,9 @@ from quorate.record.events import (
 )
 
 LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
-ACCESSES = ("reads", "writes")
+OUTAGES, REDUNDANCY = ("reads.longest_s", "writes.longest_s"), "redundant_again_s"
+ADAPTED = frozenset({*OUTAGES, "phases.answer_s", REDUNDANCY})
+"""The limits that depend on what a guest is, unless the user has written them."""
 COUNT = "a whole number from 0 to 1000"
 
 
@@ -92,10 +95,8 @@ class GuestObjective:
     name: str
     """Class of fault and the guest's part in it, for example `power_cut.hit`."""
     limits: BystanderLimits
-    states_redundancy: bool = field(default=True, kw_only=True, compare=False)
-    """False if `redundant_again_s` is the shipped limit, and not one that you have written."""
-    stated: frozenset[str] = field(default=frozenset(ACCESSES), kw_only=True, compare=False)
-    """Of `reads` and `writes`, those whose longest outage you have written."""
+    stated: frozenset[str] = field(default=ADAPTED, kw_only=True, compare=False)
+    """Of the limits in `ADAPTED`, those that you have written."""
 
     def events_for(self, guest: str) -> Iterator[Event]:
         """Yield the events that put these limits for a guest on record."""
@@ -122,16 +123,16 @@ class GuestObjective:
         A real server logs each read, so its reads may wait while its writes are held. Its boot
         and its resync take their own time.
         """
-        limits, is_restarted = self.limits, self.name.removesuffix(".hit") in RESTARTED
-        longest_s = min(LONGEST_S, limits.writes.longest_s + restart_s * is_restarted)
-        own: dict[str, object] = {}
-        for access in {*ACCESSES} - self.stated:
-            usual: OutageLimits = getattr(limits, access)
-            own[access] = usual.model_copy(update={"longest_s": longest_s})
-        if isinstance(limits, HitLimits):
-            own["phases"] = limits.phases and limits.phases.model_copy(update={"answer_s": None})
-            own["redundant_again_s"] = limits.redundant_again_s if self.states_redundancy else None
-        return replace(self, limits=limits.model_copy(update=own))
+        is_restarted = self.name.removesuffix(".hit") in RESTARTED
+        longest_s = min(LONGEST_S, self.limits.writes.longest_s + restart_s * is_restarted)
+        own = self.limits.model_dump(exclude_none=True)
+        for key in ADAPTED - self.stated:
+            section, _, name = key.rpartition(".")
+            if key in OUTAGES:
+                own[section][name] = longest_s
+            else:
+                own.get(section, own).pop(name, None)
+        return replace(self, limits=self.limits.model_validate(own))
 
     def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
         phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}
@@ -142,7 +143,7 @@ class GuestObjective:
             )
         if longest_s := limits.redundant_again_s:
             yield RedundancyObjective(
-                name=self.name, guest=guest, longest_s=longest_s, stated=self.states_redundancy
+                name=self.name, guest=guest, longest_s=longest_s, stated=REDUNDANCY in self.stated
             )
 
 
@@ -275,42 +276,35 @@ def load(
     file: Path = DEFAULT,
     timers: Timers | None = None,
     *,
-    is_derived: bool = False,
+    writer: Writer = "user",
 ) -> Objectives:
     """Read the objectives of an acceleration. The file states what differs from the shipped one.
 
     With `timers`, the shipped limits grow with them. Another file's limits stand as written.
-    `is_derived` says that `quorate twin` has written them, and not the user.
+    A twin's file lists all limits, so only another value there counts as the user's.
 
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
     """
     limits = getattr(FileLimits.model_validate(in_force(file, timers)), accel)
-    unaffected = GuestObjective("unaffected", limits.unaffected)
-    own = {name: _objectives_of(name, of, unaffected) for name, of in limits.own.items()}
     written = {} if file == DEFAULT else _stated(file).get(accel) or {}
-    shipped = {
-        name: _objectives_of(
-            name, getattr(limits, name), unaffected, stated=_has_redundancy(written.get(name))
-        )
-        for name in CLASSES
-    }
-    mark = partial(
-        _with_stated, derived=limits.model_dump() if is_derived else limits_of(accel, timers)
-    )
-    shipped = {
-        name: FaultObjectives(mark(of.hit), mark(of.bystander)) for name, of in shipped.items()
-    }
-    return Objectives(unaffected=mark(unaffected), own=_OwnClasses(own), **shipped)
+    values, derived = limits.model_dump(exclude_none=True), limits_of(accel, timers)
 
+    def is_stated(key: str) -> bool:
+        if key.endswith(REDUNDANCY) or (writer == "user" and limit_at(written, key)):
+            return bool(limit_at(written, key))
+        return writer != "twin" and limit_at(values, key) != limit_at(derived, key)
 
-def _with_stated(objective: GuestObjective, derived: Mapping[str, Any]) -> GuestObjective:
-    """A twin's file lists all limits, so only another value shows that the user has written one."""
-    for key in objective.name.split("."):
-        derived = derived.get(key, {})
-    own = objective.limits.model_dump()
-    stated = (a for a in ACCESSES if own[a]["longest_s"] != derived.get(a, {}).get("longest_s"))
-    return replace(objective, stated=frozenset(stated))
+    def marked(name: str, of: BystanderLimits) -> GuestObjective:
+        stated = frozenset(key for key in ADAPTED if is_stated(f"{name}.{key}"))
+        return GuestObjective(name, of, stated=stated)
+
+    unaffected = marked("unaffected", limits.unaffected)
+    own = {name: _objectives_of(name, of, unaffected) for name, of in limits.own.items()}
+    shipped = {
+        one: _objectives_of(one, getattr(limits, one), unaffected, marked) for one in CLASSES
+    }
+    return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
 
 
 def in_force(
@@ -356,13 +350,11 @@ def _complete_bystanders(classes: dict[str, Any]) -> None:
             of.update(merge({"bystander": classes["unaffected"]}, of))
 
 
-def _has_redundancy(written: dict[str, Any] | None) -> bool:
-    return "redundant_again_s" in ((written or {}).get("hit") or {})
-
-
 def _objectives_of(
-    fault: str, of: FaultLimits, unaffected: GuestObjective, *, stated: bool = True
+    fault: str,
+    of: FaultLimits,
+    unaffected: GuestObjective,
+    named: Callable[[str, BystanderLimits], GuestObjective] = GuestObjective,
 ) -> FaultObjectives:
-    bystander = GuestObjective(f"{fault}.bystander", of.bystander) if of.bystander else unaffected
-    hit = GuestObjective(f"{fault}.hit", of.hit, states_redundancy=stated)
-    return FaultObjectives(hit, bystander)
+    bystander = named(f"{fault}.bystander", of.bystander) if of.bystander else unaffected
+    return FaultObjectives(named(f"{fault}.hit", of.hit), bystander)

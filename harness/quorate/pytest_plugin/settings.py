@@ -200,12 +200,12 @@ def _check_existing(config: pytest.Config, options: Settings) -> None:
 
 def _limits(config: pytest.Config, plan: Path) -> Path:
     """Return the limits in the folder of a twin, or else the shipped ones, which follow timers."""
-    if config.getoption("quorate_limits_of", None):
-        from quorate.site.twin.folder import has_derived_limits  # other runs start sooner without
-
-        if has_derived_limits(plan):
-            return Path(DEFAULTS["objectives"])
     own = plan.parent / OBJECTIVES
+    if config.getoption("quorate_limits_of", None):
+        from quorate.site.twin.folder import writer_of  # other runs start sooner without
+
+        if writer_of(own) == "twin":
+            return Path(DEFAULTS["objectives"])
     is_twin = own.is_file() and content(plan, Plan).get("twin")
     return own if is_twin else Path(DEFAULTS["objectives"])
 

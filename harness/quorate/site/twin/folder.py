@@ -12,7 +12,7 @@ from ruamel.yaml import YAML
 from quorate.errors import InputError, one_line
 from quorate.files import write_text
 from quorate.plan.load import merge
-from quorate.plan.twin import OBJECTIVES, PLAN, plan_file
+from quorate.plan.twin import OBJECTIVES, PLAN, Writer, plan_file
 from quorate.site.twin.make import Made
 from quorate.site.twin.own_vm import Entries, split
 
@@ -82,13 +82,14 @@ def limits_text(objectives: Mapping[str, Any]) -> str:
 def edited_limits(plan: Path) -> Path | None:
     """Return the limits of the twin that `--plan` names, if the user has edited them."""
     file = plan_file(plan).with_name(OBJECTIVES)
-    is_twin = file.is_file() and file.with_name(WRITTEN).is_file()
-    return file if is_twin and _digest(file.read_bytes()) not in _known(file.parent) else None
+    return file if writer_of(file) == "both" else None
 
 
-def has_derived_limits(plan: Path) -> bool:
-    """Return whether the limits of a twin are known to be as `quorate twin` wrote them."""
-    return plan_file(plan).with_name(WRITTEN).is_file() and not edited_limits(plan)
+def writer_of(limits: Path) -> Writer:
+    """Return who has written a file of limits."""
+    if not (limits.name == OBJECTIVES and limits.is_file() and limits.with_name(WRITTEN).is_file()):
+        return "user"
+    return "twin" if _digest(limits.read_bytes()) in _known(limits.parent) else "both"
 
 
 def _known(folder: Path) -> set[str]:

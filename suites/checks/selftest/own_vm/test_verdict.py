@@ -61,6 +61,17 @@ def test_only_shipped_limits_of_a_restart_grow(tmp_path):
     assert (bystander.reads.longest_s, bystander.writes.longest_s) == (16, 16)
 
 
+@pytest.mark.parametrize(
+    ("writer", "kept"), [("user", (26, 9)), ("both", (126, 9)), ("twin", (126, None))]
+)
+def test_what_the_user_wrote_holds_also_if_it_equals_the_shipped_limit(tmp_path, writer, kept):
+    file = tmp_path / "objectives.yml"
+    file.write_text("power_cut: {hit: {writes: {longest_s: 26}, phases: {answer_s: 9}}}")
+    hit = limits.load(Acceleration.KVM, file, writer=writer).power_cut.hit.of_own_vm(100).limits
+    assert (hit.writes.longest_s, hit.phases.answer_s) == kept
+    assert hit.redundant_again_s is None
+
+
 def test_nothing_that_it_holds_or_says_gets_on_record(planned, lab):
     vm = planned().own_vm
     store = SimpleNamespace(name="shop.redis", guest=vm, read_all=lambda: ["secret", "3f2a 1"])
