@@ -22,7 +22,7 @@ SCREEN = "virsh -q screenshot {} /run/screen > /dev/null && base64 /run/screen &
 FAILED = """
 units=$(systemctl list-units --state=failed --plain --no-legend | cut -d ' ' -f 1)
 for unit in $units; do journalctl -b -q -n 30 -u "$unit"; done
-dmesg | grep 'Killed process' | grep -v '(dd)'"""
+dmesg | grep 'Killed process' | grep -v '(dd)' || true"""
 RESTART = "Set `Restart=always` for its unit, with `systemctl edit`."
 SIGNS = (
     (
@@ -32,13 +32,15 @@ SIGNS = (
     ),
     (r"No space left", "a unit in {} failed on the full disk, and did not start again", RESTART),
     (
-        r"(?i)(lock|\bpid)\b.*(exists|stale)|stale.*(lock|pid)|already running",
+        r"(?i)(?<!b)(lock|\bpid)\b.*(exists|stale)|(?<!removed )stale (lock|pid)|already running",
         "a unit in {} refuses to start, because a lock file was left from before the fault",
         "Keep that lock file or PID file in /run, which is empty after a boot.",
     ),
-    (r"Failed", "a unit in {} has failed, and did not start again", RESTART),
 )
-"""A pattern for the output of `FAILED`, the cause, and the fix."""
+"""A pattern for the output of `FAILED`, the cause, and the fix.
+
+A failed unit alone is no sign: in the lab, each one fails that needs DNS, LDAP or NFS.
+"""
 UNSEEN = (
     "Check that it boots without help, that no lock file outlasts a crash, and that its unit has "
     "`Restart=always`."
@@ -53,14 +55,13 @@ def note_silent_vm(target: Target, timeline: Timeline) -> None:
     with suppress(LabError):
         if problem_of(vm) and (seen := save_screen(target, vm)):
             node, files = seen
-            log = _log_of(vm)
+            log, unread = _log_of(vm)
             if log:
                 files.append(target.host.private / "failed-units.txt")
                 files[-1].write_text(log)
             known = (sign[1:] for sign in SIGNS if re.search(sign[0], log))
             cause, fix = next(known, ("", UNSEEN))
-            fix += " With `login`, Quorate reads its failed units." * (not vm.login)
-            fix += f" See {', '.join(map(str, files))}."
+            fix += f"{unread} See {', '.join(map(str, files))}."
             timeline.note(
                 Diagnosed(subject=vm.name, node=node.name, cause=cause.format(vm), fix=fix)
             )
@@ -78,7 +79,11 @@ def save_screen(target: Target, vm: GuestPlan) -> tuple[Node, list[Path]] | None
     return None
 
 
-def _log_of(vm: GuestPlan) -> str:
+def _log_of(vm: GuestPlan) -> tuple[str, str]:
+    """Return the output of `FAILED`, or else a sentence on why there is none."""
+    if not vm.login:
+        return "", " With `login`, Quorate reads its failed units."
     with suppress(LabError):
-        return run_in(vm, FAILED).stdout if vm.login else ""
-    return ""
+        if (found := run_in(vm, FAILED)).ok:
+            return found.stdout, ""
+    return "", " Its failed units were not read, because SSH or sudo failed."

@@ -30,7 +30,7 @@ def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> 
         losers = {
             guest_of(s) for s, of in judged.losses.items() if isinstance(of, Losses) and of.lost
         }
-        text = f"only {vm} lost writes, so it probably confirms them before they are on its disk"
+        text = f"{vm} probably confirms writes before they are on its disk; the nodes show no cause"
         return outside or (configured(text, RECORD, SYNC) if losers == {vm.name} else outside)
     if not lead.is_of("expected", "unended", "limit"):
         return outside

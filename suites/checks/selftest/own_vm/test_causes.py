@@ -23,7 +23,8 @@ def stated(record, folder, *more):
     [
         ("sh: 1: cannot create /srv/secret.lock: File exists\nFailed to start", "a lock file"),
         ("Out of memory: Killed process 412 (secret)", "the OOM killer"),
-        ("secret.service: Failed with result 'exit-code'.", "has failed"),
+        ("secret.service: Failed with result 'exit-code'.", "its service does not answer"),
+        ("postgresql@17-main[419]: Removed stale pid file.", "its service does not answer"),
         ("", "runs on bravo, but its service does not answer"),
     ],
 )
@@ -35,7 +36,7 @@ def test_a_silent_vm_gets_a_cause_without_its_own_words(planned, lab, monkeypatc
     lab.shell.answer("screenshot", code=1)
     lab.shell.answer("screenshot", "UE5H", on="bravo")
     monkeypatch.setattr(own_vm, "problem_of", lambda _: "ConnectionRefusedError")
-    monkeypatch.setattr(own_vm, "_log_of", lambda _: log)
+    monkeypatch.setattr(own_vm, "_log_of", lambda _: (log, ""))
 
     own_vm.note_silent_vm(target, timeline)
 
