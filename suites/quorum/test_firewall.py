@@ -37,7 +37,8 @@ def test_guests_stop_when_a_firewall_takes_the_quorum(cluster, guest, clients, i
     guests = cluster.guests
     stopped = every("no guest runs", [stopped_on(one, cluster.host_of(one)) for one in guests])
     rings = tuple(ring.port for ring in cluster.topology.rings)
-    overdue = timedelta(seconds=2 * cluster.timings.quorum_stop_s)
+    slower_s = max(one.slower_s for one in guests)
+    overdue = timedelta(seconds=2 * cluster.timings.quorum_stop_s + slower_s)
 
     with inject(PowerOff(cluster.arbitrator)):
         cluster.wait_until(fenced(cluster.arbitrator))

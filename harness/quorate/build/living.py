@@ -229,9 +229,11 @@ def _digest() -> str:
 
 
 def _all_equal(lab: Lab) -> Callable[[Mapping[str, int | None]], bool]:
+    """The user's own VM may make its replicas differ; see `convergence.differing_copies`."""
+    own = lab.plan.own_vm and lab.plan.own_vm.volume
     return lambda differ: (
         {*differ} == {*lab.plan.volumes}
-        and not any(offset is not None for offset in differ.values())
+        and all(offset is None for name, offset in differ.items() if name != own)
     )
 
 

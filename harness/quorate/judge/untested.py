@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from quorate.judge.invariants.catalogue import CATALOGUE, coverage, invariants_of, is_judged
+from quorate.judge.invariants.convergence import differing_copies
 from quorate.judge.measures.snapshots import agents_see
 from quorate.judge.measures.write_loss import stores_of, stores_read
 from quorate.judge.results import Timed
@@ -55,6 +56,8 @@ def _unobserved(record: Record) -> Iterator[str]:
         if not _takes_writes(record, name):
             yield f"writes to {name}"
         if guest.image:
+            if name in differing_copies(record):
+                yield f"why the replicas of {name} differ (I7), which its swap or a log can cause"
             yield f"alarms on the console of {name}, and whether it rebooted in place"
             if guest.firmware == "uefi" and record.opened.acceleration == "tcg":
                 yield f"the UEFI boot of {name}, which a GRUB of the lab replaces in emulation"
@@ -91,6 +94,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
     for vm in (guest for guest in record.topology.guests.values() if guest.image):
         offered["I9"].append(False)
+        offered["I7"].append(vm.name not in differing_copies(record))
         offered["I5"].append(_takes_writes(record, vm.name))
     for number in OF_STORAGE if record.topology.unseen_storage else ():
         offered[number].append(False)

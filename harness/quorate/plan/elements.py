@@ -137,6 +137,11 @@ class Guest(Named):
     _disk: Volume | None = PrivateAttr(None)
 
     @property
+    def slower_s(self) -> int:
+        """How much longer than the lab's small guest it may take to stop or to start."""
+        return self.restart_s if self.image else 0
+
+    @property
     def disk(self) -> Volume:
         """Its volume. A test that asks for that of a guest without one is skipped."""
         if self._disk is None:

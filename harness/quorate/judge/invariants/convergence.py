@@ -117,12 +117,22 @@ def replicas_healthy(record: Record) -> Iterator[Finding]:
 
 def copies_equal(record: Record) -> Iterator[Finding]:
     """I7: both copies of each guest's disk are bitwise equal."""
+    own = {name for name, guest in record.topology.guests.items() if guest.image}
+    for guest, offset in differing_copies(record).items():
+        if guest not in own:
+            yield ending.copies(guest, value=offset)
+
+
+def differing_copies(record: Record) -> dict[str, int]:
+    """Return by guest the first offset at which its copies differ in the end.
+
+    For the user's own VM that proves nothing. Swap and mapped files change a block while it is
+    written, so each replica may get another version.
+    """
     differ: dict[str, int | None] = {}
     for compared in record.of(CopiesCompared):
         differ |= compared.differ
-    for guest, offset in differ.items():
-        if offset is not None:
-            yield ending.copies(guest, value=offset)
+    return {guest: offset for guest, offset in differ.items() if offset is not None}
 
 
 def changed_parts(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:

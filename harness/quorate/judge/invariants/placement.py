@@ -171,7 +171,8 @@ def _breach(
     if without.from_s + off_s <= process.started_s <= without.until_s - off_s:
         yield safety.started(guest, process.started_s, node=process.node).seen_by(witness)
         return
-    length_s, limit_s = _awake_s(record, process, without), record.opened.quorum_stop_s
+    length_s = _awake_s(record, process, without)
+    limit_s = record.opened.quorum_stop_s + record.topology.guests[guest].slower_s
     if length_s - off_s > limit_s:
         since_s = max(without.from_s, process.started_s)
         period = since_s, since_s + length_s

@@ -70,3 +70,12 @@ def test_a_node_with_a_dead_corosync_has_no_quorum_if_its_peer_has_the_vote_of_t
     assert [(found.rule, found.subject) for found in only_with_quorum(record)] == [
         ("I4.stayed", "shop")
     ]
+
+
+@pytest.mark.parametrize(("restart_s", "is_late"), [(0, True), (60, False)])
+def test_an_own_vm_without_quorum_has_its_restart_time_to_stop(restart_s, is_late):
+    record = edited(named("split-qdevice"), e.JournalLine, None, 0, 60, node="bravo")
+    topology, own = record.topology.model_copy(deep=True), {"image": "a", "restart_s": restart_s}
+    topology.guests["shop"] = topology.guests["shop"].model_copy(update=own)
+    record = edited(record, e.Opened, lambda _: {"quorum_stop_s": 0.5, "topology": topology})
+    assert any(only_with_quorum(record)) == is_late

@@ -8,7 +8,7 @@ from quorate.judge.verdict import judge
 from quorate.observe.write_workload import _found
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
-from quorate.record.events import ConsoleLine, IcmpSample, Opened, StoreRead, Write
+from quorate.record.events import ConsoleLine, CopiesCompared, IcmpSample, Opened, StoreRead, Write
 from quorate.record.timeline import Record
 from quorate.report.failure import state
 from quorate.services.connection import refused
@@ -49,6 +49,16 @@ def test_it_is_blamed_for_lost_writes_only_if_no_other_guest_lost_any(tmp_path, 
         own(honest()), StoreRead, lambda e: {"found": e.found[e.store.startswith(losers) :]}
     )
     assert ("synchronous_commit" in state(judge(record), record, tmp_path).fix) == is_blamed
+
+
+@pytest.mark.parametrize(
+    ("of", "found"), [("", "held"), ("web", "held in part"), ("shop", "broken")]
+)
+def test_its_differing_replicas_are_neither_sound_nor_broken(of, found):
+    differ = {name: 0 if name == of else None for name in ("web", "shop")}
+    judged = judge(edited(own(honest()), CopiesCompared, lambda _: {"differ": differ}))
+    assert judged.invariants["I7"] == found
+    assert any("replicas of web differ" in one.subject for one in judged.untested) == (of == "web")
 
 
 def test_only_shipped_limits_of_a_restart_grow(tmp_path):
