@@ -9,6 +9,7 @@ import pytest
 from jinja2 import Environment, FileSystemBytecodeCache
 from quorate.build import living
 from quorate.cli import gate_command, gating, lab_commands, night_runs, status_command
+from quorate.cli.run import load as load_commands
 from quorate.faults import inject
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
@@ -27,6 +28,7 @@ from suites.checks.selftest.remembered import remembered
 LOADED = (gate_command, gating, inject, living, night_runs, per_node, run, settings, stats, Trial)
 """An inner run of pytest forgets the modules that it was the first to import. Another would then
 import them again, without what a test has replaced in them. numpy refuses a second import."""
+load_commands()  # each further import would add them to the app again
 
 # Records have thousands of live events. With Python's default thresholds the garbage collector
 # traversed them so often that the self-tests took 40 s of processor time instead of 35 s.
