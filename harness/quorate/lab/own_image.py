@@ -11,8 +11,12 @@ import shutil
 import struct
 import subprocess
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import BinaryIO
+
+from paramiko import SSHException
+from paramiko.pkey import PKey, UnknownKeyType
 
 from quorate.command import run
 from quorate.errors import InputError, LabError, one_line
@@ -50,6 +54,9 @@ def check(state: State, plan: Plan) -> None:
         raise InputError(wrong)
     if vm.key and not os.path.isfile(vm.key):  # noqa: PTH113  # it never raises
         raise InputError(one_line(f"guests.{vm}.key: there is no file {vm.key}; correct the path"))
+    if vm.key and not _is_plain_key(vm.key):
+        why = "is no private SSH key without a passphrase; make one with `ssh-keygen -N ''`"
+        raise InputError(one_line(f"guests.{vm}.key: {vm.key} {why}"))
     if _base(state, plan, vm).is_file():
         return
     try:
@@ -58,6 +65,12 @@ def check(state: State, plan: Plan) -> None:
         problem = f"cannot be read ({error.strerror}); correct the path"
     if problem:
         raise InputError(one_line(f"guests.{vm}.image: {vm.image} {problem}"))
+
+
+def _is_plain_key(file: str) -> bool:
+    with suppress(OSError, ValueError, TypeError, SSHException, UnknownKeyType):
+        return Path(file).stat().st_size < 2**16 and PKey.from_path(file).can_sign()
+    return False
 
 
 def _problems(vm: GuestPlan) -> Iterator[str]:
@@ -108,6 +121,10 @@ def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
     command = ["qemu-img", "check", "-q", "-f", "qcow2", str(image)]
     if subprocess.run(command, capture_output=True, check=False).returncode not in (0, ONLY_LEAKS):
         yield CUT
+    signature = ("-c", "read -P 0x55 510 1", "-c", "read -P 0xaa 511 1")
+    command = ["qemu-io", "-r", "-f", "qcow2", *signature, str(image)]
+    if subprocess.run(command, capture_output=True, check=False).returncode:
+        yield "has no partition table; copy the whole disk from which the VM boots"
 
 
 def _lack_of_room(state: State, plan: Plan, vm: GuestPlan) -> str:

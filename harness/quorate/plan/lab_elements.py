@@ -73,7 +73,11 @@ class GuestPlan(Guest, Partial):
     """That of its network card. It is the same on every node."""
     format: Literal["raw", "qcow2", ""] = Field(default="", description="raw or qcow2")
     """That of `image`. It is never guessed."""
-    card: str = Field(default="enp1s0", pattern=CARD, description="a name as enp1s0 or ens3")
+    card: str = Field(
+        default="enp1s0",
+        pattern=CARD,
+        description="a name as enp1s0 or ens3; for eth0, leave it out",
+    )
     """The name of the network card in `image`. The machine type and the PCI slot follow from it."""
     gateway: Annotated[str, AfterValidator(_no_name)] = Field("", description="an IPv4 address")
     """The router that `image` uses, by default .1. The probes come from this address."""

@@ -35,6 +35,7 @@ def sh(script, folder):
         ("qemu-img create -f qcow2 -F raw -b db.raw x", "qcow2", "backing file"),
         ("qemu-img create -f qcow2 -o data_file=y x 1M", "qcow2", "data file"),
         ("qemu-img create -f qcow2 x 65G", "qcow2", "more than 64 GiB"),
+        ("qemu-img create -f qcow2 x 1G", "qcow2", "no partition table"),
     ],
 )
 def test_an_unfit_file_is_refused(planned, state, tmp_path, made, form, told):
@@ -56,6 +57,15 @@ def test_too_little_room_is_refused(planned, state, monkeypatch):
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=900 * MIB))
     with pytest.raises(InputError, match="which has 900; free some"):
         own_image.check(state, planned())
+
+
+@pytest.mark.parametrize("kind", ["ed25519", "ecdsa -m PEM"])
+def test_a_key_that_cannot_log_in_is_refused(planned, state, tmp_path, kind):
+    sh(f"ssh-keygen -t {kind} -N '' -f plain; ssh-keygen -t {kind} -N secret -f locked", tmp_path)
+    own_image.check(state, planned(login="root", key="plain"))
+    for key in ("locked", "plain.pub", "db.raw"):
+        with pytest.raises(InputError, match="no private SSH key without a passphrase"):
+            own_image.check(state, planned(login="root", key=key))
 
 
 def test_an_unknown_service_is_refused(planned, state):
