@@ -226,7 +226,7 @@ def _verdicts(
     judged: dict[str, Judgement], folders: dict[str, Path], *, verbose: bool
 ) -> Iterator[str]:
     profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
-    if has_hardware_timers(next(iter(folders.values())).parent):
+    if profile != "kvm" and has_hardware_timers(next(iter(folders.values())).parent):
         profile = "those of hardware, emulated"
     timings = f"timings and limits: {profile}, clock rate: {clock_rate}"
     if verbose:

@@ -108,7 +108,7 @@ def unfinished(facts: Mapping[str, Any]) -> list[str]:
 
 
 def has_hardware_timers(run: Path) -> bool:
-    """Return whether a run was emulated with the timers and limits of hardware."""
+    """Return whether a run's plan asks for the timers and limits of hardware, also in emulation."""
     return bool(read_values(run / PLAN).get("hardware_timers"))
 
 
