@@ -44,6 +44,8 @@ def of_plans(sides: Sides) -> Iterator[Row]:
     """Yield the parts of a change of the plan."""
     is_twin, lacks_sizes = bool(sides.changed.twin), Sizes(sides.changed).unknown
     for setting, (was, now) in changed_settings(sides).items():
+        if setting.name.endswith(".image_stamp"):  # the row of the image says that
+            continue
         why = "a twin does not have the real CPUs" * (is_twin and setting.name.endswith(".cpus"))
         if (vm := sides.changed.own_vm) and is_twin and setting.name.endswith(".memory_mib"):
             why = f"beside your image, only the memory of {vm} is real" * (setting.owner != vm.name)
