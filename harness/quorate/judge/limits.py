@@ -1,7 +1,7 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, fields
 from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
@@ -10,141 +10,19 @@ from typing import Any
 from pydantic import Field, create_model
 
 from quorate.errors import InputError
-from quorate.judge.derived_limits import DEFAULT as DEFAULT, LONGEST_S, limit_at, limits_of, too_low
-from quorate.judge.waits import RESTARTED
+from quorate.judge.derived_limits import DEFAULT as DEFAULT, limit_at, limits_of, too_low
+from quorate.judge.guest_limits import (
+    ADAPTED,
+    REDUNDANCY,
+    BystanderLimits,
+    FaultLimits,
+    GuestObjective as GuestObjective,
+)
 from quorate.plan.load import merge
 from quorate.plan.mistakes import first_of
 from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import StrictModel, checked, content
 from quorate.plan.timers import Timers
-from quorate.plan.twin import Writer
-from quorate.record.events import (
-    Access,
-    Event,
-    LossObjective,
-    OutageObjective,
-    PhaseObjective,
-    RedundancyObjective,
-)
-
-LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
-OUTAGES, REDUNDANCY = ("reads.longest_s", "writes.longest_s"), "redundant_again_s"
-ADAPTED = frozenset({*OUTAGES, "phases.answer_s", REDUNDANCY})
-"""The limits that depend on what a guest is, unless the user has written them."""
-COUNT = "a whole number from 0 to 1000"
-
-
-class OutageLimits(StrictModel):
-    """Limits for the outages of one service."""
-
-    longest_s: float = Field(gt=0, le=LONGEST_S, description=LENGTH)
-    """Limit for the longest outage (RTO)."""
-    further: int = Field(ge=0, le=1000, description=COUNT)
-    """Limit for the number of other outages."""
-    further_s: float = Field(ge=0, le=LONGEST_S, description=f"seconds from 0 to {LONGEST_S}")
-    """Limit for the sum of the other outages."""
-
-
-class PhaseLimits(StrictModel):
-    """Limits for the phases of a failover, each named by the moment that ends it."""
-
-    membership_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
-    fenced_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
-    promoted_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
-    started_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
-    answer_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
-
-
-class BystanderLimits(StrictModel):
-    """Limits for a guest that was not hit."""
-
-    reads: OutageLimits
-    writes: OutageLimits
-    """For each store."""
-    lost_writes: int = Field(ge=0, le=1000, description=COUNT)
-    """Limit for lost acknowledged writes of a guest (RPO). It is 0 with synchronous replication."""
-
-
-class HitLimits(BystanderLimits):
-    """Limits for the guest under test, on the victim."""
-
-    phases: PhaseLimits | None = None
-    """For the outage of its reads."""
-    redundant_again_s: float | None = Field(
-        default=None, gt=0, le=86400, description="seconds above 0, at most 86400"
-    )
-    """Limit for the time from the last lift until both replicas of the guest are good again."""
-
-
-class FaultLimits(StrictModel):
-    """Limits for one class of fault."""
-
-    hit: HitLimits
-    bystander: BystanderLimits | None = None
-    """None if a bystander must stay unaffected."""
-
-
-@dataclass(frozen=True)
-class GuestObjective:
-    """Limits for one guest in a test, with the name that the report shows.
-
-    Example:
-        probe.require(objectives.power_cut.hit)
-    """
-
-    name: str
-    """Class of fault and the guest's part in it, for example `power_cut.hit`."""
-    limits: BystanderLimits
-    stated: frozenset[str] = field(default=ADAPTED, kw_only=True, compare=False)
-    """Of the limits in `ADAPTED`, those that you have written."""
-
-    def events_for(self, guest: str) -> Iterator[Event]:
-        """Yield the events that put these limits for a guest on record."""
-        services: dict[Access, OutageLimits] = {
-            "reads": self.limits.reads,
-            "writes": self.limits.writes,
-        }
-        for service, allowed in services.items():
-            yield OutageObjective(
-                name=self.name, guest=guest, service=service, **allowed.model_dump()
-            )
-        yield LossObjective(name=self.name, guest=guest, most=self.limits.lost_writes)
-        if isinstance(self.limits, HitLimits):
-            yield from self._events_of_hit(guest, self.limits)
-
-    def of_outages(self) -> "GuestObjective":
-        """Return it without phases and redundancy, which a test measures for only one fault."""
-        kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
-        return GuestObjective(self.name, BystanderLimits(**kept), stated=self.stated)
-
-    def of_own_vm(self, restart_s: int) -> "GuestObjective":
-        """Return it for the user's own VM. A limit that the user has written stays as it is.
-
-        A real server logs each read, so its reads may wait while its writes are held. Its boot
-        and its resync take their own time.
-        """
-        is_restarted = self.name.removesuffix(".hit") in RESTARTED
-        longest_s = min(LONGEST_S, self.limits.writes.longest_s + restart_s * is_restarted)
-        own = self.limits.model_dump(exclude_none=True)
-        for key in ADAPTED - self.stated:
-            section, _, name = key.rpartition(".")
-            if key in OUTAGES:
-                own[section][name] = longest_s
-            else:
-                own.get(section, own).pop(name, None)
-        return replace(self, limits=self.limits.model_validate(own))
-
-    def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
-        phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}
-        for key, longest_s in phases.items():
-            ends_with = key.removesuffix("_s")
-            yield PhaseObjective(
-                name=self.name, guest=guest, ends_with=ends_with, longest_s=longest_s
-            )
-        if longest_s := limits.redundant_again_s:
-            yield RedundancyObjective(
-                name=self.name, guest=guest, longest_s=longest_s, stated=REDUNDANCY in self.stated
-            )
 
 
 @dataclass(frozen=True)
@@ -276,12 +154,12 @@ def load(
     file: Path = DEFAULT,
     timers: Timers | None = None,
     *,
-    writer: Writer = "user",
+    is_derived: Callable[[str, float], bool] | None = None,
 ) -> Objectives:
     """Read the objectives of an acceleration. The file states what differs from the shipped one.
 
     With `timers`, the shipped limits grow with them. Another file's limits stand as written.
-    A twin's file lists all limits, so only another value there counts as the user's.
+    A twin's file lists all limits: `is_derived(key, value)` tells those that Quorate wrote there.
 
     Raises:
         InputError: names the file and all mistakes in it, for any acceleration, in one line.
@@ -291,9 +169,10 @@ def load(
     values, derived = limits.model_dump(exclude_none=True), limits_of(accel, timers)
 
     def is_stated(key: str) -> bool:
-        if key.endswith(REDUNDANCY) or (writer == "user" and limit_at(written, key)):
+        if key.endswith(REDUNDANCY) or (not is_derived and limit_at(written, key)):
             return bool(limit_at(written, key))
-        return writer != "twin" and limit_at(values, key) != limit_at(derived, key)
+        value = limit_at(values, key)
+        return value != limit_at(derived, key) and not (is_derived and is_derived(key, value))
 
     def marked(name: str, of: BystanderLimits) -> GuestObjective:
         stated = frozenset(key for key in ADAPTED if is_stated(f"{name}.{key}"))

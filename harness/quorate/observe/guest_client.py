@@ -6,7 +6,7 @@ from typing import Protocol
 
 from quorate import lab_time
 from quorate.errors import Invalid, Unsupported
-from quorate.judge.limits import GuestObjective
+from quorate.judge.guest_limits import GuestObjective
 from quorate.observe.observer import wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD
 from quorate.plan.elements import Guest

@@ -29,8 +29,6 @@ IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
 """Sections of a plan that the files of a twin take the place of."""
 FORMER_PREFIX = re.compile(r"\btwin_(?=(membership|drbd|guests|resources)\b)")
 """Of the components in a twin that version 0.3.0 wrote."""
-Writer = Literal["twin", "user", "both"]
-"""Who has written a file of limits."""
 
 
 class Disk(StrictModel):

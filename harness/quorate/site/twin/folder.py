@@ -3,21 +3,21 @@
 import hashlib
 import io
 import textwrap
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from ruamel.yaml import YAML
 
 from quorate.errors import InputError, one_line
 from quorate.files import write_text
 from quorate.plan.load import merge
-from quorate.plan.twin import OBJECTIVES, PLAN, Writer, plan_file
+from quorate.plan.twin import OBJECTIVES, PLAN, plan_file
 from quorate.site.twin.make import Made
 from quorate.site.twin.own_vm import Entries, split
 
 WRITTEN = ".quorate-twin"
-"""Has the digest of each file that was written."""
+"""Has the digest of each file that was written, and each limit as `KEY=VALUE`."""
 ABOUT_PLAN = """\
 # The plan of a twin. The cluster is built from cib.xml, corosync.conf and drbd.res beside it.
 # Tests take their waits from the settings here.
@@ -60,6 +60,7 @@ def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
     }
     known = _known(folder)
     known |= {_digest(text.encode()) for text in (*files.values(), ABOUT_PLAN + _yaml(made.plan))}
+    known |= {*_limits(made.objectives["kvm"])}
     if entries and _digest((ABOUT_PLAN + _yaml(before)).encode()) in known:
         known.add(_digest((folder / PLAN).read_bytes()))
     there = (name for name in files if (folder / name).exists())
@@ -85,11 +86,27 @@ def edited_limits(plan: Path) -> Path | None:
     return file if writer_of(file) == "both" else None
 
 
-def writer_of(limits: Path) -> Writer:
+def writer_of(limits: Path) -> Literal["twin", "user", "both"]:
     """Return who has written a file of limits."""
     if not (limits.name == OBJECTIVES and limits.is_file() and limits.with_name(WRITTEN).is_file()):
         return "user"
     return "twin" if _digest(limits.read_bytes()) in _known(limits.parent) else "both"
+
+
+def derived_in(limits: Path) -> Callable[[str, float], bool] | None:
+    """Return for a twin's file whether `quorate twin` wrote a limit, now or with former timers."""
+    if (writer := writer_of(limits)) == "user":
+        return None
+    known = _known(limits.parent)
+    return lambda key, value: writer == "twin" or {*_limits({key: value})} <= known
+
+
+def _limits(classes: Mapping[str, Any]) -> Iterator[str]:
+    for key, value in classes.items():
+        if isinstance(value, Mapping):
+            yield from (f"{key}.{rest}" for rest in _limits(value))
+        else:
+            yield f"{key}={value:g}"
 
 
 def _known(folder: Path) -> set[str]:

@@ -1,6 +1,10 @@
 """What is said about an own VM that stays silent, ignores its power button, or runs short."""
 
+from types import SimpleNamespace
+from unittest.mock import Mock
+
 import pytest
+from quorate.errors import LabError
 from quorate.judge.measures.shortage import shortages
 from quorate.judge.verdict import judge
 from quorate.observe import own_vm
@@ -47,6 +51,14 @@ def test_a_silent_vm_gets_a_cause_without_its_own_words(planned, lab, monkeypatc
     statement = stated(changed(unanswered("web", 0, 999)), lab.state.folder, seen)
     assert cause in statement.cause
     assert "screen.png" in statement.fix
+
+
+@pytest.mark.parametrize("end", [LabError("no login"), SimpleNamespace(ok=False, stdout="")])
+def test_a_failed_login_is_not_taken_for_an_empty_log(monkeypatch, end):
+    monkeypatch.setattr(own_vm, "run_in", Mock(side_effect=[end]))
+    log, why = own_vm._log_of(SimpleNamespace(login="admin"))
+    assert not log
+    assert "SSH or sudo failed" in why
 
 
 @pytest.mark.parametrize(("end", "is_blamed"), [("Destroyed", True), ("Shutdown", False)])

@@ -11,13 +11,16 @@ from quorate.errors import InputError, Unsupported
 from quorate.gate.concerns import concerns_of
 from quorate.gate.parts import of_plans
 from quorate.gate.twins import Twins
+from quorate.judge import limits
 from quorate.night.clusters import keep
 from quorate.paths import CHECKOUT
 from quorate.plan.load import check_memory, load
 from quorate.plan.own_vm import gateway_of
+from quorate.plan.plan import Acceleration
 from quorate.plan.sizes import Sizes
 from quorate.services.catalogue import packaged_in, stores_of
 from quorate.site.check import clusters
+from quorate.site.twin.folder import derived_in
 from quorate.target.inventory import Inventory
 
 from suites.checks.selftest.manual import sample
@@ -137,6 +140,19 @@ def test_the_entry_survives_renewals_and_no_other_edit_is_lost(twin, quorate):
     assert Sizes(load(twin)).vm_mib(before) == 1024
     file.write_text(file.read_text().replace("cpus: 1", "cpus: 2"))
     quorate("twin", EXAMPLE, "--into", twin).refuses("you have edited plan.yml")
+
+
+@pytest.mark.parametrize("answer_s", [None, 9])
+@pytest.mark.parametrize("token_ms", [3000, 20000])
+def test_only_an_edited_limit_is_a_promise_also_after_the_timers_changed(twin, token_ms, answer_s):
+    file, kvm = twin / "objectives.yml", Acceleration.KVM
+    if answer_s:
+        file.write_text(re.sub(r"answer_s: .*", f"answer_s: {answer_s}", file.read_text()))
+    timers = load(twin, settings=[f"corosync.token_ms={token_ms}"]).topology_with(kvm).timers
+    small = limits.load(kvm, file, timers, is_derived=derived_in(file)).power_cut.hit
+    own = small.of_own_vm(100).limits
+    assert own.writes.longest_s == small.limits.writes.longest_s + 100
+    assert own.phases.answer_s == answer_s
 
 
 def test_the_twins_of_a_gate_and_a_night_have_it(twin, tmp_path):

@@ -3,6 +3,7 @@
 from types import SimpleNamespace
 
 import pytest
+from quorate.build.living import _all_equal
 from quorate.judge import limits
 from quorate.judge.verdict import judge
 from quorate.observe.write_workload import _found
@@ -61,6 +62,13 @@ def test_its_differing_replicas_are_neither_sound_nor_broken(of, found):
     assert any("replicas of web differ" in one.subject for one in judged.untested) == (of == "web")
 
 
+def test_a_build_goes_on_if_only_its_replicas_differ(planned):
+    goes_on = _all_equal(SimpleNamespace(plan=planned()))
+    assert goes_on({"shop": 0, "web": None})
+    assert not goes_on({"shop": None, "web": 0})
+    assert not goes_on({"web": None})
+
+
 def test_only_shipped_limits_of_a_restart_grow(tmp_path):
     file = tmp_path / "objectives.yml"
     file.write_text("power_cut: {hit: {reads: {longest_s: 40}}}")
@@ -71,14 +79,11 @@ def test_only_shipped_limits_of_a_restart_grow(tmp_path):
     assert (bystander.reads.longest_s, bystander.writes.longest_s) == (16, 16)
 
 
-@pytest.mark.parametrize(
-    ("writer", "kept"), [("user", (26, 9)), ("both", (126, 9)), ("twin", (126, None))]
-)
-def test_what_the_user_wrote_holds_also_if_it_equals_the_shipped_limit(tmp_path, writer, kept):
+def test_what_the_user_wrote_holds_also_if_it_equals_the_shipped_limit(tmp_path):
     file = tmp_path / "objectives.yml"
     file.write_text("power_cut: {hit: {writes: {longest_s: 26}, phases: {answer_s: 9}}}")
-    hit = limits.load(Acceleration.KVM, file, writer=writer).power_cut.hit.of_own_vm(100).limits
-    assert (hit.writes.longest_s, hit.phases.answer_s) == kept
+    hit = limits.load(Acceleration.KVM, file).power_cut.hit.of_own_vm(100).limits
+    assert (hit.writes.longest_s, hit.phases.answer_s) == (26, 9)
     assert hit.redundant_again_s is None
 
 

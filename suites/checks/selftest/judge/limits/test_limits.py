@@ -3,7 +3,8 @@
 from typing import Any
 
 import pytest
-from quorate.judge.limits import GuestObjective, PhaseLimits, load
+from quorate.judge.guest_limits import GuestObjective, PhaseLimits
+from quorate.judge.limits import load
 from quorate.plan.plan import Acceleration
 from quorate.record.events import (
     LossObjective,

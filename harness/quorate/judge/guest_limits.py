@@ -1,0 +1,137 @@
+"""The limits for one guest in a test, and the events that put them on record."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from pydantic import Field
+
+from quorate.judge.derived_limits import LONGEST_S
+from quorate.judge.waits import RESTARTED
+from quorate.plan.strict_yaml import StrictModel
+from quorate.record.events import (
+    Access,
+    Event,
+    LossObjective,
+    OutageObjective,
+    PhaseObjective,
+    RedundancyObjective,
+)
+
+LENGTH = f"seconds above 0, at most {LONGEST_S}, as 45 or 1.5"
+OUTAGES, REDUNDANCY = ("reads.longest_s", "writes.longest_s"), "redundant_again_s"
+ADAPTED = frozenset({*OUTAGES, "phases.answer_s", REDUNDANCY})
+"""The limits that depend on what a guest is, unless the user has written them."""
+COUNT = "a whole number from 0 to 1000"
+
+
+class OutageLimits(StrictModel):
+    """Limits for the outages of one service."""
+
+    longest_s: float = Field(gt=0, le=LONGEST_S, description=LENGTH)
+    """Limit for the longest outage (RTO)."""
+    further: int = Field(ge=0, le=1000, description=COUNT)
+    """Limit for the number of other outages."""
+    further_s: float = Field(ge=0, le=LONGEST_S, description=f"seconds from 0 to {LONGEST_S}")
+    """Limit for the sum of the other outages."""
+
+
+class PhaseLimits(StrictModel):
+    """Limits for the phases of a failover, each named by the moment that ends it."""
+
+    membership_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
+    fenced_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
+    promoted_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
+    started_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
+    answer_s: float | None = Field(default=None, gt=0, le=LONGEST_S, description=LENGTH)
+
+
+class BystanderLimits(StrictModel):
+    """Limits for a guest that was not hit."""
+
+    reads: OutageLimits
+    writes: OutageLimits
+    """For each store."""
+    lost_writes: int = Field(ge=0, le=1000, description=COUNT)
+    """Limit for lost acknowledged writes of a guest (RPO). It is 0 with synchronous replication."""
+
+
+class HitLimits(BystanderLimits):
+    """Limits for the guest under test, on the victim."""
+
+    phases: PhaseLimits | None = None
+    """For the outage of its reads."""
+    redundant_again_s: float | None = Field(
+        default=None, gt=0, le=86400, description="seconds above 0, at most 86400"
+    )
+    """Limit for the time from the last lift until both replicas of the guest are good again."""
+
+
+class FaultLimits(StrictModel):
+    """Limits for one class of fault."""
+
+    hit: HitLimits
+    bystander: BystanderLimits | None = None
+    """None if a bystander must stay unaffected."""
+
+
+@dataclass(frozen=True)
+class GuestObjective:
+    """Limits for one guest in a test, with the name that the report shows.
+
+    Example:
+        probe.require(objectives.power_cut.hit)
+    """
+
+    name: str
+    """Class of fault and the guest's part in it, for example `power_cut.hit`."""
+    limits: BystanderLimits
+    stated: frozenset[str] = field(default=ADAPTED, kw_only=True, compare=False)
+    """Of the limits in `ADAPTED`, those that you have written."""
+
+    def events_for(self, guest: str) -> Iterator[Event]:
+        """Yield the events that put these limits for a guest on record."""
+        services: dict[Access, OutageLimits] = {
+            "reads": self.limits.reads,
+            "writes": self.limits.writes,
+        }
+        for service, allowed in services.items():
+            yield OutageObjective(
+                name=self.name, guest=guest, service=service, **allowed.model_dump()
+            )
+        yield LossObjective(name=self.name, guest=guest, most=self.limits.lost_writes)
+        if isinstance(self.limits, HitLimits):
+            yield from self._events_of_hit(guest, self.limits)
+
+    def of_outages(self) -> "GuestObjective":
+        """Return it without phases and redundancy, which a test measures for only one fault."""
+        kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
+        return GuestObjective(self.name, BystanderLimits(**kept), stated=self.stated)
+
+    def of_own_vm(self, restart_s: int) -> "GuestObjective":
+        """Return it for the user's own VM. A limit that the user has written stays as it is.
+
+        A real server logs each read, so its reads may wait while its writes are held. Its boot
+        and its resync take their own time.
+        """
+        is_restarted = self.name.removesuffix(".hit") in RESTARTED
+        longest_s = min(LONGEST_S, self.limits.writes.longest_s + restart_s * is_restarted)
+        own = self.limits.model_dump(exclude_none=True)
+        for key in ADAPTED - self.stated:
+            section, _, name = key.rpartition(".")
+            if key in OUTAGES:
+                own[section][name] = longest_s
+            else:
+                own.get(section, own).pop(name, None)
+        return replace(self, limits=self.limits.model_validate(own))
+
+    def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
+        phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}
+        for key, longest_s in phases.items():
+            ends_with = key.removesuffix("_s")
+            yield PhaseObjective(
+                name=self.name, guest=guest, ends_with=ends_with, longest_s=longest_s
+            )
+        if longest_s := limits.redundant_again_s:
+            yield RedundancyObjective(
+                name=self.name, guest=guest, longest_s=longest_s, stated=REDUNDANCY in self.stated
+            )
