@@ -30,4 +30,4 @@ def test_guest_is_moved_by_a_person(cluster, guest, probe, bystander, inject, ob
         cluster.wait_until(runs_on(guest, peer) & nobody_fenced_but())
         probe.wait_until_answered()
     if guest.kind == "vm" and "orderly stop" not in cluster.topology.lacks:
-        assert cluster.ends_of(guest) == ["Stopped Shutdown"]
+        assert cluster.ends_of(guest) == ["Stopped Shutdown"], f"{guest} was not shut down in order"

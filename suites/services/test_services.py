@@ -35,7 +35,7 @@ def test_services_come_back_after_a_move(cluster, guest, outcome):
 
     outcome.verify(Move(guest, cluster.peer_of(host, guest), source=host))
     if guest.kind == "vm":
-        assert cluster.ends_of(guest) == ["Stopped Shutdown"]
+        assert cluster.ends_of(guest) == ["Stopped Shutdown"], f"{guest} was not shut down in order"
 
 
 @pytest.mark.network
