@@ -20,7 +20,8 @@ from quorate.target.vm_login import run_in
 
 SCREEN = "virsh -q screenshot {} /run/screen > /dev/null && base64 /run/screen && rm /run/screen"
 FAILED = """
-units=$(systemctl list-units --state=failed --plain --no-legend | cut -d ' ' -f 1)
+states=failed,activating,deactivating  # a unit in a restart loop is never "failed"
+units=$(systemctl list-units --state=$states --plain --no-legend | cut -d ' ' -f 1)
 for unit in $units; do journalctl -b -q -n 30 -u "$unit"; done
 dmesg | grep 'Killed process' | grep -v '(dd)' || true"""
 RESTART = "Set `Restart=always` for its unit, with `systemctl edit`."

@@ -1,5 +1,6 @@
 """What is said about an own VM that stays silent, ignores its power button, or runs short."""
 
+import subprocess
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -51,6 +52,16 @@ def test_a_silent_vm_gets_a_cause_without_its_own_words(planned, lab, monkeypatc
     statement = stated(changed(unanswered("web", 0, 999)), lab.state.folder, seen)
     assert cause in statement.cause
     assert "screen.png" in statement.fix
+
+
+@pytest.mark.parametrize("unit_is", ["failed", "activating", "deactivating", "active"])
+def test_the_log_of_a_unit_in_a_restart_loop_is_read_too(unit_is):
+    tools = f"""
+    systemctl() {{ case "$2," in *[=,]{unit_is},*) echo "db.service loaded {unit_is}";; esac; }}
+    journalctl() {{ echo "log of $*"; }}
+    dmesg() {{ :; }}"""
+    log = subprocess.check_output(["sh", "-c", tools + own_vm.FAILED], text=True)
+    assert ("-u db.service" in log) == (unit_is != "active")
 
 
 @pytest.mark.parametrize("end", [LabError("no login"), SimpleNamespace(ok=False, stdout="")])
