@@ -34,7 +34,7 @@ SIGNS = (
     (r"No space left", "a unit in {} failed on the full disk, and did not start again", RESTART),
     (
         r"(?i)(?<!b)(lock|\bpid)\b.*(exists|stale)|(?<!removed )stale (lock|pid)|already running",
-        "a unit in {} refuses to start, because a lock file was left from before the fault",
+        "a lock file from before the fault keeps a unit in {} from starting",
         "Keep that lock file or PID file in /run, which is empty after a boot.",
     ),
 )
