@@ -270,6 +270,14 @@ class Trial:
         """Wait until each guest answers, and each store acknowledges a write from now on."""
         self._observation.wait_until_served()
 
+    def wait_until_steady(self) -> None:
+        """Wait until each guest has served for so long that a further outage counts as a new one.
+
+        The judge joins two outages that have only a moment of answers between them.
+        """
+        self.wait_until_served()
+        self._observation.wait_until_served(after_s=self._cluster.timings.write_period_ms / 1000)
+
     def _wait_until_fit(self) -> None:
         unfit = self._unfit()
         most_s = FITNESS_PATIENCE.total_seconds()

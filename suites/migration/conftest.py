@@ -9,7 +9,7 @@ def stage(trial, probe, bystander):
     """Begins a part of the test with limits of its own, once the guest serves."""
 
     def begin(limits):
-        trial.wait_until_served()
+        trial.wait_until_steady()
         probe.require(limits.hit, from_now=True)
         bystander.require(limits.bystander, from_now=True)
 

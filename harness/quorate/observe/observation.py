@@ -155,9 +155,9 @@ class Observation:
         for observer in self._observers:
             observer.before_erasing(node)
 
-    def wait_until_served(self) -> None:
-        """Wait until each guest answers, and each store acknowledges a write from now on."""
-        since_s, within = lab_time.now_s(), self._target.timings.patience
+    def wait_until_served(self, *, after_s: float = 0.0) -> None:
+        """Wait until each guest answers, and each store takes a write sent `after_s` from now."""
+        since_s, within = lab_time.now_s() + after_s, self._target.timings.patience
         for client in self.clients.values():
             client.wait_until_answered()
         served = "each store acknowledges a write"

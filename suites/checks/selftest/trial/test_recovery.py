@@ -4,6 +4,7 @@ from dataclasses import replace
 from functools import partial
 
 import pytest
+from quorate.judge.measures.outage import Sample, outages_of
 from quorate.record.events import Closed, Recovered
 from quorate.waiting import Timeout
 
@@ -56,6 +57,23 @@ def test_while_a_guest_does_not_answer_the_cluster_has_not_recovered(begun, stag
     with pytest.raises(Timeout, match=f"{name} answers"):
         begun.recover()
     assert not stage.timeline.knows(Recovered)
+
+
+@pytest.mark.parametrize(("wait", "outages"), [("wait_until_served", 1), ("wait_until_steady", 2)])
+def test_only_a_steady_guest_has_a_new_outage_at_the_next_fault(begun, stage, wait, outages):
+    """After a migration, redis took two writes within 0.3 s, and then the power was cut."""
+    stage.clock.jump(10)
+    now_s = stage.clock.now_s
+    sent_s = [now_s + after_s for after_s in (0.0, 0.3, 1.3, 2.3, 3.3)]
+    for at_s in sent_s:
+        for store in STORES:
+            taken = write(at_s, 900, store=store)
+            stage.clock.after(at_s - now_s, partial(stage.timeline.note, taken))
+    getattr(begun, wait)()
+    cut_s = stage.clock.now_s + 0.4
+    answered = [Sample(at_s, at_s + 0.1) for at_s in sent_s if at_s < cut_s]
+    failed = [Sample(at_s, None) for n in range(1, 30) for at_s in (now_s - n, cut_s + n)]
+    assert len(outages_of([*answered, *failed])) == outages
 
 
 def stopping(stage, name):
