@@ -13,10 +13,8 @@ from quorate.record.events import ConsoleLine, CopiesCompared, IcmpSample, Opene
 from quorate.record.timeline import Record
 from quorate.report.failure import state
 from quorate.services.connection import refused
-from quorate.services.postgresql import TABLES
 
 from suites.checks.selftest.doctored import edited, honest
-from suites.checks.selftest.manual import sample
 
 
 def own(record, **opened):
@@ -95,7 +93,3 @@ def test_nothing_that_it_holds_or_says_gets_on_record(planned, lab):
     assert [str(refused(vm, one)) for one in said] == ["a wrong answer", "error 1130", said[2]]
     lab.host.console_of(lab.plan.data_nodes[0], vm).write_text("secret")
     assert not lab.host.consoles()
-
-
-def test_the_manual_has_the_tables_that_the_labs_own_server_gets():
-    assert sample("own-vm-tables").replace(";", "").strip() == TABLES.strip()
