@@ -92,3 +92,10 @@ def test_a_time_until_redundancy_is_stated_only_where_it_is_written(file, text, 
     file.write_text(text)
     *_, redundancy = load(TCG, file).power_cut.hit.events_for("web")
     assert redundancy.stated is stated
+
+
+@pytest.mark.parametrize(("derived_s", "stated"), [(70, False), (60, True)])
+def test_a_limit_of_a_twin_is_stated_only_if_it_was_edited(file, derived_s, stated):
+    file.write_text("tcg: {power_cut: {hit: {reads: {longest_s: 70}}}}")
+    hit = load(TCG, file, is_derived=lambda _, value: value == derived_s).power_cut.hit
+    assert ("reads.longest_s" in hit.stated) is stated

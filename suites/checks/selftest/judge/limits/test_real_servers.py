@@ -4,7 +4,7 @@ import pytest
 from quorate.judge.limits import DEFAULT, in_force
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def lab_and_real():
     return in_force(DEFAULT)["kvm"], in_force(DEFAULT, restart_s=100)["kvm"]
 
