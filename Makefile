@@ -122,7 +122,7 @@ foreign: ready ### install and use Quorate on a Linux without apt and compiler (
 kvm-proof: ready ### check the lab on an emulated host with KVM and AppArmor (minutes; ARGS=--whole-lab)
 	$(BIN)/python -m suites.checks.kvm_proof $(ARGS)
 
-mutants: ready-dev ### check that self-tests detect one in ten mutations of the judge (minutes)
+mutants: ready-dev ### check that self-tests detect one in ten mutations of the judge (an hour)
 	$(BIN)/python -m suites.checks.mutants
 
 bench: ready ## measure the lab on this machine; ARGS='reports/RUN ...' shows where their time went
