@@ -28,7 +28,7 @@ from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.runs.gate import CHOSEN
 from quorate.runs.rows import Row
-from quorate.site.against import compare
+from quorate.site.check.compare import compare
 from quorate.site.read.files import Files
 from quorate.site.twin.systems import PACEMAKER
 

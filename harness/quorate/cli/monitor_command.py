@@ -16,9 +16,9 @@ from quorate.errors import InputError, LabError
 from quorate.files import write_text
 from quorate.machine import own_path
 from quorate.report import site_monitor as report
-from quorate.site import monitor as monitoring, monitor_setup
-from quorate.site.collect import Login
-from quorate.site.monitor import Health
+from quorate.site.collect.collect import Login
+from quorate.site.monitor import monitor as monitoring, setup as monitor_setup
+from quorate.site.monitor.monitor import Health
 from quorate.site.read.source import Source, decode
 
 BATCH = "ssh -o BatchMode=yes -o ConnectTimeout=8"

@@ -20,8 +20,8 @@ from quorate.progress import reporter
 from quorate.project import option_name, options_of
 from quorate.project_keys import keys_of
 from quorate.runs.night import Night
-from quorate.site.check import clusters
-from quorate.site.collect import Login, fetch
+from quorate.site.check.check import clusters
+from quorate.site.collect.collect import Login, fetch
 from quorate.site.twin import folder, make
 
 COLLECTED = "collected"

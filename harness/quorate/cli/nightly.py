@@ -29,7 +29,7 @@ from quorate.runs import night as nights
 from quorate.runs.history import History
 from quorate.runs.night import Night
 from quorate.runs.rows import Row
-from quorate.site.unchecked import named
+from quorate.text import named
 
 BLAMED = 2
 """If the cluster has changed, a night keeps the time to run so many tests on the last good one."""

@@ -15,14 +15,14 @@ from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.files import write_text
 from quorate.report import site_check as report, site_data
-from quorate.site.against import Difference, compare, completed
-from quorate.site.check import STDIN, Checked, check, clusters
-from quorate.site.collect import UNREADABLE, Login, Visit, fetch
+from quorate.site.check.check import STDIN, Checked, check, clusters
+from quorate.site.check.compare import Difference, compare, completed
+from quorate.site.collect.collect import UNREADABLE, Login, Visit, fetch
 from quorate.site.read.files import Files
 from quorate.site.read.running import NO_ANSWER
 from quorate.site.read.walk import ARCHIVE
 from quorate.site.rules.catalogue import SEVERITIES
-from quorate.site.unchecked import named
+from quorate.text import named
 
 Level = Literal["error", "warning", "note", "upgrade", "never"]
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives. - is standard input.")
@@ -132,7 +132,7 @@ def fence_peer(timeout: Annotated[int, _TIMEOUT] = 80) -> None:
     with mode 755, and write `fence-peer "/usr/local/sbin/fence-peer";` in DRBD's `handlers`,
     beside `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";`. It refuses DRBD 9.
     """
-    from quorate.site.fence_peer import wrapper  # a check starts sooner without Jinja
+    from quorate.site.drbd.fence_peer import wrapper  # a check starts sooner without Jinja
 
     write(wrapper(timeout))
 

@@ -9,7 +9,7 @@ import typer
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.twin import folder, make
 
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives, as for `quorate check`.")

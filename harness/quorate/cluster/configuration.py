@@ -10,7 +10,7 @@ from quorate.plan.elements import Node
 from quorate.plan.topology import Topology
 from quorate.site.read.files import Files
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology.topology import topology_of
 from quorate.target.shell import Unreachable
 from quorate.target.target import Target
 from quorate.waiting import Timeout, wait_for

@@ -16,7 +16,7 @@ from quorate.plan.mistakes import first_of
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Timeline
-from quorate.site.scheduling import NoAnswer, may_fence, may_start
+from quorate.site.forecast.what_if import NoAnswer, may_fence, may_start
 from quorate.target.target import Target
 
 QUIET_S = 15

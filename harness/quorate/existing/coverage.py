@@ -7,8 +7,9 @@ from quorate.existing.target import ExistingCluster, top_of
 from quorate.existing.ties import ordered_after, tied_to
 from quorate.plan.elements import Guest
 from quorate.record.status import Pacemaker
-from quorate.site import fencing, locations
-from quorate.site.servers import may_serve
+from quorate.site.fencing import levels as fencing
+from quorate.site.pacemaker import locations
+from quorate.site.takeover.servers import may_serve
 from quorate.target.inventory import FAULTS
 
 WHOLE = "Each node was fenced, and each service has run on each node that may run it."

@@ -15,10 +15,10 @@ from quorate.existing.ties import ordered_after, serving_node, tied_to
 from quorate.record.events import Diagnosed
 from quorate.record.status import Pacemaker
 from quorate.services import probes
-from quorate.site import listeners
-from quorate.site.firewall import Packet, dropped_by
+from quorate.site.read import listeners
+from quorate.site.read.firewall import Packet, dropped_by
 from quorate.site.secrets import masked_log
-from quorate.site.topology import key_of
+from quorate.site.topology.topology import key_of
 from quorate.target.inventory import Probed
 from quorate.target.shell import Unreachable
 

@@ -9,10 +9,10 @@ from quorate.existing.health import Health
 from quorate.plan.elements import Node, Volume
 from quorate.plan.mistakes import first_of
 from quorate.plan.topology import Topology
-from quorate.site import collect
+from quorate.site.collect import collect
 from quorate.site.read.files import Files
 from quorate.site.site import Site, short
-from quorate.site.topology import key_of, topology_of
+from quorate.site.topology.topology import key_of, topology_of
 from quorate.target.inventory import Inventory, other_nodes
 from quorate.target.target import Shell
 

@@ -12,9 +12,10 @@ from typing import NoReturn
 from quorate import lab_time
 from quorate.errors import LabError
 from quorate.plan.elements import Node
-from quorate.site import fence_call, fence_device, fencing, locations
-from quorate.site.fence_call import Action, call, switches
-from quorate.site.fence_status import OFF, ON, message
+from quorate.site.fencing import agent_call, device as fence_device, levels as fencing
+from quorate.site.fencing.agent_call import Action, call, switches
+from quorate.site.fencing.status import OFF, ON, message
+from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.target.shell import Result, Unreachable
@@ -58,7 +59,7 @@ class FencePower:
         failed = set[str]()  # more logins might lock these accounts
         for name in self._nodes:
             for device in self._all_devices(name):
-                if fence_call.account(device) in failed:
+                if agent_call.account(device) in failed:
                     continue
                 user = self._user([device], name, self._nodes)
                 answer = self._status(device, name, user)
@@ -69,7 +70,7 @@ class FencePower:
                 if answer.code == OFF and switches(self._site, device, name):
                     yield f"{where} reports that {name} is off, but it runs; check address and plug"
                 elif not answer.ok:
-                    failed.add(fence_call.account(device))
+                    failed.add(agent_call.account(device))
                     fix = "check its address, user and password"
                     said = message(answer.stdout)
                     yield f"{where} gives {user} no status of {name} ({said}); {fix}"
@@ -138,10 +139,10 @@ class FencePower:
                 )
 
     def _status(self, device: Resource, name: str, user: Node) -> Result:
-        return self._shell.run(user, fence_call.status(self._site, device, name))
+        return self._shell.run(user, agent_call.status(self._site, device, name))
 
     def _ask(self, device: Resource, name: str, user: Node, action: Action) -> Result:
-        return self._shell.run(user, fence_call.without_secrets(device, call(device, name, action)))
+        return self._shell.run(user, agent_call.without_secrets(device, call(device, name, action)))
 
     def _user(self, devices: list[Resource], name: str, among: Collection[str]) -> Node:
         for other in (other for other in among if other != name):

@@ -12,12 +12,12 @@ from quorate.errors import InputError
 from quorate.existing.discovery import read_node
 from quorate.existing.first_probes import first_probes
 from quorate.plan.elements import Node, Role
-from quorate.site import listeners
-from quorate.site.listeners import Sockets, parse_sockets
-from quorate.site.networks import listed
+from quorate.site.corosync.networks import listed
+from quorate.site.read import listeners
 from quorate.site.read.corosync import addresses
+from quorate.site.read.listeners import Sockets, parse_sockets
 from quorate.site.site import Site, short
-from quorate.site.topology import domain_of
+from quorate.site.topology.topology import domain_of
 from quorate.target.inventory import FAULTS, HOST, USER, Inventory
 from quorate.target.shell import Unreachable
 from quorate.target.user_ssh import UserSsh

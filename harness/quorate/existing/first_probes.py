@@ -7,10 +7,10 @@ from ipaddress import ip_address
 from quorate.existing.target import top_of
 from quorate.existing.ties import ordered_after, tied_to
 from quorate.services import mysql_probe
-from quorate.site.listeners import Listener, Sockets
 from quorate.site.read.cib import Resource
-from quorate.site.servers import ADDRESSES, NO_SERVICE, kind_of
+from quorate.site.read.listeners import Listener, Sockets
 from quorate.site.site import Site
+from quorate.site.takeover.servers import ADDRESSES, NO_SERVICE, kind_of
 
 MYSQL = {"mysqld", "mariadbd"}
 

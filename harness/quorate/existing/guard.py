@@ -25,7 +25,7 @@ from quorate.progress import reporter
 from quorate.record.events import Diagnosed
 from quorate.record.timeline import Timeline
 from quorate.services import probes
-from quorate.site.check import BrokenRule, Checked, check_site
+from quorate.site.check.check import BrokenRule, Checked, check_site
 
 SETTLING = timedelta(minutes=5)
 

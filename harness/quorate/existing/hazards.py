@@ -5,8 +5,8 @@ from collections.abc import Callable, Iterator
 from quorate.existing.faults import Allowable, CutLink, Fence
 from quorate.existing.target import ExistingCluster
 from quorate.programs.safe import Harm
-from quorate.site import fencing
-from quorate.site.check import BrokenRule
+from quorate.site.check.check import BrokenRule
+from quorate.site.fencing import levels as fencing
 from quorate.site.rules.fencing import fence_device_missing
 from quorate.site.rules.quorum import survivor_has_no_quorum
 from quorate.site.rules.rule import Stops

@@ -21,7 +21,7 @@ from quorate.observe.write_workload import WriteWorkload
 from quorate.record.events import Failure, FaultInjecting
 from quorate.record.timeline import Timeline
 from quorate.services.probes import Probes
-from quorate.site.topology import key_of
+from quorate.site.topology.topology import key_of
 from quorate.target.target import Target
 
 KEEPS_JOURNAL = "journalctl --header | grep -qi '^File path: /var/'"

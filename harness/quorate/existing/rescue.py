@@ -14,7 +14,7 @@ from quorate.faults.fault import succeeds
 from quorate.plan.elements import Guest
 from quorate.record.events import Diagnosed
 from quorate.services import probes
-from quorate.site.topology import key_of
+from quorate.site.topology.topology import key_of
 from quorate.waiting import wait_until
 
 

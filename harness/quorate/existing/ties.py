@@ -3,8 +3,8 @@
 from quorate.existing.target import top_of
 from quorate.record.status import Pacemaker
 from quorate.site.read.cib import Resource
-from quorate.site.servers import ADDRESSES, may_serve
 from quorate.site.site import Site
+from quorate.site.takeover.servers import ADDRESSES, may_serve
 
 
 def tied_to(site: Site, name: str) -> list[Resource]:

@@ -10,11 +10,11 @@ from quorate.plan.plan import Acceleration
 from quorate.report import site_words
 from quorate.runs.promises import NOISE
 from quorate.runs.rows import Row, Standing, row_name
-from quorate.site.against import NO_TRANSITION, Difference, Worse, worse_forecasts
-from quorate.site.check import BrokenRule, Checked, Spot
-from quorate.site.forecast import Forecast
-from quorate.site.subjects import names_in
-from quorate.site.unchecked import named
+from quorate.site.check.check import BrokenRule, Checked, Spot
+from quorate.site.check.compare import NO_TRANSITION, Difference, Worse, worse_forecasts
+from quorate.site.check.subjects import names_in
+from quorate.site.forecast.forecast import Forecast
+from quorate.text import named
 
 LIMITS = "limits"
 """The name of a row. Once it is accepted, the limits follow the new timers."""

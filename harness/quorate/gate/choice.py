@@ -10,7 +10,7 @@ from quorate.gate.concerns import Concern, Concerns
 from quorate.gate.topics import TOPICS
 from quorate.runs.outcome import for_any_guest, unknown
 from quorate.runs.rows import Row, Standing, row_name
-from quorate.site.unchecked import named
+from quorate.text import named
 
 OWN, CORE = "the project's own", "core"
 CUT = "a power cut of each node"

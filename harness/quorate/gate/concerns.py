@@ -11,7 +11,7 @@ from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
 from quorate.site.site import Site
 from quorate.site.twin.make import read_back
-from quorate.site.unchecked import named
+from quorate.text import named
 
 NO_SETTING = (
     r"twin\.(?!disks|versions|sbd_|others_mib)"

@@ -14,13 +14,13 @@ from quorate.gate.settings import Changed, Setting, differing, of_files
 from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.runs.rows import Row, Standing, row_name
-from quorate.site.check import secrets_of
+from quorate.site.check.check import secrets_of
 from quorate.site.read.source import Source
 from quorate.site.read.xml import Guest
 from quorate.site.rules.nodes import units
 from quorate.site.secrets import shown
 from quorate.site.site import Site
-from quorate.site.unchecked import named
+from quorate.text import named
 
 PART = "part"
 LACKS = "a twin does not have it"

@@ -13,7 +13,7 @@ from quorate.gate.concerns import Concerns, changed_settings
 from quorate.plan.load import load
 from quorate.plan.plan import Plan
 from quorate.runs.rows import Row, Standing
-from quorate.site.against import Difference
+from quorate.site.check.compare import Difference
 from quorate.site.read.files import Files
 from quorate.site.twin import folder
 from quorate.site.twin.make import guest_names, make

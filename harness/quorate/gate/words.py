@@ -11,7 +11,7 @@ from quorate.plan.plan import Plan
 from quorate.runs.comparison import Pair
 from quorate.runs.test_file import suite_of
 from quorate.runs.versions import read_versions
-from quorate.site.unchecked import named
+from quorate.text import named
 
 NO_TWINS = "No test ran, because the twins do not differ, or there are none."
 CHECK_FAILS = "No test ran, because the check fails the change. --test-anyway runs them."

@@ -9,7 +9,7 @@ from quorate.incident.read.hosts import common_folder
 from quorate.incident.read.log import Log
 from quorate.incident.read.unpack import OtherFile, Unpacked
 from quorate.site.read.source import Place, Remark
-from quorate.site.unchecked import named
+from quorate.text import named
 
 MOST_OTHERS = 10
 """If more files are no logs, as in a report, their first lines are not shown."""

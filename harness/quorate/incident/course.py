@@ -11,7 +11,7 @@ from quorate.incident.messages import Fact, Kind
 from quorate.incident.operations import NOUNS
 from quorate.incident.replicas import CONNECTED, PEER_IS_OUT
 from quorate.incident.spans import DETECTION_S, LAST_S, NOTICE_S, SLACK_S
-from quorate.site import history
+from quorate.site.pacemaker import cib_status
 from quorate.site.read.source import Place
 
 Result = Literal["ok", "failed", "unknown"]
@@ -146,7 +146,7 @@ def _abandoned(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Fa
     for loss in losses(evidence, from_s, until_s):
         transition = evidence.first(Kind.TRANSITION, loss.at_s - SLACK_S, until_s)
         if transition and (site := evidence.input_of(transition)):
-            for name, node in sorted(history.running(site.cib.root)):
+            for name, node in sorted(cib_status.running(site.cib.root)):
                 resource = site.cib.resources.get(name)
                 if node == loss.node != transition.node and resource and not resource.is_clone:
                     yield loss._replace(resource=name)

@@ -25,7 +25,7 @@ from quorate.incident.unseen import unseen, unseen_orders, unseen_shutdowns
 from quorate.incident.weights import is_weighty
 from quorate.site.read.source import Place
 from quorate.site.site import short
-from quorate.site.unchecked import named
+from quorate.text import named
 
 MOST_INCIDENTS = 20
 """So many different ones are told."""

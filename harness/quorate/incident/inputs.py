@@ -7,11 +7,11 @@ from functools import cached_property, lru_cache
 from pathlib import Path
 
 from quorate.site import tools
-from quorate.site.check import secrets_of
+from quorate.site.check.check import secrets_of
+from quorate.site.forecast.what_if import Scheduler
 from quorate.site.read.files import LARGEST, Files
 from quorate.site.read.source import Source
 from quorate.site.read.walk import DAMAGE
-from quorate.site.scheduling import Scheduler
 from quorate.site.secrets import masked_log
 from quorate.site.site import Site, short
 

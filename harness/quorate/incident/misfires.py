@@ -5,7 +5,7 @@ from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.mistakes import mistake
 from quorate.incident.spans import LAST_S, SLACK_S
-from quorate.site import fencing
+from quorate.site.fencing import levels as fencing
 
 RACE = "quorum-ignored two-node-with-third-vote fence-race"
 

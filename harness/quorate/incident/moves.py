@@ -18,9 +18,9 @@ from quorate.incident.placement import INPUTS
 from quorate.incident.settings import described
 from quorate.incident.spans import SLACK_S
 from quorate.incident.troubles import Trouble
+from quorate.site.forecast.what_if import NoAnswer, Question
 from quorate.site.read.cib import INFINITY, score
 from quorate.site.read.xml import Element
-from quorate.site.scheduling import NoAnswer, Question
 from quorate.site.secrets import shown
 from quorate.site.site import Site
 

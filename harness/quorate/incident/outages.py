@@ -13,8 +13,8 @@ from quorate.incident.placement import why_down
 from quorate.incident.promotion import why_outvoted, why_unusable
 from quorate.incident.quorum import why_no_quorum
 from quorate.incident.spans import NOTICE_S
-from quorate.site.scheduling import needed_by
-from quorate.site.unchecked import named
+from quorate.site.forecast.what_if import needed_by
+from quorate.text import named
 
 LEAST_S = 15.0
 """A service whose start is planned sooner after its stop was only restarted or moved."""

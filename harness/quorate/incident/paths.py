@@ -9,7 +9,7 @@ from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.replicas import other_end, remarks
 from quorate.incident.spans import DETECTION_S, RECHECK_S, SLACK_S, STEP_S, TOKEN_S
-from quorate.site.unchecked import named
+from quorate.text import named
 
 BETWEEN = "the network between {ends} failed"
 SIGNS = (Kind.TOKEN_LOST, Kind.LINK_DOWN)

@@ -16,10 +16,11 @@ from quorate.incident.promotion import why_outvoted
 from quorate.incident.quorum import why_no_quorum
 from quorate.incident.settings import described
 from quorate.incident.spans import SLACK_S
-from quorate.site import history, locations, tools
+from quorate.site import tools
+from quorate.site.forecast.what_if import NoAnswer, Question, needed_by
+from quorate.site.pacemaker import cib_status, locations
+from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.read.xml import Element
-from quorate.site.reported import has_state
-from quorate.site.scheduling import NoAnswer, Question, needed_by
 from quorate.site.site import Site
 
 INPUTS = "the scheduler's inputs from /var/lib/pacemaker/pengine of the DC"
@@ -170,7 +171,7 @@ def _unpromoted(
     """Return a replica of which no copy on a usable node has a score to be promoted."""
     if not site:
         return Chain()
-    copies = sorted(copy for copy in history.running(site.cib.root) if copy[1] in site.cib.nodes)
+    copies = sorted(copy for copy in cib_status.running(site.cib.root) if copy[1] in site.cib.nodes)
     for resource in (each for each in site.resources if each.id in names and each.is_promotable):
         name = resource.id
         nodes = (node for each, node in copies if each == name and node in (among or [node]))

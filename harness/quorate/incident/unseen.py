@@ -12,7 +12,7 @@ from quorate.incident.moves import moves, why_planned
 from quorate.incident.read.periods import Periods
 from quorate.incident.read.times import moment
 from quorate.site.site import short
-from quorate.site.unchecked import named
+from quorate.text import named
 
 
 def unseen(evidence: Evidence, incident: Incident, periods: Periods) -> Iterator[str]:

@@ -10,8 +10,8 @@ from quorate.gate import checked, parts
 from quorate.night import clusters, files
 from quorate.runs.night import Night, limits_after
 from quorate.runs.rows import Row, accepting
-from quorate.site.against import compare
-from quorate.site.check import check
+from quorate.site.check.check import check
+from quorate.site.check.compare import compare
 
 
 class Options(Protocol):

@@ -4,12 +4,7 @@ import re
 from collections.abc import Iterator
 
 from quorate.incident.account import MOST_OTHERS, SAVE_AS, Account
-from quorate.site.unchecked import named
-
-
-def counted(number: int, noun: str) -> str:
-    """Return a number with its noun."""
-    return f"{number:,} {noun}{'s' * (number != 1)}"
+from quorate.text import counted, named
 
 
 def amount(given: Account) -> str:

@@ -30,7 +30,7 @@ from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 from quorate.report.recorded_evidence import RECORD
 from quorate.report.unmet import Stay, injected
-from quorate.site.scheduling import needed_by
+from quorate.site.forecast.what_if import needed_by
 from quorate.site.site import Site
 from quorate.storage.drbd import EARLY_PROMOTION
 

@@ -26,7 +26,7 @@ from quorate.report.unmet import stays, unmet_of
 from quorate.report.verdicts import told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import TIMELINE
-from quorate.site.scheduling import Scheduler
+from quorate.site.forecast.what_if import Scheduler
 from quorate.storage.catalogue import promoted
 
 GRAVEST = (

@@ -14,10 +14,10 @@ from quorate.incident.explain import MOST_SHOWN, Explanation
 from quorate.incident.incidents import Incident
 from quorate.incident.line import Line
 from quorate.incident.read.times import DATED_S, moment
-from quorate.report.accounts import amount, counted, cut, gaps
+from quorate.report.accounts import amount, cut, gaps
 from quorate.report.bars import Bar, Lanes
 from quorate.site.read.source import Place
-from quorate.site.unchecked import named
+from quorate.text import counted, named
 
 MOST_STEPS, LONGEST_QUOTE = 12, 400
 """On the terminal. The other forms have all."""

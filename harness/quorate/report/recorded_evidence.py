@@ -13,9 +13,9 @@ from quorate.record.power import off
 from quorate.record.timeline import Record
 from quorate.report.running_state import votes
 from quorate.runs.store import TIMELINE
+from quorate.site.forecast.what_if import Scheduler
 from quorate.site.read.files import Files, find
 from quorate.site.read.source import Place
-from quorate.site.scheduling import Scheduler
 
 RECORD = Place(TIMELINE)
 OF_KERNEL = re.compile(r"\[ *\d+\.\d+\] (.*)")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.errors import InputError
 from quorate.site import tools
-from quorate.site.check import check
+from quorate.site.check.check import check
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
 from quorate.site.rules.operations import node_in_standby

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from quorate.report import site_words as words
 from quorate.report.manual import FILE, Section, sections
-from quorate.site.against import Difference
-from quorate.site.check import BrokenRule, Checked
+from quorate.site.check.check import BrokenRule, Checked
+from quorate.site.check.compare import Difference
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.site.rules.rule import Rule
 

@@ -6,8 +6,8 @@ from dataclasses import asdict
 from urllib.parse import quote
 
 from quorate.report.site_words import overview, unchecked
-from quorate.site.against import Difference
-from quorate.site.check import BrokenRule, Checked, Spot
+from quorate.site.check.check import BrokenRule, Checked, Spot
+from quorate.site.check.compare import Difference
 
 
 def plain(checked: Checked, difference: Difference | None = None) -> dict[str, object]:

@@ -4,9 +4,11 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from quorate.errors import one_line
-from quorate.site import forecast, tools, untested
-from quorate.site.monitor import Alert, Health, Status
-from quorate.site.unchecked import named
+from quorate.site import tools
+from quorate.site.forecast import forecast
+from quorate.site.monitor import not_tested
+from quorate.site.monitor.monitor import Alert, Health, Status
+from quorate.text import named
 
 LONGEST = 300
 """Characters of one alert in the line. NRPE 2 passes on 1,023 in all."""
@@ -49,7 +51,7 @@ def details(health: Health) -> Iterator[str]:
             yield f"  {_plain(alert.remedy)}"
     if checked := health.checked:
         with suppress(tools.Failed):  # that is an alert already
-            for text in untested.limits(checked.site):
+            for text in not_tested.limits(checked.site):
                 yield _plain(checked.secrets.hide(f"Not tested: {text}"))
 
 

@@ -2,16 +2,18 @@
 
 from collections.abc import Iterator, Sequence
 
-from quorate.site import fencing, needs
-from quorate.site.against import Difference, Worse
-from quorate.site.check import Checked
-from quorate.site.forecast import Forecast
-from quorate.site.reported import has_state
+from quorate.site.check.check import Checked
+from quorate.site.check.compare import Difference, Worse
+from quorate.site.coverage.not_in_files import assumed
+from quorate.site.fencing import levels as fencing
+from quorate.site.forecast.forecast import Forecast
+from quorate.site.forecast.simulation import State
+from quorate.site.forecast.transition import Action
+from quorate.site.pacemaker import storage_dependencies
+from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.secrets import device
-from quorate.site.simulation import State
 from quorate.site.site import Site
-from quorate.site.transition import Action
-from quorate.site.unchecked import assumed, named
+from quorate.text import named
 
 
 class Aside(str):
@@ -119,7 +121,7 @@ def overview(checked: Checked) -> dict[str, str]:
         + [f"{one.params['fstype'].text} on {device(one.params['device'].text)}" for one in mounts],
         "Guests": [one.id for one in site.guests] or sorted({one.name for one in site.definitions}),
         "Others": [f"{o.id} ({o.type})" for o in others if o.type not in ("drbd", "Filesystem")],
-        "Needs": [f"{user.id} on {disk.id}" for user, disk in needs.storage(site)],
+        "Needs": [f"{user.id} on {disk.id}" for user, disk in storage_dependencies.storage(site)],
     }
     if now:
         runs, running = (

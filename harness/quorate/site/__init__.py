@@ -1,1 +1,1 @@
-"""A site: a user's own cluster, known from its files. `check.py` is the entry point."""
+"""A site: a user's own cluster, known from its files. `check/` is the entry point."""

@@ -2,7 +2,7 @@
 
 import json
 
-from quorate.site.check import check, clusters
+from quorate.site.check.check import check, clusters
 
 EVENTS = {"lose": "power", "take-out": "standby"}
 """The steps for which `check` has a forecast."""

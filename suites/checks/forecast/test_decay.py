@@ -8,10 +8,11 @@ from datetime import timedelta
 import pytest
 from lxml import etree
 from quorate.report import site_monitor, site_words
-from quorate.site import history, monitor
-from quorate.site.check import check
-from quorate.site.collect import Login, as_files, fetch
-from quorate.site.monitor import Status
+from quorate.site.check.check import check
+from quorate.site.collect.collect import Login, as_files, fetch
+from quorate.site.monitor import monitor
+from quorate.site.monitor.monitor import Status
+from quorate.site.pacemaker import cib_status
 from quorate.waiting import wait_for
 
 pytestmark = pytest.mark.slow
@@ -27,7 +28,7 @@ class Decaying:
         self.lab, self.guest = lab, next(iter(lab.topology.guests.values()))
         self.ssh = [*QUORATE, "ssh", f"--lab={lab.state.name}", f"--lab-dir={lab.state.root}"]
         nodes = [*lab.plan.data_nodes]
-        copies = history.running(self.cib(nodes[0]))
+        copies = cib_status.running(self.cib(nodes[0]))
         [self.home] = [node for node in nodes if (self.guest.resource, node.name) in copies]
         self.other = next(node for node in nodes if node != self.home)
 
@@ -69,9 +70,9 @@ class Decaying:
         failure = resource, self.other.name, operation
         cib = self.wait_until(
             f"the {operation} of {resource} has failed on {self.other}",
-            lambda cib: failure in {one[:3] for one in history.failures(cib)},
+            lambda cib: failure in {one[:3] for one in cib_status.failures(cib)},
         )
-        return {node for name, node in history.running(cib) if name == self.guest.resource}
+        return {node for name, node in cib_status.running(cib) if name == self.guest.resource}
 
 
 @pytest.fixture
@@ -135,7 +136,7 @@ def test_next_kernel_lacks_drbd(decaying):
 
     decaying.cut_power()
     moved = guest.resource, other.name
-    decaying.wait_until(f"{guest} runs on {other}", lambda cib: moved in history.running(cib))
+    decaying.wait_until(f"{guest} runs on {other}", lambda cib: moved in cib_status.running(cib))
     lab.power.power_on(home.name)
     refused = (
         f"status/node_state[@uname='{home}']//lrm_resource[@type='drbd']"
@@ -143,4 +144,4 @@ def test_next_kernel_lacks_drbd(decaying):
     )
     cib = decaying.wait_until(f"DRBD fails on {home}", lambda cib: bool(cib.xpath(refused)))
     replicas = {volume.resource for volume in lab.topology.volumes.values()}
-    assert not history.running(cib) & {(replica, home.name) for replica in replicas}
+    assert not cib_status.running(cib) & {(replica, home.name) for replica in replicas}

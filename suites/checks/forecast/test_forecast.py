@@ -11,7 +11,7 @@ import quorate as q
 from lxml import etree
 from quorate.cluster.cluster import POLL
 from quorate.judge.measures.outage import writes
-from quorate.site.check import check, clusters
+from quorate.site.check.check import check, clusters
 from quorate.waiting import wait_for
 
 pytestmark = pytest.mark.slow

@@ -155,7 +155,7 @@ def words():
 def monitored():
     """Yield what Nagios and Prometheus get from `monitor`, for a cluster that lacks a bridge."""
     from quorate.report import site_monitor
-    from quorate.site import monitor, monitor_setup
+    from quorate.site.monitor import monitor, setup
 
     from suites.checks.selftest.site.collected import visits
 
@@ -167,7 +167,7 @@ def monitored():
     yield from sorted(
         {f"metric {name} {label}" for name, labels in samples for label in LABEL.findall(labels)}
     )
-    rules = (monitor_setup.FOLDER / monitor_setup.RULES).read_text()
+    rules = (setup.FOLDER / setup.RULES).read_text()
     yield from (f"alert {name}" for name in re.findall(r"- alert: (\w+)", rules))
 
 

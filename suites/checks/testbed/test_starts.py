@@ -6,7 +6,7 @@ import sys
 
 import psutil
 import pytest
-from quorate.site.questions import STARTS
+from quorate.site.collect.probes import STARTS
 
 from suites.checks.testbed import clusters
 

@@ -1,7 +1,7 @@
 """When a real fencer relies on the watchdog. A sleeping process stands in for SBD."""
 
 import pytest
-from quorate.site import fencing
+from quorate.site.fencing import levels as fencing
 from quorate.site.read.files import find
 from quorate.site.site import Site
 

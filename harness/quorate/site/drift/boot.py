@@ -4,12 +4,15 @@ import re
 import shlex
 from collections.abc import Iterator
 
-from quorate.site import lacks, locations, needs, replication, sbd, versions, wants
+from quorate.site import versions
+from quorate.site.drbd import replication
 from quorate.site.drift.drift import Drift
+from quorate.site.pacemaker import locations, sbd, storage_dependencies
 from quorate.site.read.cib import Value
 from quorate.site.read.running import ENABLED, Running
 from quorate.site.remedy import Code
 from quorate.site.site import Site
+from quorate.site.takeover import start_requirements, unmet_requirements
 
 STAYS_OUT = "Pacemaker does not start until the administrator starts it"
 
@@ -108,7 +111,7 @@ def _missed_units(site: Site, node: str) -> Iterator[tuple[str, str]]:
     if sbd.is_used(site) and _is_off(own, "sbd"):
         yield "sbd", "SBD does not watch it"
     libvirt = "libvirtd", "libvirtd.socket"
-    is_needed = _hosts_guests(site, node) and not any(needs.hypervisors(site))
+    is_needed = _hosts_guests(site, node) and not any(storage_dependencies.hypervisors(site))
     is_in_use = not own.is_stopped("libvirtd") or _starts_somewhere(site, *libvirt)
     if is_needed and is_in_use and _is_off(own, *libvirt) and own.is_stopped("virtqemud"):
         yield "libvirtd", "No VM starts on it"
@@ -116,7 +119,7 @@ def _missed_units(site: Site, node: str) -> Iterator[tuple[str, str]]:
 
 def _hosts_guests(site: Site, node: str) -> bool:
     guests = site.cib.of_type("VirtualDomain")
-    is_there = not lacks.hypervisors(site)[node].is_absent
+    is_there = not unmet_requirements.hypervisors(site)[node].is_absent
     return is_there and any(locations.may_be_chosen(site, guest, node) for guest in guests)
 
 
@@ -124,4 +127,9 @@ def _networks(site: Site, node: str) -> set[str]:
     guests = (
         g for g in site.cib.of_type("VirtualDomain") if locations.may_be_chosen(site, g, node)
     )
-    return {w.name for guest in guests for w in wants.of(site, guest, node) if w.kind == "network"}
+    return {
+        w.name
+        for guest in guests
+        for w in start_requirements.of(site, guest, node)
+        if w.kind == "network"
+    }

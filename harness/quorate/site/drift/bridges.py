@@ -8,15 +8,16 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
 
-from quorate.site import locations, wants
 from quorate.site.drift.drift import Drift
 from quorate.site.once import once
+from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
 from quorate.site.read.network import networkd, profiles, programs
 from quorate.site.read.network.facts import OF_GUESTS, VIRTUAL, Facts, Flaw, Step
 from quorate.site.read.running import Running
 from quorate.site.read.source import Remark
 from quorate.site.site import Site
+from quorate.site.takeover import start_requirements
 
 READERS = (
     programs.ifupdown,
@@ -112,8 +113,8 @@ def _worst(flaws: Iterable[Flaw]) -> Flaw | None:
 
 def _needed(site: Site, resource: Resource, node: str) -> Iterator[str]:
     """Yield what a resource uses and a program has made. What is missing now has its own rule."""
-    own, facts = site.running[node], wants.networks_of(site)[node]
-    for want in wants.of(site, resource, node):
+    own, facts = site.running[node], start_requirements.networks_of(site)[node]
+    for want in start_requirements.of(site, resource, node):
         name = _routed(own, want.name) if want.kind == "address" else facts.real(want.name)
         is_made = want.noun == "bridge" or facts.kind(name) in VIRTUAL or name in facts.of("ovs")
         if want.kind in ("interface", "address") and name in own.interfaces and is_made:
@@ -132,7 +133,9 @@ def _routed(own: Running, address: str) -> str:
 def _flaws(site: Site) -> list[tuple[Resource, str, str, Flaw]]:
     found: list[tuple[Resource, str, str, Flaw]] = []
     for node in (node for node, own in site.running.items() if "network" in own.outputs):
-        boot = NextBoot(wants.networks_of(site)[node], wants.made_interfaces(site))
+        boot = NextBoot(
+            start_requirements.networks_of(site)[node], start_requirements.made_interfaces(site)
+        )
         for resource in site.resources:
             flaws = {name: boot.flaw(name) for name in _needed(site, resource, node)}
             # A node in standby counts too: it is often about to be rebooted.
@@ -159,7 +162,7 @@ def unseen(site: Site) -> Iterator[Remark]:
     """Yield the interfaces of which it is not known whether they come back."""
     for resource, node, name, flaw in _flaws(site):
         if not flaw.is_sure:
-            unread = wants.networks_of(site)[node].of("unread")
+            unread = start_requirements.networks_of(site)[node].of("unread")
             silent = "".join(f"; {SILENT.get(one, one)} gave no answer" for one in unread)
             text = f"whether {resource.id} finds {name} on {node} after a boot: {flaw.text}"
             yield Remark(resource.place, text + silent)

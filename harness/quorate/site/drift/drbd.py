@@ -4,9 +4,10 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 
-from quorate.site import needs, replication
+from quorate.site.drbd import replication
 from quorate.site.drift.drift import Drift
 from quorate.site.names import node_named
+from quorate.site.pacemaker import storage_dependencies
 from quorate.site.read.drbd import CONNECTIONS, Drbd
 from quorate.site.read.drbd_show import Loaded, LoadedResource
 from quorate.site.read.drbd_status import GOOD, views
@@ -26,7 +27,7 @@ NESTED = ("on", "floating", "volume", *CONNECTIONS)
 
 def not_loaded(site: Site) -> Iterator[Drift]:
     """Yield each option that differs between a node's files and its kernel."""
-    users = {drbd.name: user.id for user, drbd in needs.promoters(site)}
+    users = {drbd.name: user.id for user, drbd in storage_dependencies.promoters(site)}
     for node, resources in replication.loaded(site).items():
         for name, loaded in resources.items():
             drbd = replication.file_on(site, name, node)
@@ -109,7 +110,7 @@ def _written(drbd: Drbd, parts: list[Directive]) -> defaultdict[str, list[Direct
 
 def unequal_blocks(site: Site) -> Iterator[Drift]:
     """Yield the resources that are connected and up to date, and yet have blocks out of sync."""
-    users = {drbd.name: user.id for user, drbd in needs.promoters(site)}
+    users = {drbd.name: user.id for user, drbd in storage_dependencies.promoters(site)}
     for source in site.files.states:
         node = site.node_of(source.name)
         for view in (view for view in views(source) if view.local.disk == GOOD):

@@ -5,10 +5,10 @@ import shlex
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
-from quorate.site import locations, needs
 from quorate.site.drift.drift import Drift
 from quorate.site.names import node_named
 from quorate.site.once import once
+from quorate.site.pacemaker import locations, storage_dependencies
 from quorate.site.read.cib import Resource
 from quorate.site.read.drbd import Drbd
 from quorate.site.read.fstab import TAG, Fstab, Mount, path_of
@@ -103,7 +103,9 @@ def _owner(site: Site, node: str, mount: Mount) -> str:
         if not locations.ban(site, one.id, node):
             return f"belongs to {one.id}"
     for drbd in site.drbds:
-        if _disks(drbd, node) & {other for name in names for other in needs.names_of(name)}:
+        if _disks(drbd, node) & {
+            other for name in names for other in storage_dependencies.names_of(name)
+        }:
             return f"is the disk below the DRBD resource {drbd.name}"
     return "is on DRBD" if mount.is_required and _is_on_drbd(table, names) else ""
 
@@ -117,7 +119,7 @@ def _users(site: Site, table: Fstab, mount: Mount) -> Iterator[Resource]:
         if path_of(device) in names or folder == PurePosixPath(mount.target):
             yield one
     for path in sorted(names | table.below(names)):
-        yield from needs.providers(site, path)
+        yield from storage_dependencies.providers(site, path)
 
 
 def _disks(drbd: Drbd, node: str) -> set[str]:

@@ -3,9 +3,11 @@
 from collections.abc import Iterator
 from itertools import permutations
 
-from quorate.site import fencing, sbd, versions
+from quorate.site import versions
 from quorate.site.drift.drift import Drift
+from quorate.site.fencing import levels as fencing
 from quorate.site.names import quotable
+from quorate.site.pacemaker import sbd
 from quorate.site.read.cib import Value
 from quorate.site.read.running import Running
 from quorate.site.site import Site

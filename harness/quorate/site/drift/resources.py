@@ -3,20 +3,21 @@
 from collections.abc import Iterator
 from itertools import product
 
-from quorate.site import locations, starts, wants
+from quorate.site.collect.probes import KEY
 from quorate.site.drift.drift import Drift
 from quorate.site.names import quotable
-from quorate.site.questions import KEY
+from quorate.site.pacemaker import locations
 from quorate.site.read.network.facts import OF_GUESTS
 from quorate.site.read.running import Running
 from quorate.site.read.xml import Guest
 from quorate.site.site import Site
+from quorate.site.takeover import server_starts, start_requirements
 
 
 def not_as_defined(site: Site) -> Iterator[Drift]:
     """Yield the VMs that run with other disks, networks or memory than their definition has."""
-    for resource, (node, live) in wants.running_guests(site).items():
-        if definition := wants.definition_on(site, resource, node):
+    for resource, (node, live) in start_requirements.running_guests(site).items():
+        if definition := start_requirements.definition_on(site, resource, node):
             now, then = _equipment(live), _equipment(definition)
             lost, new = [x for x in now if x not in then], [x for x in then if x not in now]
             parts = [f"without {' and '.join(lost)}"] * bool(lost)
@@ -36,8 +37,8 @@ def lose_disks(site: Site) -> bool:
     """Return whether a VM runs with a disk that its definition lacks."""
     return any(
         live.disks.keys() - definition.disks.keys() - {""}
-        for resource, (node, live) in wants.running_guests(site).items()
-        if (definition := wants.definition_on(site, resource, node))
+        for resource, (node, live) in start_requirements.running_guests(site).items()
+        if (definition := start_requirements.definition_on(site, resource, node))
     )
 
 
@@ -50,7 +51,9 @@ def _equipment(guest: Guest) -> list[str]:
 def loose_bridges(site: Site) -> Iterator[Drift]:
     """Yield the bridges of VMs that are down, or lack the port that another node has."""
     for guest, (node, own) in product(site.cib.of_type("VirtualDomain"), site.running.items()):
-        for bridge in (want.name for want in wants.of(site, guest, node) if want.noun == "bridge"):
+        for bridge in (
+            want.name for want in start_requirements.of(site, guest, node) if want.noun == "bridge"
+        ):
             if (state := _trouble(site, own, bridge)) and locations.may_be_chosen(
                 site, guest, node
             ):
@@ -87,9 +90,14 @@ def other_contents(site: Site) -> Iterator[Drift]:
         yield Drift(site.running[node].digests[KEY].place, node, text, names, at_boot)
     for resource in site.resources:
         nodes = [node for node in site.running if locations.may_be_chosen(site, resource, node)]
-        are_valid = all(starts.is_proved(site, resource, node) for node in nodes)
-        paths = wants.agent_of(resource), "" if are_valid else wants.configuration_of(resource)
-        for path in (one for one in paths if one and not wants.is_on_storage(site, one)):
+        are_valid = all(server_starts.is_proved(site, resource, node) for node in nodes)
+        paths = (
+            start_requirements.agent_of(resource),
+            "" if are_valid else start_requirements.configuration_of(resource),
+        )
+        for path in (
+            one for one in paths if one and not start_requirements.is_on_storage(site, one)
+        ):
             for node, text, names in _copies(site, path, nodes):
                 place, caveat = (
                     site.running[node].digests[path].place,

@@ -7,8 +7,8 @@ from functools import cached_property
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
-from quorate.site.listeners import Sockets, parse_sockets
 from quorate.site.read.cib import Value, Values
+from quorate.site.read.listeners import Sockets, parse_sockets
 from quorate.site.read.source import Place, Source
 
 NO_ANSWER = "no answer\n"

@@ -2,11 +2,8 @@
 
 from collections.abc import Iterator
 
-from quorate.site import (
-    locations,
-    needs,
-    stop_order,
-)
+from quorate.site.forecast import stop_order
+from quorate.site.pacemaker import locations, storage_dependencies
 from quorate.site.read.cib import (
     Resource,
 )
@@ -18,7 +15,7 @@ from quorate.site.site import Site
 
 def _unmet(site: Site, links: Links) -> Iterator[tuple[Resource, Resource, Link | None]]:
     """Yield each user that does not follow its storage, with the link that has the wrong role."""
-    for user, disk in needs.storage(site):
+    for user, disk in storage_dependencies.storage(site):
         wanted = End(disk.id, disk.is_promotable)
         is_direct = any(link.leader == wanted for link in links.of(user.id))
         if not is_direct and wanted not in (leaders := links.leaders(user.id)):
@@ -139,7 +136,9 @@ def lock_manager_missing(site: Site) -> Hits:
     and colocate the resource after them. If it runs, that restarts it.
     """
     for one in site.resources if site.cib.whole else ():
-        agents = () if one.params["fstype"].is_("ocfs2") else needs.lock_managers(one)
+        agents = (
+            () if one.params["fstype"].is_("ocfs2") else storage_dependencies.lock_managers(one)
+        )
         if agents and not site.cib.of_type(*agents):
             yield one.place, f"{one.id} needs {agents[0]}"
 
@@ -152,7 +151,7 @@ def dependency_optional(site: Site) -> Hits:
 
     Write `Mandatory:` in an order, and `inf:` in a colocation.
     """
-    pairs = {(user.id, disk.id) for user, disk in needs.storage(site)}
+    pairs = {(user.id, disk.id) for user, disk in storage_dependencies.storage(site)}
     for links in (site.constraints.orders, site.constraints.colocations):
         firm = Links([one for one in links.all if one.mandatory])
         for user, disk, _, element, _ in (one for one in links.all if not one.mandatory):

@@ -3,10 +3,7 @@
 import re
 from itertools import combinations, product
 
-from quorate.site import (
-    replication,
-    resync,
-)
+from quorate.site.drbd import replication, resync
 from quorate.site.names import quotable
 from quorate.site.read.drbd import Options, devices_in
 from quorate.site.read.source import Place

@@ -1,7 +1,8 @@
 """Fence devices that work only with luck."""
 
-from quorate.site import fence_device, fencing, locations
+from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.names import quotable
+from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site

@@ -3,13 +3,10 @@
 import re
 from collections.abc import Collection
 
-from quorate.site import (
-    fence_device,
-    fencing,
-    needs,
-    replication,
-)
+from quorate.site.drbd import replication
+from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.names import node_named, quotable
+from quorate.site.pacemaker import storage_dependencies
 from quorate.site.read import status
 from quorate.site.read.cib import Resource, Value
 from quorate.site.remedy import Names
@@ -45,10 +42,12 @@ def _defects(site: Site, cause: Cause) -> Hits:
 
 def _relies_on_drbd(site: Site) -> bool:
     """Return whether all data is on DRBD, and its quorum lets only one node write."""
-    used = dict(needs.promoters(site))
+    used = dict(storage_dependencies.promoters(site))
     if not used or not {*site.replicas} <= used.keys():
         return False
-    on_drbd = (_follows(site, one, used) for one in site.cib.of_type(*needs.ON_DISKS))
+    on_drbd = (
+        _follows(site, one, used) for one in site.cib.of_type(*storage_dependencies.ON_DISKS)
+    )
     voting = (len(one.hosts) > 2 and replication.has_quorum_rule(one) for one in used.values())
     return all(voting) and all(on_drbd)
 

@@ -3,13 +3,14 @@
 import re
 from typing import NamedTuple
 
-from quorate.site import posts, tools
+from quorate.site import tools
+from quorate.site.coverage import pasted_text
+from quorate.site.pacemaker.scheduler_input import prepared
 from quorate.site.read.cib import Cib
 from quorate.site.read.sections import Directive
 from quorate.site.read.shell_words import UNKNOWN
 from quorate.site.read.source import PACEMAKER, Place
 from quorate.site.rules.rule import Hits, rule
-from quorate.site.scheduler_input import prepared
 from quorate.site.secrets import MASK, shown
 from quorate.site.site import Site, short
 
@@ -50,7 +51,7 @@ def not_understood(site: Site) -> Hits:
 
     Fix the line, or save the file again from the cluster.
     """
-    yield from (one for one in site.unread if not posts.is_excused(site, one))
+    yield from (one for one in site.unread if not pasted_text.is_excused(site, one))
     yield from ((Place(site.files.name), text) for text in site.files.damaged)
 
 

@@ -3,7 +3,8 @@
 import re
 from itertools import product
 
-from quorate.site import replication, versions, wrappers
+from quorate.site import versions
+from quorate.site.drbd import installed_wrappers, replication
 from quorate.site.read.source import Place
 from quorate.site.rules.drbd import lack
 from quorate.site.rules.rule import Hits, Severity, rule
@@ -39,7 +40,7 @@ def unfence_handler_missing(site: Site) -> Hits:
     by_agent = {drbd.name for one, drbd in site.managed if one.params["unfence_if_all_uptodate"].on}
     for one in replication.links(site):
         undoes = one["unfence-peer"] or "unfence" in one["after-resync-target"].value
-        bans = one.handler_wait_s or wrappers.is_called(site, one)
+        bans = one.handler_wait_s or installed_wrappers.is_called(site, one)
         if bans and not undoes and one.name not in by_agent:
             yield lack(site, one, "after-resync-target", one.handler.place)
 
@@ -55,7 +56,7 @@ def wrapper_outdated(site: Site) -> Hits:
     Nothing needs a restart.
     """
     for copy in site.files.of("wrapper"):
-        if release := wrappers.faulty_release(copy):
+        if release := installed_wrappers.faulty_release(copy):
             yield Place(copy.name), f"from Quorate {release}"
 
 
@@ -84,7 +85,7 @@ def handlers_swapped(site: Site) -> Hits:
     """
     wrong = {"fence-peer": "unfence", "unfence-peer": "fence", "after-resync-target": "fence"}
     for link, hook in product(replication.links(site), wrong):
-        is_wrapper = wrong[hook] == "fence" and wrappers.is_called(site, link, hook)
+        is_wrapper = wrong[hook] == "fence" and installed_wrappers.is_called(site, link, hook)
         if is_wrapper or (link.fences and f"crm-{wrong[hook]}-peer" in link.word(hook)):
             yield link[hook].place, link.stated(hook)
 
@@ -111,7 +112,7 @@ def unfence_on_wrong_hook(site: Site) -> Hits:
 def _with_drbd_9(site: Site) -> Severity:
     """The wrapper refuses DRBD 9. What DRBD's script does depends on its version."""
     on_9 = (drbd for drbd in site.drbds if replication.is_version_9(site, drbd))
-    refuses = any(wrappers.is_called(site, drbd) for drbd in on_9)
+    refuses = any(installed_wrappers.is_called(site, drbd) for drbd in on_9)
     return "error" if refuses else "warning"
 
 
@@ -128,7 +129,7 @@ def handler_for_drbd_8(site: Site) -> Hits:
     for one, hook in product(site.drbds, ("fence-peer", "unfence-peer")):
         is_script = re.search(r"/crm-(un)?fence-peer\.sh$", one.word(hook))
         if replication.is_version_9(site, one) and (
-            is_script or wrappers.is_called(site, one, hook)
+            is_script or installed_wrappers.is_called(site, one, hook)
         ):
             yield one[hook].place, one.stated(hook)
 

@@ -2,13 +2,15 @@
 
 from collections.abc import Iterator
 
-from quorate.site import fencing, locations, migration, obstacles, reliance, wants
-from quorate.site.networks import member_at
-from quorate.site.obstacles import Obstacle
+from quorate.site.corosync.networks import member_at
+from quorate.site.fencing import levels as fencing
+from quorate.site.pacemaker import locations, node_dependencies
 from quorate.site.read.source import Place
 from quorate.site.remedy import Code
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
+from quorate.site.takeover import migration, obstacles, start_requirements
+from quorate.site.takeover.obstacles import Obstacle
 
 
 def lacked(site: Site, *kinds: str) -> Iterator[tuple[Obstacle, Place, str]]:
@@ -32,7 +34,7 @@ def file_missing_on_node(site: Site) -> Hits:
     it on DRBD or on shared storage, or take it out of the resource.
     """
     for one, place, text in lacked(site, "file"):
-        definition = wants.definition_on(site, one.resource, one.node)
+        definition = start_requirements.definition_on(site, one.resource, one.node)
         is_disk = one.name.startswith(("/dev/", "/sys/")) or (
             definition and one.name in definition.disks
         )
@@ -100,7 +102,9 @@ def migration_refused(site: Site) -> Hits:
     FILE, and restart the VM with `crm_resource --restart --resource ID`.
     """
     stopped = {(one.resource, one.node) for one in obstacles.lasting(site)}
-    for guest in (one for one in wants.running_guests(site) if one.meta["allow-migrate"].on):
+    for guest in (
+        one for one in start_requirements.running_guests(site) if one.meta["allow-migrate"].on
+    ):
         for node in (node for node in site.running if (guest, node) not in stopped):
             if (why := migration.refusal(site, guest, node)) and locations.may_be_chosen(
                 site, guest, node
@@ -138,10 +142,10 @@ def resource_needs_node(site: Site) -> Hits:
     Ping a host outside the cluster, such as the router: `crm_resource -r PING -p host_list -v
     ROUTER`. Give ID a server outside the cluster, or one with an address that fails over.
     """
-    for user, server in reliance.on_servers(site):
+    for user, server in node_dependencies.on_servers(site):
         yield user.place, f"{user.id} has its server on {server}", {"PING": None, "ID": user.id}
-    for name, ping in reliance.pings(site).items():
-        members = {host: member_at(site, host) for host in reliance.targets(ping)}
-        if members and all(members.values()) and reliance.readers(site, name):
+    for name, ping in node_dependencies.pings(site).items():
+        members = {host: member_at(site, host) for host in node_dependencies.targets(ping)}
+        if members and all(members.values()) and node_dependencies.readers(site, name):
             text = f"{ping.id} pings only {' and '.join(dict.fromkeys(members.values()))}"
             yield ping.params["host_list"].place, text, {"PING": ping.id, "ID": None}

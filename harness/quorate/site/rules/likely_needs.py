@@ -2,14 +2,14 @@
 
 import re
 
-from quorate.site import locations, needs
+from quorate.site.pacemaker import locations, storage_dependencies
 from quorate.site.read.cib import Resource
 from quorate.site.read.constraints import End
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 
 LISTENERS = re.compile(
-    rf"{needs.SERVERS.pattern}|pgsql|haproxy|redis|postfix|named|bind9|squid|tomcat|\w*ftpd|slapd"
+    rf"{storage_dependencies.SERVERS.pattern}|pgsql|haproxy|redis|postfix|named|bind9|squid|tomcat|\w*ftpd|slapd"
 )
 """Agents and units of servers that clients reach by an address."""
 
@@ -28,7 +28,7 @@ def order_probably_missing(site: Site) -> Hits:
     In a group, put the storage first. Else type `pcs constraint order STORAGE then USER`, or in
     crmsh `order ID Mandatory: STORAGE USER`.
     """
-    for user, disk in needs.likely_storage(site) if site.cib.whole else ():
+    for user, disk in storage_dependencies.likely_storage(site) if site.cib.whole else ():
         if End(disk.id) not in site.constraints.orders.leaders(user.id):
             yield user.place, f"{user.id} runs with {disk.id}", _names(user, disk, "after")
 
@@ -42,7 +42,7 @@ def colocation_probably_missing(site: Site) -> Hits:
     Type `pcs constraint colocation add USER with STORAGE`, or in crmsh `colocation ID inf: USER
     STORAGE`. If they run apart now, USER moves.
     """
-    for user, disk in needs.likely_storage(site) if site.cib.whole else ():
+    for user, disk in storage_dependencies.likely_storage(site) if site.cib.whole else ():
         if not disk.is_clone and End(disk.id) not in site.constraints.companions.leaders(user.id):
             yield user.place, f"{user.id} starts after {disk.id}", _names(user, disk, "with")
 
@@ -57,7 +57,7 @@ def daemon_order_missing(site: Site) -> Hits:
     Type `pcs constraint order DAEMON then USER`, or in crmsh `order ID Mandatory: DAEMON USER`.
     """
     constraints = site.constraints
-    for user, daemons in needs.hypervisors(site) if site.cib.whole else ():
+    for user, daemons in storage_dependencies.hypervisors(site) if site.cib.whole else ():
         migrates = user.meta["allow-migrate"].on
         leaders = (constraints.firm_orders if migrates else constraints.orders).leaders(user.id)
         if not any(End(daemon.id) in leaders for daemon in daemons):

@@ -2,9 +2,9 @@
 
 from ipaddress import IPv4Network, IPv6Network, ip_network
 
-from quorate.site import locations, reported
+from quorate.site.corosync.networks import hosts
 from quorate.site.names import quotable
-from quorate.site.networks import hosts
+from quorate.site.pacemaker import locations, node_attributes
 from quorate.site.read.cib import INFINITY, Resource, score
 from quorate.site.read.corosync import addresses
 from quorate.site.rules.rule import Hits, rule
@@ -25,11 +25,11 @@ def ping_stops_everything(site: Site) -> Hits:
     """
     pings = {
         "pingd",
-        *(name for name, one in reported.watchers(site).items() if "ping" in one.type),
+        *(name for name, one in node_attributes.watchers(site).items() if "ping" in one.type),
     }
     for location in site.cib.find("constraints/rsc_location"):
         for one in map(site.cib.resolved, location.iterfind("rule")):
-            if score(one.get("score")) <= -INFINITY and reported.read_by(one) & pings:
+            if score(one.get("score")) <= -INFINITY and node_attributes.read_by(one) & pings:
                 yield site.cib.at(one), location.get("id", "")
 
 
@@ -58,8 +58,8 @@ def ping_unused(site: Site) -> Hits:
     Clone it, in crmsh with `clone CLONE PING`. Once `crm_mon -1A` shows its attribute on each node,
     add `location ID RESOURCE rule NAME: defined NAME` for each resource that needs the network.
     """
-    read = {name for one in site.cib.find("/rule") for name in reported.read_by(one)}
-    for name, one in reported.watchers(site).items() if site.cib.whole else ():
+    read = {name for one in site.cib.find("/rule") for name in node_attributes.read_by(one)}
+    for name, one in node_attributes.watchers(site).items() if site.cib.whole else ():
         if not one.params["failure_score"] and (name not in read or not one.is_clone):
             names = {"PING": one.id, "CLONE": None if one.is_clone else f"{one.id}-clone"}
             yield one.place, f"{one.id} sets {quotable(name)}", names | {"NAME": name}
@@ -106,10 +106,10 @@ def _is_watched(site: Site, address: Resource, rings: list[Network]) -> bool:
     tied = {address.id, *(end.id for end in site.constraints.companions.leaders(address.id))}
     constraints = {one for name in tied for one in locations.constraints(site)[name]}
     rules = (site.cib.resolved(one) for each in constraints for one in each.iterfind("rule"))
-    read = {name for one in rules for name in reported.read_by(one)}
+    read = {name for one in rules for name in node_attributes.read_by(one)}
     return any(
         (name in read or one.id in tied) and _may_watch(one, address, rings)
-        for name, one in reported.watchers(site).items()
+        for name, one in node_attributes.watchers(site).items()
     )
 
 

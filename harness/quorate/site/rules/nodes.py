@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from quorate.site import tiebreakers, wants
+from quorate.site.drbd import tiebreakers
 from quorate.site.read.cib import (
     INFINITY,
     Value,
@@ -13,6 +13,7 @@ from quorate.site.read.source import Place
 from quorate.site.remedy import Code
 from quorate.site.rules.rule import Hits, rule, shared
 from quorate.site.site import Site
+from quorate.site.takeover import start_requirements
 
 
 def units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
@@ -116,7 +117,7 @@ def service_competes(site: Site) -> Hits:
                 yield unit["UnitFileState"].place, name, {"UNIT": name, "NODE": node}
     for node, own in site.running.items():
         for resource in (one for one in site.resources if not one.is_clone):
-            name = wants.unit_of(resource)
+            name = start_requirements.unit_of(resource)
             if name in own.units and (state := own.units[name]["UnitFileState"]).is_("enabled"):
                 yield (
                     state.place,

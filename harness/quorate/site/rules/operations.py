@@ -2,7 +2,8 @@
 
 from itertools import combinations
 
-from quorate.site import fencing, locations
+from quorate.site.fencing import levels as fencing
+from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site

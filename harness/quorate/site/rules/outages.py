@@ -1,6 +1,6 @@
 """What the forecast sees, whether or not another rule knows the cause."""
 
-from quorate.site import forecast, reasons, simulation
+from quorate.site.forecast import forecast, simulation, why_stopped
 from quorate.site.read.cib import Resource
 from quorate.site.rules.rule import Hit, Hits, Reason, rule
 from quorate.site.site import Site
@@ -43,7 +43,7 @@ def service_runs_nowhere(site: Site) -> Hits:
     now = simulation.present(site)
     for one in site.resources:
         if one.id not in now.running and _should_run(site, one):
-            why = reasons.why_not_started(site, one, now)
+            why = why_stopped.why_not_started(site, one, now)
             yield _hit(one, f"{one.id}: {why.text}", why.causes, why.ban)
 
 
@@ -53,6 +53,6 @@ def _should_run(site: Site, one: Resource) -> bool:
     leaders = (site.cib.resources[end.id] for end in site.constraints.requirements.leaders(one.id))
     return not any(
         each.meta["target-role"].is_("stopped", "slave", "unpromoted")
-        or reasons.is_unmanaged(site, each)
+        or why_stopped.is_unmanaged(site, each)
         for each in (one, *leaders)
     )

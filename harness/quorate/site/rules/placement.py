@@ -2,8 +2,9 @@
 
 from collections.abc import Callable
 
-from quorate.site import failback, locations, reported
+from quorate.site.forecast import failback
 from quorate.site.names import quotable
+from quorate.site.pacemaker import locations, node_attributes
 from quorate.site.read.cib import INFINITY, Resource
 from quorate.site.read.constraints import End
 from quorate.site.rules.rule import Hits, meant, rule
@@ -142,7 +143,7 @@ def utilization_missing(site: Site) -> Hits:
 def _utilization(site: Site, resource: Resource) -> set[str]:
     """Return the attributes that a resource needs. In a running cluster its agent has set them."""
     names = {name for name, amount in resource.utilization.items() if amount.number}
-    if resource.type == "VirtualDomain" and not reported.has_state(site):
+    if resource.type == "VirtualDomain" and not node_attributes.has_state(site):
         names |= {n for n in SET_BY_AGENT if not resource.params[f"autoset_utilization_{n}"].off}
     return names
 

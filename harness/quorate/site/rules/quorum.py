@@ -1,6 +1,7 @@
 """Mistakes in votes, and in what a node does without quorum. See votequorum(5)."""
 
-from quorate.site import fencing, votes
+from quorate.site.corosync import votes
+from quorate.site.fencing import levels as fencing
 from quorate.site.read.corosync import name_of
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site

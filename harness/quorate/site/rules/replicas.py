@@ -1,12 +1,14 @@
 """Mistakes in how Pacemaker manages DRBD."""
 
-from quorate.site import locations, needs, obstacles, replica_states, replication, tiebreakers
+from quorate.site.drbd import replica_states, replication, tiebreakers
+from quorate.site.pacemaker import locations, storage_dependencies
 from quorate.site.read.cib import (
     PROMOTED,
 )
 from quorate.site.rules.drbd import lack
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
+from quorate.site.takeover import obstacles
 
 LOCAL = ("ext2", "ext3", "ext4", "xfs", "btrfs")
 
@@ -195,7 +197,9 @@ def migration_needs_two_primaries(site: Site) -> Hits:
     Type `crm_resource -r ID --meta -p allow-migrate -v false`, or make its storage active on both
     nodes.
     """
-    for guest, disk in needs.storage(site) + needs.likely_storage(site):
+    for guest, disk in storage_dependencies.storage(site) + storage_dependencies.likely_storage(
+        site
+    ):
         single = disk.meta["promoted-max"].number < 2 if disk.is_promotable else not disk.is_clone
         if single and (allowed := guest.meta["allow-migrate"]).on and guest.is_guest:
             yield allowed.place, f"{guest.id} on {disk.id}", {"ID": guest.id}

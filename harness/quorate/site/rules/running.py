@@ -2,7 +2,8 @@
 
 from collections.abc import Iterable
 
-from quorate.site import unseen, votes
+from quorate.site.corosync import votes
+from quorate.site.coverage import unanswered_probes
 from quorate.site.drift import boot, corosync, drbd, nodes, resources
 from quorate.site.drift.drift import Drift
 from quorate.site.rules.rule import Hits, Severity, rule
@@ -240,4 +241,4 @@ def not_seen(site: Site) -> Hits:
 
     Read all nodes, as root. What no node can tell, acknowledge after you have tested it.
     """
-    yield from unseen.gaps(site)
+    yield from unanswered_probes.gaps(site)

@@ -2,23 +2,25 @@
 
 from collections.abc import Iterator
 
-from quorate.site import history, replica_states, simulation
+from quorate.site.drbd import replica_states
+from quorate.site.forecast import simulation
+from quorate.site.pacemaker import cib_status
+from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.read import status
 from quorate.site.read.source import Place
-from quorate.site.reported import has_state
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 
 
-def _failures(site: Site) -> Iterator[tuple[history.Failure, Place]]:
-    return ((f, site.cib.at(f.element)) for f in history.failures(site.cib.root))
+def _failures(site: Site) -> Iterator[tuple[cib_status.Failure, Place]]:
+    return ((f, site.cib.at(f.element)) for f in cib_status.failures(site.cib.root))
 
 
 def _moment(site: Site) -> simulation.Moment:
     return simulation.present(site).began if has_state(site) else simulation.Moment()
 
 
-def _is_stuck(site: Site, failure: history.Failure) -> bool:
+def _is_stuck(site: Site, failure: cib_status.Failure) -> bool:
     """Return whether it is a failed stop that still counts for the scheduler."""
     is_stop = failure.operation == "stop" and failure.is_last
     return is_stop and failure.resource in _moment(site).failed
@@ -70,7 +72,7 @@ def resource_runs_twice(site: Site) -> Hits:
     Find what has started it outside the cluster, such as systemd or libvirt, and check its data.
     """
     moment = _moment(site)
-    migrating = history.migrating(site.cib.root)
+    migrating = cib_status.migrating(site.cib.root)
     for name, nodes in moment.running.items():
         resource = site.cib.resources[name]
         is_sure = name not in migrating and name not in moment.failed

@@ -1,9 +1,10 @@
 """The steps of a failover that a node would not get through. `quorate collect` asks the nodes."""
 
-from quorate.site import clients, fence_status, fencing
+from quorate.site.fencing import levels as fencing, status as fence_status
 from quorate.site.rules.lacking import lacked
 from quorate.site.rules.rule import Hits, Severity, rule
 from quorate.site.site import Site
+from quorate.site.takeover import reachability
 
 
 def _leaves_unfenced(site: Site) -> Severity:
@@ -63,5 +64,5 @@ def clients_locked_out(site: Site) -> Hits:
     Fix what the line names on NODE, as the node that runs ID has it. Change the files too, so that
     it holds after a boot.
     """
-    for one in (one for one in clients.barriers(site) if one.is_sure):
+    for one in (one for one in reachability.barriers(site) if one.is_sure):
         yield one.place, f"{one.resource.id}: {one.why}", {"NODE": one.node, "ID": one.resource.id}

@@ -1,6 +1,8 @@
 """Timers of one layer that do not fit those of another. Those of SBD are in `watchdog.py`."""
 
-from quorate.site import fence_device, fencing, replication, sbd, wrappers
+from quorate.site.drbd import installed_wrappers, replication
+from quorate.site.fencing import device as fence_device, levels as fencing
+from quorate.site.pacemaker import sbd
 from quorate.site.read.cib import Resource
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
@@ -53,7 +55,7 @@ def handler_outlasts_promotion(site: Site) -> Hits:
     """
     for replica, drbd in site.managed:
         for link in replication.links(site, drbd):
-            wait_s = wrappers.promotion_wait_s(site, link)
+            wait_s = installed_wrappers.promotion_wait_s(site, link)
             if wait_s >= (limit_s := replica.timeout_s("promote")) > 0:
                 yield (
                     link.handler.place,

@@ -6,10 +6,8 @@ For a site that runs such a version already, a rule is an error or a warning.
 import re
 from itertools import product
 
-from quorate.site import (
-    replication,
-    versions,
-)
+from quorate.site import versions
+from quorate.site.drbd import replication
 from quorate.site.names import quotable
 from quorate.site.read.cib import (
     OLD_DEFAULTS,

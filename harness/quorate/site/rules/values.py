@@ -2,7 +2,7 @@
 
 import re
 
-from quorate.site import fencing
+from quorate.site.fencing import levels as fencing
 from quorate.site.names import QUOTES, quotable
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site

@@ -3,7 +3,8 @@
 from itertools import product
 from math import ceil
 
-from quorate.site import fence_device, fencing, sbd
+from quorate.site.fencing import device as fence_device, levels as fencing
+from quorate.site.pacemaker import sbd
 from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 from quorate.survival.sbd_name import wrong_sbd_name

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from quorate.plan.plan import Plan
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
-from quorate.site.topology import volume_of
+from quorate.site.topology.topology import volume_of
 from quorate.site.twin import cluster_fs
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.workloads import Workload

@@ -6,10 +6,10 @@ from lxml import etree
 
 from quorate.plan.plan import Plan
 from quorate.plan.twin import TIE
-from quorate.site import reported
+from quorate.site.pacemaker import node_attributes
+from quorate.site.pacemaker.scheduler_input import allow_everywhere, child, set_value
 from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
-from quorate.site.scheduler_input import allow_everywhere, child, set_value
 from quorate.site.site import Site
 from quorate.site.twin import agents, cluster_fs, devices, servers
 from quorate.site.twin.cleaning import clean
@@ -46,7 +46,7 @@ def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) 
             _set_memory(site, one, primitive)
     devices.add_missing(site, root, plan, notes)
     for rule in configuration.findall("constraints/rsc_location/rule"):
-        if unknown := sorted(reported.read_by(rule) & reported.unknown(site)):
+        if unknown := sorted(node_attributes.read_by(rule) & node_attributes.unknown(site)):
             notes.left_out.add("Rules on attributes that nothing sets in the lab", *unknown)
             allow_everywhere(rule)
     return text_of(root)
@@ -86,11 +86,11 @@ def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
     known = {node.get("uname"): node for node in nodes}
     for node in [*nodes]:
         remove(node)
-    pinged = [name for name, one in reported.watchers(site).items() if "ping" in one.type]
+    pinged = [name for name, one in node_attributes.watchers(site).items() if "ping" in one.type]
     for member in plan.members:
         nodes.append(node := known.get(member.name, etree.Element("node", uname=member.name)))
         node.set("id", str(member.id))
-        for name, value in reported.when_healthy(site).items():
+        for name, value in node_attributes.when_healthy(site).items():
             if name not in pinged and not name.startswith("master-"):
                 notes.replaced.add("Node attributes that always say healthy", name)
                 set_value(node, "instance_attributes", name, value)

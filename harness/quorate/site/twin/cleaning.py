@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection
 from itertools import product
 
-from quorate.site import reported
+from quorate.site.pacemaker import node_attributes
 from quorate.site.read.cib import Value
 from quorate.site.read.xml import Element
 from quorate.site.rules.options import KNOWN
@@ -62,7 +62,7 @@ def clean(site: Site, root: Element, arbitrators: Collection[str], notes: Notes)
 def _read_attributes(root: Element) -> list[str]:
     keys = ("node-attribute", "target-attribute")
     names = {one.get(key, "") for one in root.iter() for key in keys}
-    names.update(*map(reported.read_by, root.iter("rule")))
+    names.update(*map(node_attributes.read_by, root.iter("rule")))
     return sorted(names - {""})
 
 

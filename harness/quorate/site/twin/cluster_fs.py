@@ -5,10 +5,11 @@ from itertools import pairwise
 
 from lxml import etree
 
-from quorate.site import fencing, needs
+from quorate.site.fencing import levels as fencing
+from quorate.site.pacemaker import storage_dependencies
+from quorate.site.pacemaker.scheduler_input import child, set_value
 from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
-from quorate.site.scheduler_input import child, set_value
 from quorate.site.site import Site
 from quorate.site.twin.notes import Notes
 
@@ -28,7 +29,7 @@ def type_of(resource: Resource) -> str:
 
 def lock_manager(site: Site) -> Resource | None:
     """Return the clone that runs DLM. The same agent once ran gfs_controld too."""
-    found = site.cib.of_type(*needs.LOCK_MANAGERS)
+    found = site.cib.of_type(*storage_dependencies.LOCK_MANAGERS)
     return next((r for r in found if r.is_clone and "gfs" not in r.params["daemon"].text), None)
 
 

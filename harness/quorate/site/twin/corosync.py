@@ -9,7 +9,7 @@ from quorate.plan.topology import Topology
 from quorate.site import versions
 from quorate.site.read.sections import Directive
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology.topology import topology_of
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.refusals import Refused
 

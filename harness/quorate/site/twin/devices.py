@@ -6,8 +6,9 @@ from math import ceil
 from lxml import etree
 
 from quorate.plan.plan import Plan
-from quorate.site import fence_device, fencing, locations, sbd
+from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.names import node_named
+from quorate.site.pacemaker import locations, sbd
 from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.site import Site

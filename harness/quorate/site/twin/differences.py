@@ -5,9 +5,10 @@ So a mistake that the twin loses or gains is named, also if no other module know
 
 from collections.abc import Collection, Iterator
 
-from quorate.site import fencing, replication
-from quorate.site.check import Checked
-from quorate.site.forecast import Forecast
+from quorate.site.check.check import Checked
+from quorate.site.drbd import replication
+from quorate.site.fencing import levels as fencing
+from quorate.site.forecast.forecast import Forecast
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.systems import FOLLOWED
 

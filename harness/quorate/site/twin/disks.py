@@ -5,7 +5,8 @@ from itertools import pairwise
 from typing import get_args
 
 from quorate.plan.twin import Disk
-from quorate.site import layers, needs, replication
+from quorate.site.drbd import replication
+from quorate.site.pacemaker import storage_dependencies, storage_layers
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.site.twin import cluster_fs
@@ -48,17 +49,21 @@ def note_disks(site: Site, owner: Resource, storage: Sequence[Resource], notes: 
     """Name each disk that the lab drops, or puts on better storage than the files show."""
     stack = [owner, *storage] if owner.is_guest else storage
     for user, lower in pairwise(stack):
-        path = layers.device_of(site, user)
+        path = storage_layers.device_of(site, user)
         is_open = path.startswith("/dev/drbd") and not site.drbd_of(storage[-1])
-        if path and not is_open and lower not in needs.providers(site, path):
+        if path and not is_open and lower not in storage_dependencies.providers(site, path):
             text = "DRBD, for a disk that your files show on no DRBD, so that it may not fail over"
             notes.replaced.add(text, f"{path} of {user.id}")
     if stack and stack[-1].type != "drbd":
-        where = " of ".join(filter(None, (layers.device_of(site, stack[-1]), stack[-1].id)))
+        where = " of ".join(filter(None, (storage_layers.device_of(site, stack[-1]), stack[-1].id)))
         notes.replaced.add("The lab's shared disk; a local one would not fail over", where)
     definition = site.definition_of(owner) if owner.is_guest else None
     for path in [*definition.disks][1:] if definition else ():
-        risk = "" if needs.providers(site, path) else ", which no resource moves to another node"
+        risk = (
+            ""
+            if storage_dependencies.providers(site, path)
+            else ", which no resource moves to another node"
+        )
         notes.left_out.add(f"Further disks{risk}", f"{path} of {owner.id}")
 
 

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from quorate.plan.elements import Volume
 from quorate.plan.plan import Plan
-from quorate.site import replication, versions, wrappers
+from quorate.site import versions
+from quorate.site.drbd import installed_wrappers, replication
 from quorate.site.read.drbd import Drbd, Options
 from quorate.site.site import Site
 from quorate.site.twin.corosync import section
@@ -143,14 +144,16 @@ def _handlers(
     if program in dialect.scripts:
         notes.own.add("DRBD", f"fence-peer {program}{arguments}{ending}")
         yield "fence-peer", f'"{SCRIPTS}/{program}{arguments}{ending}"'
-    elif command and dialect is OF_9 and not wrappers.is_called(site, link):
+    elif command and dialect is OF_9 and not installed_wrappers.is_called(site, link):
         notes.replaced.add("The scripts of DRBD 9, for the fence-peer of", link.name)
         yield "fence-peer", f'"{SCRIPTS}/{OF_9.scripts[0]}{ending}"'
         unfences = True
     elif command:
         notes.replaced.add("The script of `quorate fence-peer`, for the fence-peer of", link.name)
-        yield "fence-peer", f'"{wrappers.PATH}{ending}"'
-        if not (unfences or wrappers.is_called(site, link) or "crm-fence-peer" in command):
+        yield "fence-peer", f'"{installed_wrappers.PATH}{ending}"'
+        if not (
+            unfences or installed_wrappers.is_called(site, link) or "crm-fence-peer" in command
+        ):
             notes.replaced.add("crm-unfence-peer.sh is added to lift that script's ban", link.name)
             unfences = True
     if command != path + arguments + ending:

@@ -2,7 +2,8 @@
 
 from collections.abc import Sequence
 
-from quorate.site import locations, replication, resync
+from quorate.site.drbd import replication, resync
+from quorate.site.pacemaker import locations
 from quorate.site.site import Site
 from quorate.site.twin.workloads import Workload
 

@@ -1,8 +1,8 @@
 """Which of the lab's networks carries what, and where that differs from the site."""
 
 from quorate.plan.topology import Topology
-from quorate.site import fence_device, fencing
-from quorate.site.networks import Networks
+from quorate.site.corosync.networks import Networks
+from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.site import Site
 from quorate.site.twin.notes import Notes
 

@@ -12,10 +12,10 @@ from quorate.plan.plan import Plan
 from quorate.plan.sizes import GUEST_MIB, QEMU_MIB, node_mib_for
 from quorate.plan.strict_yaml import content
 from quorate.plan.topology import Topology
-from quorate.site import sbd
-from quorate.site.settings import settings_of
+from quorate.site.pacemaker import sbd
 from quorate.site.site import Site
-from quorate.site.topology import topology_of, volume_of
+from quorate.site.topology.settings import settings_of
+from quorate.site.topology.topology import topology_of, volume_of
 from quorate.site.twin import cluster_fs
 from quorate.site.twin.corosync import assumes_two_node, node_ids
 from quorate.site.twin.devices import has_only_sbd

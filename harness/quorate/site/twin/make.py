@@ -14,13 +14,13 @@ from quorate.plan.strict_yaml import content
 from quorate.plan.timers import Timers
 from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
 from quorate.site import tools
-from quorate.site.check import check_site, secrets_of
+from quorate.site.check.check import check_site, secrets_of
+from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
-from quorate.site.scheduler_input import set_option
-from quorate.site.settings import mixed_in, settings_of
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology.settings import mixed_in, settings_of
+from quorate.site.topology.topology import topology_of
 from quorate.site.twin.cib import cib_of, with_ties_broken
 from quorate.site.twin.corosync import corosync_of
 from quorate.site.twin.differences import certain_failures, note_differences
@@ -39,8 +39,8 @@ from quorate.site.twin.syntax import text_of
 from quorate.site.twin.systems import PACEMAKER
 from quorate.site.twin.versions import versions_of
 from quorate.site.twin.workloads import Workload, candidates
-from quorate.site.unchecked import named
 from quorate.storage.catalogue import storage_of
+from quorate.text import named
 
 KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd", DRBD_9: "drbd", "sbd": "sbd"}
 ON_PAGE = 12

@@ -10,7 +10,7 @@ from quorate.plan.load import MOST_MEMORY
 from quorate.plan.sizes import GUEST_MIB, QEMU_MIB, node_mib_for
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
-from quorate.site.topology import data_nodes
+from quorate.site.topology.topology import data_nodes
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.workloads import Workload
 

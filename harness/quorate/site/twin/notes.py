@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from quorate.site.unchecked import named
+from quorate.text import named
 
 
 class Topics:

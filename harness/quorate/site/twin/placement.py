@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from quorate.site.simulation import present
+from quorate.site.forecast.simulation import present
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology.topology import topology_of
 from quorate.site.twin.workloads import Workload
 
 

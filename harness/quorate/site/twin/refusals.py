@@ -4,10 +4,12 @@ import re
 from collections.abc import Iterator
 
 from quorate.plan.names import NAMES
-from quorate.site import fencing, posts, sbd
+from quorate.site.coverage import pasted_text
+from quorate.site.fencing import levels as fencing
+from quorate.site.pacemaker import sbd
 from quorate.site.read.constraints import references
 from quorate.site.site import Site
-from quorate.site.topology import data_nodes
+from quorate.site.topology.topology import data_nodes
 
 WHOLE = "add the output of `cibadmin -Q`"
 INSTEAD = "test the cluster itself with --inventory"
@@ -23,7 +25,7 @@ def reasons(site: Site) -> Iterator[str]:
     yield from (f"the lab has no {what}; {INSTEAD}" for what in (*_storage(site), *_others(site)))
     yield from site.files.damaged
     yield from (f"{at}: {text}; `quorate check` says more" for at, text in site.unread)
-    yield from posts.left_out(site)
+    yield from pasted_text.left_out(site)
     if not site.resources:
         yield f"the files have no resource of Pacemaker; {WHOLE}"
     if site.cib.find("/attributes"):

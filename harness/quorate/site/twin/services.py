@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from quorate.site import layers
+from quorate.site.pacemaker import storage_layers
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 
@@ -56,7 +56,11 @@ def services_of(site: Site) -> Iterator[Service]:
 
 def stack_of(site: Site, resource: Resource) -> list[Resource]:
     """Return the storage that a resource is or uses, from the top down."""
-    return [r for r in (resource, *layers.below(site, resource)) if r.type in layers.HEIGHT]
+    return [
+        r
+        for r in (resource, *storage_layers.below(site, resource))
+        if r.type in storage_layers.HEIGHT
+    ]
 
 
 def _colocated(site: Site) -> list[list[Resource]]:

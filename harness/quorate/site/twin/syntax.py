@@ -10,9 +10,9 @@ from itertools import count
 
 from lxml import etree
 
+from quorate.site.pacemaker.scheduler_input import add_set, child, modernize, set_value
 from quorate.site.read.cib import OLD_DEFAULTS, REFERENCES, score
 from quorate.site.read.xml import FROM_FILE, Element
-from quorate.site.scheduler_input import add_set, child, modernize, set_value
 from quorate.site.site import Site
 
 HEAD = {"validate-with": "pacemaker-3.7", "epoch": "1", "num_updates": "0", "admin_epoch": "0"}

@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from quorate.site import replication, versions
+from quorate.site import versions
+from quorate.site.drbd import replication
 from quorate.site.rules.nodes import (
     corosync_killable,
     cpu_weight_missing,

@@ -2,7 +2,7 @@
 
 from quorate.site.read.running import Running
 from quorate.site.site import Site
-from quorate.site.topology import data_nodes
+from quorate.site.topology.topology import data_nodes
 from quorate.site.twin.notes import Notes
 
 PACKAGE = r"([a-z0-9][a-z0-9+.-]+) (\d[\w.+:~-]*)$"

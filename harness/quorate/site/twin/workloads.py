@@ -5,11 +5,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from quorate.plan.twin import Disk
-from quorate.site import layers, needs
+from quorate.site.pacemaker import storage_dependencies, storage_layers
 from quorate.site.read.cib import Resource
 from quorate.site.read.drbd import Drbd
 from quorate.site.site import Site
-from quorate.site.topology import domain_of, volume_of
+from quorate.site.topology.topology import domain_of, volume_of
 from quorate.site.twin import cluster_fs
 from quorate.site.twin.disks import disk_of
 from quorate.site.twin.names import distinct, for_lvm, unused
@@ -122,7 +122,7 @@ def _names(site: Site, owner: Resource, taken: set[str]) -> tuple[str, str]:
 
 
 def _obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
-    device = layers.device_of(site, [workload.owner, *workload.storage][-1])
+    device = storage_layers.device_of(site, [workload.owner, *workload.storage][-1])
     if workload.owner.is_clone and not cluster_fs.type_of(workload.owner):
         yield "it is a clone"
     if workload.disk.is_clustered:
@@ -159,8 +159,12 @@ def _way_out(site: Site) -> str:
 
 def _drbd_obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
     replica = workload.storage[-1]
-    device = layers.device_of(site, workload.owner) if workload.owner.is_guest else ""
-    if device and not needs.providers(site, device) and not device.startswith("/dev/"):
+    device = storage_layers.device_of(site, workload.owner) if workload.owner.is_guest else ""
+    if (
+        device
+        and not storage_dependencies.providers(site, device)
+        and not device.startswith("/dev/")
+    ):
         yield "its image is on no file system that the cluster mounts; move it to one"
     if not replica.is_promotable:
         own = [*filter(None, [site.drbd_of(replica)])]

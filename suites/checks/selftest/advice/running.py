@@ -9,10 +9,10 @@ from functools import cache
 from pathlib import Path
 
 from lxml import etree
-from quorate.site import reported
+from quorate.site.pacemaker import node_attributes
+from quorate.site.pacemaker.scheduler_input import add_node, add_set, set_value
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import rules_for
-from quorate.site.scheduler_input import add_node, add_set, set_value
 from quorate.site.site import Site
 
 from suites.checks.selftest.site.example import edited
@@ -64,7 +64,7 @@ class Running:
         """What was stopped or demoted, but for fence devices and the watchers of networks."""
         site = self.site
         services = {resource.id for resource in site.resources if not resource.is_fence_device}
-        services -= {watcher.id for watcher in reported.watchers(site).values()}
+        services -= {watcher.id for watcher in node_attributes.watchers(site).values()}
         return {name for name, action, _ in self.actions if action in ("stop", "demote")} & services
 
     def type(self, command):
@@ -151,7 +151,7 @@ class Running:
 
 def _report(site, root, name, node):
     """Set the attributes that the agent of a running resource sets."""
-    healthy, watchers = reported.when_healthy(site), reported.watchers(site)
+    healthy, watchers = node_attributes.when_healthy(site), node_attributes.watchers(site)
     attributes = {f"master-{name}", *(key for key in watchers if watchers[key].id == name)}
     for attribute in attributes & healthy.keys():
         state = root.find(f"status/node_state[@uname='{node}']/transient_attributes")

@@ -8,7 +8,7 @@ from contextlib import closing
 from itertools import product
 
 import pytest
-from quorate.site.fence_peer import wrapper
+from quorate.site.drbd.fence_peer import wrapper
 
 from suites.checks.selftest.advice.handlers import TIMEOUT_S
 from suites.checks.selftest.advice.pair import VOTES, Pair

@@ -30,7 +30,7 @@ def nodes(daemons, tmp_path, monkeypatch):
     Each fault is harmless to it. `test_question.py` has the real answers.
     """
     daemons.reset(tmp_path)
-    monkeypatch.setattr("quorate.site.collect.SCRIPT", tmp_path / "collect.sh")
+    monkeypatch.setattr("quorate.site.collect.collect.SCRIPT", tmp_path / "collect.sh")
     monkeypatch.setattr("quorate.cluster.snapshot.SURVEY", "\ncat survey-$NODE")
     monkeypatch.setattr("quorate.services.probes.PATIENCE", 30)
     monkeypatch.setattr("quorate.existing.fence_power.PAUSES_S", [0])

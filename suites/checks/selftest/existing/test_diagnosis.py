@@ -4,7 +4,7 @@ import socket
 
 import pytest
 from quorate.existing.diagnosis import why_silent
-from quorate.site.firewall import Packet, dropped_by
+from quorate.site.read.firewall import Packet, dropped_by
 
 from suites.checks.selftest.existing.loopback import captured, free_port
 

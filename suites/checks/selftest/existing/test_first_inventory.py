@@ -7,8 +7,8 @@ import pytest
 from quorate.cli.inventory_command import inventory
 from quorate.errors import InputError
 from quorate.existing.first_inventory import describe
-from quorate.site.listeners import parse_sockets
 from quorate.site.read.files import Files
+from quorate.site.read.listeners import parse_sockets
 from quorate.site.site import Site
 from quorate.target.inventory import load_inventory
 

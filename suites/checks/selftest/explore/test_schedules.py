@@ -18,7 +18,7 @@ from quorate.faults.inject import Injector
 from quorate.paths import CHECKOUT, FIXTURES
 from quorate.plan.load import load
 from quorate.record.timeline import Timeline
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.twin import folder, make
 
 from suites.checks.selftest.fakes import FakeShell, FakeTarget

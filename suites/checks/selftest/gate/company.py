@@ -1,6 +1,6 @@
 """The files of a cluster with two nodes and several VMs."""
 
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.twin import folder, make
 
 from suites.checks.selftest.site.example import EXAMPLE

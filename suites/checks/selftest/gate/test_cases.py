@@ -266,7 +266,7 @@ def test_a_night_says_that_the_files_of_the_last_good_one_are_gone(night):
 
 
 def test_a_first_night_without_a_forecast_gets_no_pass(night, monkeypatch):
-    monkeypatch.setattr("quorate.site.check.forecasts", lambda *_: [])
+    monkeypatch.setattr("quorate.site.check.check.forecasts", lambda *_: [])
     assert (done := night()).code == 10
     assert "[check:incomplete]" in line(done, "Unknown")
 

@@ -11,9 +11,9 @@ from quorate.incident.inputs import Inputs
 from quorate.incident.line import WARNING, Line
 from quorate.incident.placement import why_down
 from quorate.site import tools
+from quorate.site.pacemaker.scheduler_input import prepared
 from quorate.site.read.files import Files
 from quorate.site.read.source import Place, Source
-from quorate.site.scheduler_input import prepared
 from quorate.site.site import Site
 
 from suites.checks.selftest.broken_runs import files

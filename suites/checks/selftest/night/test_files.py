@@ -4,8 +4,8 @@ import pytest
 from quorate.gate import checked, parts
 from quorate.night import files
 from quorate.paths import CHECKOUT
-from quorate.site.against import compare
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
+from quorate.site.check.compare import compare
 from quorate.site.twin.make import make
 
 pytestmark = pytest.mark.programs

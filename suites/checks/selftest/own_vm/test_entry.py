@@ -19,7 +19,7 @@ from quorate.plan.own_vm import gateway_of
 from quorate.plan.plan import Acceleration
 from quorate.plan.sizes import Sizes
 from quorate.services.catalogue import packaged_in, stores_of
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.twin.folder import derived_in
 from quorate.target.inventory import Inventory
 

@@ -5,7 +5,7 @@ import quorate as q
 from quorate.errors import InputError
 from quorate.faults.consequences import consequences
 from quorate.plan.load import load
-from quorate.site import simulation
+from quorate.site.forecast import simulation
 
 from suites.checks.selftest.site.test_plan_as_files import site_of
 from suites.checks.selftest.views import changed, healthy

@@ -3,7 +3,7 @@
 import pytest
 from quorate.programs.safe.members import Members
 from quorate.programs.safe.replicas import peers_behind, without_replicas
-from quorate.site.fence_peer import wrapper
+from quorate.site.drbd.fence_peer import wrapper
 
 from suites.checks.selftest.runbook import outputs
 from suites.checks.selftest.runbook.outputs import drbd_8, drbd_9

@@ -6,7 +6,7 @@ from fnmatch import fnmatch
 from functools import cache
 from pathlib import Path
 
-from quorate.site.collect import Visit
+from quorate.site.collect.collect import Visit
 
 CAPTURED = Path(__file__).with_name("captured")
 TABLE = re.compile(r"^(\w.*)\n((?: .*\n)+)", re.MULTILINE)

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from quorate.paths import CHECKOUT
-from quorate.site.check import check, clusters
+from quorate.site.check.check import check, clusters
 from quorate.site.read.crm_text import statements
 
 EXAMPLE = CHECKOUT / "examples" / "cluster"

@@ -10,9 +10,9 @@ from lxml import html
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
 from quorate.report.site_words import actions
-from quorate.site import transition
-from quorate.site.check import clusters
-from quorate.site.simulation import present
+from quorate.site.check.check import clusters
+from quorate.site.forecast import transition
+from quorate.site.forecast.simulation import present
 from quorate.site.site import Site
 
 from suites.checks.selftest.manual import assert_is_excerpt, sample

@@ -3,8 +3,8 @@
 import pytest
 from lxml import etree
 from quorate.plan.load import load
-from quorate.site.against import compare
-from quorate.site.check import check, clusters
+from quorate.site.check.check import check, clusters
+from quorate.site.check.compare import compare
 from quorate.site.twin import overrides
 
 from suites.checks.selftest.gate.company import company, twin_of

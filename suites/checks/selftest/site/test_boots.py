@@ -5,8 +5,9 @@ import re
 import subprocess
 
 import pytest
-from quorate.site import questions, unchecked
-from quorate.site.collect import as_files
+from quorate.site.collect import probes
+from quorate.site.collect.collect import as_files
+from quorate.site.coverage import not_in_files
 from quorate.site.drift.catalogue import drifts
 from quorate.site.remedy import filled
 from quorate.site.rules import boot, lacking, running
@@ -88,7 +89,7 @@ def test_a_container_mounts_no_device(tmp_path):
 def test_the_folder_of_an_older_release_is_not_checked():
     def lines(*edits):
         site = Site(as_files(visits(*edits), "lab"))
-        return [line for line in unchecked.not_in_files(site, forecast=False) if "fstab" in line]
+        return [line for line in not_in_files.not_in_files(site, forecast=False) if "fstab" in line]
 
     [line] = lines()
     assert line.endswith("of alpha, bravo, arbiter fit the next boot: run `quorate collect` again")
@@ -101,4 +102,4 @@ def test_the_kernel_is_read_without_drbd(tmp_path):
     site = node.site(node.answers())
     assert collected(site) == {"east": {"linux-image-6.1.0-30-amd64": "*"}}
     assert running.drbd_module_missing.hits(site) == []
-    assert "kernels.out running_kernel\n" in questions.script(site, "east")
+    assert "kernels.out running_kernel\n" in probes.script(site, "east")

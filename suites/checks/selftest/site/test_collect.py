@@ -8,7 +8,7 @@ from itertools import product
 
 import pytest
 from quorate.errors import Exit
-from quorate.site.fence_peer import wrapper
+from quorate.site.drbd.fence_peer import wrapper
 from quorate.site.secrets import masked
 
 from suites.checks.selftest.site.test_wrappers import RELEASED

@@ -4,11 +4,12 @@ import re
 
 import pytest
 from quorate.report import site_check
-from quorate.site import check, monitor
-from quorate.site.collect import as_files
-from quorate.site.monitor import Status
+from quorate.site.check import check
+from quorate.site.collect.collect import as_files
+from quorate.site.forecast.simulation import present
+from quorate.site.monitor import monitor
+from quorate.site.monitor.monitor import Status
 from quorate.site.rules.catalogue import RULES
-from quorate.site.simulation import present
 from quorate.site.site import Site
 
 from suites.checks.selftest.site.collected import DECAYS, visits

@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.site import tools
-from quorate.site.forecast import power_cuts
+from quorate.site.forecast.forecast import power_cuts
 from quorate.site.names import node_named, quotable
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import rules_for

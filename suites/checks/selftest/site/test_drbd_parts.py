@@ -1,7 +1,7 @@
 """A few of DRBD's files prove what they state, and not what another file may have."""
 
 import pytest
-from quorate.site.check import check_site
+from quorate.site.check.check import check_site
 
 from suites.checks.selftest.site.read.reading import site_of
 

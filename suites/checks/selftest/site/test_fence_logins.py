@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from lxml import etree
 from quorate.cli.night_cluster import Origin
-from quorate.site import collect, fence_logins
+from quorate.site.collect import collect, fence_logins
 from quorate.site.site import Site
 
 from suites.checks.selftest.site.collected import visits

@@ -8,9 +8,10 @@ from functools import cache
 import pytest
 from quorate import machine
 from quorate.report import site_monitor
-from quorate.site import collect, monitor, questions
-from quorate.site.collect import Visit, as_files
-from quorate.site.monitor import Status
+from quorate.site.collect import collect, probes
+from quorate.site.collect.collect import Visit, as_files
+from quorate.site.monitor import monitor
+from quorate.site.monitor.monitor import Status
 from quorate.site.remedy import filled
 from quorate.site.rules import boot, lacking, running, state, survivor
 from quorate.site.rules.rule import Rule
@@ -218,7 +219,7 @@ def test_verbose_says_what_an_ok_leaves_out(call):
 def test_a_name_in_a_file_is_only_an_argument_on_the_nodes():
     path = "/srv/$(reboot);`id` 'a"
     site = Site(as_files(visits(f"*/etc/guests/web.xml | /srv/media/initrd | {path}"), "lab"))
-    [call] = (line for line in questions.script(site, "bravo").splitlines() if " paths " in line)
+    [call] = (line for line in probes.script(site, "bravo").splitlines() if " paths " in line)
     assert path in shlex.split(call)
 
 

@@ -4,9 +4,9 @@ import pytest
 from quorate.judge import limits
 from quorate.plan.load import PROFILES, load
 from quorate.plan.plan import Acceleration
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology.topology import topology_of
 from quorate.target.target import running_plan
 
 from suites.checks.selftest.fake_lab import installed_files

@@ -10,7 +10,7 @@ from quorate.cluster.outlook import ASK_AFTER_S, Outlook
 from quorate.plan.load import load
 from quorate.record.timeline import Timeline
 from quorate.site import tools
-from quorate.site.scheduling import may_fence, may_start
+from quorate.site.forecast.what_if import may_fence, may_start
 
 from suites.checks.selftest.broken_runs import files
 from suites.checks.selftest.views import healthy, seen, started

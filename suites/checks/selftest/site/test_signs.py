@@ -1,9 +1,9 @@
 """The signs of a service are those of all that must run with it on one node."""
 
 import pytest
-from quorate.site.check import clusters
-from quorate.site.signs import signs_of
+from quorate.site.check.check import clusters
 from quorate.site.site import Site
+from quorate.site.topology.service_signs import signs_of
 
 CLUSTER = """\
 pcs resource create ip ocf:heartbeat:IPaddr2 ip=192.0.2.7 --group shop

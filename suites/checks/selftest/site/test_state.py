@@ -2,7 +2,9 @@
 
 import pytest
 from quorate.report.site_words import overview
-from quorate.site import fencing, forecast, replica_states
+from quorate.site.drbd import replica_states
+from quorate.site.fencing import levels as fencing
+from quorate.site.forecast import forecast
 from quorate.site.read.drbd_status import views
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import RULES

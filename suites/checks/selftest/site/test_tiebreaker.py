@@ -1,8 +1,8 @@
 """DRBD 9 with a diskless tiebreaker outside Pacemaker, as edits of the lab's healthy cluster."""
 
 import pytest
-from quorate.site import monitor
-from quorate.site.monitor import Status
+from quorate.site.monitor import monitor
+from quorate.site.monitor.monitor import Status
 
 from suites.checks.selftest.site.collected import visits
 

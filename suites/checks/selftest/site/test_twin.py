@@ -12,10 +12,10 @@ from quorate.judge import limits
 from quorate.judge.derived_limits import too_low
 from quorate.plan.load import load, resolve
 from quorate.site import tools
-from quorate.site.check import clusters
-from quorate.site.settings import settings_of
+from quorate.site.check.check import clusters
 from quorate.site.site import Site
-from quorate.site.topology import topology_of
+from quorate.site.topology.settings import settings_of
+from quorate.site.topology.topology import topology_of
 from quorate.site.twin import folder, make, overrides
 
 from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited

@@ -7,8 +7,8 @@ from quorate.errors import InputError
 from quorate.fixtures.stack import dlm, layers
 from quorate.paths import CHECKOUT
 from quorate.plan.load import load
-from quorate.site.check import clusters
-from quorate.site.simulation import present
+from quorate.site.check.check import clusters
+from quorate.site.forecast.simulation import present
 from quorate.site.twin import folder, make
 
 pytestmark = pytest.mark.programs

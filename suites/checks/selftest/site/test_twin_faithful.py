@@ -12,7 +12,7 @@ from quorate.judge import limits
 from quorate.plan.features import has
 from quorate.plan.load import load
 from quorate.plan.names import LVM_WORDS
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.site import Site
 from quorate.site.twin import make, overrides
 from quorate.site.twin.disks import disk_of

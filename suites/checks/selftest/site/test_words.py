@@ -2,7 +2,7 @@
 
 from quorate.paths import CHECKOUT
 from quorate.report.site_words import is_alarm, outcome
-from quorate.site.check import check, clusters
+from quorate.site.check.check import check, clusters
 
 
 def test_a_page_marks_the_outages_of_a_forecast_and_nothing_else():

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from quorate.site.fence_peer import wrapper
+from quorate.site.drbd.fence_peer import wrapper
 
 from suites.checks.selftest.site.example import checked, edited, found
 

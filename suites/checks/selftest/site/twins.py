@@ -5,7 +5,7 @@ import subprocess
 from string import Template
 
 from quorate.plan.load import load
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.twin import folder, make
 
 from suites.checks.selftest.site.example import edited

@@ -8,8 +8,9 @@ from tempfile import NamedTemporaryFile
 import pytest
 from lxml import etree
 from quorate.programs.safe import Unanswered, forecast
-from quorate.site import simulation, tools
-from quorate.site.forecast import power_cuts
+from quorate.site import tools
+from quorate.site.forecast import simulation
+from quorate.site.forecast.forecast import power_cuts
 from quorate.site.read.files import find
 from quorate.site.rules import fencing, quorum, watchdog
 from quorate.site.rules.catalogue import RULES

@@ -1,7 +1,7 @@
 """A node whose SBD has another node's name."""
 
 import pytest
-from quorate.site import monitor
+from quorate.site.monitor import monitor
 from quorate.survival.sbd_name import name_in_options
 
 from suites.checks.selftest.site.collected import visits

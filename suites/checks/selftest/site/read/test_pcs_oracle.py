@@ -7,8 +7,8 @@ import subprocess
 from random import Random
 
 import pytest
-from quorate.site.forecast import forecasts
-from quorate.site.simulation import present
+from quorate.site.forecast.forecast import forecasts
+from quorate.site.forecast.simulation import present
 
 from suites.checks.selftest.site.read.reading import meaning, site_of
 

@@ -3,7 +3,7 @@
 import shutil
 
 import pytest
-from quorate.site.check import clusters
+from quorate.site.check.check import clusters
 from quorate.site.read.files import find
 
 from suites.checks.selftest.site.example import EXAMPLE

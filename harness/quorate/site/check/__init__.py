@@ -1,0 +1,1 @@
+"""`quorate check`: applies the rules to a site, and compares two versions of it."""

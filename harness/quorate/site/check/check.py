@@ -1,0 +1,261 @@
+"""`quorate check`: from paths to the findings and the forecast of each site."""
+
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.errors import InputError
+from quorate.site import remedy, tools
+from quorate.site.check import subjects
+from quorate.site.coverage import pasted_text, unanswered_probes
+from quorate.site.coverage.not_in_files import not_in_files
+from quorate.site.forecast.forecast import Forecast, forecasts, is_possible
+from quorate.site.forecast.simulation import State, present
+from quorate.site.read.files import AUTOMATION, FOREIGN, Files, find
+from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Place
+from quorate.site.read.walk import ARCHIVE
+from quorate.site.rules.catalogue import RULES, SEVERITIES, rules_for
+from quorate.site.rules.rule import Hit, Rule
+from quorate.site.secrets import Secrets
+from quorate.site.site import Site
+from quorate.text import named
+
+STDIN = Path("-")
+
+
+class Spot(NamedTuple):
+    """One place that breaks a rule."""
+
+    place: Place
+    text: str
+    subject: str
+    instead: str
+    """The rule's remedy, with the names of this place."""
+    particular: str
+    """Only those sentences of it that have the names."""
+
+
+@dataclass(frozen=True)
+class BrokenRule:
+    """A rule, with all places of a site that break it."""
+
+    rule: Rule
+    remarks: tuple[Spot, ...]
+    ignored: str = ""
+    """The user's reason for switching the rule off in these places."""
+
+    @property
+    def remedies(self) -> list[str]:
+        """The whole remedy for the first place, and what differs for the others."""
+        first, *others = self.remarks
+        more = dict.fromkeys(one.particular for one in others if one.instead != first.instead)
+        return [first.instead, *filter(None, more)]
+
+
+@dataclass
+class Checked:
+    """What the files of a site say. Only `site` and `now` have its secrets."""
+
+    site: Site
+    secrets: Secrets
+    findings: list[BrokenRule] = field(default_factory=list)
+    """The worst first."""
+    now: State | None = None
+    forecasts: list[Forecast] = field(default_factory=list)
+    failed: list[str] = field(default_factory=list)
+    """Programs that are missing or gave no result, and lines of a post that were not read."""
+    unchecked: list[str] = field(default_factory=list)
+    """What the files do not show."""
+
+    def of(self, *severities: str) -> list[BrokenRule]:
+        """Return the findings of some severities, but not those that are switched off."""
+        return [one for one in self.findings if one.rule.severity in severities and not one.ignored]
+
+    @property
+    def not_read(self) -> list[str]:
+        """The parts that were given, and not checked. With one of them, there is no pass."""
+        refused = (one for one in self.of("error") if one.rule.is_unread)
+        remarks = ((spot.place, spot.text) for one in refused for spot in one.remarks)
+        lines = (
+            text if text in self.site.files.damaged else f"{at}: {text}" for at, text in remarks
+        )
+        return [*self.failed, *lines]
+
+    def note_failure(self, error: object) -> None:
+        """Note once that a program gave no result."""
+        if (line := self.secrets.hide(str(error))) not in self.failed:
+            self.failed.append(line)
+
+    def forecast_from(self, now: State) -> None:
+        """Set the present state, and the forecasts that start from it.
+
+        Raises:
+            tools.Failed: the scheduler gives no result.
+        """
+        self.now, hide = now, self.secrets.hide
+        self.forecasts = [
+            replace(
+                one,
+                why_unfenced=hide(one.why_unfenced),
+                caveats=[*map(hide, one.caveats)],
+                at_boot=[*map(hide, one.at_boot)],
+                fates=[replace(f, why=hide(f.why)) if f.why else f for f in one.fates],
+            )
+            for one in forecasts(self.site, now)
+        ]
+
+
+def clusters(paths: Sequence[Path]) -> list[Files]:
+    """Return the files of each cluster: one, unless several folders or archives have a CIB.
+
+    Raises:
+        InputError: a path cannot be read, or none has a configuration.
+    """
+    found = {path: _stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)}
+    whole = [path for path in found if path.is_dir() or ARCHIVE.search(path.name)]
+    several = sum(bool(found[path].of(*PACEMAKER)) for path in whole) > 1
+    apart = [found.pop(path) for path in whole if several]
+    rest = Files(named([files.name for files in found.values()]))
+    for files in found.values():
+        rest.join(files)
+    together = [*apart, rest] if found else apart
+    if not any(files.of(*CONFIGURATIONS) or _is_status(files) for files in together):
+        raise InputError(_why_unusable(rest))
+    for files in together:
+        if AUTOMATION in files.skipped and not files.of(*PACEMAKER):
+            files.damaged += [f"{name}: {AUTOMATION}" for name in files.skipped.pop(AUTOMATION)]
+    return together
+
+
+def _is_status(files: Files) -> bool:
+    return bool(files.states) and not files.damaged
+
+
+def _why_unusable(files: Files) -> str:
+    if files.damaged:
+        return files.damaged[0]
+    for why, names in files.skipped.items():
+        if why != FOREIGN:
+            return f"{names[0]}: {why}"
+    wanted = "name the output of `cibadmin -Q` or `pcs config`, corosync.conf or DRBD's files"
+    return f"{files.name}: {FOREIGN}; {wanted}. For logs, type `quorate explain`"
+
+
+def _stdin() -> Files:
+    if sys.stdin is None:
+        raise InputError("standard input is closed; name a file instead of -")
+    files = Files("stdin")
+    files.read("stdin", sys.stdin.buffer)
+    files.finish()
+    if not (
+        files.sources or files.states or files.damaged
+    ):  # as after `cibadmin -Q |` on a stopped node
+        files.damaged.append("stdin: no configuration; did the command before the pipe fail?")
+    return files
+
+
+def check(files: Files, *, forecast: bool = True) -> Checked:
+    """Check one site.
+
+    Raises:
+        InputError: a rule is switched off without a reason, or there is no such rule.
+    """
+    return check_site(Site(files), forecast=forecast)
+
+
+def check_site(site: Site, *, forecast: bool) -> Checked:
+    """Check a site that has been read.
+
+    Raises:
+        InputError: as `check`.
+    """
+    ignored = [*subjects.ignored(site.files, subjects.names_in(site))]
+    checked = Checked(site, secrets_of(site))
+    hide = checked.secrets.hide
+    for line in (*site.failed, *unanswered_probes.failures(site), *pasted_text.not_read(site)):
+        checked.note_failure(line)
+    broken: list[tuple[Rule, list[Hit]]] = []
+    for rule in rules_for(site):
+        try:
+            broken += _judged(checked, rule)
+        except tools.Failed as error:
+            checked.note_failure(error)
+    broken.sort(key=lambda one: SEVERITIES.index(one[0].severity))
+    for rule, hits in broken:
+        spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
+        checked.findings += _by_reason(rule, spots, ignored, hide)
+    if forecast and site.cibs:
+        _forecast(checked)
+    checked.unchecked += map(hide, not_in_files(site, forecast=checked.now is not None))
+    return checked
+
+
+def _judged(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
+    """Yield a rule with its sure places, and as at most a warning with those that a post blurs."""
+    by_weight: dict[pasted_text.Weight, list[Hit]] = {}
+    for hit in rule.hits(checked.site):
+        weight = pasted_text.weight(checked.site, rule.about, hit.place, hit.text)
+        weight = "unsure" if hit.unless and weight == "sure" else weight
+        by_weight.setdefault(weight, []).append(hit)
+    if sure := by_weight.get("sure"):
+        yield rule, sure
+    if unsure := by_weight.get("unsure"):
+        lesser = replace(rule, severity="warning") if rule.severity == "error" else rule
+        yield (
+            lesser,
+            [
+                hit._replace(text=f"{hit.text} ({hit.unless or pasted_text.UNSURE})")
+                for hit in unsure
+            ],
+        )
+        for hit in unsure if rule.is_unread else ():
+            checked.note_failure(f"{hit.place}: {hit.text}; {pasted_text.WAY_OUT}")
+
+
+def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:
+    """Return the broken rules from which a place follows."""
+    return [*dict.fromkeys(rule.name for rule, _ in broken if {*rule.explains} & {*hit.causes})]
+
+
+def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
+    instead, particular = (
+        tell(rule.instead, hit.names) for tell in (remedy.filled, remedy.particular)
+    )
+    if causes:
+        instead = particular = f"Fix {' and '.join(causes)}, from which this follows."
+    texts = hit.text, subjects.subject(checked.site, hit), instead, particular
+    return Spot(hit.place, *map(checked.secrets.hide, texts))
+
+
+def _by_reason(
+    rule: Rule, spots: list[Spot], ignored: list[subjects.Ignored], hide: Callable[[str], str]
+) -> Iterator[BrokenRule]:
+    found: dict[str, list[Spot]] = {}
+    for spot in spots:
+        reasons = (one.reason for one in ignored if one.covers(rule.name, spot.subject))
+        found.setdefault(next(reasons, ""), []).append(spot)
+    yield from (BrokenRule(rule, (*own,), hide(reason)) for reason, own in found.items())
+
+
+def secrets_of(site: Site) -> Secrets:
+    """Return the secrets in a site's files."""
+    sources = site.files.sources
+    public = [*site.nodes, *site.cib.resources, *(source.name for source in sources)]
+    printed = " ".join(f"{rule.title} {rule.consequence} {rule.instead}" for rule in RULES.values())
+    return Secrets((source.text for source in sources), " ".join(public), printed)
+
+
+def _forecast(checked: Checked) -> None:
+    site = checked.site
+    if pasted_text.lacks_sections(site):
+        checked.unchecked.append("The forecast: lines of Corosync's or DRBD's files are left out")
+        return
+    if not is_possible(site):
+        checked.unchecked.append("The forecast: it needs nodes and constraints; add `cibadmin -Q`")
+        return
+    try:
+        checked.forecast_from(present(site))
+    except tools.Failed as error:
+        checked.note_failure(error)

@@ -1,0 +1,224 @@
+"""`quorate check NEW --against OLD`: what a change of the configuration will do."""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field, replace
+
+from quorate.site import tools
+from quorate.site.check.check import BrokenRule, Checked, Spot, check, check_site
+from quorate.site.coverage.not_in_files import NO_STATE
+from quorate.site.forecast import simulation, transition
+from quorate.site.forecast.forecast import Fate, Forecast, is_possible
+from quorate.site.read.configuration import Configuration
+from quorate.site.read.files import Files
+from quorate.site.read.source import PACEMAKER
+from quorate.site.site import Site
+from quorate.text import named
+
+FENCED = ("", "device", "watchdog", "unknown")
+LOADED = re.compile(r"running/(corosync-cmapctl|drbdsetup-show|guest-[^/]+)\.out$|quorumtool\.txt$")
+NO_TRANSITION = (
+    "What stops or moves, and which forecasts get worse: that needs Pacemaker's whole "
+    "configuration on both sides, as from `cibadmin -Q`"
+)
+
+
+@dataclass(frozen=True)
+class Worse:
+    """A forecast before and after a change, with only the fates that get worse."""
+
+    before: Forecast | None
+    """None for an event on a new node."""
+    after: Forecast
+
+    @property
+    def is_sure(self) -> bool:
+        """False if guests only need more of a node whose memory is not known."""
+        before, after = self.before, self.after
+        return bool(after.fates or _risks(after) - _risks(before) or _lack(after) > _lack(before))
+
+
+@dataclass
+class Difference:
+    """What a change does."""
+
+    new: Checked
+    """With only the findings that are new, and those about parts that were not read."""
+    old: Checked
+    unchanged: list[BrokenRule]
+    gone: list[BrokenRule]
+    actions: list[transition.Action] | None = None
+    """None if the scheduler was not asked."""
+    worse: list[Worse] = field(default_factory=list)
+
+
+def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Difference:
+    """Check two versions of a site.
+
+    Raises:
+        InputError: as `check`.
+    """
+    new_files, old_files = _without_loaded(new_files, old_files)
+    old, site = check(old_files, forecast=forecast), Site(new_files)
+    try:
+        actions, failed = _apply(site, old.site), old.failed
+    except tools.Failed as error:
+        actions, failed = None, [*old.failed, old.secrets.hide(str(error))]
+    new = check_site(site, forecast=forecast)
+    for line in failed:
+        new.note_failure(line)
+    added, unchanged = _split(new, old)
+    gone = [] if new.not_read else _split(old, new)[0]
+    if actions is None:
+        new.unchecked.insert(0, NO_TRANSITION)
+    elif forecast:  # the state is that of the old side
+        new.unchecked = [line for line in new.unchecked if line != NO_STATE]
+        new.unchecked += [line for line in old.unchecked if line == NO_STATE]
+        worse = [*worse_forecasts(new.forecasts, old.forecasts)]
+        new.unchecked[:0] = _unknown_room(worse)
+        return Difference(replace(new, findings=added), old, unchanged, gone, actions, worse)
+    return Difference(replace(new, findings=added), old, unchanged, gone)
+
+
+def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
+    """Drop what the nodes have loaded, if both sides have the same: the change will be loaded."""
+    loaded = [
+        [one.text for one in (*files.sources, *files.states) if LOADED.search(one.name)]
+        for files in (new, old)
+    ]
+    if sorted(loaded[0]) != sorted(loaded[1]):
+        return new, old
+
+    def rest(files: Files) -> Files:
+        sources, states = (
+            [s for s in own if not LOADED.search(s.name)] for own in (files.sources, files.states)
+        )
+        return replace(files, sources=sources, states=states)
+
+    return rest(new), rest(old)
+
+
+def completed(new: Files, old: Files) -> Files:
+    """Return a lone new CIB or corosync.conf together with the other files of the old site.
+
+    A part of Pacemaker's configuration, such as a few commands of pcs, is applied to the old one.
+    """
+    kinds = {source.kind for source in new.sources}
+    if not kinds <= {*PACEMAKER, "corosync"}:
+        return new
+    is_part = not _replaces(new, old)
+    kinds = kinds - {*PACEMAKER} if is_part else kinds | {*PACEMAKER}
+    rest = [source for source in old.sources if source.kind not in kinds]
+    whole = Files(new.name, has_change=is_part and bool(new.of(*PACEMAKER)))
+    whole.join(replace(old, sources=rest))
+    whole.join(new)
+    return whole
+
+
+def _replaces(new: Files, old: Files) -> bool:
+    """Return whether Pacemaker's new configuration is another copy, and no part of the old one."""
+    sources = new.of(*PACEMAKER)
+    both = Configuration(Files(new.name, old.of(*PACEMAKER) + sources))
+    return any(cib.file == source.name for cib in both.cibs for source in sources)
+
+
+def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[BrokenRule]]:
+    """Return the findings that only we have, and those of both. Lines may have moved."""
+    our_key, their_key = _keys(ours), _keys(theirs)
+    left = Counter(their_key(one, remark) for one in theirs.findings for remark in one.remarks)
+    only, both = [], []
+    for one in ours.findings:
+        own, shared = [], []
+        for remark in one.remarks:
+            left[key := our_key(one, remark)] -= 1
+            if left[key] < 0 or one.rule.is_unread:
+                own.append(remark)
+            else:
+                shared.append(remark)
+        only.append(replace(one, remarks=tuple(own)))
+        both.append(replace(one, remarks=tuple(shared)))
+    return [one for one in only if one.remarks], [one for one in both if one.remarks]
+
+
+def _keys(checked: Checked) -> Callable[[BrokenRule, Spot], tuple[str, str]]:
+    """Return what makes a finding the same one. Its text may name a file of its own version."""
+    names = sorted({source.name for source in checked.site.files.sources}, reverse=True)
+    file = re.compile(rf"(?<!\S)(?:{'|'.join(map(re.escape, names))})(?::\d+)?(?!\w)")
+    return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
+
+
+def _apply(new: Site, old: Site) -> list[transition.Action] | None:
+    """Let the new site start from the state of the old one, and return what happens then."""
+    given = {source.name for source in new.files.of(*PACEMAKER)}
+    is_damaged = any(remark.place.file in given for remark in new.unread)
+    if is_damaged or not (new.cibs and is_possible(old)):
+        return None
+    if old.cib.whole and not new.cib.whole:  # all that it lacks would seem to stop
+        raise tools.Failed(f"{new.cib.file} is only a part; name the whole new configuration")
+    now = simulation.present(old)
+    then = simulation.STARTS_FROM[new] = transition.applied(new, old, now)
+    return [*transition.actions(new, old, now, then)]
+
+
+def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:
+    """Yield each forecast that is worse than the old one for its event."""
+    earlier = {(one.event, frozenset(one.nodes)): one for one in old}
+    migrated = {fate.resource for one in old for fate in one.fates if fate.what == "migrates"}
+    for after in new:
+        before = earlier.get((after.event, frozenset(after.nodes)))
+        was = {fate.resource: fate for fate in before.fates} if before else {}
+        fates = [
+            one for one in after.fates if _suffers(after, one, was.get(one.resource), migrated)
+        ]
+        same = [was[one.resource] for one in fates if one.resource in was]
+        worse = Worse(before and replace(before, fates=same), replace(after, fates=fates))
+        if worse.is_sure or _grown(before, after):
+            yield worse
+
+
+def _lack(forecast: Forecast | None) -> int:
+    """Return the MiB that the nodes lack for their guests."""
+    memory = forecast.memory_mib.values() if forecast else ()
+    return sum(needed - room for needed, room in memory if 0 < room < needed)
+
+
+def _grown(before: Forecast | None, after: Forecast) -> dict[str, int]:
+    """Return the new need of each node whose memory is unknown, if its guests need more."""
+    was = before.memory_mib if before else {}
+    unknown = {node: needed for node, (needed, room) in after.memory_mib.items() if not room}
+    most, now = before.maximum_mib if before else {}, after.maximum_mib
+    larger = {node: now[node] for node in unknown if now.get(node, 0) > most.get(node, 0)}
+    return larger | {node: mib for node, mib in unknown.items() if mib > was.get(node, (0, 0))[0]}
+
+
+def _unknown_room(worse: list[Worse]) -> Iterator[str]:
+    needs = sorted(pair for one in worse for pair in _grown(one.before, one.after).items())
+    if most := dict(needs):
+        yield (
+            f"Whether {named([f'{node} has {mib} MiB' for node, mib in most.items()])} for its "
+            "guests: `quorate collect` reads a node's memory; its utilization hv_memory states it"
+        )
+
+
+def _suffers(forecast: Forecast, fate: Fate, was: Fate | None, migrated: set[str]) -> bool:
+    """Return whether a fate is worse. That a resource has another home is not."""
+    if was is None:
+        return fate.what == "down" and forecast.event != "quorum"
+    if was.what in ("down", fate.what):
+        return False
+    if fate.what == "starts":
+        return forecast.event == "standby" and fate.resource in migrated
+    return fate.what == "down" or (fate.what, was.what) == ("restarts", "stays")
+
+
+def _risks(forecast: Forecast | None) -> set[str]:
+    if forecast is None:
+        return set()
+    memory = forecast.memory_mib.items()
+    risks = {f"memory of {node}" for node, (needed, room) in memory if 0 < room < needed}
+    if forecast.fencing not in FENCED:
+        risks |= {"not fenced", "shares power"}  # the first includes the second
+    if forecast.shares_power:
+        risks.add("shares power")
+    return risks

@@ -1,0 +1,1 @@
+"""`quorate collect`: fetches the files and the state of running nodes."""

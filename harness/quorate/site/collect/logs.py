@@ -1,0 +1,58 @@
+"""`quorate collect --since`: the logs and scheduler inputs of a node, without their secrets."""
+
+import base64
+import bz2
+import re
+import shlex
+from pathlib import Path
+
+from quorate.site.read.files import LARGEST
+from quorate.site.secrets import Secrets, masked, masked_log
+
+SCRIPT = Path(__file__).with_name("collect_logs.sh")
+MOST_BYTES = 2**26
+"""Of a longer log, the end is fetched."""
+BAD_TIME = 64
+"""An exit status of the script."""
+CHANGE = re.compile(r"""(@value=|<nvpair .*?value=|<recipient |digest=|COMMAND=).*""")
+"""Pacemaker logs each change of the CIB, and sudo each command. Either may have any secret."""
+
+
+def script(since: str) -> bytes:
+    """Return the script. It runs in a subshell, before the one for the other files."""
+    return (
+        f"(since={shlex.quote(since)} most={MOST_BYTES}\n{SCRIPT.read_text()}) || exit\n".encode()
+    )
+
+
+def is_history(name: str) -> bool:
+    """Return whether a file is one of this script."""
+    return "var/log/" in name or "/pengine/" in name
+
+
+def cleaned(files: dict[str, str]) -> dict[str, str]:
+    """Return the logs and inputs among a node's files. The others tell what is secret."""
+    inputs = {
+        name.removesuffix(".bz2") + ".xml": _unpacked(text)
+        for name, text in files.items()
+        if "/pengine/" in name
+    }
+    texts = [text for name, text in files.items() if not is_history(name)]
+    texts += {
+        text.partition("<configuration")[2].partition("<status")[0] for text in inputs.values()
+    }
+    names = (name for text in texts for name in re.findall(r' (?:id|uname|type)="([^"]*)', text))
+    secrets = Secrets(texts, " ".join(("pacemaker corosync", *names)))
+    logs = {name: text for name, text in files.items() if "var/log/" in name and text}
+    return {name: masked(text) for name, text in inputs.items() if text} | {
+        name: masked_log(secrets.hide_known(CHANGE.sub(r"\1****", text)))
+        for name, text in logs.items()
+    }
+
+
+def _unpacked(text: str) -> str:
+    """A node that is fenced may leave a damaged input. That one is left out."""
+    try:
+        return bz2.BZ2Decompressor().decompress(base64.b64decode(text), LARGEST).decode()
+    except (OSError, ValueError):
+        return ""

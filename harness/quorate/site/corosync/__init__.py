@@ -1,0 +1,1 @@
+"""The votes and the networks of a site's Corosync."""

@@ -1,0 +1,1 @@
+"""What the files and the probes of a site leave open."""

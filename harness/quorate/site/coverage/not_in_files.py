@@ -1,0 +1,84 @@
+"""What the files of a site do not show, each with the way to add it."""
+
+from collections.abc import Iterator
+
+from quorate.site.drbd import installed_wrappers, replication
+from quorate.site.drbd.replica_states import degraded
+from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.read.files import STATUS
+from quorate.site.site import Site
+from quorate.text import named
+
+ADD_CIB = "add the output of `cibadmin -Q`"
+NO_STATE = (
+    "The present state: the forecast starts from nodes that have just booted, with good replicas; "
+    f"{ADD_CIB}"
+)
+
+
+def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
+    """Yield what was not checked, although all files were read."""
+    yield from (line for line in site.unchecked if line not in site.failed)
+    if forecast and not has_state(site):
+        yield NO_STATE.replace(", with good replicas", "") if degraded(site) else NO_STATE
+    yield from _of_pacemaker(site)
+    yield from _of_nodes(site)
+    yield "Whether fence devices, agents and handlers work: only a test shows that"
+    for why, names in site.files.skipped.items():
+        below = [name.removeprefix(f"{site.files.name}/") for name in names]
+        if why != STATUS:
+            yield f"Skipped {named(below)}: {why}"
+
+
+def assumed(site: Site) -> str:
+    """Return what Pacemaker's configuration is taken for; "" if the files tell."""
+    if not (site.cibs and site.read.is_extent_guessed):
+        return ""
+    if site.cib.whole:
+        return "the files are the whole configuration, because they set up the fencing"
+    return "the files are only a part of the configuration, so what they lack is no finding"
+
+
+def _of_pacemaker(site: Site) -> Iterator[str]:
+    if not site.cibs:
+        yield f"Pacemaker: {ADD_CIB}"
+    elif site.read.is_extent_guessed:
+        yield f"Whether the cluster has more: it is assumed that {assumed(site)}; {ADD_CIB}"
+    elif not site.cib.whole:
+        yield (
+            f"What {site.cib.file} lacks, such as fencing: only a part of the configuration is "
+            f"known; {ADD_CIB}"
+        )
+    if site.cib.find("/rule/../nvpair"):
+        yield "Settings that hold only under a rule: the forecast uses them, the findings do not"
+    if site.cib.find("resources/bundle"):
+        yield "Bundles: the forecast leaves out their containers"
+
+
+def _of_nodes(site: Site) -> Iterator[str]:
+    if not site.corosyncs:
+        guess = ""
+        if len(site.nodes) == 2 and "openais" not in site.options["cluster-infrastructure"].text:
+            guess = " (the forecast supposes `two_node: 1`)"
+        yield f"Votes and rings{guess}: add /etc/corosync/corosync.conf"
+    if replicas := [one.id for one in site.replicas if not site.drbd_of(one)]:
+        yield f"DRBD's side of {named(replicas)}: add /etc/drbd.d"
+    links = replication.links(site)
+    if any(
+        installed_wrappers.is_called(site, link) and not installed_wrappers.copies(site, link)
+        for link in links
+    ):
+        path = installed_wrappers.PATH
+        yield f"Whether {path} is a faulty wrapper, of Quorate 0.3.0 or older: add it"
+    domains = site.cib.of_type("VirtualDomain")
+    if guests := [one.id for one in domains if not site.definition_of(one)]:
+        yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"
+    if not site.files.of("units"):
+        yield "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings"
+    if not site.running:
+        yield "What the nodes have loaded, lack, and will boot: `quorate collect` asks them"
+    if old := [
+        node for node, own in site.running.items() if "fstab" not in (*own.outputs, *own.failed)
+    ]:
+        what = f"Whether fstab and the network's files of {named(old)} fit the next boot"
+        yield f"{what}: run `quorate collect` again"

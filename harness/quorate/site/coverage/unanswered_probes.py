@@ -1,0 +1,103 @@
+"""What `quorate collect` could not read of the nodes. None of it counts as sound."""
+
+from collections.abc import Iterator
+
+from quorate.site.corosync import votes
+from quorate.site.drbd import replication
+from quorate.site.drift import bridges, mounts
+from quorate.site.fencing import status as fence_status
+from quorate.site.names import quotable
+from quorate.site.pacemaker import locations
+from quorate.site.read.source import Remark
+from quorate.site.site import Site
+from quorate.site.takeover import reachability, unmet_requirements
+from quorate.text import named
+
+COMMANDS = {
+    "corosync-quorumtool": "corosync-quorumtool -s",
+    "corosync-cfgtool": "corosync-cfgtool -s",
+    "drbdsetup-show": "drbdsetup show",
+    "drbd-version": "cat /proc/drbd",
+    "kernels": "modinfo drbd",
+    "packages": "dpkg-query` or `rpm",
+    "pacemakerd-features": "pacemakerd --features",
+    "fstab": "findmnt --fstab",
+    "network": "the network's files",
+    "links": "ip link",
+    "routes": "ip route",
+    "names": "getent ahosts",
+    "units": "systemctl show",
+    "firewall": "nft list ruleset",
+    "all-routes": "ip route",
+    "sockets": "ss -l",
+    "starts": "the servers' own tests",
+    "fence-status": "the fence agents",
+    "digests": "sha256sum",
+    "paths": "stat",
+    "sbd-dump": "sbd dump",
+    "sbd-slots": "sbd list",
+    "virsh-capabilities": "virsh capabilities",
+    "virsh-net-list": "virsh net-list",
+}
+"""The command behind an output, where its name does not tell."""
+AS_ROOT = "collect as root, or with --sudo"
+
+
+def failures(site: Site) -> Iterator[str]:
+    """Yield what was asked of a node and not answered, each with the way out."""
+    for source in site.files.of("unreadable"):
+        if paths := source.text.strip().splitlines():
+            yield f"{source.name}: could not read {named(paths)}; {AS_ROOT}"
+    for node, own in site.running.items():
+        failed = [*own.failed, *_not_understood(site, node)]
+        if commands := [f"`{COMMANDS.get(name, name)}`" for name in failed]:
+            yield f"{node}: no answer from {named(commands)}; try it there, and {AS_ROOT}"
+        if hidden := [quotable(path) for path, one in own.paths.items() if one.state == "hidden"]:
+            yield f"{node}: could not look for {named(hidden)}; {AS_ROOT}"
+    running = [node for node, own in site.running.items() if not own.is_stopped("pacemakerd")]
+    if running and site.cibs and site.cib.root.find("status/node_state") is None:
+        yield f"{running[0]}: no answer from `cibadmin -Q`; try it there, and {AS_ROOT}"
+
+
+def _not_understood(site: Site, node: str) -> Iterator[str]:
+    """Yield the outputs that are there, and in which their reader finds nothing."""
+    own = site.running[node]
+    has_drbd = "resource" in getattr(own.outputs.get("drbdsetup-show"), "text", "")
+    read = {
+        "corosync-cmapctl": own.corosync,
+        "drbdsetup-show": replication.loaded(site).get(node) or not has_drbd,
+        "packages": own.packages,
+        "links": own.interfaces,
+        "units": own.units,
+        "sockets": own.sockets.devices,
+    }
+    yield from (name for name, content in read.items() if name in own.outputs and not content)
+    has_votes = own.corosync["quorum.provider"] and "corosync-quorumtool" not in own.failed
+    if has_votes and all(asked != node for asked, _ in votes.counted(site)):
+        yield "corosync-quorumtool"
+
+
+def gaps(site: Site) -> Iterator[Remark]:
+    """Yield the members that were not read, and the needs of resources that no output tells."""
+    yield from (*mounts.unseen(site), *bridges.unseen(site))
+    for barrier in (one for one in reachability.barriers(site) if not one.is_sure):
+        yield Remark(barrier.place, f"whether clients of {barrier.resource.id} pass {barrier.why}")
+    for answer in fence_status.answers(site).values():
+        if answer.code in fence_status.TOO_SLOW:
+            text = f"whether {answer.device} lets {answer.asker} fence {answer.target}"
+            why = answer.said.replace("no message", "it has not answered in time")
+            yield Remark(answer.place, f"{text}: {why}")
+    for node in site.nodes if site.running else ():
+        if node not in site.running:
+            place = site.cib.nodes.get(node, site.options).place
+            yield Remark(place, f"{node} was not read; name it among the hosts")
+            continue
+        for resource in site.resources:
+            unknown = [*unmet_requirements.unasked(site, resource, node)]
+            if site.running[node].facts(resource.id, "failed"):
+                unknown.append("what its start needs")
+            if resource.type == "VirtualDomain" and not site.definition_of(resource):
+                unknown.append("what its definition names")
+            if unknown and locations.may_be_chosen(site, resource, node):
+                text = f"whether {resource.id} finds {named(unknown)} on {node}"
+                yield Remark(resource.place, text)

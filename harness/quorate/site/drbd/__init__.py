@@ -1,0 +1,1 @@
+"""The DRBD resources of a site: their settings, states and handlers."""

@@ -1,0 +1,43 @@
+"""DRBD's hosts without a disk that are members, and that Pacemaker does not bring up."""
+
+from quorate.site.drbd import replication
+from quorate.site.pacemaker import locations
+from quorate.site.read.cib import Resource
+from quorate.site.read.drbd import Drbd
+from quorate.site.site import Site
+
+
+def outside_pacemaker(site: Site, replica: Resource, drbd: Drbd) -> list[str]:
+    """Return the tiebreakers from which a replica is banned, or for which its clone has no copy."""
+    hosts = replication.hosts_by_node(site, drbd)
+    with_disk = sum(host not in drbd.diskless for host in hosts.values())
+    has_no_copy = 0 < replica.meta["clone-max"].number <= with_disk
+    diskless = (node for node, host in hosts.items() if host in drbd.diskless)
+    return [node for node in diskless if has_no_copy or locations.ban(site, replica.id, node)]
+
+
+def every(site: Site) -> set[str]:
+    """Return the nodes that are such a tiebreaker for any resource."""
+    return {node for one, drbd in site.managed for node in outside_pacemaker(site, one, drbd)}
+
+
+def units_of(site: Site) -> list[str]:
+    """Return the units that can bring a tiebreaker up, beside drbd.service."""
+    own = [
+        f"drbd@{one.name}.{end}"
+        for one in site.drbds
+        if one.diskless
+        for end in ("target", "service")
+    ]
+    return [*own, "linstor-satellite.service"] if own else []
+
+
+def starts_at_boot(site: Site, drbd: Drbd, node: str) -> bool:
+    """Return whether a node is known to bring a resource up by itself."""
+    shown = (one for one in site.files.of("units") if site.owner_of(one.name) == node)
+    blocks = (block.split() for one in shown for block in one.text.split("\n\n"))
+    if any({"Id=drbd.service", "UnitFileState=enabled"} <= {*block} for block in blocks):
+        return True
+    known = site.running[node].units if node in site.running else {}
+    names = f"drbd@{drbd.name}.target", f"drbd@{drbd.name}.service", "linstor-satellite.service"
+    return any(known[name]["UnitFileState"].is_("enabled") for name in names if name in known)

@@ -1,0 +1,161 @@
+"""A site's fence devices and levels, and what its nodes have shown of them."""
+
+from collections.abc import Collection, Iterator
+from functools import partial
+
+from quorate.site.fencing import device as fence_device, status as fence_status
+from quorate.site.once import once
+from quorate.site.pacemaker import locations, sbd
+from quorate.site.read.cib import Resource
+from quorate.site.read.corosync import addresses, name_of
+from quorate.site.read.source import Place
+from quorate.site.read.xml import Element
+from quorate.site.site import Site
+from quorate.site.takeover import unmet_requirements
+from quorate.survival import fencing as rules
+from quorate.survival.fence_setup import FenceSetup
+from quorate.survival.fencing import Defect, Fencing
+
+
+@once
+def _setup(site: Site) -> FenceSetup[Resource]:
+    return FenceSetup(
+        nodes=site.nodes,
+        configured=[one for one in site.resources if one.is_fence_device],
+        levels=site.cib.find("fencing-topology/*"),
+        option=lambda name: site.options[name].text,
+        ban=partial(locations.ban, site),
+        attributes={
+            name: {value.name: value.text for value in node.attributes.values()}
+            for name, node in site.cib.nodes.items()
+        },
+        addresses={name_of(n): [one.value for one in addresses(n)] for n in site.corosync.nodes},
+        sbd_options=lambda node: sbd.running_options(site, node).text,
+        has_sure_names=has_sure_names(site),
+        place=partial(_place, site),
+    )
+
+
+def _place(site: Site, owner: Resource | Element | None, setting: str) -> Place:
+    if owner is None:
+        return site.options.place
+    if not isinstance(owner, Resource):
+        return site.cib.at(owner)
+    return (owner.meta if setting == "target-role" else owner.params)[setting].place
+
+
+def is_on(site: Site) -> bool:
+    """Return whether Pacemaker fences."""
+    return not site.options["stonith-enabled"].off
+
+
+def devices(site: Site) -> list[Resource]:
+    """Return all fence devices, or none if fencing is off."""
+    return _setup(site).devices
+
+
+def by_watchdog(site: Site) -> bool:
+    """Return whether a lost node is trusted to reset itself: SBD without a disk."""
+    return is_on(site) and sbd.is_trusted(site)
+
+
+def has_sure_names(site: Site) -> bool:
+    """Return whether the files have Pacemaker's own names for the nodes."""
+    named = [one["name"].value for one in site.corosync.nodes]
+    return bool(site.cib.nodes) or site.nodes == named
+
+
+def accepts(site: Site, device: Resource, node: str) -> bool:
+    """Return whether Pacemaker may use a device for a node."""
+    return _setup(site).accepts(device, node)
+
+
+def targets(site: Site, device: Resource) -> list[str]:
+    """Return the nodes that a device is meant for."""
+    return _setup(site).targets(device)
+
+
+def levels_of(site: Site, node: str) -> list[Element]:
+    """Return a node's fencing levels."""
+    return _setup(site).levels_of(node)
+
+
+def owners(site: Site) -> dict[tuple[str, ...], str]:
+    """Return the first node that each outlet is given to."""
+    return _setup(site).owners
+
+
+def timeout_s(site: Site, device: Resource) -> float:
+    """Return how long the agent of a device may take."""
+    return _setup(site).timeout_s(device)
+
+
+def own_timeout(site: Site, device: Resource) -> str:
+    """Return the name of the parameter that replaces stonith-timeout for a device, or ""."""
+    name = _setup(site).timeout_name(device)
+    return name if device.params[name] else ""
+
+
+def too_slow(site: Site, device: Resource) -> Iterator[Defect]:
+    """Yield a defect if the agent waits until its timeout."""
+    return rules.too_slow(_setup(site), device)
+
+
+def misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
+    """Yield why a device switches another machine than the node, or none."""
+    return rules.misdirected(_setup(site), device, node)
+
+
+@once
+def of_each(site: Site) -> dict[str, Fencing[Resource]]:
+    """Return how each node is fenced while all others are online; nothing if fencing is off."""
+    return {node: of(site, node, site.nodes) for node in _setup(site).victims if is_on(site)}
+
+
+def of(site: Site, node: str, online: Collection[str]) -> Fencing[Resource]:
+    """Return how a node is fenced by those that are online."""
+    return rules.fencing_of(_setup(site), node, online, partial(_seen, site, node))
+
+
+def _seen(site: Site, node: str, device: Resource, able: list[str]) -> list[Defect]:
+    """Return what the nodes that may use a device lack for it, or else what it has told them."""
+    own = site.running.get(node) if "sbd" in device.type else None
+    if own and "sbd-slots" in own.outputs and not any(own.lines("sbd-slots", "watches")):
+        return [Defect("other", own.place("sbd-slots"), f"SBD on {node} watches no disk")]
+    answers = fence_status.refusals(site, device.id, node, able)
+    refusals = (Defect("no status", a.place, fence_status.complaint(site, a)) for a in answers)
+    return [*_lacking(site, device, able)] or [*refusals]
+
+
+def _lacking(site: Site, device: Resource, able: list[str]) -> Iterator[Defect]:
+    name, params = device.id, device.params
+    missing = [unmet_requirements.every(site).get((device, other)) for other in able]
+    if able and all(missing):
+        yield from (Defect("not installed", own[0].place, own[0].why) for own in missing if own)
+    if "sbd" in device.type:
+        yield from _of_sbd_disks(site, device, able)
+    if "sbd" in device.type and not (params["devices"] or params["sbd_device"]):
+        without = (one for one in sbd.settings(site) if not one["SBD_DEVICE"])
+        yield from (Defect("other", one.place, f"{name} has no SBD_DEVICE") for one in without)
+
+
+def _of_sbd_disks(site: Site, device: Resource, able: list[str]) -> Iterator[Defect]:
+    if able and all(sbd.cannot_write(site, node) for node in able):
+        text = f"{' and '.join(able)} cannot read enough of SBD's disks"
+        yield Defect("no disk", site.running[able[0]].place("sbd-dump"), text)
+    for wait in sbd.on_disks(site, "msgwait")[:1]:
+        if wait.number >= (limit_s := timeout_s(site, device)):
+            text = f"{device.id} waits {wait.number} s (timeout {limit_s:g} s)"
+            yield Defect("slow", wait.place, text, wait_s=wait.number)
+
+
+def gets_name_for_number(device: Resource, node: str) -> bool:
+    """Return whether an agent that wants a number gets the node's name."""
+    plug = fence_device.plug(device, node).lower()
+    by_name = not plug or (plug == node.lower() and "pve" in device.type)
+    return bool(device.params) and by_name and fence_device.wants_number(device)
+
+
+def is_doubtful(site: Site, device: Resource, node: str) -> bool:
+    """Return whether a device probably fails for a node, though the files do not prove it."""
+    return node not in targets(site, device) or gets_name_for_number(device, node)

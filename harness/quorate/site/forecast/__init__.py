@@ -1,0 +1,1 @@
+"""What Pacemaker would do after a fault, and why."""

@@ -1,0 +1,86 @@
+"""What moves back when a lost node returns, and the scores behind it."""
+
+from collections.abc import Collection
+from typing import NamedTuple
+
+from quorate.site.forecast import simulation
+from quorate.site.forecast.simulation import State
+from quorate.site.pacemaker import locations, node_attributes
+from quorate.site.read.cib import Resource
+from quorate.site.read.constraints import End
+from quorate.site.read.xml import Element
+from quorate.site.site import Site
+
+
+class Preference(NamedTuple):
+    """By how much a resource prefers its best node to its worst one."""
+
+    resource: Resource
+    node: str
+    lead: int
+    constraint: Element
+
+
+def preference(site: Site, end: End) -> Preference | None:
+    """Return the preference of a resource, or of its promoted role."""
+    own = (one for one in locations.of(site, end.id) if one.promoted <= end.promoted)
+    lasting = [one for one in own if _is_lasting(site, one.element)]
+    allowed = [n for n in site.nodes if not locations.ban(site, end.id, n, promoted=end.promoted)]
+    scores = {node: sum(one.score for one in lasting if one.node == node) for node in allowed}
+    if len({*scores.values()}) < 2:
+        return None
+    best = max(scores, key=scores.__getitem__)
+    strongest = max((one for one in lasting if one.node in scores), key=lambda one: abs(one.score))
+    lead = scores[best] - min(scores.values())
+    return Preference(site.cib.resources[end.id], best, lead, strongest.element)
+
+
+def _is_lasting(site: Site, location: Element) -> bool:
+    """A score for a good link or a good replica is no preference for a node."""
+    read = {name for one in location.iterfind("rule") for name in node_attributes.read_by(one)}
+    return read.isdisjoint(node_attributes.when_healthy(site))
+
+
+def of_companions(site: Site, resource: Resource) -> list[Preference]:
+    """Return the preferences of the others that a resource runs with, the strongest first."""
+    ends = (
+        end for end in site.constraints.companions.leaders(resource.id) if end.id != resource.id
+    )
+    single = (end for end in ends if end.promoted or not site.cib.resources[end.id].is_clone)
+    found = filter(None, (preference(site, end) for end in single))
+    return sorted(found, key=lambda one: -one.lead)
+
+
+def after_loss(site: Site, now: State, node: str, moved: Collection[str]) -> list[str]:
+    """Return which of the resources that leave a lost node go back to it.
+
+    Raises:
+        tools.Failed: crm_simulate gives no result.
+    """
+    if not any(_may_return(site, site.cib.resources[name], node) for name in moved):
+        return []
+    without = simulation.after(site, now, lost=[node], standby=(), quorum=True)
+    again = simulation.returned(site, now, without, node).running
+    return [name for name in moved if node in again.get(name, ())]
+
+
+def draws(site: Site, resource: Resource, node: str) -> bool:
+    """Return whether a resource that runs elsewhere goes to a node that returns.
+
+    Raises:
+        tools.Failed: crm_simulate gives no result.
+    """
+    now = simulation.present(site)
+    without = simulation.after(site, now, lost=(), standby=[node], quorum=True)
+    if not without.running.get(resource.id):
+        return False
+    return node in simulation.returned(site, now, without, node).running.get(resource.id, ())
+
+
+def _may_return(site: Site, resource: Resource, node: str) -> bool:
+    """Without a preference, only a resource with no stickiness moves, to balance the nodes."""
+    own = preference(site, End(resource.id, resource.is_promotable))
+    stickiness = resource.meta["resource-stickiness"].number
+    if own and own.node == node:
+        return resource.is_promotable or own.lead > stickiness or stickiness <= 0
+    return stickiness <= 0 and not resource.is_clone

@@ -1,0 +1,49 @@
+"""In which order Pacemaker stops things, from the scheduler's plan for stopping everything."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from lxml import etree
+
+from quorate.site import tools
+from quorate.site.forecast import simulation
+from quorate.site.pacemaker import cib_status, storage_dependencies
+from quorate.site.read.cib import Resource
+from quorate.site.site import Site
+
+
+def too_early(site: Site) -> Iterator[tuple[Resource, Resource]]:
+    """Yield each resource with its storage, if that is stopped or demoted without waiting for it.
+
+    Raises:
+        tools.Failed: crm_simulate gives no result.
+    """
+    if not storage_dependencies.storage(site):
+        return
+    now = simulation.present(site)
+    root = etree.fromstring(now.cib)
+    simulation.put_in_standby(root, now.online)
+    actions, followers = {}, defaultdict(list)
+    for synapse in cib_status.synapses(tools.schedule(etree.tostring(root))[1]):
+        action = synapse[0][0]
+        if action.tag == "rsc_op":
+            name = action[0].get("id", "").partition(":")[0]
+            actions[name, action.get("operation"), action.get("on_node")] = action.get("id", "")
+        for trigger in synapse.iterfind("inputs/trigger/*"):
+            followers[trigger.get("id", "")].append(action.get("id", ""))
+    for user, disk in storage_dependencies.storage(site):
+        for node in now.running.get(user.id, ()):
+            first = actions.get((user.id, "stop", node))
+            then = actions.get((disk.id, "demote" if disk.is_promotable else "stop", node))
+            if first and then and then not in _later(first, followers):
+                yield user, disk
+
+
+def _later(action: str, followers: dict[str, list[str]]) -> Iterator[str]:
+    """Yield all actions that wait for one, the nearest first."""
+    waiting, seen = [action], {action}
+    for one in waiting:
+        new = {*followers[one]} - seen
+        seen |= new
+        waiting += new
+        yield from new

@@ -1,0 +1,166 @@
+"""What Pacemaker's scheduler does when a running cluster gets another configuration."""
+
+from collections.abc import Iterator
+from copy import deepcopy
+from dataclasses import dataclass
+from typing import Literal
+
+from lxml import etree
+
+from quorate.site.forecast.simulation import State, settle
+from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.pacemaker.scheduler_input import add_set, prepared
+from quorate.site.read.cib import Resource, score
+from quorate.site.read.xml import Element
+from quorate.site.secrets import MASK
+from quorate.site.site import Site
+
+Verb = Literal["stops", "demoted", "restarts", "moves", "migrates", "reloads", "promoted", "starts"]
+"""The worst first."""
+
+
+@dataclass(frozen=True)
+class Action:
+    """What happens to a resource. The nodes of a promotable one are those where it is promoted."""
+
+    resource: str
+    what: Verb
+    before: tuple[str, ...]
+    after: tuple[str, ...]
+
+
+def applied(new: Site, old: Site, now: State) -> State:
+    """Return the state after the old site, as it runs `now`, has got the new configuration.
+
+    Raises:
+        tools.Failed: the scheduler gives no result.
+    """
+    root, running = etree.fromstring(prepared(new, with_state=False)), etree.fromstring(now.cib)
+    root.set("have-quorum", running.get("have-quorum", "1"))
+    _take_status(root, running, _attributes(etree.fromstring(prepared(old, with_state=False))))
+    if has_state(old):
+        _restore_rules(root, new)
+    changed = {one.id for one in new.resources if _has_changed(one, old.cib.resources.get(one.id))}
+    for history in root.iterfind("status//lrm_resource"):
+        name = history.get("id", "").partition(":")[0]
+        if name in changed:
+            _outdate(history)
+        elif name in new.cib.resources:
+            _forget_digests(history)
+    return settle(new, etree.tostring(root))
+
+
+def actions(new: Site, old: Site, now: State, then: State) -> Iterator[Action]:
+    """Yield what has happened to each resource between two states."""
+    for name, one in (old.cib.resources | new.cib.resources).items():
+        before, after = tuple(now.running.get(name, ())), tuple(then.running.get(name, ()))
+        done = then.actions.get(name, set())
+        if what := _in_place(done) if before == after else _elsewhere(one, before, after, done):
+            yield Action(name, what, before, after)
+
+
+def _in_place(done: set[str]) -> Verb | None:
+    if done & {"restart", "recover", "re-promote"} or {"stop", "start"} <= done:
+        return "restarts"
+    return "reloads" if "reload" in done else None
+
+
+def _elsewhere(
+    one: Resource, before: tuple[str, ...], after: tuple[str, ...], done: set[str]
+) -> Verb | None:
+    if not done:  # a resource that is removed in maintenance mode goes on running
+        return None
+    if {*after} < {*before}:
+        return "demoted" if one.is_promotable and "stop" not in done else "stops"
+    if one.is_promotable:
+        return "promoted"
+    if {*after} > {*before}:
+        return "starts"
+    return "migrates" if "migrate" in done else "moves"
+
+
+def _take_status(root: Element, running: Element, known: dict[str, str]) -> None:
+    """Give each node its present state. Only new agents report what they would after a boot."""
+    status = root.findall("status")[0]
+    booted = {one.get("uname"): one for one in status.iterfind("node_state")}
+    for state in running.findall("status/*"):
+        if (fresh := booted.get(state.get("uname"))) is not None:
+            state.set("id", fresh.get("id", ""))
+            reported = {
+                name: text for name, text in _attributes(fresh).items() if name not in known
+            }
+            if state.find("transient_attributes") is None:
+                etree.SubElement(state, "transient_attributes", id=state.get("id", ""))
+            add_set(state.findall("transient_attributes")[0], "instance_attributes", reported)
+            status.remove(fresh)
+        status.append(state)
+    for node in running.findall("configuration/nodes/node"):
+        if node.get("uname") not in booted and node.get("type") != "remote":
+            _drain(root, node)
+
+
+def _restore_rules(root: Element, new: Site) -> None:
+    """After a boot, a rule on an unknown attribute bans nothing. A real state has the attribute."""
+    for location in root.iterfind("configuration/constraints/rsc_location"):
+        for rule in location.findall("rule"):
+            location.replace(rule, deepcopy(new.cib.by_id.get(rule.get("id", ""), rule)))
+
+
+def _drain(root: Element, node: Element) -> None:
+    """A node that is removed first gives up its resources."""
+    kept = etree.SubElement(root.findall("configuration/nodes")[0], "node")
+    name = node.get("uname", "")
+    kept.attrib.update({"id": f"removed-{name}", "uname": name})
+    add_set(kept, "instance_attributes", {"standby": "on"})
+    for state in root.iterfind("status/node_state"):
+        if state.get("uname") == name:
+            state.set("id", f"removed-{name}")
+
+
+def _attributes(element: Element) -> dict[str, str]:
+    pairs = element.iterfind(".//transient_attributes//nvpair")
+    return {pair.get("name", ""): pair.get("value", "") for pair in pairs}
+
+
+def _has_changed(new: Resource, old: Resource | None) -> bool:
+    """Return whether a parameter differs. One that `quorate collect` has masked may be any."""
+    if old is None:
+        return False
+    ours, theirs = _parameters(new), _parameters(old)
+    return ours.keys() != theirs.keys() or any(
+        text != theirs[name] and MASK not in text + theirs[name] for name, text in ours.items()
+    )
+
+
+def _parameters(one: Resource) -> dict[str, str]:
+    ruled = enumerate(one.element.iterfind("instance_attributes[rule]/nvpair"))
+    under_rules = {f"{number} {pair.get('name')}": pair.get("value", "") for number, pair in ruled}
+    return {name: value.text for name, value in one.params.items()} | under_rules
+
+
+def _outdate(history: Element) -> None:
+    """Note that a running resource was started with other parameters.
+
+    The scheduler sees that by a digest. A real one also tells it whether the agent can reload.
+    """
+    if not len(history) or any(one.get("op-digest") for one in history):
+        return
+    last = max(history, key=lambda one: score(one.get("call-id")))
+    if last.get("operation") == "monitor" and last.get("rc-code") in ("0", "8"):
+        start = etree.SubElement(history, "lrm_rsc_op", {str(k): str(v) for k, v in last.items()})
+        start.attrib.update({"id": "quorate-outdated", "op-digest": "0" * 32})
+        _rewrite(start, "start", interval="0", code="0")
+        last.set("call-id", str(score(last.get("call-id")) + 1))
+
+
+def _forget_digests(history: Element) -> None:
+    """Keep a masked password from causing a restart. The digest of a monitor causes none."""
+    for one in history.iterfind("lrm_rsc_op[@interval='0']"):
+        operation, code = one.get("operation"), one.get("rc-code", "")
+        if operation in ("start", "monitor", "promote") and code in ("0", "8"):
+            _rewrite(one, "monitor", interval="1", code="8" if operation == "promote" else code)
+
+
+def _rewrite(result: Element, operation: str, *, interval: str, code: str) -> None:
+    result.attrib.update({"operation": operation, "interval": interval, "rc-code": code})
+    result.set("transition-key", f"1:1:{code}:{'0' * 36}")

@@ -1,0 +1,128 @@
+"""Why the scheduler runs a resource nowhere. It gives no reasons, so this looks for them."""
+
+from collections.abc import Iterator
+from itertools import combinations
+from typing import NamedTuple
+
+from quorate.site.fencing import levels as fencing
+from quorate.site.forecast.simulation import State
+from quorate.site.once import once
+from quorate.site.pacemaker import locations
+from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.read.cib import INFINITY, Resource, score
+from quorate.site.read.constraints import End, references
+from quorate.site.site import Site
+
+LEFT_BEHIND = ("cli-", "drbd-fence-by-handler")
+"""How the ids of the bans begin that programs set."""
+
+
+class Why(NamedTuple):
+    """A reason."""
+
+    text: str
+    causes: tuple[str, ...] = ()
+    """`fencing`, `quorum`, `unmanaged`, `standby`, `ban`, `failures`, or a kind of obstacle."""
+    ban: str = ""
+    """The id of a constraint that keeps it from a node."""
+
+
+def why_not_started(site: Site, one: Resource, now: State) -> Why:
+    """Return why a resource does not run before anything has happened."""
+    if fencing.is_on(site) and not (fencing.devices(site) or fencing.by_watchdog(site)):
+        return Why("fencing is on, and there is no fence device", ("fencing",))
+    is_quorate = not has_state(site) or site.cib.root.get("have-quorum") in ("1", "true")
+    if not (is_quorate or site.options["no-quorum-policy"].is_("ignore")):
+        return Why("no quorum", ("quorum",))
+    return why_down(site, one, now)
+
+
+def why_down(site: Site, one: Resource, state: State) -> Why:
+    """Return the most general reason."""
+    if is_unmanaged(site, one):
+        return Why("not managed", ("unmanaged",))
+    if not state.usable:
+        return Why("no other node is online and out of standby", ("standby",))
+    ends = [End(one.id, one.is_promotable), *site.constraints.firm_colocations.leaders(one.id)]
+    members = [node for node in state.usable if node in site.nodes] or state.usable
+    bars = {node: next(_bars(site, ends, node, state), None) for node in members}
+    if not (free := [node for node, bar in bars.items() if not bar]):
+        return _together(site, [*dict.fromkeys(filter(None, bars.values()))])
+    if not any(_fits(site, one, node, state) for node in free):
+        return Why("no node has the capacity")
+    return Why(next(_dependencies(site, one, state)))
+
+
+def _together(site: Site, bars: list[Why]) -> Why:
+    """An arbitrator's ban is no mistake. So a ban comes last, and is blamed only if it is alone."""
+    bars = sorted(bars, key=lambda bar: bar.causes == ("ban",))
+    others = [cause for bar in bars for cause in bar.causes if cause != "ban"]
+    bans = [bar.ban for bar in bars if bar.ban and not others]
+    meant = [ban for ban in bans if site.cib.by_id[ban].get("resource-discovery")]
+    blamed = [ban for ban in bans if ban.startswith(LEFT_BEHIND)] or [*{*bans} - {*meant}]
+    text, causes = ", ".join(bar.text for bar in bars), (*dict.fromkeys(others or ["ban"]),)
+    return Why(text, causes, blamed[0] if len(blamed) == 1 else "")
+
+
+def _dependencies(site: Site, one: Resource, state: State) -> Iterator[str]:
+    def nodes(end: End) -> set[str]:
+        return {*(state.running if end.promoted else state.active).get(end.id, ())}
+
+    for end in site.constraints.requirements.leaders(one.id):
+        if end.id != one.id and not nodes(end):
+            yield f"needs {end.id}"
+    leaders = (link.leader for link in site.constraints.firm_colocations.of(one.id))
+    for first, second in combinations(leaders, 2):
+        if nodes(first).isdisjoint(nodes(second)):
+            yield f"needs {first.id} and {second.id}, and nothing keeps these on one node"
+    if one.is_promotable:
+        yield "no other copy has a score for its promotion"
+    yield "Pacemaker finds no node; `crm_simulate --show-scores` has its scores"
+
+
+def is_unmanaged(site: Site, one: Resource) -> bool:
+    """Return whether Pacemaker leaves a resource as it is."""
+    in_maintenance = site.options["maintenance-mode"].on or one.meta["maintenance"].on
+    return in_maintenance or one.meta["is-managed"].off
+
+
+def _bars(site: Site, ends: list[End], node: str, state: State) -> Iterator[Why]:
+    """Yield what keeps any of some resources from a node."""
+    bans = (locations.ban(site, end.id, node, promoted=end.promoted) for end in ends)
+    for ban in filter(None, bans):
+        yield Why(f"{ban} rules out {node}", ("ban",), ban if ban in site.cib.by_id else "")
+    if node in site.cib.nodes and site.cib.nodes[node].attributes["maintenance"].on:
+        yield Why(f"{node} is in maintenance", ("unmanaged",))
+    for end in ends:
+        if obstacle := state.obstacles.get((end.id, node)):
+            yield Why(obstacle.why, (obstacle.kind,))
+        if (end.id, node) in site.cib.failed:
+            yield Why(f"{end.id} has failed too often on {node}", ("failures",))
+        for other, constraint in _apart(site).get(end.id, {}).items():
+            if node in state.running.get(other, ()):
+                yield Why(f"{constraint} keeps it away from {other} on {node}")
+
+
+@once
+def _apart(site: Site) -> dict[str, dict[str, str]]:
+    """Return for each resource those that it never runs with, and the constraint that says so."""
+    found: dict[str, dict[str, str]] = {}
+    for one in site.cib.find("constraints/rsc_colocation"):
+        if score(one.get("score")) <= -INFINITY:
+            names = [member.id for name in references(one) for member in site.cib.members(name)]
+            for name in names:
+                others = (other for other in names if other != name)
+                found.setdefault(name, {}).update(dict.fromkeys(others, one.get("id", "")))
+    return found
+
+
+def _fits(site: Site, one: Resource, node: str, state: State) -> bool:
+    if site.options["placement-strategy"].is_("", "default") or node not in site.cib.nodes:
+        return True
+    there = [one, *(other for other in site.resources if node in state.active.get(other.id, ()))]
+    has = site.cib.nodes[node].utilization
+    return all(
+        sum(each.utilization[name].number for each in there if name in each.utilization)
+        <= has[name].number
+        for name in one.utilization
+    )

@@ -1,0 +1,1 @@
+"""`quorate monitor`: alerts and metrics from the check of a running cluster."""

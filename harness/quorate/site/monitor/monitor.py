@@ -1,0 +1,131 @@
+"""`quorate monitor`: whether a running cluster would fail over now, as one of four statuses."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import IntEnum
+
+from quorate.site.check import subjects
+from quorate.site.check.check import BrokenRule, Checked, check
+from quorate.site.collect.collect import HERE, Login, Visit, as_files, fetch
+from quorate.site.read.files import Files
+from quorate.site.read.source import Source
+from quorate.site.rules.running import not_seen
+
+
+class Status(IntEnum):
+    """As a plugin of Nagios exits."""
+
+    OK = 0
+    WARNING = 1
+    CRITICAL = 2
+    UNKNOWN = 3
+
+
+ORDER = (Status.CRITICAL, Status.UNKNOWN, Status.WARNING, Status.OK)
+"""The worst first. What was not seen may hide more than a warning."""
+
+
+@dataclass(frozen=True)
+class Alert:
+    """One thing that is wrong."""
+
+    status: Status
+    rule: str
+    subject: str
+    text: str
+    remedy: str = ""
+    acknowledged: bool = False
+    is_sequel: bool = False
+    """Whether it follows from another one."""
+
+
+@dataclass
+class Health:
+    """What one call has found."""
+
+    visits: list[Visit] = field(default_factory=list)
+    checked: Checked | None = None
+    alerts: list[Alert] = field(default_factory=list)
+    """The worst first, and causes before what follows from them."""
+
+    @property
+    def open(self) -> list[Alert]:
+        """The alerts that nobody has acknowledged."""
+        return [one for one in self.alerts if not one.acknowledged]
+
+    @property
+    def status(self) -> Status:
+        """That of the worst open alert."""
+        return self.open[0].status if self.open else Status.OK
+
+
+def unknown(text: str) -> Health:
+    """Return the result of a call that could not be made."""
+    return Health(alerts=[Alert(Status.UNKNOWN, "not-read", subjects.WHOLE, text)])
+
+
+def check_hosts(
+    hosts: Sequence[str], login: Login, acknowledged: Sequence[Source], *, strict: bool
+) -> Health:
+    """Read some hosts, or without any this node, and check them.
+
+    Raises:
+        InputError: an acknowledgement has no reason, or names no rule.
+    """
+    [*subjects.ignored(Files("", [*acknowledged]))]  # a typo shall not wait for the nodes
+    return judged(fetch(hosts or [HERE], login), acknowledged, strict=strict)
+
+
+def judged(
+    visits: list[Visit], acknowledged: Sequence[Source] = (), *, strict: bool = False
+) -> Health:
+    """Return the health of the hosts that were visited. With `strict`, each warning is an alert."""
+    health = Health(visits, alerts=[*map(_of_visit, (visit for visit in visits if visit.error))])
+    if read := [visit for visit in visits if visit.files]:
+        files = as_files(read, "cluster")
+        files.sources += acknowledged
+        health.checked = checked = check(files, forecast=False)
+        health.alerts += _of_files(checked, read)
+        others = {*checked.site.nodes} - checked.site.running.keys()
+        is_told = any(visit.error or visit.host == HERE for visit in visits)
+        for finding in checked.findings:
+            alerts = _of_finding(finding, strict=strict)
+            # A node alone reads no other, and a silent one has its own alert.
+            told = others if is_told and finding.rule.name == not_seen.name else set()
+            health.alerts += (one for one in alerts if one.subject not in told)
+    health.alerts.sort(key=lambda one: (ORDER.index(one.status), one.is_sequel))
+    return health
+
+
+def _of_visit(visit: Visit) -> Alert:
+    subject = visit.host.rpartition("@")[2] or subjects.WHOLE
+    if visit.answered or visit.host == HERE:
+        return Alert(Status.UNKNOWN, "not-read", subject, visit.error)
+    return Alert(Status.CRITICAL, "node-silent", subject, visit.error)
+
+
+def _of_files(checked: Checked, read: list[Visit]) -> Iterator[Alert]:
+    members = {own.host for own in checked.site.running.values()}
+    strangers = (
+        f"{one.node} is no member of this cluster" for one in read if one.node not in members
+    )
+    for text in (*checked.failed, *strangers):
+        yield Alert(Status.UNKNOWN, "not-read", subjects.WHOLE, text)
+
+
+def _of_finding(finding: BrokenRule, *, strict: bool) -> Iterator[Alert]:
+    rule = finding.rule
+    is_outage = rule.about == "forecast"  # a warning in files, but critical on a running cluster
+    if rule.severity == "error" or is_outage:
+        status = Status.CRITICAL
+    elif rule.name == not_seen.name:
+        status = Status.UNKNOWN
+    elif rule.severity == "warning" and (strict or rule.alerts):
+        status = Status.WARNING
+    else:
+        return
+    for spot in finding.remarks:
+        text = f"{rule.title.rstrip('.')}: {spot.text}"
+        yield Alert(
+            status, rule.name, spot.subject, text, spot.instead, bool(finding.ignored), is_outage
+        )

@@ -1,0 +1,1 @@
+"""What a site's CIB says: placement, dependencies, status and SBD."""

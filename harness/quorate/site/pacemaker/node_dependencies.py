@@ -1,0 +1,76 @@
+"""Resources that rely on one member wherever they run: as their server, or by a ping."""
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+
+from quorate.site.corosync.networks import member_at
+from quorate.site.once import once
+from quorate.site.pacemaker import locations, node_attributes
+from quorate.site.read.cib import Resource
+from quorate.site.site import Site
+
+SERVERS = {
+    "Filesystem": ("device", r"(?://(?=[^/]+/)|(?=[^/]+:/))(\[[^]]+\]|[^/:]+)"),
+    "iscsi": ("portal", r"(\[[^]]+\]|[^:]+)"),
+}
+"""By agent: the parameter that names a server, and the pattern for its host."""
+
+
+@once
+def on_servers(site: Site) -> list[tuple[Resource, str]]:
+    """Return each resource whose file server or iSCSI target is a member, with that member."""
+    found = []
+    for user in site.cib.of_type(*SERVERS):
+        name, pattern = SERVERS[user.type]
+        host = re.match(pattern, user.params[name].text)
+        if host and (member := member_at(site, host[1])):
+            found.append((user, member))
+    return found
+
+
+@once
+def pings(site: Site) -> dict[str, Resource]:
+    """Return the resources that ping, by the attribute that each sets."""
+    return {name: one for name, one in node_attributes.watchers(site).items() if "ping" in one.type}
+
+
+def targets(ping: Resource) -> list[str]:
+    """Return the hosts that a resource pings."""
+    return re.findall(r"[\w:][\w.:-]*", ping.params["host_list"].text)
+
+
+def readers(site: Site, attribute: str) -> list[Resource]:
+    """Return the resources with a location that reads a node attribute."""
+    return [
+        site.cib.resources[name]
+        for name, own in locations.constraints(site).items()
+        if any(
+            attribute in node_attributes.read_by(site.cib.resolved(r))
+            for c in own
+            for r in c.iter("rule")
+        )
+    ]
+
+
+def falling(
+    site: Site, lost: Collection[str], running: Mapping[str, Collection[str]]
+) -> Iterator[tuple[str, int, str]]:
+    """Yield each attribute that falls with some nodes, by how much, and the lost targets."""
+    for name, ping in pings(site).items() if lost else ():
+        stuck = _stuck_addresses(site, name, lost, running)
+        if gone := [one for one in targets(ping) if member_at(site, one) in lost or one in stuck]:
+            yield name, len(gone) * (ping.params["multiplier"].number or 1), " and ".join(gone)
+
+
+def _stuck_addresses(
+    site: Site, attribute: str, lost: Collection[str], running: Mapping[str, Collection[str]]
+) -> set[str]:
+    """Return the addresses that go down with the nodes, and whose start waits for the ping."""
+    found = set()
+    for address in site.cib.of_type("IPaddr", "IPaddr2"):
+        if (nodes := running.get(address.id)) and all(node in lost for node in nodes):
+            leaders = site.constraints.firm_colocations.leaders(address.id)
+            tied = {address.id, *(end.id for end in leaders)}
+            if any(reader.id in tied for reader in readers(site, attribute)):
+                found.add(address.params["ip"].text)
+    return found

@@ -1,0 +1,1 @@
+"""The topology of a site: its nodes, timers, settings and services."""
