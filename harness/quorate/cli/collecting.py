@@ -26,7 +26,7 @@ from quorate.plan.plan import Plan
 from quorate.project import shipped_name
 from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
-from quorate.runs.gate import CHOSEN
+from quorate.runs.pytest_process import CHOSEN
 from quorate.runs.rows import Row
 from quorate.site.check.compare import compare
 from quorate.site.read.files import Files

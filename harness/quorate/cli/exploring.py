@@ -23,7 +23,7 @@ from quorate.pytest_plugin.settings import settings, sides
 from quorate.record.events import FaultStep
 from quorate.record.timeline import Damaged, read
 from quorate.report.ending import leading
-from quorate.runs.gate import JUDGED, Ended, run_module
+from quorate.runs.pytest_process import JUDGED, Ended, run_module
 from quorate.runs.run_folder import runs
 from quorate.runs.store import TIMELINE, judged_tests, read_verdict
 

@@ -21,7 +21,7 @@ from quorate.project import has_option
 from quorate.report import comparison as page_of, site_check
 from quorate.report.answer import ANSWERS, how_to_accept, last_screen, unused
 from quorate.runs.comparison import Comparison, Pair, compare
-from quorate.runs.gate import Ended, only_lists, run_pytest
+from quorate.runs.pytest_process import Ended, only_lists, run_pytest
 from quorate.runs.rows import Row, answer, has_failed
 from quorate.runs.run_folder import make_run, point_latest
 

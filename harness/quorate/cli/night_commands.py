@@ -24,11 +24,11 @@ from quorate.project import option_name
 from quorate.report.morning import write_morning
 from quorate.runs import night as nights
 from quorate.runs.comparison import verdicts
-from quorate.runs.gate import (
+from quorate.runs.history import History
+from quorate.runs.pytest_process import (
     ORDINARY,
     only_lists,
 )
-from quorate.runs.history import History
 from quorate.runs.run_folder import advice, check_run
 
 if TYPE_CHECKING:

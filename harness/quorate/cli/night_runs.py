@@ -26,7 +26,9 @@ from quorate.project import has_option, option_name, options_of
 from quorate.report.answer import open_rows
 from quorate.report.history import Cluster
 from quorate.runs import night as nights
-from quorate.runs.gate import (
+from quorate.runs.history import History
+from quorate.runs.outcome import RUNS_FOR_A_RACE
+from quorate.runs.pytest_process import (
     LISTS,
     ORDINARY,
     chosen,
@@ -34,8 +36,6 @@ from quorate.runs.gate import (
     run_module,
     selects_none,
 )
-from quorate.runs.history import History
-from quorate.runs.outcome import RUNS_FOR_A_RACE
 from quorate.runs.rows import accepting, to_repeat
 from quorate.runs.run_folder import point_latest
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from quorate.gate.choice import Choice
 from quorate.judge.judgement import Verdict
 from quorate.progress import reporter
-from quorate.runs import gate as process
+from quorate.runs import pytest_process as process
 from quorate.runs.comparison import Comparison, Pair, compare, skipped
 from quorate.runs.outcome import RUNS_FOR_A_RACE, unknown
 from quorate.runs.repeats import plain_name

@@ -8,9 +8,9 @@ from quorate.errors import Exit
 from quorate.judge.judgement import Verdict
 from quorate.report.history import Cluster
 from quorate.runs import night as nights
-from quorate.runs.gate import NO_TESTS
 from quorate.runs.history import History, Point, points
 from quorate.runs.outcome import unknown
+from quorate.runs.pytest_process import NO_TESTS
 from quorate.runs.repeats import REPEAT
 from quorate.runs.rows import Row, Standing, accepting, answer
 

@@ -14,7 +14,7 @@ from quorate.paths import CHECKOUT, SUITES
 from quorate.project import has_option, shipped_name, shipped_suites
 from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import USED
-from quorate.runs.gate import CHOSEN
+from quorate.runs.pytest_process import CHOSEN
 
 ALL = "suites"
 NIGHT = "quorate.pytest_plugin.night"

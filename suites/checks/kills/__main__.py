@@ -23,7 +23,7 @@ from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.paths import HOME
 from quorate.plan.load import load
-from quorate.runs.gate import PYTEST
+from quorate.runs.pytest_process import PYTEST
 from quorate.waiting import Timeout, observations, wait_until
 
 LAB = State(Path(os.environ.get("QUORATE_LAB_DIR") or HOME / ".lab").resolve(), "kills")

@@ -15,7 +15,7 @@ from lxml import etree
 from quorate.changes.change import load_change
 from quorate.errors import Exit, InputError
 from quorate.paths import HOME
-from quorate.runs.gate import run_pytest
+from quorate.runs.pytest_process import run_pytest
 
 HEALTHY = "healthy"
 CLUSTERS = (

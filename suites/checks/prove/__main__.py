@@ -29,9 +29,9 @@ from quorate.record.finding import Finding
 from quorate.record.rules.first_wording import first_wording
 from quorate.report.comparison import WIDTH
 from quorate.report.sentences import sentence
-from quorate.runs.gate import PYTEST, run_pytest
 from quorate.runs.moments import from_fault
 from quorate.runs.night import is_of_this_week
+from quorate.runs.pytest_process import PYTEST, run_pytest
 from quorate.runs.store import stored
 from rich.console import Console
 from rich.markup import escape

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 from quorate.cli import exploring, night_runs
-from quorate.runs import gate
+from quorate.runs import pytest_process
 
 
 @pytest.fixture
@@ -20,6 +20,6 @@ def collected(pytester, quorate, monkeypatch):
         sys.exit(run.ret)
 
     monkeypatch.setattr(os, "execv", lambda _, words: collect(words[3:]))
-    for module in (exploring, gate, night_runs):
+    for module in (exploring, pytest_process, night_runs):
         monkeypatch.setattr(module, "run_module", lambda _, words, **__: collect(words))
     return lambda *words: (ids, quorate(*words))

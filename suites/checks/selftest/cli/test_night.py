@@ -9,7 +9,7 @@ from lxml import html
 from quorate.cli import exploring, night_commands, night_runs
 from quorate.errors import Exit
 from quorate.explore.store import Result
-from quorate.runs.gate import NO_TESTS, Ended, run_module, selects_none
+from quorate.runs.pytest_process import NO_TESTS, Ended, run_module, selects_none
 
 pytest_plugins = ["pytester"]
 SUITE = """
@@ -100,7 +100,9 @@ def test_a_list_of_tonights_tests_changes_nothing(quorate, here):
 @pytest.mark.usefixtures("here")
 def test_a_gate_lists_its_tests_once(quorate, monkeypatch):
     calls = []
-    monkeypatch.setattr("quorate.runs.gate.run_module", lambda *call, **_: calls.append(call) or 0)
+    monkeypatch.setattr(
+        "quorate.runs.pytest_process.run_module", lambda *call, **_: calls.append(call) or 0
+    )
     done = quorate("gate", "pacemaker.resource_stickiness=7", "--", "test_own.py", "--co")
     assert (done.code, len(calls)) == (Exit.OK, 1)
     assert done.out.startswith("each test runs 6 times")
@@ -169,7 +171,7 @@ def test_a_second_night_is_refused(quorate, here):
 
 
 def test_a_run_that_is_out_of_time_is_ended(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.runs.gate.CLEANING_S", 0.1)
+    monkeypatch.setattr("quorate.runs.pytest_process.CLEANING_S", 0.1)
     (tmp_path / "deaf.py").write_text(
         "import signal, time; signal.signal(2, print); time.sleep(60)"
     )

@@ -3,7 +3,7 @@
 import pytest
 from quorate.cli import night_runs
 from quorate.errors import Exit
-from quorate.runs import gate
+from quorate.runs import pytest_process
 
 from suites.checks.selftest.gate.stand_in import StandIn
 
@@ -15,7 +15,7 @@ def stand_in(pytester, quorate, monkeypatch):
     monkeypatch.setenv("QUORATE_LAB_DIR", str(pytester.path / "labs"))
     monkeypatch.setenv("QUORATE_ACCEL", "tcg")
     lab = StandIn()
-    for module in (gate, night_runs):
+    for module in (pytest_process, night_runs):
         monkeypatch.setattr(module, "run_module", lab)
     monkeypatch.setattr("quorate.report.morning.write_report", lambda *_: None)
     return lab

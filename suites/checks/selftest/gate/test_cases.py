@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from quorate.runs import gate
+from quorate.runs import pytest_process
 from quorate.runs.night import night_of
 
 from suites.checks.selftest.gate.company import company
@@ -187,7 +187,7 @@ def test_the_gate_reads_its_own_run(quorate, stand_in, monkeypatch):
         store(dict.fromkeys(stand_in.runs[-1][1], PASSED))
         return status
 
-    monkeypatch.setattr(gate, "run_module", beside_another)
+    monkeypatch.setattr(pytest_process, "run_module", beside_another)
     stand_in.after = {CUT: [STUCK]}
     assert quorate("gate", "corosync.token_ms=2000").code == 1
 

@@ -10,9 +10,9 @@ from quorate.errors import Exit
 from quorate.gate.choice import Choice
 from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Verdict
-from quorate.runs import gate
+from quorate.runs import pytest_process
 from quorate.runs.comparison import Pair
-from quorate.runs.gate import run_pytest
+from quorate.runs.pytest_process import run_pytest
 
 from suites.checks.selftest.stored_runs import TOKEN, rounds
 
@@ -26,7 +26,7 @@ def test_both_sides_run_in_turn_on_one_lab(monkeypatch, tmp_path):
         Path(arguments[-1].partition("=")[2]).write_text(str(tmp_path / str(len(done))))
         return Exit.FAILED
 
-    monkeypatch.setattr(gate, "run_pytest", run_pytest)
+    monkeypatch.setattr(pytest_process, "run_pytest", run_pytest)
     unchanged, changed = ("suites",), ("suites", "--change=token")
     (both := Rounds(unchanged, changed, Choice())).run(2)
     assert [(before.name, after.name) for before, after in both.pairs] == [("2", "1"), ("3", "4")]
@@ -102,7 +102,7 @@ def test_skipped_tests_compare_nothing(quorate, gated, tmp_path):
 
 
 def test_a_run_without_a_verdict_ends_the_gate_with_its_status(quorate, monkeypatch):
-    monkeypatch.setattr(gate, "run_pytest", lambda _: Exit.LAB)
+    monkeypatch.setattr(pytest_process, "run_pytest", lambda _: Exit.LAB)
     assert quorate("gate", "corosync.token_ms=2000", "--", "suites/failover").code == Exit.LAB
 
 

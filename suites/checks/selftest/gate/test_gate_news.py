@@ -12,7 +12,7 @@ from quorate.judge.judgement import Gap, Verdict
 from quorate.record.finding import Finding
 from quorate.report.comparison import conclusions
 from quorate.report.history import summary
-from quorate.runs import gate, night
+from quorate.runs import night, pytest_process
 from quorate.runs.comparison import compare
 from quorate.runs.history import History
 
@@ -85,7 +85,7 @@ def test_the_timers_of_hardware_are_not_compared_with_others(tmp_path):
 
 def test_the_gate_repeats_a_round_in_which_the_rate_changed(tmp_path, monkeypatch):
     runs = [*pair(tmp_path / "1", [PLAIN], [SLOW]), *pair(tmp_path / "2", [SLOW], [SLOW])]
-    monkeypatch.setattr(gate, "own_run", lambda *_: runs.pop(0))
+    monkeypatch.setattr(pytest_process, "own_run", lambda *_: runs.pop(0))
     assert Rounds([], [], Choice()).run(1).measures
     assert not runs
 
@@ -126,6 +126,6 @@ def test_a_stopped_service_lets_its_run_clean_up(tmp_path):
     (tmp_path / "child.py").write_text(CHILD)
     before = signal.getsignal(signal.SIGTERM)
     with pytest.raises(KeyboardInterrupt):
-        gate.run_module("child", [], cwd=tmp_path)
+        pytest_process.run_module("child", [], cwd=tmp_path)
     assert (tmp_path / "cleaned").exists()
     assert signal.getsignal(signal.SIGTERM) is before

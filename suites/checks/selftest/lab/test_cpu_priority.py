@@ -27,7 +27,7 @@ group = [*cpu_priority.in_own_session(), "cut", "-d ", "-f3", "/proc/self/autogr
 subprocess.run(group, start_new_session=True)
 print(why)
 """
-NIGHT = "from quorate.runs.gate import run_module; run_module('run', [], cwd='{}')"
+NIGHT = "from quorate.runs.pytest_process import run_module; run_module('run', [], cwd='{}')"
 CAPSULE = """
 import os, subprocess
 from quorate.lab import cpu_priority
