@@ -21,6 +21,7 @@ from quorate.record.events import (
     Failure,
     FaultInjecting,
     FaultStep,
+    JournalLine,
     Kept,
     ObservationEnds,
     Opened,
@@ -30,6 +31,9 @@ from quorate.record.events import (
 
 OVER = ("lifted", "ended")
 """Steps after which a fault is no longer in place."""
+KERNEL_JITTER_S = 0.5
+"""How much earlier than the line above it a line of the kernel may be dated. Its time is calculated
+from three rounded stamps, of two clocks."""
 E = TypeVar("E", bound=Event)
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -50,7 +54,7 @@ class Record:
     """
 
     def __init__(self, events: Iterable[Event]) -> None:
-        self.events: Sequence[Event] = sorted(events, key=attrgetter("at_s"))
+        self.events: Sequence[Event] = sorted(_as_written(events), key=attrgetter("at_s"))
         self.measures: dict[Any, Any] = {}
         """Results of functions with `once`."""
         self._by_type: dict[type[Event], list[Event]] = {}
@@ -129,6 +133,22 @@ class Record:
         own = (e for e in self.of(FaultStep) if e.fault == fault.fault)
         lifts = (e for e in own if e.step in OVER)
         return next((lift.at_s for lift in lifts if lift.at_s >= fault.at_s), None)
+
+
+def _as_written(events: Iterable[Event]) -> Iterator[Event]:
+    """Yield the events, and date no line of a kernel before the line that it wrote earlier.
+
+    A trace is recognized by the order of its lines.
+    """
+    latest_s: dict[tuple[str, str], float] = {}
+    for event in events:
+        if type(event) is JournalLine and event.who == "kernel":
+            above_s = latest_s.get((event.node, event.boot), 0.0)
+            if 0 < above_s - event.at_s <= KERNEL_JITTER_S:
+                yield event.model_copy(update={"at_s": above_s})
+                continue
+            latest_s[event.node, event.boot] = event.at_s
+        yield event
 
 
 def once(measure: Callable[Concatenate[Record, P], T]) -> Callable[Concatenate[Record, P], T]:

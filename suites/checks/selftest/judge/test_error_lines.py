@@ -30,6 +30,19 @@ def test_a_trace_without_an_end_is_read_no_further_than_its_longest(more):
     assert len(sentences(nothing_unexpected(record(cut(1, "alpha"), lines)))) == more
 
 
+@pytest.mark.parametrize("number", range(4))
+@pytest.mark.parametrize("off_s", [-0.02, -0.005, 0.005, 0.02])
+def test_a_trace_keeps_its_written_order_if_one_line_is_misdated(number, off_s):
+    lines = kernel(WARNING, *FROM_DRBD, "---[ end trace 0 ]---")
+    lines[number] = lines[number].model_copy(update={"at_s": lines[number].at_s + off_s})
+    assert sentences(nothing_unexpected(record(cut(1, "alpha"), lines))) == []
+
+
+def test_a_trace_that_was_written_in_another_order_is_not_the_known_one():
+    lines = kernel(WARNING, *reversed(FROM_DRBD))
+    assert len(sentences(nothing_unexpected(record(cut(1, "alpha"), lines)))) == 1
+
+
 @pytest.mark.parametrize("more", [0, 1])
 def test_a_replica_that_goes_alone_is_taken_down_within_twenty_five_lines(more):
     lines = kernel(ALONE, *["hello"] * (24 + more), TAKEN_DOWN)
