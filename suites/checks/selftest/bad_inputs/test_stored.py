@@ -90,7 +90,7 @@ def test_the_newest_run_is_named_if_a_folder_is_none(quorate, test, tmp_path):
 def test_a_record_of_another_version_is_not_judged_but_shown(quorate, test):
     """As `quorate report` shows it."""
     record = test / "timeline.jsonl"
-    record.write_text(record.read_text().replace('"format":8', '"format":2', 1))
+    record.write_text(record.read_text().replace('"format":9', '"format":2', 1))
     done = quorate("judge", test.parent)
     assert (done.code, done.err) == (Exit.OK, "")
     note = "as stored: the record was written by an older version (format 2)"

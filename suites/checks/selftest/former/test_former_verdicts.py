@@ -44,7 +44,10 @@ FIRST = '{"at_s": 1.0, "source": "fault", "kind": "injecting"}\n'
     [
         (FIRST, "the record was written by an older version (format 1)"),
         ('{"kind":"opened","format":2}\n', "the record was written by an older version (format 2)"),
-        ('{"kind":"opened","format":9}\n', "the record was written by a newer version (format 9)"),
+        (
+            '{"kind":"opened","format":99}\n',
+            "the record was written by a newer version (format 99)",
+        ),
     ],
     ids=["first", "second", "newer"],
 )
@@ -96,6 +99,6 @@ def test_a_record_of_format_6_opens_whole_and_fails_as_before(tmp_path):
 
 
 def test_a_newer_record_with_new_keys_is_not_called_damaged(tmp_path):
-    (tmp_path / "timeline.jsonl").write_text('{"kind":"opened","colour":"red","format":9}\n')
+    (tmp_path / "timeline.jsonl").write_text('{"kind":"opened","colour":"red","format":99}\n')
     with pytest.raises(Damaged, match="line 1: of format 9"):
         read(tmp_path / "timeline.jsonl")

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from quorate.record.events import Closed, ConditionMet, Event
+from quorate.record.events import FORMATS, Closed, ConditionMet, Event
 from quorate.record.status import Fencing, Member, Pacemaker, Resource
 from quorate.record.timeline import Damaged, line_of, read
 
@@ -72,11 +72,11 @@ def test_the_acceleration_is_stored_under_the_name_that_all_releases_read():
         (WHOLE + WHOLE, "t.jsonl: two records in one file"),
         (
             edited(OPENED, format=2) + CLOSED,
-            "t.jsonl, line 1: of format 2, this reader knows 3 to 8",
+            "t.jsonl, line 1: of format 2, this reader knows 3 to 9",
         ),
         (
             edited(OPENED, format="9") + CLOSED,
-            "t.jsonl, line 1: of format '9', this reader knows 3 to 8",
+            "t.jsonl, line 1: of format '9', this reader knows 3 to 9",
         ),
         (edited(OPENED, format=None) + CLOSED, "t.jsonl, line 1: damaged (format: missing)"),
         (OPENED + edited(MET, at_s=None) + CLOSED, "t.jsonl, line 2: damaged (at_s: missing)"),
@@ -196,3 +196,9 @@ def test_a_fixture_may_look_at_the_cluster_before_the_record_opens(tmp_path):
     file.write_bytes(edited(MET, at_s=1.0) + edited(OPENED, at_s=2.0) + edited(CLOSED, at_s=3.0))
 
     assert [event.kind for event in read(file).events] == ["condition_met", "opened", "closed"]
+
+
+@pytest.mark.parametrize("number", FORMATS)
+def test_a_record_of_each_known_format_opens(tmp_path, number):
+    (tmp_path / "t.jsonl").write_bytes(edited(OPENED, format=number) + CLOSED)
+    assert read(tmp_path / "t.jsonl").opened.format == number
