@@ -18,6 +18,7 @@ COMMITS = {
     "0.4.0": "6d78bfe",
     "0.5.0": "aada903",
     "0.6.0": "f37c6ff8",
+    "0.7.0": "853a6a7a",
 }
 EXAMPLES = {
     "own-fault": "--objectives=examples/own-fault/objectives.yml",
