@@ -3,58 +3,60 @@
 import io
 import signal
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
 
-SIGNALS = (signal.SIGTERM, signal.SIGHUP)
-ECHO_S = 2.0
-"""`quorate night` passes a signal on as SIGINT, also if its whole process group got that signal."""
+USUAL: dict[signal.Signals, Any] = {
+    signal.SIGINT: signal.default_int_handler,
+    signal.SIGTERM: signal.SIG_DFL,
+    signal.SIGHUP: signal.SIG_DFL,
+}
+"""The signals that interrupt, with the handlers that Python gives them."""
+
+_received: list[signal.Signals] = []
 
 
 @contextmanager
 def signals_interrupt() -> Iterator[None]:
-    """Raise KeyboardInterrupt with the signal's number at the first of `SIGNALS`.
+    """Raise KeyboardInterrupt at the first signal, and afterwards only at a further Ctrl-C.
 
-    One that is ignored, as under nohup, or that has a handler already, stays as it is.
+    Other signals come twice, and must not break the cleanup: `timeout` repeats its signal, make
+    passes its own on, and CI sends SIGTERM after SIGINT. A signal that is ignored, as under nohup,
+    or that has another handler, stays as it is.
     """
     is_main = threading.current_thread() is threading.main_thread()
-    taken = [one for one in SIGNALS if is_main and signal.getsignal(one) is signal.SIG_DFL]
-    of_ctrl_c = signal.getsignal(signal.SIGINT)
+    taken = [number for number in USUAL if is_main and signal.getsignal(number) is USUAL[number]]
+    is_outermost = bool(taken) and _interrupt not in map(signal.getsignal, USUAL)
     for number in taken:
         signal.signal(number, _interrupt)
     try:
         yield
     finally:
         for number in taken:
-            signal.signal(number, signal.SIG_DFL)
-            signal.signal(signal.SIGINT, of_ctrl_c)
+            signal.signal(number, USUAL[number])
+        if is_outermost:
+            _received.clear()
 
 
-def let_it_end() -> None:
-    """Let no further one of `SIGNALS` break the cleanup. A second Ctrl-C still does.
+def received() -> signal.Signals | None:
+    """Return the signal that has interrupted the body of `signals_interrupt`, or None."""
+    return _received[0] if _received else None
 
-    `timeout` sends its signal twice, make passes its own on, and CI sends SIGTERM after SIGINT.
-    """
-    for number in SIGNALS:
-        if signal.getsignal(number) is _interrupt:
-            signal.signal(number, lambda *_: None)  # SIG_IGN would be inherited
+
+def raise_if_received() -> None:
+    """Raise KeyboardInterrupt again, in case that other code has caught it."""
+    if _received:
+        raise KeyboardInterrupt
 
 
 def _interrupt(number: int, _: object) -> None:
-    end_s = time.monotonic() + ECHO_S
-
-    def unless_echo(*_: object) -> None:
-        if time.monotonic() > end_s:
-            raise KeyboardInterrupt
-
-    signal.signal(signal.SIGINT, unless_echo)
-    let_it_end()
-    raise KeyboardInterrupt(signal.Signals(number))
+    _received.append(signal.Signals(number))
+    if len(_received) == 1 or number == signal.SIGINT:
+        raise KeyboardInterrupt
 
 
 class _Screen(io.FileIO):

@@ -4,7 +4,7 @@ import io
 import os
 import sys
 import traceback
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from importlib import import_module
 
 import typer
@@ -13,6 +13,7 @@ from quorate.cli.help import GROUPS
 from quorate.cli.options import app
 from quorate.errors import AS_ROOT, Exit, InputError, LabError, one_line
 from quorate.paths import IN_CHECKOUT
+from quorate.signals import signals_interrupt
 
 MODULES = (
     "site_commands",
@@ -36,6 +37,8 @@ MODULES = (
 """Each adds its commands to `app` when it is imported."""
 OF_SITE = {"check", "collect", "explain", "fence-peer", "monitor", "programs", "rules"}
 """Commands that need only the first five modules. The others take longer than a check."""
+OF_RUNS = {"gate", "night", "explore"}
+"""Commands that start several runs. They clean up after a signal between two runs too."""
 LIGHT = (
     "this is the light installation. Install the whole one, or type "
     "`quorate up` or `quorate test` as root in a project: that brings the rest in a Debian tree"
@@ -86,7 +89,8 @@ def run() -> int:
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="replace")  # not every encoding has all characters
     try:
-        status: int = app(prog_name="quorate", standalone_mode=False) or Exit.OK
+        with signals_interrupt() if OF_RUNS & {*sys.argv[1:2]} else nullcontext():
+            status: int = app(prog_name="quorate", standalone_mode=False) or Exit.OK
         if sys.stdout is not None:  # None if it was closed before Python started
             sys.stdout.flush()
     except Exception as error:  # noqa: BLE001  # each kind has its status

@@ -1,13 +1,13 @@
 """Injection of faults: register the undo, inject, prove the effect, lift, prove the end."""
 
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import timedelta
 from functools import partial
 from typing import Protocol
 
-from quorate import lab_time
+from quorate import lab_time, signals
 from quorate.cluster.asking import avoiding
 from quorate.errors import Invalid
 from quorate.faults.expiry import Expiry
@@ -71,6 +71,7 @@ class Injector:
         self._ready = ready
         self._timeline = timeline
         self._undo = ExitStack()
+        self._undos: list[_Undo] = []
         self._avoided = ExitStack()
         """Outlasts each lift: a node that returns has a Pacemaker before it is a member."""
 
@@ -92,7 +93,9 @@ class Injector:
         self._ready()
         undos = [self._register_undo(one, self._name(one)) for one in (fault, *more)]
         begin_s = self._inject(undos, when)
-        _each(undos, lambda u: self._prove(u.name, "bites", partial(u.fault.bites, target), BITE))
+        self._each(
+            undos, lambda u: self._prove(u.name, "bites", partial(u.fault.bites, target), BITE)
+        )
         yield
         for undo in (u for u in undos if u.fault.ends_with_boot):
             if self._lost_power(undo.fault, begin_s):
@@ -100,13 +103,21 @@ class Injector:
         left = [undo for undo in undos if not undo.is_done]
         for undo in left:
             self._prove(undo.name, "still bites", partial(undo.fault.bites, target), timedelta())
-        _each(left, _Undo.lift)
-        _each(left, lambda undo: self._prove_gone(undo.fault, undo.name))
+        self._each(left, _Undo.lift)
+        self._each(left, lambda undo: self._prove_gone(undo.fault, undo.name))
 
     def close(self) -> None:
-        """Lift every fault that is still in place, the last one first."""
+        """Lift every fault that is still in place, the last one first.
+
+        An interrupted run leaves that to the checkpoint, if it has one: a lift may wait for a boot.
+        """
+        target = self._target
+        restores = Capability.BASELINE in target.capabilities and target.baseline.restores
         with self._avoided:
-            self._undo.close()
+            if not (signals.received() and restores):
+                self._undo.close()
+            elif left := [undo.name for undo in self._undos if not undo.is_done]:
+                reporter.say(f"not reverted: {', '.join(left)}; each test restores the checkpoint")
 
     def _require_target(self, fault: Fault) -> None:
         """Check the target's capabilities, and the cluster's features.
@@ -129,7 +140,7 @@ class Injector:
         begin_s = lab_time.now_s()
         for undo in undos:
             self._announce(undo.fault, undo.name)
-        _each(undos, lambda undo: undo.fault.inject(self._target))
+        self._each(undos, lambda undo: undo.fault.inject(self._target))
         late_s = lab_time.now_s() - aimed_s
         for undo in undos if when else ():
             self._timeline.note(
@@ -169,7 +180,24 @@ class Injector:
     def _register_undo(self, fault: Fault, name: str) -> "_Undo":
         undo = _Undo(fault, name, self._target, self._timeline, self._expiry)
         self._undo.callback(undo.clean_up)
+        self._undos.append(undo)
         return undo
+
+    def _each(self, undos: Sequence["_Undo"], act: Callable[["_Undo"], None]) -> None:
+        """Act on several faults in parallel. All have ended before the first error is raised.
+
+        An interrupt waits for none of them, but a revert does.
+        """
+        if len(undos) == 1:
+            act(undos[0])
+        elif undos:
+            threads = ThreadPoolExecutor(len(undos), thread_name_prefix="fault")
+            self._undo.callback(threads.shutdown)
+            acts = [threads.submit(act, undo) for undo in undos]
+            threads.shutdown(wait=False)
+            wait(acts)
+            for ended in acts:
+                ended.result()
 
     def _prove_gone(self, fault: Fault, name: str) -> None:
         """Repeat the revert until the fault is gone: a machine that crashes may forget it."""
@@ -231,15 +259,6 @@ class _Undo:
         self.is_done = True
         self._expiry.cancel()
         self._timeline.note(FaultStep(fault=self.name, step=step))
-
-
-def _each(undos: Sequence[_Undo], act: Callable[[_Undo], None]) -> None:
-    """Act on several faults in parallel. All have ended before the first error is raised."""
-    if len(undos) == 1:
-        act(undos[0])
-    elif undos:
-        with ThreadPoolExecutor(len(undos), thread_name_prefix="fault") as threads:
-            [*threads.map(act, undos)]
 
 
 def _effects(fault: Fault, plan: Plan) -> Effects | None:

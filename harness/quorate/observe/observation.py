@@ -1,12 +1,13 @@
 """All observers of one trial. They start in groups; the harness stops and reads them together."""
 
 import gc
+import time
 from collections.abc import Callable, Iterable
 from datetime import timedelta
 from threading import Thread
 from typing import cast
 
-from quorate import lab_time
+from quorate import lab_time, signals
 from quorate.errors import Invalid, first_line
 from quorate.observe.agents import NodeAgents
 from quorate.observe.consoles import Consoles
@@ -35,6 +36,8 @@ Observers = Callable[[Target, Timeline, str], Iterable[Observer]]
 USUAL_GC = gc.get_threshold()
 YOUNG_GC = (*USUAL_GC[:2], 2**30)
 """A full garbage collection stops all observers, for seconds if busy nodes come first."""
+STOPPING_S = 2.0
+"""Real seconds for which an interrupted run waits for the observers of a lab."""
 
 
 def all_observers(target: Target, timeline: Timeline, run: str) -> list[Observer]:
@@ -174,7 +177,9 @@ class Observation:
         if not self._stopped:
             self._stopped = True
             self._timeline.note(ObservationEnds())
-            self._guarded(lambda: _side_by_side(o.stop for o in self._observers))
+            hurries = signals.received() and Capability.HOST in self._target.capabilities
+            stops = [observer.stop for observer in self._observers]
+            self._guarded(lambda: _side_by_side(stops, within_s=STOPPING_S if hurries else None))
             gc.set_threshold(*USUAL_GC)
 
     def read(self) -> None:
@@ -207,9 +212,10 @@ class Observation:
             self._timeline.note(Failure(reason=reason, blame="lab"))
 
 
-def _side_by_side(acts: Iterable[Callable[[], None]]) -> None:
+def _side_by_side(acts: Iterable[Callable[[], None]], *, within_s: float | None = None) -> None:
     """Call all functions, each in a thread. Raise the first error when all have ended.
 
+    It leaves those that take longer than `within_s` real seconds.
     Python would wait at its exit for the threads of a pool, also after Ctrl-C.
     """
     errors: dict[int, BaseException] = {}
@@ -225,7 +231,8 @@ def _side_by_side(acts: Iterable[Callable[[], None]]) -> None:
     ]
     for thread in threads:
         thread.start()
+    began_s = time.monotonic()
     for thread in threads:
-        thread.join()
+        thread.join(within_s and max(0, began_s + within_s - time.monotonic()))
     if errors:
         raise errors[min(errors)]

@@ -1,6 +1,5 @@
 """A run with `--inventory`. Its fixtures take the place of the lab's."""
 
-import signal
 from collections.abc import Generator, Iterator
 
 import pytest
@@ -166,12 +165,6 @@ def _guard(target: ExistingCluster, config: pytest.Config) -> Guard:
             guard.require_harmless(cut(target, target.topology.data_nodes[0], link))
         except Invalid as refusal:
             reporter.say(str(refusal))
-    handler = signal.signal(signal.SIGTERM, signal.default_int_handler)
-
-    def end() -> None:
-        signal.signal(signal.SIGTERM, handler)
-
-    config.add_cleanup(end)
     return guard
 
 

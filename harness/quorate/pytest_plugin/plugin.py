@@ -39,7 +39,7 @@ pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster", "quorate.f
 
 REST = (
     *("run", "outcome", "reruns", "last_test", "confirm", "per_node", "exit_status"),
-    "allure_results",
+    *("allure_results", "interrupt"),
 )
 """The modules that are loaded later."""
 PLACES = ("allowed_as", "lab_only", "as_planned")
@@ -47,7 +47,7 @@ PLACES = ("allowed_as", "lab_only", "as_planned")
 LISTS = ("collectonly", "setupplan")
 """Options with which pytest collects tests and runs none."""
 SIGNALS = pytest.StashKey[ExitStack]()
-"""Keeps the handlers of SIGTERM and SIGHUP until the report is written."""
+"""Keeps the handlers of signals until the report is written."""
 LEFT_OUT = pytest.StashKey[list[pytest.Item]]()
 """The tests that an option left out, as `-m quick`."""
 
@@ -228,11 +228,11 @@ def load_rest(
     config.stash[USED] = True
     for name in REST:
         config.pluginmanager.import_plugin(f"quorate.pytest_plugin.{name}")
+    from quorate.pytest_plugin.interrupt import interruptible
     from quorate.pytest_plugin.run import open_run, show_progress
-    from quorate.signals import signals_interrupt
 
     if SIGNALS in config.stash:
-        config.stash[SIGNALS].enter_context(signals_interrupt())
+        config.stash[SIGNALS].enter_context(interruptible(config))
     show_progress(config)
     recorded = [item for item in items or () if our_fixtures(item) & RECORDED]
     if recorded or items is None:

@@ -47,7 +47,7 @@ from quorate.runs.run_folder import (
 )
 from quorate.runs.store import judged_tests, stored
 from quorate.runs.test_file import Selection, write_selection
-from quorate.signals import lasting_screen, let_it_end
+from quorate.signals import lasting_screen, received
 
 
 def open_run(
@@ -111,10 +111,9 @@ class _Facts:
 
 def pytest_keyboard_interrupt(excinfo: pytest.ExceptionInfo[BaseException]) -> None:
     """Note an interrupt. pytest calls this hook also for `pytest.exit`."""
-    let_it_end()
     if excinfo.type is KeyboardInterrupt:
-        by = [one.name for one in excinfo.value.args if isinstance(one, signal.Signals)]
-        milestones.facts[INTERRUPTED] = by[0] if by else "Ctrl-C"
+        by = received()
+        milestones.facts[INTERRUPTED] = by.name if by and by != signal.SIGINT else "Ctrl-C"
 
 
 def _selection(

@@ -15,7 +15,7 @@ import psutil
 from quorate.errors import Exit, InputError
 from quorate.runs.comparison import skipped, verdicts
 from quorate.runs.repeats import plain_name
-from quorate.signals import let_it_end, signals_interrupt
+from quorate.signals import raise_if_received, received, signals_interrupt
 
 PYTEST = (sys.executable, "-m", "pytest")
 CHOSEN = "quorate.pytest_plugin.chosen"
@@ -91,26 +91,28 @@ def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:
 def run_module(
     module: str, arguments: Sequence[str], *, cwd: Path | None = None, within_s: float | None = None
 ) -> int:
-    """Run a module as `run_pytest` does. When its time is over, interrupt it as a terminal does.
+    """Run a module as `run_pytest` does. When its time is over, interrupt it.
 
     Without a terminal it leads a session, so that it can take the same CPU priority as its lab.
     """
     apart = psutil.Process().terminal() is None and bool(shutil.which(WITH_PARENT[0]))
     command = [*(WITH_PARENT if apart else ()), sys.executable, "-m", module, *arguments]
+    raise_if_received()
     with (
         signals_interrupt(),
         subprocess.Popen(command, cwd=cwd, start_new_session=apart) as process,
     ):
         try:
             return process.wait(within_s)
-        except KeyboardInterrupt as interrupt:
-            let_it_end()
-            if apart or interrupt.args:  # only a terminal interrupts the child itself
-                _signal(process.pid, signal.SIGINT)
+        except KeyboardInterrupt:
+            if apart or received() in (signal.SIGTERM, signal.SIGHUP):
+                _signal(process.pid, _ending())
+            elif _ending() == signal.SIGTERM:  # harmless if Ctrl-C has reached the child too
+                process.terminate()
             process.wait()
             raise
         except subprocess.TimeoutExpired:
-            _signal(process.pid, signal.SIGINT)
+            _signal(process.pid, _ending())
         try:
             process.wait(CLEANING_S)
         except subprocess.TimeoutExpired:
@@ -118,10 +120,21 @@ def run_module(
     return Exit.OUT_OF_TIME
 
 
+def _ending() -> signal.Signals:
+    """Return the signal that interrupts a child, which ignores what this process ignores.
+
+    A shell lets a command that it starts with `&` ignore SIGINT.
+    """
+    return signal.SIGINT if signal.getsignal(signal.SIGTERM) is signal.SIG_IGN else signal.SIGTERM
+
+
 def _signal(pid: int, number: signal.Signals) -> None:
     """Signal a process and its descendants, but not a lab: that has a session of its own."""
-    first, session = psutil.Process(pid), os.getsid(pid)
-    for process in (first, *first.children(recursive=True)):
+    processes = []
+    with suppress(ProcessLookupError, psutil.NoSuchProcess):  # it has just ended
+        first, session = psutil.Process(pid), os.getsid(pid)
+        processes = [first, *first.children(recursive=True)]
+    for process in processes:
         with suppress(ProcessLookupError, psutil.NoSuchProcess):
             if os.getsid(process.pid) == session:
                 process.send_signal(number)

@@ -67,6 +67,14 @@ class _NodeCommand(Remote):  # type: ignore[misc]  # fabric is not typed
         with suppress(OSError, EOFError, SSHException):
             super().kill()
 
+    def wait(self) -> None:
+        """Wait for the command's end. After an interrupt, invoke would still read all output."""
+        try:
+            super().wait()
+        except BaseException:
+            self.kill()
+            raise
+
 
 RUNNERS = {"runners": {"remote": _NodeCommand}}
 

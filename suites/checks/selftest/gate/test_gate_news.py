@@ -112,7 +112,7 @@ def test_a_night_against_the_accepted_run(tmp_path, accepted, tonight, words):
 
 CHILD = """
 import os, pathlib, signal, time
-signal.signal(signal.SIGINT, signal.default_int_handler)
+signal.signal(signal.SIGTERM, signal.default_int_handler)
 try:
     time.sleep(0.3)
     os.kill(os.getppid(), signal.SIGTERM)

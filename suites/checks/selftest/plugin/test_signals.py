@@ -22,11 +22,9 @@ import pytest
 def test_first(timeline): pass
 
 @pytest.fixture
-def fault(monkeypatch):
-    monkeypatch.setattr("quorate.signals.ECHO_S", 60)
+def fault():
     yield
     os.kill(os.getpid(), signal.SIGTERM)  # as `timeout` does, once more
-    os.kill(os.getpid(), signal.SIGINT)  # as `quorate night` passes it on
     pathlib.Path("reverted").touch()
 
 def test_cut_off(timeline, fault):
@@ -55,7 +53,9 @@ def ended_by(number, folder):
     return run.returncode, (folder / "reports/latest").resolve()
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP], ids=lambda one: one.name)
+@pytest.mark.parametrize(
+    "number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP], ids=lambda one: one.name
+)
 def test_a_signal_ends_a_run_as_ctrl_c_does(number, tmp_path):
     status, run = ended_by(number, tmp_path)
     assert status == Exit.INTERRUPTED
@@ -63,7 +63,8 @@ def test_a_signal_ends_a_run_as_ctrl_c_does(number, tmp_path):
     assert "test_first" in (run / "junit.xml").read_text()
     assert json.loads((run / "run.json").read_text())["ended"]
     page = html.parse(run / "report.html").getroot().text_content()
-    assert f"was interrupted by {number.name}. It was in test_own.py::test_cut_off." in page
+    by = "Ctrl-C" if number == signal.SIGINT else number.name
+    assert f"was interrupted by {by}. It was in test_own.py::test_cut_off." in page
     assert "not sound" not in page
 
 
