@@ -11,12 +11,12 @@ import typer
 
 from quorate.cli.options import app
 from quorate.cli.output import write
-from quorate.cli.site_commands import NO_STATUS, SSH, SUDO, login_command
+from quorate.cli.site_commands import NO_STATUS, SSH, SUDO
 from quorate.errors import InputError, LabError
 from quorate.files import write_text
 from quorate.machine import own_path
 from quorate.report import site_monitor as report
-from quorate.site.collect.collect import Login
+from quorate.site.collect.collect import Login, login_command
 from quorate.site.monitor import monitor as monitoring, setup as monitor_setup
 from quorate.site.monitor.monitor import Health
 from quorate.site.read.source import Source, decode

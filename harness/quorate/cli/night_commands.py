@@ -1,40 +1,25 @@
 """The night: all suites without a person, and the run that it is compared with."""
 
-import fcntl
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
 from datetime import datetime, timedelta
 from math import inf
-from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
-from quorate.cli.explore_command import new_seed
 from quorate.cli.launch import Launch, launch
 from quorate.cli.options import Accept, Runs, app, listed
 from quorate.cli.output import write
-from quorate.errors import Exit, InputError, LabError
+from quorate.errors import InputError
 from quorate.judge.judgement import Verdict
-from quorate.night import table
-from quorate.night.hours import ENDING_S, LAST_TEST_S, Hours
+from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
 from quorate.project import option_name
-from quorate.report.morning import write_morning
 from quorate.runs import night as nights
 from quorate.runs.comparison import verdicts
-from quorate.runs.history import History
-from quorate.runs.pytest_process import (
-    ORDINARY,
-    only_lists,
-)
+from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.run_folder import advice, check_run
 
-if TYPE_CHECKING:
-    from quorate.cli.exploring import Exploration
-
-BESIDE_SUITES = "--quorate-beside-suites"
 _TESTS = typer.Option(
     metavar="TESTS", show_default="the project's, and all suites", help="Tests; may be repeated."
 )
@@ -67,35 +52,23 @@ def night(
     The same command continues after an interrupt. It writes night.txt, night.html and history.html
     in reports/, and exits as `gate` does.
     """
-    from quorate.cli import night_runs  # pytest is slow to import
+    from quorate.cli import night_steps  # pytest is slow to import
+    from quorate.night.inputs import Request
 
     start = launch([*(tests or ()), *context.args])
-    reports, end_s = start.reports, next_time(until, datetime.now().astimezone()) if until else None
+    end_s = next_time(until, datetime.now().astimezone()) if until else None
     hours = Hours(end_s, time.time() + 60 * minutes if minutes else inf)
     _check(start, hours, prove=prove, explore=explore)
-    more = [] if tests else [BESIDE_SUITES]
-    if only_lists(start.arguments):
-        raise typer.Exit(night_runs.list_tests(start, more, hours))
-    exploration = _exploration(start) if explore else None
-    with _alone(reports):
-        tonight, nightly = night_runs.begin(start, more, hours, listed(accept), frozen=frozen)
-        statuses = night_runs.run_tests(nightly, tonight, hours, more)
-        cluster = night_runs.settle(nightly, tonight, hours, more, listed(accept))
-        if prove and {*statuses.values()} <= {*ORDINARY}:
-            statuses["prove"] = _prove(reports, tonight, context.args, end_s)
-        explored: list[str] = []
-        if exploration and end_s and {*statuses.values()} <= {*ORDINARY}:
-            statuses["explore"], explored = _explore(exploration, reports, tonight, end_s)
-        history = History(reports, tonight.began, nightly.in_turn if minutes else ())
-        problems = [*table.problems(history, statuses), *filter(None, [tonight.untested])]
-        status = table.conclude(tonight, history, cluster, statuses)
-        tonight.write_to_runs(reports)
-        nights.remove_old(reports, keep)
-        history.forget_removed()
-        write(write_morning(reports, history, problems, cluster, nightly.warnings + explored))
-        nightly.remove_old()
-        (reports / nights.NIGHT).unlink()
-    raise typer.Exit(status)
+    request = Request(
+        start.home, start.arguments, hours, listed(accept), frozen, has_suites=not tests
+    )
+    try:
+        if only_lists(start.arguments):
+            raise typer.Exit(night_steps.list_tests(start, request))
+        proves = context.args if prove else None
+        raise typer.Exit(night_steps.whole_night(start, request, keep, proves, explore=explore))
+    except Ended as ended:
+        raise typer.Exit(ended.status) from None
 
 
 def _check(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:
@@ -126,48 +99,3 @@ def next_time(of_day: datetime, now: datetime) -> float:
     days = (now.date(), now.date() + timedelta(days=1))
     moments = (datetime.combine(day, of_day.time()).timestamp() for day in days)
     return next(moment for moment in moments if moment > now.timestamp())
-
-
-@contextmanager
-def _alone(reports: Path) -> Iterator[None]:
-    reports.mkdir(exist_ok=True)
-    with (reports / ".night.lock").open("w") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise LabError(f"another nightly run writes to {reports}; wait until it ends") from None
-        yield
-
-
-def _prove(reports: Path, tonight: nights.Night, words: Sequence[str], end_s: float | None) -> int:
-    """Test the broken clusters that were not caught within the last week."""
-    from quorate.cli import night_runs
-
-    stamp = reports / ".proved"
-    if nights.is_of_this_week(stamp):
-        return Exit.OK
-    tonight.model_copy(update={"proves": True, "cluster": ""}).write(reports)
-    words = [*words, f"--stamps={reports / '.caught'}"]
-    if (status := night_runs.run("suites.checks.prove", words, end_s, cwd=CHECKOUT)) == Exit.OK:
-        stamp.touch()
-    return status
-
-
-def _exploration(start: Launch) -> "Exploration":
-    from quorate.cli.exploring import Exploration  # only this part needs pytest in this process
-
-    return Exploration(start)
-
-
-def _explore(
-    exploration: "Exploration", reports: Path, tonight: nights.Night, end_s: float
-) -> tuple[int, list[str]]:
-    """Run schedules in the spare time. One that is invalid or cut short does not spoil a night."""
-    from quorate.cli.night_runs import PLUGIN
-
-    tonight.model_copy(update={"proves": True, "cluster": ""}).write(reports)
-    spare_s = end_s - LAST_TEST_S - time.time()
-    status, lines = exploration.run(new_seed(), spare_s, more=PLUGIN, end_s=end_s - ENDING_S)
-    if status == Exit.INTERRUPTED:
-        raise typer.Exit(status)
-    return Exit.OK if status in (Exit.INVALID, Exit.OUT_OF_TIME) else status, lines

@@ -17,9 +17,8 @@ from quorate.files import write_text
 from quorate.report import site_check as report, site_data
 from quorate.site.check.check import STDIN, Checked, check, clusters
 from quorate.site.check.compare import Difference, compare, completed
-from quorate.site.collect.collect import UNREADABLE, Login, Visit, fetch
+from quorate.site.collect.collect import Login, fetch, login_command, save_visits
 from quorate.site.read.files import Files
-from quorate.site.read.running import NO_ANSWER
 from quorate.site.read.walk import ARCHIVE
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.text import named
@@ -164,36 +163,3 @@ def collect(
         raise LabError("; ".join(errors))
     following = shlex.join(("quorate", "explain" if since else "check", str(into)))
     write(f"Known kinds of secrets are masked. Now type: {following}")
-
-
-def save_visits(visits: list[Visit], into: Path) -> list[str]:
-    """Store the files of each node, and return what could not be read."""
-    errors = [visit.error for visit in visits if visit.error]
-    for visit in (visit for visit in visits if visit.files):
-        into.mkdir(mode=0o700, parents=True, exist_ok=True)
-        for name, text in visit.files.items():
-            (into / visit.node / name).parent.mkdir(parents=True, exist_ok=True)
-            write_text(into / visit.node / name, text)
-        if paths := visit.files.get(UNREADABLE, "").splitlines():
-            errors.append(
-                f"{visit.host}: cannot read {named(paths)}; log in as root, or add --sudo"
-            )
-        elif outputs := [name for name, text in visit.files.items() if text == NO_ANSWER]:
-            errors.append(
-                f"{visit.host}: no answer for {named(outputs)}; `quorate check` tells more"
-            )
-    return errors
-
-
-def login_command(ssh: str, hosts: list[str]) -> list[str]:
-    """Return the words of `--ssh`.
-
-    Raises:
-        InputError: it or a host cannot be used.
-    """
-    if any(host.startswith("-") or not host for host in hosts):
-        raise InputError("a host is empty, or begins with a dash; options of ssh belong in --ssh")
-    try:
-        return shlex.split(ssh) or ["ssh"]
-    except ValueError as error:
-        raise InputError(f"--ssh: {error}; write it as for a shell") from None

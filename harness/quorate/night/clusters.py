@@ -14,7 +14,7 @@ from quorate.gate.concerns import Concerns, changed_settings, concerns_of
 from quorate.plan.load import load
 from quorate.plan.plan import Plan
 from quorate.plan.twin import OBJECTIVES
-from quorate.runs.night import Changes
+from quorate.runs.night import Changes, Night, all_runs
 from quorate.runs.run_folder import PLAN, read_values
 from quorate.runs.versions import STACK, Package, Versions, read_versions, write_versions
 
@@ -52,6 +52,13 @@ def by_name(reports: Path, name: str) -> Kept | None:
     """Return a cluster by its name, if it is still there."""
     found = Kept(reports / FOLDER / name)
     return found if name and found.file.is_file() else None
+
+
+def before(reports: Path, night: Night) -> Kept | None:
+    """Return the cluster of the night before."""
+    earlier = (one for one in all_runs(reports).values() if one.began < night.began)
+    names = [one.cluster for one in earlier if one.cluster and not one.proves]
+    return by_name(reports, names[-1]) if names else None
 
 
 def keep(reports: Path, plan: Plan, image: str, versions: Mapping[str, str]) -> Kept:

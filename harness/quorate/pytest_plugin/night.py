@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
+from quorate.night.history import last_judged
 from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import home
-from quorate.runs.history import last_judged
 from quorate.runs.night import night_of
 
 Progress = tuple[float, dict[str, float]] | None

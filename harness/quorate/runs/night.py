@@ -6,7 +6,7 @@ Each run states that in a file of its own folder, so a run can be copied or dele
 import shutil
 from datetime import datetime, timedelta
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple, Self, TypeVar
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
@@ -29,7 +29,7 @@ def _now() -> datetime:
     return datetime.now().astimezone()
 
 
-class Night(BaseModel):
+class Night(BaseModel, frozen=True):
     """A night. Its beginning tells it from others."""
 
     began: AwareDatetime = Field(default_factory=_now)
@@ -50,6 +50,10 @@ class Night(BaseModel):
     """The cluster whose timers give its limits, if that is not its own."""
     rows: list[Row] = []
     """Its table, without the rows of tests that are not worse."""
+
+    def but(self, **fields: object) -> Self:
+        """Return a copy with other values."""
+        return self.model_copy(update=fields)
 
     def write(self, folder: Path) -> None:
         """Write its file into a run, or into reports/."""
@@ -84,7 +88,7 @@ def begin(reports: Path, arguments: list[str]) -> Night:
     """Continue the interrupted night if it had the same arguments, or else begin a new one."""
     night, last = Night(arguments=arguments), night_of(reports)
     if last and last.arguments == arguments and night.began - last.began < LONGEST:
-        night = last.model_copy(update={"proves": False, "cluster": _cluster_of(reports, last)})
+        night = last.but(proves=False, cluster=_cluster_of(reports, last))
     night.write(reports)
     return night
 

@@ -8,7 +8,7 @@ from importlib import metadata
 import pytest
 from jinja2 import Environment, FileSystemBytecodeCache
 from quorate.build import living
-from quorate.cli import gate_command, gating, lab_commands, night_runs, status_command
+from quorate.cli import gate_command, gating, lab_commands, night_steps, status_command
 from quorate.cli.run import load as load_commands
 from quorate.faults import inject
 from quorate.lab.capsule import Capsule
@@ -25,7 +25,7 @@ from suites.checks.selftest.fake_lab import FakeHypervisor, FakeLab
 from suites.checks.selftest.fakes import FakeClock, FakeShell, FakeTarget
 from suites.checks.selftest.remembered import remembered
 
-LOADED = (gate_command, gating, inject, living, night_runs, per_node, run, settings, stats, Trial)
+LOADED = (gate_command, gating, inject, living, night_steps, per_node, run, settings, stats, Trial)
 """An inner run of pytest forgets the modules that it was the first to import. Another would then
 import them again, without what a test has replaced in them. numpy refuses a second import."""
 load_commands()  # each further import would add them to the app again

@@ -7,6 +7,7 @@ of its own, so that none follows a failed one.
 
 import os
 import re
+import shlex
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
@@ -17,6 +18,7 @@ from pathlib import Path, PurePosixPath
 
 from quorate import machine
 from quorate.errors import InputError, LabError
+from quorate.files import write_text
 from quorate.site.collect import fence_logins, logs as collect_logs, probes
 from quorate.site.fencing import status as fence_status
 from quorate.site.read.files import Files
@@ -24,6 +26,7 @@ from quorate.site.read.reports import ASIDE
 from quorate.site.read.running import NO_ANSWER
 from quorate.site.secrets import MASK, SHARED_SECRET, masked
 from quorate.site.site import Site
+from quorate.text import named
 
 UNREADABLE = "unreadable.txt"
 """Lists the paths that a node has, and the user may not read."""
@@ -222,3 +225,36 @@ def _numbered(digests: str, contents: list[str]) -> str:
 def _stays_inside(name: str) -> bool:
     path = PurePosixPath(name)
     return bool(path.parts) and not path.is_absolute() and ".." not in path.parts
+
+
+def save_visits(visits: list[Visit], into: Path) -> list[str]:
+    """Store the files of each node, and return what could not be read."""
+    errors = [visit.error for visit in visits if visit.error]
+    for visit in (visit for visit in visits if visit.files):
+        into.mkdir(mode=0o700, parents=True, exist_ok=True)
+        for name, text in visit.files.items():
+            (into / visit.node / name).parent.mkdir(parents=True, exist_ok=True)
+            write_text(into / visit.node / name, text)
+        if paths := visit.files.get(UNREADABLE, "").splitlines():
+            errors.append(
+                f"{visit.host}: cannot read {named(paths)}; log in as root, or add --sudo"
+            )
+        elif outputs := [name for name, text in visit.files.items() if text == NO_ANSWER]:
+            errors.append(
+                f"{visit.host}: no answer for {named(outputs)}; `quorate check` tells more"
+            )
+    return errors
+
+
+def login_command(ssh: str, hosts: list[str]) -> list[str]:
+    """Return the words of `--ssh`.
+
+    Raises:
+        InputError: it or a host cannot be used.
+    """
+    if any(host.startswith("-") or not host for host in hosts):
+        raise InputError("a host is empty, or begins with a dash; options of ssh belong in --ssh")
+    try:
+        return shlex.split(ssh) or ["ssh"]
+    except ValueError as error:
+        raise InputError(f"--ssh: {error}; write it as for a shell") from None

@@ -4,7 +4,8 @@ import os
 import sys
 
 import pytest
-from quorate.cli import exploring, night_runs
+from quorate.cli import exploring
+from quorate.night import running
 from quorate.runs import pytest_process
 
 
@@ -20,6 +21,6 @@ def collected(pytester, quorate, monkeypatch):
         sys.exit(run.ret)
 
     monkeypatch.setattr(os, "execv", lambda _, words: collect(words[3:]))
-    for module in (exploring, pytest_process, night_runs):
+    for module in (exploring, pytest_process, running):
         monkeypatch.setattr(module, "run_module", lambda _, words, **__: collect(words))
     return lambda *words: (ids, quorate(*words))

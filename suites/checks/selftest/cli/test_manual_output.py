@@ -13,14 +13,14 @@ from quorate.explore.run import SAFETY_AND_RETURN
 from quorate.explore.source import source_of
 from quorate.explore.step import in_words
 from quorate.judge.verdict import judge
+from quorate.night.history import History
+from quorate.night.summary import summary
 from quorate.paths import CHECKOUT
 from quorate.plan.load import load
 from quorate.record.events import JudgedInvariants
 from quorate.report.ending import figures
 from quorate.report.failure import statement_of
-from quorate.report.history import summary
 from quorate.runs import night, test_file
-from quorate.runs.history import History
 from quorate.runs.store import TIMELINE, judged_anew, write_verdict
 
 from suites.checks.selftest.doctored import at, with_events

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from quorate.cli import exploring, night_commands, night_runs
+from quorate.cli import exploring, night_commands, night_steps
 from quorate.errors import Exit
 from quorate.explore.store import Result
+from quorate.night import running
 from quorate.runs.pytest_process import NO_TESTS, Ended, run_module, selects_none
 
 pytest_plugins = ["pytester"]
@@ -45,9 +46,9 @@ def _pytest_in_this_process(request, pytester, monkeypatch, capsys):
         return status
 
     if "own_process" not in request.fixturenames:
-        monkeypatch.setattr(night_runs, "run_module", run_here)
+        monkeypatch.setattr(running, "run_module", run_here)
         monkeypatch.setattr(
-            night_runs, "selects_none", lambda words: run_here("", [*words, "--co"]) == NO_TESTS
+            running, "selects_none", lambda words: run_here("", [*words, "--co"]) == NO_TESTS
         )
 
 
@@ -149,7 +150,7 @@ def _no_hard_exit(monkeypatch):
 )
 @pytest.mark.usefixtures("here")
 def test_a_night_without_a_verdict_is_no_pass(quorate, monkeypatch, ended, status, problem):
-    monkeypatch.setattr(night_runs, "run_module", lambda *_, **__: ended)
+    monkeypatch.setattr(running, "run_module", lambda *_, **__: ended)
     done = quorate("night")
     assert (done.code, done.out.split(":")[0]) == (status, "Incomplete")
     assert problem in done.out
@@ -159,14 +160,14 @@ def test_broken_clusters_are_tested_until_all_are_caught_then_weekly(quorate, he
     statuses = [Exit.FAILED, Exit.OK]
     monkeypatch.setattr(night_commands, "CHECKOUT", here.parent)
     monkeypatch.setattr(
-        night_runs, "run_module", lambda name, *_, **__: name != "pytest" and statuses.pop(0)
+        running, "run_module", lambda name, *_, **__: name != "pytest" and statuses.pop(0)
     )
     assert ["caught" in quorate("night", "--prove").out for _ in range(3)] == [True, False, False]
     assert not statuses
 
 
 def test_a_second_night_is_refused(quorate, here):
-    with night_commands._alone(here):
+    with night_steps._alone(here):
         quorate("night").refuses("another night", Exit.LAB)
 
 

@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 
 import pytest
 from lxml import html
-from quorate.report.history import news, summary, write_history
+from quorate.night.history import History
+from quorate.night.summary import news, summary, write_history
 from quorate.runs import night, test_file as files
-from quorate.runs.history import History
 from quorate.runs.results import by_name, results, worst
 
 from suites.checks.selftest.stored_runs import run

@@ -9,12 +9,12 @@ from quorate.errors import Exit, InputError
 from quorate.gate.choice import Choice
 from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Gap, Verdict
+from quorate.night.history import History
+from quorate.night.summary import summary
 from quorate.record.finding import Finding
 from quorate.report.comparison import conclusions
-from quorate.report.history import summary
 from quorate.runs import night, pytest_process
 from quorate.runs.comparison import compare
-from quorate.runs.history import History
 
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import verdict_of_reads

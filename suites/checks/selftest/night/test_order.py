@@ -59,7 +59,7 @@ def test_each_test_has_its_turn_though_the_core_fills_the_night():
 @pytest.mark.usefixtures("pytester")
 def test_the_list_estimates_the_time_and_the_nights_of_the_reference(quorate, monkeypatch):
     monkeypatch.setenv("QUORATE_LAB_DIR", str(Path("labs").absolute()))
-    monkeypatch.setattr("quorate.cli.night_runs.run_module", lambda *_, **__: 0)
+    monkeypatch.setattr("quorate.night.running.run_module", lambda *_, **__: 0)
     done = quorate("night", "--minutes=180", "--collect-only", "--set=clock_rate=0.5")
     assert re.search(r"^core: 2\d tests", done.out, re.MULTILINE)
     assert 170 <= int(re.search(r"tests, about (\d+) minutes", done.out)[1]) <= 180

@@ -5,10 +5,10 @@ from datetime import datetime
 from pathlib import Path
 
 import pytest
-from quorate.cli import night_runs
 from quorate.errors import Exit
+from quorate.night import running
+from quorate.night.history import History
 from quorate.plan.load import load
-from quorate.runs.history import History
 from quorate.runs.night import all_runs, night_of
 
 from suites.checks.selftest.gate.company import company
@@ -39,7 +39,7 @@ def night(pytester, quorate, monkeypatch, capsys):
         capsys.readouterr()
         return status
 
-    monkeypatch.setattr(night_runs, "run_module", run_here)
+    monkeypatch.setattr(running, "run_module", run_here)
     monkeypatch.setenv("QUORATE_LAB_DIR", str(pytester.path / "labs"))
     Path("test_own.py").write_text(TESTS)
     Path("plan.yml").write_text("version: 1\n")
@@ -191,7 +191,7 @@ def test_a_new_red_runs_on_the_last_good_cluster_before_an_old_one(night, quorat
 def test_minutes_are_spent_only_on_repeats_of_a_test_that_had_passed(night, monkeypatch):
     night("--minutes=60", "-k", "sticks")
     asked = []
-    monkeypatch.setattr(night_runs, "run_module", lambda _, words, **__: asked.append(words) or 0)
+    monkeypatch.setattr(running, "run_module", lambda _, words, **__: asked.append(words) or 0)
     for more in (["--minutes=60"], ["--minutes=60", "--confirm=1"], []):
         night(*more)
     once = [sorted(w.split("::")[1] for w in run if "-once=" in w) for run in asked]

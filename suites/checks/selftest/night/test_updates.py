@@ -3,14 +3,13 @@
 import shutil
 
 import pytest
-from quorate.cli.night_cluster import todays_image
 from quorate.errors import LabError
 from quorate.lab.images import debian, image, node, updates
 from quorate.lab.state import State
 from quorate.night import clusters
+from quorate.night.today import todays_image
 from quorate.plan.load import load
 from quorate.plan.sources import PackageSource
-from quorate.runs.night import Night
 
 from suites.checks.selftest.gate.test_own_packages import STATUS, archive
 
@@ -90,10 +89,11 @@ def test_the_image_of_a_checkpoint_stays(state, plan):
 @pytest.mark.usefixtures("offer")
 @pytest.mark.parametrize("settings", [[], ["packages.data.more='*'"]])
 def test_a_silent_source_leaves_the_last_image(state, plan, tmp_path, settings):
-    last, tonight = updates.renewed(state, plan), Night()
+    last = updates.renewed(state, plan)
     shutil.rmtree(tmp_path / "debian")
-    assert todays_image(state, load(settings=settings), tonight, last.folder.name) == last
-    assert tonight.silent[0].startswith("no updates: ")
+    found, why = todays_image(state, load(settings=settings), last.folder.name)
+    assert found == last
+    assert why.startswith("no updates: ")
 
 
 def test_an_image_that_is_built_again_with_other_versions_is_another_cluster(tmp_path, plan):

@@ -10,7 +10,8 @@ from types import SimpleNamespace
 
 import pytest
 from lxml import etree
-from quorate.cli.night_cluster import Origin
+from quorate.night.inputs import Request
+from quorate.night.origin import Origin
 from quorate.site.collect import collect, fence_logins
 from quorate.site.site import Site
 
@@ -121,7 +122,7 @@ def test_collect_on_request_and_a_nightly_run_make_no_login(device, quorate, tmp
     assert quorate("collect", *NODES, "--ssh=sh ssh", "--no-fence-status").code == 0
     ini = f"addopts = --quorate-plan=twin\nquorate_nodes = {' '.join(NODES)}\nquorate_ssh = sh ssh"
     (tmp_path / "pytest.ini").write_text(f"[pytest]\n{ini}\n")
-    origin = Origin.of(SimpleNamespace(home=tmp_path, arguments=[], reports=tmp_path))
+    origin = Origin.of(Request(tmp_path))
     assert (origin._collect(), device.logins) == ([], [])
     quorate("collect", *NODES, "--ssh=sh ssh", "--into=asked")
     assert device.logins == [False]

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.runs.clock_rates import same
 from quorate.runs.comparison import by_test, served, skipped, verdicts
-from quorate.runs.night import accepted, all_runs, begun, nights
+from quorate.runs.night import accepted, all_runs, begun, nights, runs_on
 from quorate.runs.outcome import CLEAN, earlier, outcome_of, unknown
 from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
 from quorate.runs.results import WORST
@@ -253,6 +253,12 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
             old = new if old.verdict is Verdict.INVALID else old
             found[test] = min(old, new, key=lambda one: WORST.index(one.verdict))
     return found
+
+
+def valid_results(reports: Path, cluster: str) -> dict[str, Point]:
+    """Return the last valid result of each test on a cluster, in any night."""
+    found = (pair for run in runs_on(reports, cluster) for pair in points([run]).items())
+    return {test: point for test, point in found if point.verdict is not Verdict.INVALID}
 
 
 def last_judged(reports: Path) -> dict[str, datetime]:

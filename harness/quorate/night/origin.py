@@ -1,4 +1,4 @@
-"""Today's cluster for a night: the files of the project's nodes, their twin, and new packages."""
+"""The beginning of a night: the files of the project's nodes, and their twin."""
 
 import os
 import shutil
@@ -6,22 +6,19 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Self
 
-from quorate.cli.launch import Launch
-from quorate.cli.site_commands import login_command, save_visits
 from quorate.errors import InputError, LabError, first_line
-from quorate.lab.images import image, updates
-from quorate.lab.images.image import Image
-from quorate.lab.state import State
 from quorate.night.files import keep
+from quorate.night.inputs import Request
 from quorate.paths import INI, project_at
-from quorate.plan.plan import Plan
 from quorate.plan.twin import PLAN
 from quorate.progress import reporter
 from quorate.project import option_name, options_of
 from quorate.project_keys import keys_of
+from quorate.runs import night as nights
 from quorate.runs.night import Night
 from quorate.site.check.check import clusters
-from quorate.site.collect.collect import Login, fetch
+from quorate.site.collect.collect import Login, fetch, login_command, save_visits
+from quorate.site.read.files import Files
 from quorate.site.twin import folder, make
 
 COLLECTED = "collected"
@@ -41,37 +38,42 @@ class Origin:
     reports: Path
 
     @classmethod
-    def of(cls, start: Launch) -> Self | None:
+    def of(cls, request: Request) -> Self | None:
         """Return None if the project names no nodes and no files, or this run has another plan.
 
         Raises:
             InputError: its settings have a mistake.
         """
-        project = project_at(start.home)
+        project = project_at(request.home)
         keys = keys_of(project)
         nodes, files, guests, sudo = keys.nodes, keys.files, keys.guests, keys.sudo
-        has_other = {*map(option_name, start.arguments)} & {"plan", "inventory"}
+        has_other = {*map(option_name, request.arguments)} & {"plan", "inventory"}
         if not (project and (nodes or files)) or has_other or os.environ.get("QUORATE_PLAN"):
             return None
         if nodes and files:
             raise InputError(f"{project / INI}: write quorate_nodes or quorate_files, not both")
         ssh = keys.ssh or login_command(SSH, nodes)
-        paths = [project / name for name in files] or [start.reports / COLLECTED]
+        paths = [project / name for name in files] or [request.reports / COLLECTED]
         login = Login(ssh, sudo, asks_devices=False)
-        return cls(nodes, login, paths, guests, _twin_of(project), start.reports)
+        return cls(nodes, login, paths, guests, _twin_of(project), request.reports)
 
-    def renew(self, tonight: Night) -> None:
-        """Collect the files, and renew the twin. Note why the last cluster stays, if it does."""
-        if self.nodes:
-            tonight.silent += self._collect()
+    def renew(self, night: Night) -> Night:
+        """Renew the twin. Return the night with its files, or with why the last cluster stays."""
+        night = night.but(silent=self._collect() if self.nodes else [])
         try:
             if not self.nodes or self.files[0].exists():
-                self._make(tonight)
+                with reporter.step("renewing the twin"):
+                    files = self._read()
+                    # What a node says of its state differs each night, and is no edit.
+                    kept = replace(files, digests={}, unfollowed=[]) if self.nodes else files
+                    night = night.but(files=keep(self.reports, kept))
+                    folder.write(make.make(files, self.guests), self.twin)
         except (InputError, LabError) as error:
-            tonight.untested = first_line(error)
+            night = night.but(untested=first_line(error))
         if not (self.twin / PLAN).exists():
-            why = tonight.untested or "; ".join(tonight.silent)
+            why = night.untested or "; ".join(night.silent)
             raise LabError(f"there is no twin to test yet: {why}")
+        return night
 
     def _collect(self) -> list[str]:
         """Half of today's files and half of the last ones would be a cluster that never ran."""
@@ -84,15 +86,11 @@ class Origin:
             new.rename(last)
         return errors
 
-    def _make(self, tonight: Night) -> None:
-        with reporter.step("renewing the twin"):
-            files, *others = clusters(self.files)
-            if others:
-                raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
-            # What a node says of its state differs each night, and is no edit.
-            kept = replace(files, digests={}, unfollowed=[]) if self.nodes else files
-            tonight.files = keep(self.reports, kept)
-            folder.write(make.make(files, self.guests), self.twin)
+    def _read(self) -> Files:
+        files, *others = clusters(self.files)
+        if others:
+            raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
+        return files
 
 
 def _twin_of(project: Path) -> Path:
@@ -105,17 +103,14 @@ def _twin_of(project: Path) -> Path:
     return place
 
 
-def todays_image(state: State, plan: Plan, tonight: Night, last: str) -> Image:
-    """Take the updates of the plan's sources. If one is silent, note that, and keep an old image.
-
-    `last` is that of the last night. Without any image, the first test builds one.
-    """
-    current, old = image.of_nodes(state, plan), Image(state.images / last)
-    has_old = bool(last) and old.folder.is_dir()
-    if plan.node_image or not (current.folder.is_dir() or has_old):
-        return current
-    try:
-        return updates.renewed(state, plan)
-    except LabError as error:
-        tonight.silent.append(f"no updates: {first_line(error)}")
-    return current if (current := image.of_nodes(state, plan)).folder.is_dir() else old
+def begin_night(request: Request, origin: Origin | None) -> Night:
+    """Return tonight, with today's files and their twin. A night that continues keeps its own."""
+    night = nights.begin(request.reports, [*request.arguments])
+    for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
+        (request.reports / name).unlink(missing_ok=True)
+    if night.cluster:
+        return night
+    earlier = (one.files for one in nights.all_runs(request.reports).values() if not one.untested)
+    last = ["", *filter(None, earlier)][-1] if origin else ""
+    night = night.but(silent=[], untested="", files=last)
+    return origin.renew(night) if origin and not request.frozen else night

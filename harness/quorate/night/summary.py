@@ -12,12 +12,12 @@ from typing import NamedTuple
 
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.night.history import History
 from quorate.report.answer import cells
 from quorate.report.page import write_page
 from quorate.report.verdicts import told
 from quorate.runs.comparison import verdicts
 from quorate.runs.confirmation import how_often
-from quorate.runs.history import History
 from quorate.runs.night import Changes, Night
 from quorate.runs.repeats import REPEAT
 from quorate.runs.rows import Row, Standing, accepting, answer
@@ -42,7 +42,7 @@ class Trend(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Cluster:
+class NightContext:
     """What is known about the cluster of the last night."""
 
     stale: Sequence[str] = ()
@@ -73,7 +73,7 @@ class Cluster:
         return {kind: _first(names, most) for kind, names in found.items() if names}
 
 
-UNKNOWN = Cluster()
+UNKNOWN = NightContext()
 
 
 def _first(names: list[str], most: int | None) -> list[str]:
@@ -81,7 +81,7 @@ def _first(names: list[str], most: int | None) -> list[str]:
 
 
 def headline(
-    history: History, problems: Sequence[str], cluster: Cluster = UNKNOWN
+    history: History, problems: Sequence[str], context: NightContext = UNKNOWN
 ) -> tuple[Verdict, str]:
     """Return the verdict of the last night, and its sentence. `problems` are not of a test."""
     passed, failed, invalid = (len(history.having(verdict)) for verdict in Verdict)
@@ -93,12 +93,12 @@ def headline(
         counts += f", {len(history.skipped)} skipped"
     if gaps := sum(point.has_gap for point in history.last.values()):
         counts += f", {gaps} with a known gap"
-    rows = cluster.table(history)
+    rows = context.table(history)
     if lines := {row.text for row in rows if row.is_open and row.name.startswith("log:")}:
         counts += f", {len(lines)} new in the log"
     reds = {REPEAT.sub("", test) for test in history.newly(Verdict.FAIL)}
     new = {row.test for row in rows if row.is_open} & reds
-    count = len(new) + len(_other_rows(history, cluster))
+    count = len(new) + len(_other_rows(history, context))
     counts += f"; {count} NEW" if count else "; nothing new"
     if answer(rows) is Exit.FAILED:
         return Verdict.FAIL, f"Failed: {counts}"
@@ -107,19 +107,19 @@ def headline(
     return Verdict.PASS, f"Passed: {counts}{', the failures are accepted' * bool(failed)}"
 
 
-def _other_rows(history: History, cluster: Cluster) -> list[Row]:
+def _other_rows(history: History, context: NightContext) -> list[Row]:
     """Return the open rows that no line about red, invalid or left tests stands for."""
     told = (*history.newly(Verdict.FAIL), *history.having(Verdict.INVALID), *history.left)
     named = {REPEAT.sub("", test) for test in told} | {*told}
     reds = {REPEAT.sub("", test) for test in history.having(Verdict.FAIL)}
-    rows = (row for row in cluster.table(history) if row.is_open and row.test not in named)
+    rows = (row for row in context.table(history) if row.is_open and row.test not in named)
     found = (row for row in rows if row.test not in reds or not row.name.startswith("test:"))
     return [*{row.name: row for row in found}.values()]
 
 
-def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
+def news(history: History, context: NightContext = UNKNOWN) -> dict[str, list[str]]:
     """Return the tests to look at, by what has happened to them."""
-    reds, new = [*cluster.blames] or history.having(Verdict.FAIL), history.newly(Verdict.FAIL)
+    reds, new = [*context.blames] or history.having(Verdict.FAIL), history.newly(Verdict.FAIL)
     tests = {row.test for row in history.rows if row.is_open}  # a new VM may share an old failure
     new = [test for test in new if REPEAT.sub("", history.served.get(test, test)) in tests]
     reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
@@ -130,7 +130,7 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
         folder = (run := history.last[test].run) / folder_name(test)
         other = history.served.get(test, "").rpartition("::")[2]
         reason = f"the same fault as {other}" if other else _reason(folder, of_run(run)[test])
-        parts = reason, how_often(folder), cluster.blames.get(test)
+        parts = reason, how_often(folder), context.blames.get(test)
         notes = "; ".join(filter(None, parts))
         return f"{test} ({notes})" if notes else test
 
@@ -148,33 +148,35 @@ def news(history: History, cluster: Cluster = UNKNOWN) -> dict[str, list[str]]:
     }
 
 
-def summary(history: History, problems: Sequence[str], cluster: Cluster = UNKNOWN) -> Iterator[str]:
+def summary(
+    history: History, problems: Sequence[str], context: NightContext = UNKNOWN
+) -> Iterator[str]:
     """Yield a few lines. The first one can be the subject of a mail."""
-    first = f"{headline(history, problems, cluster)[1]} (Quorate, {history.began:%Y-%m-%d %H:%M})"
-    why = textwrap.shorten(_stale(cluster), 2 * REASON, placeholder=" …")
+    first = f"{headline(history, problems, context)[1]} (Quorate, {history.began:%Y-%m-%d %H:%M})"
+    why = textwrap.shorten(_stale(context), 2 * REASON, placeholder=" …")
     yield f"{first}; {why}" if why else first
     if problems:
         yield f"Problems: {'; '.join(problems)}"
     yield f"Compared with: {_reference(history)}"
-    if cluster.good:
-        kinds = (f"{kind}: {', '.join(names)}" for kind, names in cluster.changed(NAMED).items())
-        nothing = "nothing" if cluster.changes else "not known, its cluster is gone"
-        yield f"{_since(cluster.good)}: {'; '.join(kinds) or nothing}"
-    if cluster.files_at:
-        age = _age(history.began - cluster.files_at)
-        yield f"The twin's files were read: {cluster.files_at:%Y-%m-%d %H:%M}, {age} ago"
-    others = _other_rows(history, cluster)
+    if context.good:
+        kinds = (f"{kind}: {', '.join(names)}" for kind, names in context.changed(NAMED).items())
+        nothing = "nothing" if context.changes else "not known, its cluster is gone"
+        yield f"{_since(context.good)}: {'; '.join(kinds) or nothing}"
+    if context.files_at:
+        age = _age(history.began - context.files_at)
+        yield f"The twin's files were read: {context.files_at:%Y-%m-%d %H:%M}, {age} ago"
+    others = _other_rows(history, context)
     for standing in dict.fromkeys(row.standing for row in others):
         own = [f"[{row.name}] {row.text}" for row in others if row.standing is standing]
         yield one_line(f"{standing.capitalize()}: {'; '.join(_first(own, NAMED))}")
-    for title, tests in news(history, cluster).items():
+    for title, tests in news(history, context).items():
         names = _first([test.split("::", 1)[-1] for test in tests], NAMED)
         shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)
         reds = len({*tests} & {*history.reds}) if title == NOT_RUN else 0
         yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
     if history.waiting:
         yield _waiting(history)
-    if history.runs and (others or answer(cluster.table(history)) is Exit.FAILED):
+    if history.runs and (others or answer(context.table(history)) is Exit.FAILED):
         one = f"; for one row, add --accept {others[0].name} to the next run" if others else ""
         yield f"To accept all this: `quorate accept {shlex.join(map(str, history.runs))}`{one}"
 
@@ -184,8 +186,8 @@ def _age(length: timedelta) -> str:
     return f"{days} day{'s' * (days != 1)}" if days else "less than a day"
 
 
-def _stale(cluster: Cluster) -> str:
-    return f"tested the last cluster: {'; '.join(cluster.stale)}" if cluster.stale else ""
+def _stale(context: NightContext) -> str:
+    return f"tested the last cluster: {'; '.join(context.stale)}" if context.stale else ""
 
 
 def _since(good: Night) -> str:
@@ -211,7 +213,7 @@ def by_suite(tests: Sequence[str]) -> str:
 
 
 def write_history(
-    history: History, problems: Sequence[str], page: Path, cluster: Cluster = UNKNOWN
+    history: History, problems: Sequence[str], page: Path, context: NightContext = UNKNOWN
 ) -> None:
     """Write the page of all nights.
 
@@ -223,18 +225,18 @@ def write_history(
         page,
         history=history,
         problems=problems,
-        headline=headline(history, problems, cluster),
+        headline=headline(history, problems, context),
         rows=[
             *cells(
-                r for r in cluster.table(history) if not r.test or r.standing != Standing.NOT_WORSE
+                r for r in context.table(history) if not r.test or r.standing != Standing.NOT_WORSE
             )
         ],
         reference=_reference(history),
-        news=news(history, cluster),
-        stale=_stale(cluster),
-        since=cluster.good and _since(cluster.good),
-        changed=cluster.changed(),
-        is_known=bool(cluster.changes),
+        news=news(history, context),
+        stale=_stale(context),
+        since=context.good and _since(context.good),
+        changed=context.changed(),
+        is_known=bool(context.changes),
         waiting=history.waiting and _waiting(history),
         by_suite=by_suite,
         suites=[*_suites(history)],

@@ -1,0 +1,155 @@
+"""Tonight's answer: its rows against the last good night, and whose fault a red test is."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
+from enum import StrEnum
+from math import inf
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.errors import Exit
+from quorate.judge.judgement import Verdict
+from quorate.lab.images import updates
+from quorate.night import clusters
+from quorate.night.history import History, valid_results
+from quorate.night.origin import COLLECTED
+from quorate.night.plan import NightPlan
+from quorate.night.summary import NightContext
+from quorate.plan.plan import Plan
+from quorate.plan.twin import CIB
+from quorate.runs import night as nights
+from quorate.runs.outcome import unknown
+from quorate.runs.pytest_process import NO_TESTS
+from quorate.runs.repeats import REPEAT
+from quorate.runs.rows import Row, Standing, accepting, answer
+from quorate.text import named
+
+PROBLEMS: dict[int, str] = {
+    Exit.LAB: "the lab failed",
+    Exit.OUT_OF_TIME: "the time was over",
+}
+
+
+class Blame(StrEnum):
+    """What the summary says of a red test."""
+
+    CHANGES = "since these changes"
+    OLD = "also on the last good cluster"
+    UNKNOWN = "no result on the last good cluster"
+
+
+class NightAnswer(NamedTuple):
+    """What a night has found."""
+
+    status: int
+    night: nights.Night
+    """With its table, and whether it is a good one."""
+    history: History
+    context: NightContext
+    problems: list[str]
+    """Those that are not of a test."""
+    notes: list[str]
+    """Further lines for the summary."""
+
+
+def answer_night(plan: NightPlan, statuses: Mapping[str, int]) -> NightAnswer:
+    """Return the answer of a night from its stored runs, and from how each part ended."""
+    night, request = plan.as_built(), plan.request
+    in_turn = [*plan.order, *(test for test in plan.absent if test.is_usual and test.can_run)]
+    ids = [test.id for test in in_turn] if request.hours.fit_s < inf else []
+    history = History(request.reports, night.began, ids)
+    context = _context(plan, night, history)
+    rows = context.table(history)
+    status = _status(history, statuses, rows) or (Exit.INVALID if night.untested else Exit.OK)
+    is_decided = not (night.untested or answer(accepting(context.rows, request.accepted)))
+    night = night.but(
+        is_good=status in (Exit.OK, Exit.OUT_OF_TIME) and is_decided and bool(history.last),
+        rows=[row for row in rows if not row.test or row.standing != Standing.NOT_WORSE],
+    )
+    found = [*problems(history, statuses), *filter(None, [night.untested])]
+    return NightAnswer(status, night, history, context, found, [*_notes(plan)])
+
+
+def _context(plan: NightPlan, night: nights.Night, history: History) -> NightContext:
+    reports, accepted = plan.request.reports, plan.request.accepted
+    stale = [*night.silent, *(["today's files give no twin"] if night.untested else [])]
+    if not plan.today:
+        return NightContext(stale, rows=plan.rows, accepted=accepted)
+    good, results = nights.last_good(reports, night.began), valid_results(reports, night.cluster)
+    old = clusters.by_name(reports, good.cluster if good else "")
+    why = "no result on this cluster yet", "allow more --minutes"
+    return NightContext(
+        stale,
+        good,
+        clusters.changes(old, plan.today.keep()) if old else None,
+        blames(reports, history, night),
+        [*plan.rows, *(unknown(test, *why) for test in plan.deciding if test not in results)],
+        accepted,
+        _files_at(reports, plan.today.sides.unchanged),
+    )
+
+
+def _files_at(reports: Path, plan: Plan) -> datetime | None:
+    """Return when the twin was last made from the user's files."""
+    places = (Path(plan.twin.folder, CIB), reports / COLLECTED) if plan.twin else ()
+    at_s = min((place.stat().st_mtime for place in places if place.exists()), default=0)
+    return datetime.fromtimestamp(at_s).astimezone() if at_s else None
+
+
+def _notes(plan: NightPlan) -> Iterator[str]:
+    if absent := sorted({test.guest for test in plan.absent}):
+        yield f"VMs that were not booted, and wait their turn: {named(absent)}"
+    if plan.today and plan.today.lacks_security:
+        yield f"Warning: {updates.NO_SECURITY}"
+
+
+def blames(reports: Path, history: History, tonight: nights.Night) -> dict[str, Blame]:
+    """Return the blame for each red test, those of the changes first, then the new reds.
+
+    A new red needs a result of tonight there: this machine or Quorate may have changed.
+    """
+    if not (good := nights.last_good(reports, tonight.began)):
+        return {}
+    there, new = valid_results(reports, good.cluster), history.newly(Verdict.FAIL)
+
+    def blame(test: str) -> Blame:
+        if good.cluster == tonight.cluster:
+            return Blame.OLD
+        if test not in there or (test in new and there[test].run not in history.further):
+            return Blame.UNKNOWN
+        return Blame.CHANGES if history.is_worse(test, there[test]) else Blame.OLD
+
+    found = {test: blame(history.served.get(test, test)) for test in history.having(Verdict.FAIL)}
+    return dict(sorted(found.items(), key=lambda one: (one[1] != Blame.CHANGES, one[0] not in new)))
+
+
+def problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
+    """Yield how a part ended, unless that was well or the verdicts show it."""
+    shown: dict[int, object] = {
+        Exit.OK: True,
+        NO_TESTS: True,
+        Exit.FAILED: history.having(Verdict.FAIL),
+        Exit.INVALID: history.having(Verdict.INVALID),
+    }
+    for part, status in statuses.items():
+        if (part, status) == ("prove", Exit.FAILED):
+            yield "prove: not all broken clusters were caught, or the healthy one did not pass"
+        elif (part, status) == ("explore", Exit.FAILED):
+            yield "explore: a schedule failed; night.txt names its test"
+        elif not shown.get(status):
+            yield f"{part}: {PROBLEMS.get(status, f'exit status {status}')}"
+
+
+def _status(history: History, statuses: Mapping[str, int], rows: Sequence[Row]) -> int:
+    """Return the answer of the table, unless a part of the night has ended in another way."""
+    found = {status for part, status in statuses.items() if any(problems(history, {part: status}))}
+    if Exit.FAILED in (answer(rows), *found):
+        return Exit.FAILED
+    if found - {Exit.OUT_OF_TIME, Exit.INVALID}:
+        return Exit.LAB
+    ended = {REPEAT.sub("", test) for test in ("", *history.last, *history.skipped)}
+    if Exit.INVALID in found or answer(row for row in rows if row.test in ended):
+        return Exit.INVALID
+    if found:
+        return Exit.OUT_OF_TIME
+    return answer(rows) if history.last or history.left else NO_TESTS

@@ -1,0 +1,55 @@
+"""The end of a night: the files that it leaves in `reports/`, and those that it removes."""
+
+from collections.abc import Sequence
+
+from quorate.files import write_text
+from quorate.lab.images import updates
+from quorate.night import clusters, files
+from quorate.night.answer import NightAnswer
+from quorate.night.plan import NightPlan
+from quorate.night.summary import summary, write_history
+from quorate.night.today import Today
+from quorate.report import allure
+from quorate.report.page import write_report
+from quorate.runs import night as nights
+from quorate.runs.results import by_name
+from quorate.runs.run_folder import PAGE
+
+
+def end_night(plan: NightPlan, answer: NightAnswer, keep: int, more: Sequence[str] = ()) -> str:
+    """Store the answer, keep so many nights, and return the summary with `more` lines.
+
+    Raises:
+        LabError: a file cannot be written.
+    """
+    reports, history = plan.request.reports, answer.history
+    answer.night.write_to_runs(reports)
+    nights.remove_old(reports, keep)
+    history.forget_removed()
+    lines = [*summary(history, answer.problems, answer.context), *answer.notes, *more]
+    lines.append(f"History: {reports / 'history.html'}")
+    write_history(history, answer.problems, reports / "history.html", answer.context)
+    for killed in (run for run in history.runs if not (run / PAGE).exists()):
+        write_report(by_name([killed]), killed / PAGE)
+    if history.runs:
+        write_report(by_name(history.runs), reports / "night.html")
+        allure.join((run / "allure" for run in history.runs), reports / "night-allure")
+        lines.append(f"Report: {reports / 'night.html'}")
+    write_text(reports / "night.txt", "\n".join(lines) + "\n")
+    if plan.today:
+        _remove_old(plan.today)
+    (reports / nights.NIGHT).unlink()
+    return "\n".join(lines)
+
+
+def _remove_old(today: Today) -> None:
+    """Remove the clusters of removed nights, and each image but the last and the last good."""
+    reports = today.reports
+    runs, good = nights.all_runs(reports), nights.last_good(reports)
+    kept = [*filter(None, [today.keep(), clusters.by_name(reports, good.cluster if good else "")])]
+    if today.image:
+        images = [one.image for one in clusters.all_kept(reports)]
+        updates.remove(today.state, images, but=[one.image for one in kept])
+    files.remove_others(reports, {night.files for night in runs.values()})
+    names = {name for night in runs.values() for name in (night.cluster, night.limits)}
+    clusters.remove_others(reports, names | {one.folder.name for one in kept})

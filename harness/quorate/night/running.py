@@ -1,0 +1,142 @@
+"""The runs of a night: on today's cluster, and for a new red on the last good one."""
+
+import time
+from collections.abc import Iterator, Sequence
+from math import inf
+from pathlib import Path
+
+from quorate.errors import Exit
+from quorate.gate.choice import Candidate
+from quorate.gate.estimate import LOOK_S
+from quorate.night import clusters
+from quorate.night.answer import Blame, blames
+from quorate.night.history import History
+from quorate.night.hours import ENDING_S, Hours
+from quorate.night.inputs import PLUGIN
+from quorate.night.order import fitting
+from quorate.night.plan import NightPlan
+from quorate.paths import CHECKOUT
+from quorate.progress import reporter
+from quorate.project import option_name
+from quorate.runs import night as nights
+from quorate.runs.outcome import RUNS_FOR_A_RACE
+from quorate.runs.pytest_process import ORDINARY, Ended, chosen, not_run, run_module, selects_none
+from quorate.runs.rows import accepting, to_repeat
+from quorate.runs.run_folder import point_latest
+
+CONFIRM = "--quorate-confirm=2"
+"""The user's options come later, so they take precedence."""
+GOOD = "good"
+"""The end of the name of the lab for the last good cluster."""
+RESTART_S = 60
+"""What a further run of pytest takes until its first test."""
+REFUSED = (Exit.USAGE, 4)
+
+
+def run_night(plan: NightPlan) -> dict[str, int]:
+    """Run tonight's tests, and return how each part ended.
+
+    Raises:
+        Ended: pytest was interrupted, or has refused an option.
+    """
+    plan.night.write(plan.request.reports)
+    statuses = _run_tests(plan)
+    _run_again(plan)
+    return statuses
+
+
+def _run_tests(plan: NightPlan) -> dict[str, int]:
+    """Run the tests that fit, then further ones if time is left."""
+    statuses: dict[str, int] = {}
+    hours = plan.request.hours._replace(fit_s=plan.request.hours.fit_s - plan.blame_s)
+    tests, waiting = plan.first(), [*plan.order]
+    while True:
+        for part, status in _parts(plan, tests, hours):
+            statuses[part] = statuses.get(part) or status
+            if status not in ORDINARY:
+                return statuses | {part: status}
+        runs = nights.nights(plan.request.reports).get(plan.night.began, [])
+        waiting = [test for test in waiting if test not in tests]
+        was_cut_short = not_run([test.id for test in tests], runs)
+        if was_cut_short or not (tests := [*fitting(waiting, hours.left_s - RESTART_S)]):
+            return statuses
+
+
+def _parts(plan: NightPlan, tests: Sequence[Candidate], hours: Hours) -> Iterator[tuple[str, int]]:
+    """Run the tests, and then those that need a lab of their own. Without any, pytest chooses.
+
+    Three runs of each red test would fill the minutes of a cluster that has two old mistakes.
+    """
+    request, history = plan.request, History(plan.request.reports, plan.night.began)
+    passed = {*history.judged} - {*history.reds}
+    parts = {"suites": ""} if request.has_marks else {"suites": "not slow", "slow tests": "slow"}
+    for part, marks in parts.items():
+        own = [one for one in tests if not marks or ("slow" in one.marks) == (part != "suites")]
+        words = ["--return", CONFIRM, *request.words(marks), *plan.options]
+        if not own and (tests or (part != "suites" and selects_none([*PLUGIN, *words]))):
+            continue
+        long_s = [one.seconds for one in own if one.seconds > LOOK_S]  # those with a fault
+        options, is_of_minutes = hours.timeout(long_s[-1] if long_s else 0)
+        if hours.fit_s < inf and "confirm" not in map(option_name, request.arguments):
+            options += (f"--quorate-once={one.id}" for one in own if one.id not in passed)
+        status = run("pytest", [*words, *options, *chosen([one.id for one in own])], hours.end_s)
+        if status in REFUSED:
+            raise Ended(status)
+        yield part, Exit.OK if status == Exit.OUT_OF_TIME and is_of_minutes else status
+
+
+def _run_again(plan: NightPlan) -> None:
+    """Run the new reds on the last good cluster, and what may be chance again on both."""
+    request, project, today = plan.request, plan.project, plan.today
+    if not (project and today):
+        return
+    reports, hours, night = request.reports, request.hours, plan.as_built()
+    good, history = nights.last_good(reports, night.began), History(reports, night.began)
+    new, old = (clusters.by_name(reports, one.cluster if one else "") for one in (night, good))
+
+    def again(cluster: clusters.Kept | None, tests: Sequence[str]) -> History:
+        if not (cluster and tests and hours.left_s > 0 and today.has_image_of(cluster)):
+            return history
+        night.but(proves=True, cluster=cluster.folder.name).write(reports)
+        reporter.say(f"tests run again, on {'this' if cluster == new else 'the last good'} cluster")
+        project.stop_lab()
+        lab = project.second_lab(GOOD).name
+        kept = [f"--quorate-kept-plan={cluster.file}", f"--quorate-lab={lab}"]
+        words = ["--return", *request.words(), *(plan.options if cluster == new else kept)]
+        words += ["--quorate-confirm=0", *hours.timeout(0)[0], *chosen(tests)]
+        run("pytest", words, hours.end_s)
+        point_latest(history.runs[-1])  # or `quorate accept` would take this run
+        return History(reports, night.began)
+
+    unblamed = (t for t, blame in blames(reports, history, night).items() if blame is Blame.UNKNOWN)
+    history = again(old, [test for test in unblamed if test not in history.served])
+    for cluster in (new, old if old != new else None) * (RUNS_FOR_A_RACE - 1):
+        rows = accepting([*plan.rows, *history.rows], request.accepted)
+        history = again(cluster, to_repeat(rows))
+
+
+def prove_night(plan: NightPlan, words: Sequence[str]) -> int:
+    """Test the broken clusters that were not caught within the last week."""
+    reports = plan.request.reports
+    if nights.is_of_this_week(stamp := reports / ".proved"):
+        return Exit.OK
+    plan.night.but(proves=True, cluster="").write(reports)
+    words = [*words, f"--stamps={reports / '.caught'}"]
+    if (status := run("suites.checks.prove", words, plan.request.hours.end_s, CHECKOUT)) == Exit.OK:
+        stamp.touch()
+    return status
+
+
+def run(module: str, words: Sequence[str], end_s: float | None, cwd: Path | None = None) -> int:
+    """Run a module until `end_s`, and return its exit status.
+
+    Raises:
+        Ended: it was interrupted.
+    """
+    left_s = end_s and end_s - ENDING_S - time.time()
+    if left_s is not None and left_s <= 0:
+        return Exit.OUT_OF_TIME
+    status = run_module(module, [*PLUGIN, *words], within_s=left_s, cwd=cwd)
+    if status == Exit.INTERRUPTED:
+        raise Ended(status)
+    return status
