@@ -41,7 +41,7 @@ def main() -> None:
     _hide_host_network()
     _provide_emulator(folder)
     _command("ip", "link", "set", "lo", "up")
-    # There is no route out of the lab. A router says so at once, and spares a VM its timeouts.
+    # There is no route out of the lab. A router says so; dead_end.py makes that quick.
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     libvirtd = _start_libvirtd(folder)
     _await_socket(libvirtd)

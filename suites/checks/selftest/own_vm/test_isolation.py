@@ -1,5 +1,6 @@
 """A lab's real networks, inside a namespace that stands for the office. It has the real VM."""
 
+import json
 import os
 import socket
 import subprocess
@@ -9,7 +10,7 @@ from contextlib import closing
 import libvirt
 import pytest
 from quorate.errors import LabError
-from quorate.lab import own_image
+from quorate.lab import dead_end, own_image
 from quorate.lab.capsule import Capsule, _move_to
 from quorate.lab.hypervisor import Hypervisor
 from quorate.services.catalogue import stores_of
@@ -19,7 +20,9 @@ from quorate.target.vm_login import run_in
 from suites.checks.selftest.manual import sample
 
 pytestmark = [pytest.mark.programs, pytest.mark.skipif(os.geteuid() != 0, reason="needs root")]
-VM, ROUTER, MAIL = "192.0.2.50", "192.0.2.1", "198.51.100.25"
+VM, ROUTER, NEIGHBOUR, MAIL = "192.0.2.50", "192.0.2.1", "192.0.2.53", "198.51.100.25"
+QUERY = b"id\1\0\0\1\0\0\0\0\0\0\4ldap\7example\0\0\1\0\1"
+REFUSED = 5
 DOMAIN = """<domain type='qemu'><name>db</name><memory unit='MiB'>16</memory>
 <os><type machine='pc'>hvm</type></os><devices><disk type='file'><driver name='qemu' type='raw'/>
 <source file='{}'/><target dev='vda' bus='virtio'/></disk></devices></domain>"""
@@ -75,8 +78,9 @@ def capsule(office, state):
     office(made.stop)
 
 
-@pytest.mark.usefixtures("production")
-def test_neither_the_copy_nor_its_probe_reaches_the_office(planned, office, capsule, machine):
+@pytest.fixture
+def copy(planned, office, capsule, machine):
+    """Stands for the own VM on the lab's `lan`. The thread of `office` is then inside the lab."""
     plan, copy = planned(), machine()
     with closing(Hypervisor(capsule.libvirt_uri)) as hypervisor:
         hypervisor.define_networks(plan)
@@ -84,18 +88,57 @@ def test_neither_the_copy_nor_its_probe_reaches_the_office(planned, office, caps
     copy(sh, f"ip address add {VM}/24 dev eth0; ip route add default via {ROUTER}")
     office(capsule.enter_network)
     office(sh, "ip link set port up master lab-lan")
+    office(dead_end.add, plan)
+    return copy
 
+
+@pytest.mark.usefixtures("production")
+def test_neither_the_copy_nor_its_probe_reaches_the_office(planned, office, capsule, copy):
+    plan = planned()
     assert office(problem_of, plan.own_vm)
     with copy(socket.create_server, (VM, 5432)), copy(socket.create_server, (VM, 80)):
         office(socket.create_connection, (VM, 80), 30).close()
         assert not office(problem_of, plan.own_vm)
-        for address, answer in ((MAIL, "unreachable"), (ROUTER, "refused")):
-            with pytest.raises(OSError, match=answer):
+        for address in (MAIL, ROUTER, NEIGHBOUR):
+            with pytest.raises(ConnectionRefusedError):
                 copy(socket.create_connection, (address, 5432), 30)
         office(capsule._leave_network)
         office(sh, "test $(ip -o link show up | wc -l) = 1")
         with pytest.raises(ConnectionRefusedError):
             office(socket.create_connection, (VM, 80), 30)
+
+
+def look_up(server, source=VM):
+    """Ask once, so that a dropped answer is a timeout."""
+    with socket.socket(type=socket.SOCK_DGRAM) as client:
+        client.settimeout(30)
+        client.bind((source, 0))
+        client.connect((server, 53))
+        client.send(QUERY)
+        return client.recv(512)[3] & 15
+
+
+def test_each_lookup_is_refused_wherever_the_name_server_was(copy):
+    copy(sh, "ip address add 192.0.2.51/24 dev eth0")
+    for server, source in [(MAIL, VM), (NEIGHBOUR, VM), (MAIL, "192.0.2.51")] * 100:
+        with pytest.raises(ConnectionRefusedError):
+            copy(look_up, server, source)
+    assert copy(look_up, ROUTER) == REFUSED
+
+
+@pytest.mark.usefixtures("copy")
+def test_the_lab_claims_no_address_of_a_machine_that_it_has(planned, office):
+    """Linux answers ARP for an address whose route leads to another device."""
+    plan = planned()
+    for address in (plan.guests["web"].address, plan.data_nodes[0].addresses["lan"], VM):
+        ask = ["ip", "-json", "route", "get", str(address), "from", VM, "iif", "lab-lan"]
+        assert json.loads(office(subprocess.check_output, ask))[0]["dev"] == "lab-lan"
+
+
+def test_outside_a_lab_no_route_is_added(planned, office):
+    with pytest.raises(LabError, match="inside its lab"):
+        office(dead_end.add, planned())
+    office(sh, "test $(ip rule | wc -l) = 3")
 
 
 @pytest.mark.usefixtures("production")
