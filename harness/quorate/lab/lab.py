@@ -11,8 +11,16 @@ from pathlib import Path
 from typing import IO
 
 from quorate import lab_time
-from quorate.errors import LabError
-from quorate.lab import accel, cpu_priority, own_image, reject_rule, this_machine
+from quorate.errors import InputError, LabError
+from quorate.lab import (
+    accel,
+    cpu_priority,
+    dead_end,
+    own_hardware,
+    own_image,
+    reject_rule,
+    this_machine,
+)
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.checkpoint import Checkpoint, derived, discard_all, prune, unrestorable
 from quorate.lab.fence_device import start_fence_device
@@ -95,6 +103,9 @@ class Lab:
         self.accel = accel.choose(wanted, self.state, self._image_for_proof(wanted))
         if self.accel is Acceleration.KVM and self.plan.clock_rate != 1:
             raise LabError("clock_rate: a lab with KVM runs in real time; write 1 or --accel tcg")
+        vm = self.plan.own_vm
+        if vm and self.accel is Acceleration.TCG and (why := own_hardware.refusal_in_emulation(vm)):
+            raise InputError(why)
 
     def _image_for_proof(self, wanted: str) -> image.Image:
         if self.unchanged and wanted != Acceleration.TCG:
@@ -189,6 +200,7 @@ class Lab:
         machines.prepare(self.capsule, self.node_image, self.guest_image, self.accel)
         self.hypervisor.define_pool(self.state.disks)
         self.hypervisor.define_networks(self.plan)
+        dead_end.add(self.plan)
         with reporter.step("booting the machines"):
             machines.up()
         start_fence_device(self.capsule, self.plan)
@@ -197,6 +209,7 @@ class Lab:
         """Restore the checkpoint in a new capsule."""
         self._start(keep=keep)
         self.checkpoint.define(self.hypervisor)
+        dead_end.add(self.plan)
         start_fence_device(self.capsule, self.plan)
         self.restore()
 
@@ -281,6 +294,7 @@ class Lab:
             raise LabError(f"nothing frozen as {name!r}; there is: {available}")
         self._start(keep=True)
         frozen.define(self.hypervisor)
+        dead_end.add(self.plan)
         start_fence_device(self.capsule, self.plan)
         self.forget_connections()
         frozen.restore(self.hypervisor)

@@ -17,7 +17,7 @@ import vagrant
 
 from quorate.command import run
 from quorate.errors import LabError
-from quorate.lab import own_image, shared_disk
+from quorate.lab import own_hardware, own_image, shared_disk
 from quorate.lab.capsule import Capsule
 from quorate.lab.emulator import EMULATOR
 from quorate.lab.images.disk import SEE_LOG, overlay
@@ -188,6 +188,7 @@ class Machines:
             "box_version": BOX_VERSION,
             "boot_timeout_s": BOOT_TIMEOUT_S,
             "accel": accel,
+            "cx16": bool(self.plan.own_vm) and own_hardware.emulates_x86_64_v2(),
             "emulator": str(EMULATOR),
             "libvirt_uri": capsule.libvirt_uri,
             "private_key": str(self.state.keys / "ssh"),

@@ -40,8 +40,9 @@ ServiceName = Annotated[str, Field(pattern=SERVICE_NAME)]
 ServiceNames = Annotated[tuple[ServiceName, ...], LAX]
 PROBES = "http://HOST/PATH, tcp://HOST:PORT, ping://HOST, or a service as dns://HOST"
 MAC = r"^[0-9a-fA-F][02468aceACE](:[0-9a-fA-F]{2}){5}$"
-CARD = r"^en((p0)?s([2-9]|[12][0-9]|30)|p([1-9]|1[0-9])s0)$"
-LARGEST_MIB = 2**16
+CARD = r"^en((p0)?s([2-9]|[12][0-9]|30)|p([1-9]|1[0-9])s0|o[1-9][0-9]{0,3})$"
+LARGEST_MIB = 2**19
+"""DRBD's bitmap of such a volume takes 16 MiB of a node's memory."""
 
 
 class NodePlan(Node, Partial):
@@ -73,14 +74,19 @@ class GuestPlan(Guest, Partial):
     """That of its network card. It is the same on every node."""
     format: Literal["raw", "qcow2", ""] = Field(default="", description="raw or qcow2")
     """That of `image`. It is never guessed."""
+    sector_size: Literal[512, 4096] = 512
+    """The bytes of a logical sector of `image`. 4096 needs UEFI, and a lab with KVM."""
     card: str = Field(
         default="enp1s0",
         pattern=CARD,
-        description="a name as enp1s0 or ens3; for eth0, leave it out",
+        description="a name as eno1, enp1s0 or ens3; for any other, leave it out, and let the VM "
+        "find its card by `mac`",
     )
     """The name of the network card in `image`. The machine type and the PCI slot follow from it."""
-    gateway: Annotated[str, AfterValidator(_no_name)] = Field("", description="an IPv4 address")
-    """The router that `image` uses, by default .1. The probes come from this address."""
+    gateway: Annotated[str, AfterValidator(_no_name)] = Field(
+        "", description="a whole IPv4 address, as 192.0.2.1"
+    )
+    """The router of `image`, by default the first address of its /24. The probes come from it."""
     probe: str = Field(default="", description=PROBES)
     """How clients read the service in `image`, with its own IPv4 address."""
     write: ServiceNames = Field(default=(), description="services to write to, as [postgresql]")
@@ -98,7 +104,7 @@ class GuestPlan(Guest, Partial):
 class VolumePlan(Volume, Partial):
     """A volume, and its size in the lab."""
 
-    size_mib: int = Field(default=256, ge=8, le=LARGEST_MIB, description="MiB from 8 to 65536")
+    size_mib: int = Field(default=256, ge=8, le=LARGEST_MIB, description="MiB from 8 to 524288")
     """Its size, by default `guest_disk_mib`."""
 
 

@@ -18,7 +18,7 @@ from quorate.plan.probed import Probed
 from quorate.plan.sizes import node_mib_for
 
 KEYS = (
-    *("image", "format", "firmware", "mac", "card", "gateway"),
+    *("image", "format", "firmware", "sector_size", "mac", "card", "gateway"),
     *("probe", "write", "restart_s", "login", "key"),
 )
 """What the user writes of such a guest, beside its memory."""
@@ -106,6 +106,8 @@ def _mistakes(plan: Plan, vm: GuestPlan) -> Iterator[str]:
         yield f"probe: write {PROBES}, with the VM's IPv4 address and without a login"
     else:
         yield from _of_network(plan, vm)
+    if vm.sector_size != 512 and vm.firmware == "bios":
+        yield "sector_size: a BIOS boots only from sectors of 512 bytes; write `firmware: uefi`"
     if vm.memory_mib < LEAST_MIB:
         yield f"memory_mib: write the memory of your VM, {LEAST_MIB} or more"
     if bool(vm.login) != bool(vm.key):

@@ -359,6 +359,7 @@ class Plan(Partial):
     @property
     def build_digest(self) -> str:
         """Hash of what a checkpoint depends on. The image has what comes from `sources`."""
-        told = {"__all__": {"calculation_ms"}}, {"folder", "replaced", "left_out", "devices"}
+        of_twin = {"folder", "replaced", "left_out", "devices", "unmatched"}
+        told = {"__all__": {"calculation_ms"}}, of_twin
         built = self.model_dump_json(exclude={"timings": told[0], "twin": told[1], "sources": True})
         return hashlib.sha256(built.encode()).hexdigest()[:16]

@@ -108,8 +108,12 @@ class Twin(StrictModel):
     """The real memory of the VMs, as the files state it."""
     others_mib: dict[Id, int] = Field(default={}, description="MiB by resource")
     """The memory of the VMs that are not real. Each node must have room for them too."""
-    devices: dict[str, dict[str, str]] = Field(default={}, description="keys of a guest, by VM")
-    """`firmware`, `card` and `mac` of each VM's definition. They hold if it gets an `image`."""
+    devices: dict[str, dict[str, str | int]] = Field(
+        default={}, description="keys of a guest, by VM"
+    )
+    """`firmware`, `sector_size`, `card` and `mac` of each VM. They hold if it gets an `image`."""
+    unmatched: dict[str, list[str]] = Field(default={}, description="sentences, by VM")
+    """What each VM's definition has, and a copy of its image would lack in the lab."""
     is_small: bool = Field(default=False, description="true or false")
     """Whether its guests are so few that emulated nodes keep up with faster clocks."""
     versions: dict[str, str] = Field(default={}, description="versions by package")

@@ -5,6 +5,7 @@ import os
 import subprocess
 
 import pytest
+from quorate.lab.this_machine import QEMU
 from quorate.plan.load import load
 
 ENTRY = {"image": "db.raw", "format": "raw", "memory_mib": 512, "probe": "tcp://192.0.2.50:5432"}
@@ -27,3 +28,16 @@ def planned(image):
         return load(file, settings=settings, profiles=profiles)
 
     return plan
+
+
+@pytest.fixture
+def qemu(tmp_path, monkeypatch):
+    """Puts a QEMU on the path that only tells its version."""
+
+    def install(version):
+        (file := tmp_path / "bin" / QEMU).parent.mkdir(exist_ok=True)
+        file.write_text(f"#!/bin/sh\necho 'QEMU emulator version {version} (Debian 1:{version})'\n")
+        file.chmod(0o755)
+        monkeypatch.setenv("PATH", str(file.parent), prepend=os.pathsep)
+
+    return install

@@ -90,6 +90,8 @@ def test_the_lab_is_its_router(planned, address, stated, gateway):
         ({"gateway": "router"}, "IPv4 address"),
         ({"mac": "'/><x"}, "a MAC address"),
         ({"card": "wlan0"}, "enp1s0 or ens3"),
+        ({"gateway": 0.1}, "a whole IPv4 address"),
+        ({"sector_size": 4096}, "write `firmware: uefi`"),
         ({"memory_mib": 128}, "the memory of your VM"),
         ({"login": "root"}, "both `login` and `key`"),
         ({"image": ""}, "write its `image` too"),

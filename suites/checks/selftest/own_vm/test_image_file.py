@@ -34,7 +34,7 @@ def sh(script, folder):
         ("qemu-img convert -O vmdk db.raw x", "raw", "another format"),
         ("qemu-img create -f qcow2 -F raw -b db.raw x", "qcow2", "backing file"),
         ("qemu-img create -f qcow2 -o data_file=y x 1M", "qcow2", "data file"),
-        ("qemu-img create -f qcow2 x 65G", "qcow2", "more than 64 GiB"),
+        ("qemu-img create -f qcow2 x 513G", "qcow2", "more than 512 GiB"),
         ("qemu-img create -f qcow2 x 1G", "qcow2", "no partition table"),
     ],
 )
@@ -73,7 +73,7 @@ def test_an_unknown_service_is_refused(planned, state):
         own_image.check(state, planned(write=["oracle"]))
 
 
-@pytest.mark.parametrize("size", ["2G", "20G"])
+@pytest.mark.parametrize("size", ["2G", "512G"])
 def test_the_copy_costs_only_its_data_and_the_image_is_unchanged(planned, state, tmp_path, size):
     sh(f"{QCOW2} -c; qemu-img resize x {size}; mv x 'a, b: c'", tmp_path)
     plan, before = planned(image="a, b: c", format="qcow2"), (tmp_path / "a, b: c").read_bytes()
