@@ -10,10 +10,12 @@ from functools import partial
 from math import inf
 
 from quorate.judge import objectives
+from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.beyond_load import is_beyond_load, setbacks_s
 from quorate.judge.doubts.load import CLIENT_STALL_S
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.known_gaps import gap_s, needs_journals
+from quorate.judge.measures.restart import slower_s
 from quorate.judge.measures.slowness import slowness
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import is_dead_end
@@ -58,7 +60,7 @@ def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool
         return True
     if finding.is_of("I3.early", "I3.unconfirmed") and _stop_unseen(record, finding, doubts):
         return True
-    if _misdated(finding, doubts):
+    if _misdated(finding, doubts) or _restart_unseen(record, finding, doubts):
         return True
     blind = (part for doubt in doubts for part in doubt.blinds)
     if needs_journals(record, finding) and any(part.startswith("journals") for part in blind):
@@ -85,6 +87,15 @@ def _misdated(finding: Finding, doubts: Sequence[Doubt]) -> bool:
     if finding.is_of("limit.phase"):
         return bool(set_back)
     return finding.is_of(*BY_TIMES) and any(node in named for node in set_back)
+
+
+def _restart_unseen(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
+    """Return whether an own VM's stop or boot may have made an outage too long, and was missed."""
+    left_s = slower_s(record, guest_of(finding.subject)) - allowed_restart_s(finding)
+    if not (finding.is_of("limit.reads", "limit.writes") and 0 < finding.excess_s <= left_s):
+        return False
+    blind = (part for doubt in doubts if _meet(doubt, finding, 0.0) for part in doubt.blinds)
+    return any(part.startswith(("journals", AGENT)) for part in blind)
 
 
 def _stop_unseen(record: Record, takeover: Finding, doubts: Sequence[Doubt]) -> bool:

@@ -1,6 +1,6 @@
 """The limits for one guest in a test, and the events that put them on record."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from pydantic import Field
@@ -87,6 +87,10 @@ class GuestObjective:
     limits: BystanderLimits
     stated: frozenset[str] = field(default=ADAPTED, kw_only=True, compare=False)
     """Of the limits in `ADAPTED`, those that you have written."""
+    allowances: Mapping[str, Mapping[str, float]] = field(
+        default_factory=dict, kw_only=True, compare=False
+    )
+    """For reads and writes of an own VM: the parts of the limit that need evidence."""
 
     def events_for(self, guest: str) -> Iterator[Event]:
         """Yield the events that put these limits for a guest on record."""
@@ -95,9 +99,8 @@ class GuestObjective:
             "writes": self.limits.writes,
         }
         for service, allowed in services.items():
-            yield OutageObjective(
-                name=self.name, guest=guest, service=service, **allowed.model_dump()
-            )
+            limits = {**allowed.model_dump(), **self.allowances.get(service, {})}
+            yield OutageObjective(name=self.name, guest=guest, service=service, **limits)
         yield LossObjective(name=self.name, guest=guest, most=self.limits.lost_writes)
         if isinstance(self.limits, HitLimits):
             yield from self._events_of_hit(guest, self.limits)
@@ -105,24 +108,28 @@ class GuestObjective:
     def of_outages(self) -> "GuestObjective":
         """Return it without phases and redundancy, which a test measures for only one fault."""
         kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
-        return GuestObjective(self.name, BystanderLimits(**kept), stated=self.stated)
+        return replace(self, limits=BystanderLimits(**kept))
 
     def of_own_vm(self, restart_s: int) -> "GuestObjective":
         """Return it for the user's own VM. A limit that the user has written stays as it is.
 
-        A real server logs each read, so its reads may wait while its writes are held. Its boot
-        and its resync take their own time.
+        A real server logs each read, so its reads may wait while its writes are held. Its stop,
+        its boot and its resync take their own time. The judge grants only what it has seen.
         """
         is_restarted = self.name.removesuffix(".hit") in RESTARTED
-        longest_s = min(LONGEST_S, self.limits.writes.longest_s + restart_s * is_restarted)
+        writes_s = self.limits.writes.longest_s
+        longest_s = min(LONGEST_S, writes_s + restart_s) if is_restarted else writes_s
         own = self.limits.model_dump(exclude_none=True)
+        allowances = {access: {"restart_s": 0.0} for access in ("reads", "writes")}
         for key in ADAPTED - self.stated:
             section, _, name = key.rpartition(".")
             if key in OUTAGES:
+                held_s = max(0, writes_s - own[section][name])
+                allowances[section] = {"restart_s": longest_s - writes_s, "held_s": held_s}
                 own[section][name] = longest_s
             else:
                 own.get(section, own).pop(name, None)
-        return replace(self, limits=self.limits.model_validate(own))
+        return replace(self, limits=self.limits.model_validate(own), allowances=allowances)
 
     def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
         phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}

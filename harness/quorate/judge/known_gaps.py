@@ -8,12 +8,16 @@ fails, so that a gap that has closed is noticed.
 import re
 from collections.abc import Iterator, Sequence
 from functools import partial
+from itertools import chain
 from math import inf
 
+from quorate.judge.allowances import allowed_restart_s, held_s
+from quorate.judge.invariants.placement import without_quorum
 from quorate.judge.measures.outage import reads
+from quorate.judge.measures.restart import restarts, seen_restart_s
 from quorate.judge.measures.spans import processes
 from quorate.judge.measures.write_loss import guest_of
-from quorate.judge.objectives import met_without
+from quorate.judge.objectives import measured, met_without
 from quorate.judge.twin_gaps import may_be_slow_resync, twin_gap_of
 from quorate.record.events import JournalLine, KnownGap, Recovered, Write
 from quorate.record.finding import Finding
@@ -30,6 +34,8 @@ WARM_S = 15.0
 HELD_S, RELEASED_S = 2.0, 15.0
 """Writes are held this soon after the loss of quorum. They may go on this long before its return:
 when the links are back, the replicas can connect before Corosync has a membership."""
+LASTING = ("limit.reads", "limit.writes", "limit.echoes", "I4.stayed")
+"""The rules whose time includes the stop or the boot of a VM."""
 
 
 def gap_of(record: Record, finding: Finding) -> KnownGap | None:
@@ -39,22 +45,40 @@ def gap_of(record: Record, finding: Finding) -> KnownGap | None:
 
 
 def gap_s(record: Record, finding: Finding, period: Stretch) -> float:
-    """Return how many seconds of a period the known gaps take off for that finding."""
-    phases = (_lengthened(record, gap, finding) for gap in _shown(record, finding))
-    return period.covered_s(filter(None, phases))
+    """Return how many seconds of a period the known gaps take off for that finding.
+
+    A stop or a boot that its limit already allows for does not count again.
+    """
+    phases = [*filter(None, (_lengthened(record, gap, finding) for gap in _shown(record, finding)))]
+    if not (allowed_s := allowed_restart_s(finding)):
+        return period.covered_s(phases)
+    own = [*restarts(record, guest_of(finding.subject), period)]
+    beside_s = period.covered_s([*phases, *own]) - period.covered_s(own)
+    return max(beside_s, period.covered_s(phases) - allowed_s)
 
 
 def needs_journals(record: Record, finding: Finding) -> bool:
     """Return whether the journals decide if the finding belongs to a known gap."""
-    is_stated = any(gap.evidence and _names(gap, finding) for gap in record.of(KnownGap))
+    is_stated = any(gap.evidence and _names(record, gap, finding) for gap in record.of(KnownGap))
     return is_stated or may_be_slow_resync(record, finding)
 
 
 def closed(record: Record, found: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield each known gap that a test which saw the return of the cluster did not meet."""
+    """Yield each known gap that a test which saw the return of the cluster did not meet.
+
+    A gap has not closed if only the `restart_s` of an own VM keeps it within the limit.
+    """
     for gap in record.of(KnownGap) if record.of(Recovered) else ():
-        if gap.strict and not any(_names(gap, finding) for finding in found):
+        met = chain(found, _met_by_restart(record))
+        if gap.strict and not any(_names(record, gap, finding) for finding in met):
             yield promises.gap_closed(why=gap.why)
+
+
+def _met_by_restart(record: Record) -> Iterator[Finding]:
+    yield from (finding for finding, is_broken in without_quorum(record) if not is_broken)
+    for one in measured(record):
+        if one.met and (one.value or 0.0) > (one.limit or 0.0) - allowed_restart_s(one):
+            yield one
 
 
 def only_closed(broken: Sequence[Finding]) -> bool:
@@ -62,23 +86,40 @@ def only_closed(broken: Sequence[Finding]) -> bool:
     return bool(broken) and all(finding.is_of("gap_closed") for finding in broken)
 
 
-def _names(gap: KnownGap, finding: Finding) -> bool:
+def _names(record: Record, gap: KnownGap, finding: Finding) -> bool:
     if By.GAP not in explained_by(finding):
         return False
     if not gap.rule:
         return re.search(gap.pattern, first_wording(finding)) is not None
-    small = gap.most is None or (finding.value or 0.0) <= gap.most
-    return finding.is_of(*gap.rule.split()) and small and finding.is_about(gap.subject)
+    guest, period = guest_of(finding.subject), _period(finding)
+    own_s = seen_restart_s(record, guest, period) if finding.is_of(*LASTING) else 0.0
+    if gap.most is not None and (finding.value or 0.0) - own_s > gap.most:
+        return False
+    forms = (finding, *_as_held_writes(record, finding))
+    return any(one.is_of(*gap.rule.split()) and one.is_about(gap.subject) for one in forms)
+
+
+def _as_held_writes(record: Record, finding: Finding) -> Iterator[Finding]:
+    """Yield an own VM's reads as writes if they have waited with them: a real server logs reads."""
+    guest, period = guest_of(finding.subject), _period(finding)
+    vm = record.topology.guests.get(guest)
+    is_own = finding.is_of("limit.reads") and vm and vm.image
+    if is_own and period.length_s - held_s(record, guest, period) <= HELD_S:
+        yield finding.model_copy(update={"rule": "limit.writes", "subject": f"{guest}.log"})
+
+
+def _period(finding: Finding) -> Stretch:
+    return Stretch(finding.from_s or 0.0, finding.until_s or 0.0)
 
 
 def _shown(record: Record, finding: Finding) -> list[KnownGap]:
     """Return the gaps that name the finding, and whose cause is on record."""
-    named = (gap for gap in record.of(KnownGap) if _names(gap, finding))
+    named = (gap for gap in record.of(KnownGap) if _names(record, gap, finding))
     return [gap for gap in named if not gap.evidence or _signs_s(record, gap.evidence)]
 
 
 def _covers(record: Record, gap: KnownGap, finding: Finding) -> bool:
-    period = Stretch(finding.from_s or 0.0, finding.until_s or 0.0)
+    period = _period(finding)
     if finding.is_of("I4.stayed") and _wrote(record, finding.subject, period):
         return False
     if gap.lengthens is None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from quorate.judge.allowances import with_restart
 from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.slowness import AROUND_S, MOST, slowness
@@ -85,14 +86,15 @@ def unended(record: Record) -> Iterator[Finding]:
                     yield found.seen_by((f"{client.name} {subject}",)) if silent_s > 1 else found
 
 
+@once
 def _timed(record: Record) -> list[Timed]:
     """Return the objectives that limit times.
 
     A test that does not wait for the return of a node says nothing about redundancy.
     """
-    outages, phases = record.of(OutageObjective), record.of(PhaseObjective)
+    outages = (with_restart(record, one) for one in record.of(OutageObjective))
     redundancy = record.of(RedundancyObjective) if record.return_awaited else ()
-    stated: list[Timed] = [*outages, *phases, *redundancy]
+    stated: list[Timed] = [*outages, *record.of(PhaseObjective), *redundancy]
     return [one for one in stated if is_measurable(record, one)]
 
 
@@ -110,6 +112,8 @@ def _prolonged(record: Record, objective: Timed, broken: Finding) -> Timed:
     fixed_s = (1 + CONSENSUS) * record.opened.token_s if waits else 0.0
     limits = {name: value for name, value in objective if name in ("longest_s", "further_s")}
     longer = {name: s + max(0.0, s - fixed_s) * (factor - 1) for name, s in limits.items()}
+    if isinstance(objective, OutageObjective) and objective.restart_s:
+        longer["restart_s"] = objective.restart_s * factor
     return objective.model_copy(update=longer)
 
 

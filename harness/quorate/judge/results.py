@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
+from quorate.judge.allowances import Limit, limit_for
 from quorate.judge.measures.defaults import spared_s
 from quorate.judge.measures.migration import in_force
 from quorate.judge.measures.outage import Outage, echoes, read_samples, read_subjects, reads, writes
@@ -84,13 +85,14 @@ def _of_outages(
     ) -> Measured:
         if outages is None:
             return _result(rule(subject, objective=objective.name), None)
-        own = (o for o in outages if from_s < o.ended_s <= until_s)
+        own = [o for o in outages if from_s < o.ended_s <= until_s]
         rest = (replace(o, ended_s=o.ended_s - excused(Stretch(o.began_s, o.ended_s))) for o in own)
         counting = [o for o in rest if o.length > timedelta()]
-        apart = _against(objective, rule, subject, counting)
+        limit_of = partial(_limit_of, record, objective, own)
+        apart = _against(objective, limit_of, rule, subject, counting)
         if apart.met or objective.name != STARVED:
             return apart
-        whole = _against(objective, rule, subject, _silent_until_fenced(record, counting))
+        whole = _against(objective, limit_of, rule, subject, _silent_until_fenced(record, counting))
         return whole if whole.met else apart
 
     if objective.service == "reads":
@@ -131,27 +133,43 @@ def _result(found: Finding, met: bool | None) -> Measured:
     return Measured(**dict(found), met=met)
 
 
+def _limit_of(
+    record: Record, objective: OutageObjective, whole: Sequence[Outage], rest: Outage | None
+) -> Limit:
+    """Return the limit for the rest of an outage. A boot lies at the end of the whole one."""
+    if rest is None:
+        return limit_for(record, objective, Stretch(0.0, 0.0))
+    ended_s = max(one.ended_s for one in whole if one.began_s < rest.ended_s)
+    return limit_for(record, objective, Stretch(rest.began_s, ended_s))
+
+
 def _against(
-    objective: OutageObjective, rule: Rule[Finding, ...], subject: str, outages: Sequence[Outage]
+    objective: OutageObjective,
+    limit_of: Callable[[Outage | None], Limit],
+    rule: Rule[Finding, ...],
+    subject: str,
+    outages: Sequence[Outage],
 ) -> Measured:
     lasting = sorted(counted(outages), key=lambda outage: outage.length)
     *further, longest_s = [outage.length.total_seconds() for outage in lasting] or [0.0]
     few = len(further) <= objective.further and sum(further) <= objective.further_s
-    longest = lasting[-1:]
+    longest = lasting[-1] if lasting else None
+    limit = limit_of(longest)
     after_s = [o.after_s for o in lasting[:-1] if o.after_s is not None]
     found = rule(
         subject,
-        (longest[0].began_s, longest[0].ended_s) if longest else None,
+        (longest.began_s, longest.ended_s) if longest else None,
         longest_s,
-        objective.longest_s,
+        limit.longest_s,
         objective=objective.name,
         further=len(further),
         most_further=objective.further,
         further_s=sum(further),
         most_further_s=objective.further_s,
         after_s=[*sorted(after_s)],
+        **({"restart_s": limit.restart_s} if limit.restart_s else {}),
     )
-    return _result(found, few and longest_s <= objective.longest_s)
+    return _result(found, few and longest_s <= limit.longest_s)
 
 
 def _of_phase(record: Record, objective: PhaseObjective, excused: Excused) -> Iterator[Measured]:

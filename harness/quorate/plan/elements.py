@@ -133,7 +133,7 @@ class Guest(Named):
     firmware: Literal["bios", "uefi"] = "bios"
     """How that image boots."""
     restart_s: int = Field(default=RESTART_S, ge=0, le=900, description="whole seconds up to 900")
-    """Its time to stop and to start. The shipped limits of its outages grow by that."""
+    """Its time to stop and to start. Only a stop and a boot that a test sees may use it."""
     _disk: Volume | None = PrivateAttr(None)
 
     @property

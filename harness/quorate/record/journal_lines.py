@@ -77,8 +77,13 @@ def requests(record: Record) -> Iterator[tuple[JournalLine, str]]:
 
 def starts(record: Record) -> Iterator[tuple[JournalLine, str]]:
     """Yield lines in which Pacemaker begins to start a resource on their node, with its name."""
+    return requested(record, "start")
+
+
+def requested(record: Record, action: str) -> Iterator[tuple[JournalLine, str]]:
+    """Yield lines in which Pacemaker begins an action on their node, with the resource."""
     for line, match in _matching(record, "pacemaker-controld", Kind.BEGUN):
-        if match["action"] == "start" and match.groupdict().get("detail") == "local":
+        if match["action"] == action and match.groupdict().get("detail") == "local":
             yield line, match["resource"]
 
 

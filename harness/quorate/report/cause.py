@@ -22,6 +22,7 @@ from quorate.incident.placement import why_down, why_kept
 from quorate.incident.quorum import VOTES
 from quorate.incident.spans import SLACK_S
 from quorate.incident.symptoms import chains
+from quorate.judge.measures.defaults import stayed_slow
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery
@@ -32,12 +33,23 @@ from quorate.report.recorded_evidence import RECORD
 from quorate.report.unmet import Stay, injected
 from quorate.site.forecast.what_if import needed_by
 from quorate.site.site import Site
+from quorate.storage.catalogue import storage_of
 from quorate.storage.drbd import EARLY_PROMOTION
 
 OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
 """These log the test's own commands."""
 STOPS = (Kind.PLANNED, Kind.FAILED, Kind.NOT_FENCED)
 """The last of these is where a recovery has stopped."""
+UNFENCED = (
+    "Pacemaker tried to promote a replica before the fencing of its peer was confirmed, and only "
+    "DRBD refused that"
+)
+WAIT_FOR_FENCING = (
+    "Set `stonith-enabled=true`, and remove `requires=quorum` or `requires=nothing` from the "
+    "DRBD resource and from the resource defaults."
+)
+STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
+OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
 PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
 LOADED = {
     "split-brain-discards": "after-sb-",
@@ -185,6 +197,8 @@ class Inquiry:
         for twice in evidence.all(Kind.ACTIVE_TWICE) if broken.is_of("I1") else ():
             if twice.resource in needed_by(evidence.inputs.present, guest.resource):
                 yield started_outside(evidence, twice)
+        if broken.is_of("limit.redundant") and stayed_slow(record, subject):
+            yield configured(STAYED_SLOW.format(subject), RECORD, OTHER_BRAKES)
         hosts = {span.node for span in running(record, subject)}
         went_on = self._logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
         shown = {
@@ -207,6 +221,8 @@ class Inquiry:
         timers = self.record.topology.timers
         if not (refused and took and timers.late_disconnect_s):
             return Chain()
+        if not all(one.is_fenced for one in storage_of(self.record.topology).retries(self.record)):
+            return logged(UNFENCED, refused[0], WAIT_FOR_FENCING)
         text = (
             "Pacemaker promoted a replica before DRBD had missed its peer. DRBD needs up to "
             f"{timers.disconnect_s:.1f} s for that, and Corosync {timers.membership_s:.1f} s"

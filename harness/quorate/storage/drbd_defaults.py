@@ -8,6 +8,7 @@ from quorate.plan.elements import Volume
 from quorate.plan.timers import HANDLER_POLL_S
 from quorate.record.boots import life_of
 from quorate.record.events import JournalLine
+from quorate.record.journal_lines import confirmations, requested
 from quorate.record.timeline import Record
 from quorate.storage.kind import Resync, Retry, Weakness
 
@@ -27,6 +28,7 @@ NOT_OUTDATED = "Refusing to be Primary while peer is not outdated"
 TOO_EARLY = f"(?:{NOT_OUTDATED}|Multiple primaries not allowed by config)"
 """DRBD says the first if it misses the peer during the attempt, and else the second."""
 LOST = r"conn\( \w+ -> (NetworkFailure|Timeout|BrokenPipe) "
+CONNECTED = r"conn\( \w+ -> Connected \)"
 BEGAN = r"Began resync as \w*Sync(?:Source|S) \(will sync (\d+) KB"
 ORDER_S = 1.0
 """A line of the kernel can overtake one of the agent on its way into the journal."""
@@ -58,12 +60,28 @@ def _retries(record: Record, volume: Volume, errors: Sequence[JournalLine]) -> I
     kernel = [e for e in _of_kernel(record, volume) if e.node == errors[0].node]
     losses_s = [e.at_s for e in kernel if re.search(LOST, e.text)]
     promotions_s = [e.at_s for e in kernel if "role( Secondary -> Primary )" in e.text]
+    connections_s = [e.at_s for e in kernel if re.search(CONNECTED, e.text)]
     for before_s, promoted_s in pairwise([record.faults[0].at_s, *promotions_s]):
         lines = [e for e in errors if before_s < e.at_s - ORDER_S <= promoted_s]
-        if any(re.search(TOO_EARLY, e.text) for e in lines) and any(
-            lines[0].at_s - limit_s <= lost_s <= promoted_s for lost_s in losses_s
-        ):
-            yield Retry(volume.name, lines, promoted_s, limit_s)
+        if not any(re.search(TOO_EARLY, e.text) for e in lines):
+            continue
+        refused = lines[0]
+        since_s = max([before_s, *(at_s for at_s in connections_s if at_s < refused.at_s)])
+        if any(refused.at_s - limit_s <= lost_s <= promoted_s for lost_s in losses_s):
+            is_fenced = _was_fenced(record, volume, since_s, refused)
+            yield Retry(volume.name, lines, promoted_s, limit_s, is_fenced)
+
+
+def _was_fenced(record: Record, volume: Volume, since_s: float, refused: JournalLine) -> bool:
+    """Return whether the peer's fencing was confirmed before the first attempt to promote."""
+    asked = (
+        line.at_s
+        for line, resource in requested(record, "promote")
+        if (resource, line.node) == (volume.resource, refused.node) and line.at_s > since_s
+    )
+    attempt_s, peers = min([refused.at_s, *asked]), {*volume.nodes} - {refused.node}
+    fenced_s = (line.at_s for line, node in confirmations(record) if node in peers)
+    return any(since_s < at_s <= attempt_s for at_s in fenced_s)
 
 
 def last_resync(record: Record, volume: Volume) -> Resync | None:

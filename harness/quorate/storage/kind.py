@@ -38,6 +38,8 @@ class Retry(NamedTuple):
     promoted_s: float
     limit_s: float
     """How long the timers can delay it."""
+    is_fenced: bool
+    """Whether the peer's fencing was confirmed before the first attempt."""
 
 
 class Resync(NamedTuple):

@@ -1,12 +1,14 @@
 """I4 and I10: the nodes on which a guest may run."""
 
 from collections.abc import Iterator
+from functools import partial
 from itertools import pairwise
 
 from quorate.judge.invariants import by_snapshots
 from quorate.judge.invariants.partitions import one_quorum
 from quorate.judge.measures import reports
 from quorate.judge.measures.migration import old_host
+from quorate.judge.measures.restart import seen_stop_s
 from quorate.judge.measures.spans import GuestProcess, awake, processes
 from quorate.judge.measures.states import views
 from quorate.record.boots import (
@@ -44,11 +46,16 @@ def only_with_quorum(record: Record) -> Iterator[Finding]:
     A node had quorum when the cluster settled. After a reboot it has none until its Corosync
     reports quorum. No two partitions have it at once.
     """
+    yield from (finding for finding, is_broken in without_quorum(record) if is_broken)
+    yield from one_quorum(record)
+
+
+def without_quorum(record: Record) -> Iterator[tuple[Finding, bool]]:
+    """Yield what would break I4 for a small guest, and whether it does so for this guest."""
     for guest in record.opened.guests:
         for process in processes(record, guest):
             for without in _without_quorum(record, process.life):
                 yield from _breach(record, guest, process, without)
-    yield from one_quorum(record)
 
 
 def only_on_its_primary(record: Record) -> Iterator[Finding]:
@@ -160,23 +167,28 @@ def _outvotes(record: Record, line: JournalLine, lost: Life) -> bool:
 
 def _breach(
     record: Record, guest: str, process: GuestProcess, without: Stretch
-) -> Iterator[Finding]:
+) -> Iterator[tuple[Finding, bool]]:
     """Yield what a process did without quorum, unless the clocks leave a doubt.
 
-    The process is known by the agent's reading of the node's clock, quorum by the journal's.
+    The process is known by the agent's reading of the node's clock, quorum by the journal's. An own
+    VM has more time only for a stop that Pacemaker has begun.
     """
     readers = ("node_agent", "journals")
     off_s = sum(clock_uncertainty_s(record, process.life, reader) for reader in readers)
     witness = f"clock {process.node}", f"journals {process.node}"
     if without.from_s + off_s <= process.started_s <= without.until_s - off_s:
-        yield safety.started(guest, process.started_s, node=process.node).seen_by(witness)
+        yield safety.started(guest, process.started_s, node=process.node).seen_by(witness), True
         return
-    length_s = _awake_s(record, process, without)
-    limit_s = record.opened.quorum_stop_s + record.topology.guests[guest].slower_s
+    length_s, limit_s = _awake_s(record, process, without), record.opened.quorum_stop_s
     if length_s - off_s > limit_s:
         since_s = max(without.from_s, process.started_s)
         period = since_s, since_s + length_s
-        yield safety.stayed(guest, period, length_s, limit_s, node=process.node).seen_by(witness)
+        stop_s = round(seen_stop_s(record, guest, process, without), 1)
+        stayed = partial(
+            safety.stayed, guest, period, length_s, limit_s + stop_s, node=process.node
+        )
+        found = stayed(restart_s=stop_s) if stop_s else stayed()
+        yield found.seen_by(witness), length_s - off_s > limit_s + stop_s
 
 
 def _awake_s(record: Record, process: GuestProcess, without: Stretch) -> float:

@@ -10,13 +10,20 @@ SPREAD = 2
 """A throttled resync keeps its lowest rate within this factor. A slower one has another cause."""
 UNTHROTTLED = 10
 """A resync that is so many times quicker than its lowest rate was not held back by it."""
+RAISE_S = 10.0
+"""Time in which the test sets a higher rate on both nodes, and the resync follows it."""
 
 
 @once
 def timely_retries(record: Record) -> list[Retry]:
-    """Return the refused promotions of a twin that succeeded as soon as its timers allow."""
+    """Return the refused promotions of a twin that succeeded as soon as its timers allow.
+
+    If Pacemaker did not wait for the fencing, only the storage has prevented a second primary.
+    """
     found = storage_of(record.topology).retries(record) if record.opened.twin else ()
-    return [one for one in found if one.promoted_s - one.lines[0].at_s <= one.limit_s]
+    return [
+        one for one in found if one.is_fenced and one.promoted_s - one.lines[0].at_s <= one.limit_s
+    ]
 
 
 def slow_floor_kib(topology: Topology, volume: str) -> int:
@@ -34,20 +41,36 @@ def spared_s(record: Record, guest: str) -> float:
     """Return how much longer a guest's last resync would have taken, had the test let it."""
     if not (found := _resync(record, guest)):
         return 0.0
-    (resync, floor_kib), volume = found, record.topology.guests[guest].volume
-    own = (e for e in record.of(ResyncSpedUp) if e.volume == volume and e.at_s >= resync.from_s)
+    resync, floor_kib = found
+    own = _raises(record, guest, resync)
     return max([0.0, *(e.at_s + e.left_kib / floor_kib - resync.until_s for e in own)])
 
 
 def throttled_s(record: Record, guest: str) -> float:
     """Return how much of the time until redundancy was a resync at its lowest rate."""
-    if not (found := _resync(record, guest)):
+    if not (found := _resync(record, guest)) or stayed_slow(record, guest):
         return 0.0
     resync, floor_kib = found
     until_s, due_s = resync.until_s + spared_s(record, guest), resync.kib / floor_kib
     if not due_s / UNTHROTTLED <= until_s - resync.from_s <= due_s * SPREAD:
         return 0.0
     return until_s - max(resync.from_s, *record.lifts_s)
+
+
+def stayed_slow(record: Record, guest: str) -> bool:
+    """Return whether a higher rate has not made a guest's last resync clearly quicker."""
+    if not (found := _resync(record, guest)):
+        return False
+    resync, floor_kib = found
+    return any(
+        resync.until_s - raised.at_s > max(RAISE_S, raised.left_kib / floor_kib / SPREAD)
+        for raised in _raises(record, guest, resync)
+    )
+
+
+def _raises(record: Record, guest: str, resync: Resync) -> list[ResyncSpedUp]:
+    volume = record.topology.guests[guest].volume
+    return [e for e in record.of(ResyncSpedUp) if e.volume == volume and e.at_s >= resync.from_s]
 
 
 @once

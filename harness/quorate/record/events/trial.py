@@ -255,6 +255,11 @@ class OutageObjective(Event):
     """Limit for the sum of the other outages."""
     from_now: bool = False
     """Whether it holds only from now until the next such one, and not for the whole test."""
+    restart_s: float | None = Field(default=None, ge=0)
+    """The part of `longest_s` that only a seen stop and boot of the VM may use. None for a small
+    guest, and before format 9."""
+    held_s: float = Field(default=0.0, ge=0)
+    """The part of `longest_s` for which reads may wait only while the VM's writes are held."""
 
 
 class LossObjective(Event):

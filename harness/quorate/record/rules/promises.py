@@ -15,6 +15,11 @@ def beside(value_s: float, limit_s: float | None) -> str:
     return f"{value_s:.{digits}f}"
 
 
+def with_restart(restart_s: float) -> str:
+    """Return the words for the part of a limit that an own VM has used to stop and to boot."""
+    return f", with {restart_s:.4g} s of restart_s" if restart_s else ""
+
+
 @rule("expected", TIMING | By.FAULT_UNPROVED, period="lasted")
 def expected(f: Finding, *, reason: str) -> str:
     return reason
@@ -30,12 +35,14 @@ def reads(
     further_s: float = 0.0,
     most_further_s: float = 0.0,
     after_s: Sequence[float] = (),
+    restart_s: float = 0.0,
 ) -> str:
     subject = f"{objective} {f.subject} {_service(f)}"
     if f.value is None:
         no_store = _service(f) == "writes" and "." not in f.subject
         return f"{subject}: {'no store' if no_store else 'nothing asked'}"
-    text = f"longest outage {beside(f.value, f.limit)} s (limit {f.limit:.4g} s)"
+    text = f"longest outage {beside(f.value, f.limit)} s"
+    text += f" (limit {f.limit:.4g} s{with_restart(restart_s)})"
     text += f", other outages {further} (limit {most_further})"
     if further:
         text += f", together {beside(further_s, most_further_s)} s (limit {most_further_s:.4g} s)"

@@ -4,6 +4,7 @@
 from collections.abc import Mapping, Sequence
 
 from quorate.record.finding import Finding
+from quorate.record.rules.promises import with_restart
 from quorate.record.rules.rule import DELIBERATE, TIMING, By, both, rule, says
 
 MOST_SHOWN = 10
@@ -79,9 +80,9 @@ def started(f: Finding, *, node: str) -> str:
 
 
 @rule("I4.stayed", DELIBERATE | By.LOAD, period="lasted")  # no failover happens without quorum
-def stayed(f: Finding, *, node: str) -> str:
+def stayed(f: Finding, *, node: str, restart_s: float = 0.0) -> str:
     ran = f"{f.subject} ran on {node} for {f.value:.1f} s"
-    return f"{ran} without quorum, the limit is {f.limit:.1f} s"
+    return f"{ran} without quorum, the limit is {f.limit:.1f} s{with_restart(restart_s)}"
 
 
 @rule("I4.partitions")

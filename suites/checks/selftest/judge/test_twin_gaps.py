@@ -29,6 +29,7 @@ from suites.checks.selftest.doctored import (
 )
 
 NOT_OUTDATED = "(-7) Refusing to be Primary while peer is not outdated"
+BACK = "block drbd1: conn( WFReportParams -> Connected )"
 
 
 def twin(*, is_twin=True, ping_int_s=10, floor_kib=250):
@@ -68,9 +69,21 @@ def slow(record, *, began_s=35, kib=7500, limit_s=20, stated=False):
     return plus(record, limit)
 
 
-def sped_up(record):
-    event = ResyncSpedUp(at_s=at(60), volume="web", seen_kib=240, left_kib=14000)
-    return plus(slow(record, began_s=50, kib=16384, limit_s=70), event)
+def sped_up(record, *, began_s=50, left_kib=14000, limit_s=70):
+    event = ResyncSpedUp(at_s=at(began_s + 10), volume="web", seen_kib=240, left_kib=left_kib)
+    return plus(slow(record, began_s=began_s, kib=left_kib + 2384, limit_s=limit_s), event)
+
+
+def asked(record, after_s):
+    line = " notice: Requesting local execution of promote operation for drbd-web on bravo"
+    return logging(record, "bravo", after_s, "pacemaker-controld", line, priority=5)
+
+
+def refenced(record, words):
+    def reworded(line):
+        return {"text": line.text.replace("targeting alpha", words)}
+
+    return edited(record, JournalLine, reworded, who="pacemaker-fenced")
 
 
 def only_gap(record):
@@ -104,6 +117,11 @@ NO_RETRY = {
     "after the promotion": lambda: refused(twin(), 20),
     "the peer was not lost": lambda: refused(unlogged(twin(), "NetworkFailure")),
     "another reason": lambda: refused(twin(), why="(-2) Need access to UpToDate data"),
+    "before the fencing at 9.1 s": lambda: refused(asked(twin(), 7.5), 7.5),
+    "asked for before the fencing": lambda: refused(asked(twin(), 8.5), 10),
+    "the peer was back after its fencing": lambda: logging(
+        refused(twin()), "bravo", 11, "kernel", BACK, priority=6
+    ),
     "another error": lambda: logging(
         refused(twin()), "bravo", 14, "drbd(drbd-web)", "ERROR: web: Exit code 17"
     ),
@@ -113,6 +131,21 @@ NO_RETRY = {
 @pytest.mark.parametrize("case", NO_RETRY)
 def test_any_other_refusal_fails(case):
     assert outcome(NO_RETRY[case]()) == ("fail", {"I9.line"})
+
+
+def test_a_promotion_right_after_the_fencing_is_the_gap():
+    assert only_gap(refused(asked(twin(), 9.3), 9.5)).finding.rule == "I9.retried"
+
+
+def test_the_fencing_of_another_node_makes_no_gap():
+    assert judge(refused(refenced(twin(), "targeting arbiter"))).gaps == ()
+
+
+def test_a_promotion_before_the_fencing_is_not_blamed_on_ping_int(tmp_path):
+    record = refused(asked(twin(), 7.5), 7.5)
+    found = state(judge(record), record, tmp_path)
+    assert "before the fencing of its peer was confirmed" in found.cause
+    assert "ping-int" not in found.fix
 
 
 def test_a_refusal_that_fails_has_both_timers_and_the_fix(tmp_path):
@@ -137,6 +170,11 @@ def test_a_resync_that_was_sped_up_counts_as_long_as_it_would_have_taken():
     assert any("resync of web: sped up by the test" in line for line in story(record))
 
 
+@pytest.mark.parametrize(("began_s", "left_kib"), [(30, 13000), (48, 2200)])
+def test_after_the_raise_it_needs_half_of_the_time_or_a_few_seconds(began_s, left_kib):
+    assert only_gap(sped_up(twin(), began_s=began_s, left_kib=left_kib, limit_s=30))
+
+
 NO_SLOW_RESYNC = {
     "no twin": lambda: slow(twin(is_twin=False)),
     "a stated limit": lambda: slow(twin(), stated=True),
@@ -146,6 +184,7 @@ NO_SLOW_RESYNC = {
     "it never ends": lambda: unlogged(slow(twin()), "Resync done"),
     "it never begins": lambda: unlogged(slow(twin()), "Began resync"),
     "the node is late": lambda: slow(twin(), began_s=60, kib=1250),
+    "the raise has no effect": lambda: sped_up(twin(), began_s=30, left_kib=6000, limit_s=20),
     "it was not throttled": lambda: slow(twin(), kib=500_000),
 }
 
@@ -153,6 +192,13 @@ NO_SLOW_RESYNC = {
 @pytest.mark.parametrize("case", NO_SLOW_RESYNC)
 def test_any_other_late_redundancy_fails(case):
     assert outcome(NO_SLOW_RESYNC[case]()) == ("fail", {"limit.redundant"})
+
+
+def test_a_resync_that_stays_slow_is_not_blamed_on_c_min_rate(tmp_path):
+    record = NO_SLOW_RESYNC["the raise has no effect"]()
+    found = state(judge(record), record, tmp_path)
+    assert "stayed slow after the test had raised" in found.cause
+    assert "c-min-rate" not in found.fix
 
 
 def longer_outage(record):

@@ -1,0 +1,65 @@
+"""The limit in force for an outage of the user's own VM. An allowance covers only what was seen.
+
+An objective states the most that it can allow, and which parts of that need evidence.
+"""
+
+from typing import NamedTuple, cast
+
+from quorate.judge.derived_limits import LONGEST_S, limit_at, limits_of
+from quorate.judge.measures.outage import SLOW_WRITE, writes
+from quorate.judge.measures.restart import restarts, slower_s
+from quorate.judge.measures.write_loss import stores_of
+from quorate.judge.waits import RESTARTED
+from quorate.plan.plan import Acceleration
+from quorate.record.events import OutageObjective
+from quorate.record.finding import Finding
+from quorate.record.power import Stretch
+from quorate.record.timeline import Record
+
+
+class Limit(NamedTuple):
+    """The limit for one outage."""
+
+    longest_s: float
+    restart_s: float = 0.0
+    """The part of it in which the VM was seen to stop and to boot."""
+
+
+def limit_for(record: Record, objective: OutageObjective, outage: Stretch) -> Limit:
+    """Return the objective's limit, without the allowances that this outage gives no ground for."""
+    most_s = objective.restart_s or 0.0
+    if not (most_s or objective.held_s):
+        return Limit(objective.longest_s)
+    restart_s = round(min(most_s, outage.covered_s(restarts(record, objective.guest, outage))), 1)
+    unseen_s = max(0.0, objective.held_s - held_s(record, objective.guest, outage))
+    return Limit(round(objective.longest_s - most_s + restart_s - unseen_s, 1), restart_s)
+
+
+def allowed_restart_s(finding: Finding) -> float:
+    """Return the seconds of a finding's limit that a VM has used to stop and to boot."""
+    return cast(float, finding.facts.get("restart_s", 0.0))
+
+
+def held_s(record: Record, guest: str, outage: Stretch) -> float:
+    """Return for how long a VM's writes may have been held in an outage of its reads.
+
+    Without a store that is not known, and the whole outage counts.
+    """
+    if not (stores := stores_of(record, guest)):
+        return outage.length_s
+    edge_s = SLOW_WRITE.total_seconds()  # the two clients do not notice it at the same moment
+    held = (one for store in stores for one in writes(record, store))
+    return outage.covered_s(Stretch(one.began_s - edge_s, one.ended_s + edge_s) for one in held)
+
+
+def with_restart(record: Record, objective: OutageObjective) -> OutageObjective:
+    """Return an objective with its `restart_s`, which format 8 added to a shipped limit unnamed."""
+    most_s, fault = slower_s(record, objective.guest), objective.name.removesuffix(".hit")
+    if objective.restart_s is not None or not most_s or fault not in RESTARTED:
+        return objective
+    for accel in Acceleration:
+        for timers in (record.topology.timers, None):
+            shipped_s = limit_at(limits_of(accel, timers), f"{fault}.hit.writes.longest_s")
+            if objective.longest_s == min(LONGEST_S, shipped_s + most_s):
+                return objective.model_copy(update={"restart_s": objective.longest_s - shipped_s})
+    return objective

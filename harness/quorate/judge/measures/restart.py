@@ -1,0 +1,69 @@
+"""When the user's own VM was seen to stop and to boot. Only that time is its own.
+
+All else in an outage is the time of the cluster, which has the limits of a small guest.
+"""
+
+from collections.abc import Iterator
+from math import inf
+
+from quorate.judge.measures.migration import ARRIVED
+from quorate.judge.measures.spans import GuestProcess, processes
+from quorate.record.boots import life_of
+from quorate.record.events import DomainChange
+from quorate.record.journal_lines import results, stops
+from quorate.record.power import Stretch
+from quorate.record.timeline import Record
+
+
+def seen_restart_s(record: Record, guest: str, outage: Stretch) -> float:
+    """Return the seconds of an outage in which the VM stopped or booted, up to its `restart_s`."""
+    most_s = slower_s(record, guest)
+    return most_s and min(most_s, outage.covered_s(restarts(record, guest, outage)))
+
+
+def seen_stop_s(record: Record, guest: str, process: GuestProcess, period: Stretch) -> float:
+    """Return the seconds of a period in which a process stopped, up to the VM's `restart_s`."""
+    most_s = slower_s(record, guest)
+    return most_s and min(most_s, period.covered_s(_stops(record, guest, process)))
+
+
+def slower_s(record: Record, guest: str) -> float:
+    """Return the `restart_s` of the user's own VM, and 0 for any other name."""
+    guests = record.topology.guests
+    return guests[guest].slower_s if guest in guests else 0
+
+
+def restarts(record: Record, guest: str, outage: Stretch) -> Iterator[Stretch]:
+    """Yield each stop of the VM, and each boot that began in the outage and so ends with it."""
+    for process in processes(record, guest):
+        yield from _stops(record, guest, process)
+        for at_s in filter(outage.has, _boots_s(record, guest, process)):
+            yield Stretch(at_s, process.spans[-1].last_s)
+
+
+def _stops(record: Record, guest: str, process: GuestProcess) -> Iterator[Stretch]:
+    """Yield the time from each request of a stop until its result, or the end of the process."""
+    resource, last_s = record.topology.guests[guest].resource, process.spans[-1].last_s
+    ends = [
+        line
+        for line, of, action, _ in results(record)
+        if (of, action, line.node) == (resource, "stop", process.node)
+    ]
+    for line, of, _ in stops(record, process.node):
+        if of == resource and line not in ends and process.started_s <= line.at_s <= last_s:
+            result_s = min((end.at_s for end in ends if end.at_s >= line.at_s), default=inf)
+            yield Stretch(line.at_s, min(result_s, last_s))
+
+
+def _boots_s(record: Record, guest: str, process: GuestProcess) -> Iterator[float]:
+    """Yield when libvirt let a new process run, unless it came by migration, and each reset."""
+    alive = Stretch(process.started_s, process.spans[-1].last_s)
+    changes = [
+        change
+        for change in record.of(DomainChange)
+        if (change.guest, life_of(change)) == (guest, process.life) and alive.has(change.at_s)
+    ]
+    resumed = next((change for change in changes if change.detail.startswith("Resumed ")), None)
+    if process.started_s > record.settled_s and not (resumed and resumed.detail == ARRIVED):
+        yield resumed.at_s if resumed else process.started_s
+    yield from (change.at_s for change in changes if change.event == "reboot")
