@@ -29,6 +29,8 @@ from quorate.report.answer import open_rows
 from quorate.runs.night import Night
 from quorate.runs.pytest_process import LISTS, ORDINARY, Ended, chosen
 
+SELECTING = ("keyword", "deselect", "ignore", "ignore_glob", "quorate_shard")
+
 
 class NightProject(Collecting):
     """The `Project` of `night/inputs.py`."""
@@ -36,6 +38,7 @@ class NightProject(Collecting):
     may_order: bool
     """Shards must cut the same list, and the faults of an existing cluster have their order."""
     has_own_limits: bool
+    is_narrowed: bool
 
     @classmethod
     def of(cls, start: Launch, request: Request) -> Self | None:
@@ -47,6 +50,8 @@ class NightProject(Collecting):
         is_shard = found.config.getoption("quorate_shard", None)
         found.may_order = not (is_shard or found.settings.inventory)
         found.has_own_limits = found.settings.objectives.resolve() != DEFAULT.resolve()
+        selects = any(found.config.getoption(name, None) for name in SELECTING)
+        found.is_narrowed = selects or request.has_marks or not request.has_suites
         return found
 
     def on_twin(self, twin: Path) -> Self:

@@ -22,7 +22,7 @@ from quorate.runs.outcome import unknown
 from quorate.runs.pytest_process import NO_TESTS
 from quorate.runs.repeats import REPEAT
 from quorate.runs.rows import Row, Standing, accepting, answer
-from quorate.text import named
+from quorate.text import counted, named
 
 PROBLEMS: dict[int, str] = {
     Exit.LAB: "the lab failed",
@@ -62,12 +62,14 @@ def answer_night(plan: NightPlan, statuses: Mapping[str, int]) -> NightAnswer:
     rows = context.table(history)
     status = _status(history, statuses, rows) or (Exit.INVALID if night.untested else Exit.OK)
     is_decided = not (night.untested or answer(accepting(context.rows, request.accepted)))
+    is_sound = status in (Exit.OK, Exit.OUT_OF_TIME) and is_decided and bool(history.last)
+    left_out = _left_out(plan, night, history) if is_sound else []
     night = night.but(
-        is_good=status in (Exit.OK, Exit.OUT_OF_TIME) and is_decided and bool(history.last),
+        is_good=is_sound and not left_out,
         rows=[row for row in rows if not row.test or row.standing != Standing.NOT_WORSE],
     )
     found = [*problems(history, statuses), *filter(None, [night.untested])]
-    return NightAnswer(status, night, history, context, found, [*_notes(plan)])
+    return NightAnswer(status, night, history, context, found, [*_notes(plan, left_out)])
 
 
 def _context(plan: NightPlan, night: nights.Night, history: History) -> NightContext:
@@ -96,7 +98,26 @@ def _files_at(reports: Path, plan: Plan) -> datetime | None:
     return datetime.fromtimestamp(at_s).astimezone() if at_s else None
 
 
-def _notes(plan: NightPlan) -> Iterator[str]:
+def _left_out(plan: NightPlan, night: nights.Night, history: History) -> list[str]:
+    """Return the tests of earlier nights that a narrowed night lacks to call its cluster good.
+
+    A person who accepts a night accepts its selection, so older nights do not count.
+    """
+    if not (plan.today and plan.project and plan.project.is_narrowed):
+        return []
+    since = max(map(nights.begun, history.accepted), default=None)
+    results = valid_results(plan.request.reports, night.cluster)
+    covered = {test for test, point in results.items() if point.verdict is Verdict.PASS}
+    covered |= {test for test in history.accepted_reds if test in results}
+    covered |= {test.id for test in plan.project.candidates(returns=False)}
+    earlier = (test for test, (began, _) in history.judged.items() if not since or began >= since)
+    return [test for test in earlier if test not in covered]
+
+
+def _notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
+    if left_out:
+        why = f"its selection leaves out {counted(len(left_out), 'test')} of earlier nights"
+        yield f"This is not the last good night: {why}. Run those too, or accept this run."
     if absent := sorted({test.guest for test in plan.absent}):
         yield f"VMs that were not booted, and wait their turn: {named(absent)}"
     if plan.today and plan.today.lacks_security:

@@ -1,14 +1,18 @@
 """The check of a night: its rows that need no test, and whose limits hold."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.gate import checked, parts
 from quorate.night import clusters, files
 from quorate.night.inputs import Project, Request
 from quorate.runs.night import Night, last_good, limits_after
-from quorate.runs.rows import Row, accepting
-from quorate.site.check.check import check
+from quorate.runs.rows import Row, Standing, accepting, row_name
+from quorate.site.check.check import Checked, check
 from quorate.site.check.compare import compare
+
+EARLIER = "an earlier night"
+"""What has accepted a mistake that the last good night had too."""
 
 
 def check_night(
@@ -24,13 +28,26 @@ def check_night(
     for night, found_files in ((good, old), (tonight, new)) if tonight.files else ():
         if night and night.files and not found_files:
             rows.append(checked.incomplete(f"{files.FOLDER}/{night.files} is missing or damaged"))
-    if new and not old:
-        rows += checked.of_first_check(check(new))
-    elif new and old and new != old:
+    mistakes = [*_mistakes(check(new))] if new else []
+    if not old:
+        rows += mistakes
+    elif new and new != old:
         rows += checked.of_check(found := compare(new, old))
         edits += parts.of_sites(found.old.site, found.new.site, sides)
+    told = {row.name for row in rows if row.standing is not Standing.NOT_WORSE}
+    rows += (replace(row, accepted_by=EARLIER) for row in mistakes if row.name not in told)
     rows += edits or (project.plan_rows(sides) if sides else [])
     whose = clusters.by_name(reports, limits_after(reports, good)) if good else None
     limits = project.limit_rows(replace(project.sides, limits_of=whose.plan)) if whose else []
     holds = limits and checked.LIMITS not in request.accepted
     return accepting([*rows, *limits], request.accepted), whose if holds else None
+
+
+def _mistakes(found: Checked) -> Iterator[Row]:
+    """Yield each error of the check, and each loss of a node that the cluster cannot bear."""
+    yield from checked.of_first_check(found)
+    for error in (error for error in found.of("error") if not error.rule.is_unread):
+        rule, first = error.rule, error.remarks[0]
+        standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
+        text = f"error of the check: {rule.title} {first.text}"
+        yield Row(row_name("check", rule.name), standing, text, fix=first.instead)

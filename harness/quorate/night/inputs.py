@@ -57,6 +57,8 @@ class Project(Protocol):
     estimate: Estimate
     may_order: bool
     has_own_limits: bool
+    is_narrowed: bool
+    """Whether the user has selected only some tests."""
 
     @property
     def is_here(self) -> bool:

@@ -23,6 +23,7 @@ from quorate.runs.repeats import REPEAT
 from quorate.runs.rows import Row, Standing, accepting, answer
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import folder_name, suite_of
+from quorate.text import counted
 
 NAMED = 3
 """Tests that a line of the summary names."""
@@ -62,6 +63,13 @@ class NightContext:
         """Return all rows of the night."""
         return accepting([*self.rows, *history.rows], self.accepted)
 
+    @property
+    def old_mistakes(self) -> list[Row]:
+        """The accepted errors of the check and bad forecasts, one row of each name."""
+        rows = (row for row in self.rows if row.accepted_by and row.standing != Standing.NOT_WORSE)
+        found = {row.name: row for row in rows if row.name.startswith(("check:", "forecast:"))}
+        return [*found.values()]
+
     def changed(self, most: int | None = None) -> dict[str, list[str]]:
         """Return the settings and the packages that differ from those of the last good night."""
         settings, packages = self.changes or ([], [])
@@ -96,6 +104,8 @@ def headline(
     rows = context.table(history)
     if lines := {row.text for row in rows if row.is_open and row.name.startswith("log:")}:
         counts += f", {len(lines)} new in the log"
+    if context.old_mistakes:
+        counts += f", {counted(len(context.old_mistakes), 'old mistake')}"
     reds = {REPEAT.sub("", test) for test in history.newly(Verdict.FAIL)}
     new = {row.test for row in rows if row.is_open} & reds
     count = len(new) + len(_other_rows(history, context))
@@ -169,6 +179,8 @@ def summary(
     for standing in dict.fromkeys(row.standing for row in others):
         own = [f"[{row.name}] {row.text}" for row in others if row.standing is standing]
         yield one_line(f"{standing.capitalize()}: {'; '.join(_first(own, NAMED))}")
+    for row in context.old_mistakes:
+        yield one_line(f"Still wrong: [{row.name}] {row.text}")
     for title, tests in news(history, context).items():
         names = _first([test.split("::", 1)[-1] for test in tests], NAMED)
         shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)

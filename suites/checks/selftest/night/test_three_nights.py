@@ -16,6 +16,7 @@ from quorate.night.morning import end_night
 from quorate.night.origin import Origin, begin_night
 from quorate.night.plan import plan_night
 from quorate.plan.load import load
+from quorate.runs.night import accept
 
 from suites.checks.selftest.gate.company import company
 from suites.checks.selftest.gate.stand_in import PASSED, STUCK, store
@@ -29,6 +30,9 @@ TESTS = [
 ]
 MONITOR = "shop.xml op monitor interval=30s"
 LATE_START = ("crm.txt", MONITOR, f"{MONITOR} op start interval=0 timeout=120s start-delay=90s")
+BELOW_DRBD = ("shop.xml", "/dev/drbd0", "/dev/data/shop")
+MAINTENANCE = ("crm.txt", "enabled=true", "enabled=true maintenance-mode=true")
+BOTH = {CUT: PASSED, MOVE: PASSED}
 
 
 class Project:
@@ -40,6 +44,7 @@ class Project:
     def __init__(self, ids):
         plan = load(Path("twin"))
         self.sides, self.ids = Sides((), plan, plan, is_built=False), ids
+        self.is_narrowed = len(ids) < len(TESTS)
         self.estimate = Estimate(plan, State(Path("labs"), "default"), "tcg", Path("reports"))
 
     def candidates(self, **_):
@@ -75,7 +80,7 @@ def night(results, *edits, accepted=(), on_the_good_cluster=None):
 
 
 def test_a_good_night_a_harmful_edit_and_its_undoing():
-    plan, first, _ = night({CUT: PASSED, MOVE: PASSED})
+    plan, first, _ = night(BOTH)
     assert ([test.id for test in plan.first()], plan.deciding) == ([CUT, MOVE], [CUT])
     assert (first.status, first.night.is_good, first.context.good) == (Exit.OK, True, None)
 
@@ -87,7 +92,47 @@ def test_a_good_night_a_harmful_edit_and_its_undoing():
     assert second.context.blames == {CUT: Blame.CHANGES}
     assert "start-delay" in mail
 
-    plan, third, mail = night({CUT: PASSED, MOVE: PASSED})
+    plan, third, mail = night(BOTH)
     assert plan.order[TESTS[1]] == "red in its last night"
     assert (third.status, third.context.good.began) == (Exit.OK, first.night.began)
     assert "): nothing\n" in mail
+
+
+@pytest.mark.parametrize("by_name", [False, True])
+@pytest.mark.parametrize(("edit", "kind"), [(BELOW_DRBD, "check:"), (MAINTENANCE, "forecast:")])
+def test_a_mistake_fails_the_first_night_and_is_named_while_it_lasts(edit, kind, by_name):
+    _, first, _ = night(BOTH, edit)
+    names = {row.name for row in first.night.rows if row.is_open}
+    assert first.status == Exit.FAILED
+    assert any(name.startswith(kind) for name in names)
+    if by_name:
+        assert night(BOTH, edit, accepted=names)[2].count("\nStill wrong: [") == len(names)
+    else:
+        accept(first.history.runs[0])
+
+    _, later, mail = night(BOTH, edit, LATE_START)
+    assert later.status == Exit.OK
+    assert f"{len(names)} old mistake" in mail.splitlines()[0]
+    assert all(f"\nStill wrong: [{name}] " in mail for name in names)
+    assert "Still wrong" not in night(BOTH, LATE_START)[2]
+
+
+def test_a_narrowed_night_does_not_make_a_changed_cluster_good():
+    _, good, _ = night(BOTH)
+    assert night({MOVE: PASSED})[1].night.is_good  # the cut has passed on this cluster
+    _, narrowed, mail = night({MOVE: PASSED}, LATE_START)
+    assert (narrowed.status, narrowed.night.is_good) == (Exit.OK, False)
+    assert "leaves out 1 test of earlier nights" in mail
+
+    there = good.night.cluster, {CUT: PASSED}
+    _, red, _ = night({CUT: STUCK, MOVE: PASSED}, LATE_START, on_the_good_cluster=there)
+    assert red.context.blames == {CUT: Blame.CHANGES}
+    assert not night({MOVE: PASSED}, LATE_START)[1].night.is_good
+
+
+def test_a_person_can_accept_a_smaller_selection():
+    night(BOTH)
+    accept(night({MOVE: PASSED}, LATE_START)[1].history.runs[0])
+    assert night({MOVE: PASSED}, (*LATE_START[:2], LATE_START[2].replace("90", "5")))[
+        1
+    ].night.is_good

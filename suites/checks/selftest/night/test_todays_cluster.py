@@ -182,7 +182,8 @@ def test_a_new_red_runs_on_the_last_good_cluster_before_an_old_one(night, quorat
     )
     night()
     quorate("accept", "reports/latest")
-    night("--set=corosync.token_ms=4000", "-k", "test_c")
+    assert "not the last good night" in night("--set=corosync.token_ms=4000", "-k", "test_c").out
+    quorate("accept", "reports/latest")
     night("--set=pacemaker.resource_stickiness=0")
     [there] = [run / "junit.xml" for run in all_runs(Path("reports")) if night_of(run).proves]
     assert re.findall(r' name="(test_.)"', there.read_text()) == ["test_b", "test_a"]
