@@ -9,10 +9,10 @@ from quorate.cluster.cluster import Cluster
 from quorate.cluster.conditions import nothing_failed, online, runs_on, settled
 from quorate.errors import ClusterError, InputError, LabError
 from quorate.faults.operations import Move
-from quorate.lab import hypervisor
+from quorate.lab import hypervisor, own_hardware
 from quorate.lab.lab import Lab
 from quorate.observe.own_vm import save_screen
-from quorate.plan.plan import GuestPlan
+from quorate.plan.plan import Acceleration, GuestPlan
 from quorate.plan.twin import TIE
 from quorate.record.timeline import Timeline
 from quorate.services.probes import problem_of
@@ -67,9 +67,14 @@ def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
     except Timeout:
         if not (seen := save_screen(lab, vm)):
             raise
+        causes = ["check firmware, card, probe and restart_s"]
+        if lab.plan.twin.unmatched.get(vm.name):
+            causes.append("`quorate doctor` names the devices that it lacks")
+        if lab.accel is Acceleration.TCG and not own_hardware.emulates_x86_64_v2():
+            causes.append(own_hardware.NO_X86_64_V2)
         raise InputError(
             f"guests.{vm}: no answer at {vm.address} within {within.seconds} s ({said[0]}); see "
-            f"{' and '.join(map(str, seen[1]))}, and check firmware, card, probe and restart_s"
+            f"{' and '.join(map(str, seen[1]))}, and {'; '.join(causes)}"
         ) from None
 
 

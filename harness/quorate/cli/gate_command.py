@@ -92,6 +92,7 @@ def gate(
         _check(change)
         twins = Twins.of([one_cluster(against)], real, screen.reports, own) if against else None
         rows = (gating := Gating(given, change, twins)).plan_rows(gating.sides)
+    gating.check_images()
     if gating.is_named and minutes:
         raise InputError("--minutes is for the tests that the gate chooses; name none")
     rows += gating.limit_rows(gating.sides)

@@ -10,12 +10,13 @@ import typer
 
 from quorate.cli.collecting import Collecting, take_down
 from quorate.cli.launch import launch
-from quorate.errors import InputError
+from quorate.errors import InputError, LabError
 from quorate.gate.checked import LIMITS
 from quorate.gate.choice import Choice
 from quorate.gate.concerns import SCRIPT, concerns_of
 from quorate.gate.rounds import Rounds
 from quorate.gate.twins import Twins, enough_vms
+from quorate.lab import own_image
 from quorate.paths import project_at
 from quorate.project import has_option, option_name, options_of, with_joined_values
 from quorate.site.twin import folder
@@ -89,6 +90,17 @@ class Gating(Collecting):
             return Rounds([*common, "--keep-lab"], [*changed, "--keep-lab"], choice, accepted)
         second = f"--quorate-lab={self.second_lab(SECOND).name}"
         return Rounds(common, [*changed, second], choice, accepted)
+
+    def check_images(self) -> None:
+        """Refuse an own VM that the lab of either side would refuse.
+
+        Raises:
+            InputError: its image or its key cannot be used.
+        """
+        second = self.second_lab(SECOND) if self.sides.is_built else self.settings.state
+        with suppress(LabError):  # the first lab installs qemu-img, and checks again
+            own_image.check_files(self.settings.state, self.sides.unchanged)
+            own_image.check_files(second, self.sides.changed)
 
     def make_room(self) -> None:
         """Take down the labs of a change that is built.

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.errors import LabError
-from quorate.host import checks
+from quorate.host import checks, own_vm
 from quorate.host.checks import Requirement, Verdict
 from quorate.host.speed import chosen_rate, in_words, measure_slowness, rate_for, rate_range_of
 from quorate.host.tree.common import FOLDER
@@ -41,6 +41,7 @@ def examine(state: State, plan_file: Path) -> list[Requirement]:
         *([] if namespaces.verdict is Verdict.LACKING else [checks.firewall()]),
         acceleration(state),
         speed(plan_file, state),
+        *own_vm.findings(state, load(plan_file)),
         lab(state),
     ]
 

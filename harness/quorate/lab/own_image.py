@@ -10,6 +10,7 @@ import os
 import shutil
 import struct
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -19,7 +20,7 @@ from paramiko import SSHException
 from paramiko.pkey import PKey, UnknownKeyType
 
 from quorate.command import run
-from quorate.errors import InputError, LabError, one_line
+from quorate.errors import AS_ROOT, InputError, LabError, one_line
 from quorate.lab.images.disk import SEE_LOG
 from quorate.lab.state import State
 from quorate.plan.lab_elements import LARGEST_MIB, GuestPlan
@@ -31,6 +32,9 @@ from quorate.services import probes
 
 OFFSET, SECTOR = 2**20, 512
 """LVM's first extent begins at this byte of a disk."""
+LARGE_SECTOR = 4096
+GPT, BOOT_CODE = b"EFI PART", 440
+"""The signature in the second sector, and the bytes of the first that a BIOS runs."""
 CONVERT = "make a plain copy with `qemu-img convert -O qcow2`"
 CUT = "is cut off or damaged; copy it again"
 DATA_FILE = 1 << 2
@@ -52,17 +56,30 @@ def check(state: State, plan: Plan) -> None:
         return
     for wrong in probes.mistakes({vm.name: Probed(probe=vm.probe, write=[*vm.write])}, "guests"):
         raise InputError(wrong)
+    check_files(state, plan)
+
+
+def check_files(state: State, plan: Plan) -> None:
+    """Check the image and the key of the plan's own VM, if it has one. It changes nothing.
+
+    Raises:
+        InputError: one cannot be used, or this machine has no room for the image.
+        LabError: the content cannot be checked, because qemu-img is missing.
+    """
+    if not (vm := plan.own_vm):
+        return
     if vm.key and not os.path.isfile(vm.key):  # noqa: PTH113  # it never raises
         raise InputError(one_line(f"guests.{vm}.key: there is no file {vm.key}; correct the path"))
     if vm.key and not _is_plain_key(vm.key):
         why = "is no private SSH key without a passphrase; make one with `ssh-keygen -N ''`"
         raise InputError(one_line(f"guests.{vm}.key: {vm.key} {why}"))
-    if _base(state, plan, vm).is_file():
+    if os.path.isfile(_base(state, plan, vm)):  # noqa: PTH113  # only root may look
         return
     try:
         problem = next(_problems(vm), "") or _lack_of_room(state, plan, vm)
     except OSError as error:
-        problem = f"cannot be read ({error.strerror}); correct the path"
+        way_out = AS_ROOT if isinstance(error, PermissionError) else "correct the path"
+        problem = f"cannot be read ({error.strerror}); {way_out}"
     if problem:
         raise InputError(one_line(f"guests.{vm}.image: {vm.image} {problem}"))
 
@@ -90,8 +107,13 @@ def _problems(vm: GuestPlan) -> Iterator[str]:
     if head.startswith(QCOW2) and vm.format == "raw":
         yield "is a qcow2 file; write `format: qcow2`"
     if vm.image_mib > LARGEST_MIB:
-        yield f"has {vm.image_mib} MiB, more than {LARGEST_MIB >> 10} GiB; shrink a copy of it"
-    yield from _of_raw(head, image) if vm.format == "raw" else _of_qcow2(head, image)
+        size = f"a disk of {vm.image_mib} MiB, more than {LARGEST_MIB >> 10} GiB"
+        yield f"has {size}; test a VM with the same software on a smaller disk"
+    if not shutil.which("qemu-img"):
+        raise LabError("qemu-img is not installed; it is in the package qemu-utils")
+    if vm.format == "qcow2":
+        yield from _of_qcow2(head, image)
+    yield from _of_partitions(vm, _first_sectors(vm))
 
 
 def _is_written(file: BinaryIO) -> bool:
@@ -99,15 +121,30 @@ def _is_written(file: BinaryIO) -> bool:
     return bool(FLOCK.unpack(fcntl.fcntl(file, fcntl.F_OFD_GETLK, asked))[0] != fcntl.F_UNLCK)
 
 
-def _of_raw(head: bytes, image: Path) -> Iterator[str]:
-    if head[SECTOR - 2 : SECTOR] != b"\x55\xaa":
-        yield f"is no raw disk with a partition table; if it has another format, {CONVERT}"
-    if head[SECTOR:].startswith(b"EFI PART"):  # it names the last sector, which has its backup
-        sectors = struct.unpack_from("<Q", head, SECTOR + 32)[0] + 1
+def _first_sectors(vm: GuestPlan) -> bytes:
+    with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
+        file, size = Path(folder, "sectors"), f"bs={2 * LARGE_SECTOR}"
+        words = ["-f", vm.format, size, "count=1", f"if={vm.image}", f"of={file}"]
+        run(["qemu-img", "dd", *words], hint=SEE_LOG)
+        return file.read_bytes().ljust(2 * LARGE_SECTOR, b"\0")
+
+
+def _of_partitions(vm: GuestPlan, start: bytes) -> Iterator[str]:
+    if start[SECTOR - 2 : SECTOR] != b"\x55\xaa":
+        other = f", or if it has another format, {CONVERT}" if vm.format == "raw" else ""
+        yield f"has no partition table; copy the whole disk from which the VM boots{other}"
+    if sizes := [size for size in (SECTOR, LARGE_SECTOR) if start[size:].startswith(GPT)]:
+        if vm.sector_size not in sizes:
+            needs = ", which needs a lab with KVM" if sizes[0] == LARGE_SECTOR else ""
+            yield f"has sectors of {sizes[0]} bytes; write `sector_size: {sizes[0]}`{needs}"
+        sectors = struct.unpack_from("<Q", start, vm.sector_size + 32)[0] + 1  # with GPT's backup
     else:
-        sectors = max(map(sum, struct.iter_unpack("<8xII", head[446:510])))
-    if sectors * SECTOR > image.stat().st_size:
+        sectors = max(map(sum, struct.iter_unpack("<8xII", start[446:510])))
+    size = Path(vm.image).stat().st_size if vm.format == "raw" else vm.image_mib << 20
+    if sectors * vm.sector_size > size:
         yield CUT
+    if sizes and vm.firmware == "bios" and not any(start[:BOOT_CODE]):
+        yield "has no boot loader for a BIOS; write `firmware: uefi`"
 
 
 def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
@@ -121,10 +158,6 @@ def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
     command = ["qemu-img", "check", "-q", "-f", "qcow2", str(image)]
     if subprocess.run(command, capture_output=True, check=False).returncode not in (0, ONLY_LEAKS):
         yield CUT
-    signature = ("-c", "read -P 0x55 510 1", "-c", "read -P 0xaa 511 1")
-    command = ["qemu-io", "-r", "-f", "qcow2", *signature, str(image)]
-    if subprocess.run(command, capture_output=True, check=False).returncode:
-        yield "has no partition table; copy the whole disk from which the VM boots"
 
 
 def _lack_of_room(state: State, plan: Plan, vm: GuestPlan) -> str:

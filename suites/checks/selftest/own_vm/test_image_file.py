@@ -13,6 +13,7 @@ from quorate.lab.state import State
 
 MIB = 2**20
 QCOW2 = "qemu-img convert -O qcow2 db.raw x"
+LARGE_SECTORS = r"truncate -s 9M x; printf 'g\nw\n' | fdisk --sector-size 4096 x"
 
 
 def sh(script, folder):
@@ -36,12 +37,30 @@ def sh(script, folder):
         ("qemu-img create -f qcow2 -o data_file=y x 1M", "qcow2", "data file"),
         ("qemu-img create -f qcow2 x 513G", "qcow2", "more than 512 GiB"),
         ("qemu-img create -f qcow2 x 1G", "qcow2", "no partition table"),
+        (f"{QCOW2}; qemu-img resize --shrink x 100M", "qcow2", "cut off"),
+        ("truncate -s 9M x; echo 'label: gpt' | sfdisk x", "raw", "write `firmware: uefi`"),
+        (LARGE_SECTORS, "raw", "write `sector_size: 4096`"),
+        (f"{LARGE_SECTORS}; mv x db.raw; {QCOW2}", "qcow2", "write `sector_size: 4096`"),
     ],
 )
 def test_an_unfit_file_is_refused(planned, state, tmp_path, made, form, told):
     sh(made, tmp_path)
     with pytest.raises(InputError, match=rf"^guests\.shop\.image: .*{told}.*$"):
         own_image.check(state, planned(image="x", format=form))
+
+
+@pytest.mark.parametrize(
+    ("made", "keys"),
+    [
+        (LARGE_SECTORS, {"firmware": "uefi", "sector_size": 4096}),
+        ("truncate -s 9M x; echo 'label: gpt' | sfdisk x", {"firmware": "uefi"}),
+        ("truncate -s 9M x; echo 'label: gpt' | sfdisk x; echo code | dd of=x conv=notrunc", {}),
+        ("cp --sparse=always db.raw x; truncate -s 100G x", {}),
+    ],
+)
+def test_a_disk_that_fits_its_keys_is_taken(planned, state, tmp_path, made, keys):
+    sh(made, tmp_path)
+    own_image.check(state, planned(image="x", **keys))
 
 
 def test_an_image_is_refused_while_qemu_may_write_it(planned, state, image):
