@@ -47,15 +47,35 @@ class Site:
         self.guests = [one for one in self.resources if one.is_guest]
         self.replicas = [one for one in self.cib.of_type("drbd") if one.standard == "ocf"]
 
-    def lacks(self, node: str, path: str) -> bool:
-        """Return whether a node's files were collected, and one that is fetched is not there."""
-        return self.files.has(node, path) is False
-
     def lacks_drbd(self, node: str, name: str) -> bool:
         """Return whether another node's files have a DRBD resource, and this node's do not."""
         known = self._drbd_names
         elsewhere = any(name in names for names in known.values())
-        return elsewhere and node in known and name not in known[node]
+        if node in known:
+            return elsewhere and name not in known[node]
+        return self._folder_lacks(node, name, [(d.name, d.place.file) for d in self.drbd_copies])
+
+    def lacks_definition(self, node: str, guest: Resource) -> bool:
+        """Return whether a VM's definition is missing among the files of a node."""
+        if (has := self.files.has(node, guest.params["config"].text)) is not None:
+            return not has
+        if self.files.on_node(node) is not None or not (own := self.definition_of(guest)):
+            return False
+        return self._folder_lacks(node, own.name, [(d.name, d.file) for d in self.definitions])
+
+    def _folder_lacks(self, node: str, name: str, copies: list[tuple[str, str]]) -> bool:
+        """Return whether a node's folder repeats another node's, but without a name.
+
+        `copies` has each name with its file. Folders that share no name are mere selections.
+        """
+        if self.files.on_node(node) is not None:
+            return False
+        by_node: dict[str, set[str]] = {}
+        for copy, file in copies:
+            by_node.setdefault(self.owner_of(file), set()).add(copy)
+        own, for_all = by_node.get(node, set()), by_node.pop("", set())
+        is_elsewhere = any(name in names and own & names for names in by_node.values())
+        return is_elsewhere and name not in own | for_all
 
     @cached_property
     def _drbd_names(self) -> dict[str, set[str]]:

@@ -2,45 +2,189 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import Any, Literal, NamedTuple
 
-FILES_OF_GUEST = {
-    "devices/emulator": "emulator",
-    **dict.fromkeys(("os/loader", "os/kernel", "os/initrd"), "file"),
+NeedKind = Literal["data", "state", "file", "package", "device", "network", "setup", "other"]
+"""`data`: the VM writes to it. `state`: its firmware or TPM does. `file`: it is only read.
+`package`: a package installs it. `device`: hardware or an address of the node. `setup`: a property
+that nodes usually share. `other`: anything else, also an element that is not known here."""
+FILES_OF_GUEST = "os/loader os/kernel os/initrd os/dtb os/shim os/acpi/table"
+SETUP_OF_GUEST = {
+    "memoryBacking/hugepages": "the huge pages",
+    "cputune/*[@cpuset]": "the pinned CPUs",
+    "vcpu[@cpuset]": "the pinned CPUs",
+    "numatune/*[@nodeset]": "the NUMA nodes",
+    "launchSecurity": "the memory encryption",
+    "devices/interface/filterref": "the network filter",
 }
+EMULATED_DEVICES = """audio channel console controller crypto disk emulator filesystem graphics
+    hostdev hub input interface iommu memballoon memory nvram panic parallel redirdev redirfilter
+    rng serial shmem smartcard sound tpm video vsock watchdog"""
+"""The devices that need nothing of a node, unless they name it."""
 SOURCES = {"bridge": "bridge", "direct": "dev", "network": "network"}
 """By the type of a guest's interface: the attribute that names its source."""
+ON_EACH_NODE = re.compile(
+    r"/dev/(u?random|null|zero|pts/\d+)$|/(var/)?(log|run|tmp)/|/var/lib/libv"
+)
+"""Sources of random numbers, and folders for the sockets and logs that QEMU makes."""
 
 
 class GuestNeed(NamedTuple):
-    """Something without which a VM does not start. `element` is of lxml or of ElementTree."""
+    """A disk, device or file of a VM. `element` is of lxml or of ElementTree."""
 
-    kind: Literal["path", "interface", "network"]
+    kind: NeedKind
     noun: str
     name: str
     element: Any
+    probe: Literal["path", "interface", "network", ""] = ""
+    """How a node is asked for it, if the VM does not start without it."""
 
 
 def needs_of_guest(root: Any) -> Iterator[GuestNeed]:
-    """Yield the files, disks, networks and devices of a <domain>."""
-    for path, noun in FILES_OF_GUEST.items():
-        for one in (one for one in root.iterfind(path) if (one.text or "").startswith("/")):
-            yield GuestNeed("path", noun, one.text.strip(), one)
-    for one in root.findall("devices/disk/source") + root.findall("devices/*/source[@dir]"):
-        path = one.get("dev") or one.get("file") or one.get("dir") or ""
-        if path.startswith("/") and one.get("startupPolicy") not in ("optional", "requisite"):
-            yield GuestNeed("path", "folder" if one.get("dir") else "disk", path, one)
-    for kind, attribute in SOURCES.items():
-        for one in root.iterfind(f"devices/interface[@type='{kind}']/source[@{attribute}]"):
-            if kind == "network":
-                yield GuestNeed("network", "libvirt network", one.get(attribute), one)
-            else:
-                noun = "bridge" if kind == "bridge" else "interface"
-                yield GuestNeed("interface", noun, one.get(attribute), one)
-    for one in root.iterfind("devices/hostdev[@type='pci']/source/address"):
-        with suppress(ValueError):
-            parts = (int(one.get(n, "0"), 0) for n in ("domain", "bus", "slot", "function"))
-            path = "/sys/bus/pci/devices/{:04x}:{:02x}:{:02x}.{:x}".format(*parts)
-            yield GuestNeed("path", "PCI device", path, one)
+    """Yield all that a <domain> needs of its node. A purely emulated device yields nothing."""
+    yield from _guest_firmware(root)
+    for device in root.iterfind("devices/*"):
+        yield from needs_of_device(device)
+    for path, noun in SETUP_OF_GUEST.items():
+        yield from (GuestNeed("setup", noun, "", one) for one in root.findall(path)[:1])
+    for one in root.iterfind("{*}commandline/{*}arg"):
+        for path in re.findall(r"(?:^|(?:file|path|script)[=:])(/[^,\s]+)", one.get("value", "")):
+            yield GuestNeed("other", "file of QEMU's command line", path, one)
+        for address in re.findall(r"^(?:vfio-pci|usb-host)\b", one.get("value", "")):
+            yield GuestNeed("device", "device of QEMU's command line", address, one)
+
+
+def needs_of_device(device: Any) -> Iterator[GuestNeed]:
+    """Yield what one element below <devices> needs of its node."""
+    if device.tag == "emulator":
+        yield from _guest_file("emulator", device.text, device)
+    elif device.tag == "disk":
+        yield from _guest_disk(device, device)
+    elif device.tag == "filesystem":
+        yield from _guest_folder(device)
+    elif device.tag == "hostdev" or device.get("type") in ("hostdev", "vdpa"):
+        yield _guest_hardware(device)
+    elif device.tag == "interface":
+        yield from _guest_network(device)
+    elif device.tag == "tpm" and device.find("backend[@type='emulator']") is not None:
+        paths = [one.get("path", "") for one in device.iterfind("backend/source")]
+        yield GuestNeed("state", "TPM state in", [*paths, "/var/lib/libvirt/swtpm"][0], device)
+    elif device.tag in EMULATED_DEVICES.split():
+        yield from _guest_backend(device)
+    else:
+        yield GuestNeed("other", "device", f"<{device.tag}>", device)
+    for rom in device.iterfind("rom[@file]"):
+        yield from _guest_file("ROM", rom.get("file"), rom)
+    for secret in device.iterfind(".//secret"):
+        yield GuestNeed("other", "libvirt secret", secret.get("uuid", ""), secret)
+
+
+def _guest_file(noun: str, text: str | None, element: Any) -> Iterator[GuestNeed]:
+    path = (text or "").strip()
+    if path.startswith("/"):
+        is_packaged = re.match(r"/(usr/)?(s?bin|lib\w*|share)/", path)
+        yield GuestNeed("package" if is_packaged else "file", noun, path, element, "path")
+
+
+def _guest_firmware(root: Any) -> Iterator[GuestNeed]:
+    for one in (one for path in FILES_OF_GUEST.split() for one in root.iterfind(path)):
+        yield from _guest_file("file", one.text, one)
+    for one in root.iterfind("sysinfo/entry[@file]"):
+        yield from _guest_file("file", one.get("file"), one)
+    signs = ("os/nvram", "os/loader[@type='pflash']", "os[@firmware='efi']")
+    uefi = [one for path in signs for one in root.iterfind(path)]
+    if uefi and root.find("os/loader[@stateless='yes']") is None:
+        paths = [one.get("file") or one.get("dev") for one in root.iterfind("os/nvram/source")]
+        paths += [root.findtext("os/nvram", "").strip(), "/var/lib/libvirt/qemu/nvram"]
+        if root.find("os/nvram[@type='network']") is None:
+            yield GuestNeed("state", "UEFI variables in", next(filter(None, paths)), uefi[0])
+
+
+def _guest_disk(disk: Any, layer: Any) -> Iterator[GuestNeed]:
+    """Yield the source of a disk, and then each backing file."""
+    is_medium = disk.get("device") in ("cdrom", "floppy")
+    is_read = is_medium or layer is not disk or disk.find("readonly") is not None
+    is_read = is_read or disk.find("transient") is not None
+    kind: NeedKind = "file" if is_read else "data"
+    for source in layer.iterfind("source"):
+        path = source.get("dev") or source.get("file") or source.get("dir") or ""
+        is_optional = source.get("startupPolicy") in ("optional", "requisite")
+        if is_optional and is_read:
+            continue
+        if source.get("protocol"):
+            hosts = (one.get("name", "localhost") for one in source.iterfind("host"))
+            yield GuestNeed(kind, "network disk on", " ".join(hosts), source)
+        elif source.get("pool"):
+            yield GuestNeed(kind, "volume", f"{source.get('pool')}/{source.get('volume')}", source)
+        elif path.startswith("/"):
+            noun = "medium" if is_medium else "disk" if layer is disk else "backing file"
+            yield GuestNeed(kind, noun, path, source, "" if is_optional else "path")
+        elif layer.get("type") == "nvme":
+            yield GuestNeed("device", "NVMe disk", "", source)
+        elif path or layer.get("type", "file") not in ("file", "block"):
+            yield GuestNeed("other", "disk", path or source.get("path", ""), source)
+    for lower in layer.iterfind("backingStore"):
+        yield from _guest_disk(disk, lower)
+
+
+def _guest_folder(share: Any) -> Iterator[GuestNeed]:
+    kind: NeedKind = "data" if share.find("readonly") is None else "file"
+    for source in share.iterfind("source") if share.get("type") != "ram" else ():
+        path = source.get("dir") or source.get("file") or source.get("dev") or ""
+        if path.startswith("/"):
+            yield GuestNeed(kind, "folder", path, source, "path")
+        else:
+            yield GuestNeed("other", "shared folder", path or source.get("socket", ""), source)
+
+
+def _guest_hardware(device: Any) -> GuestNeed:
+    bus = device.get("type", "").replace("hostdev", "pci")
+    for one in device.iterfind("source/address") if bus == "pci" else ():
+        try:
+            parts = [int(one.get(n, "0"), 0) for n in ("domain", "bus", "slot", "function")]
+        except ValueError:
+            continue
+        path = "/sys/bus/pci/devices/{:04x}:{:02x}:{:02x}.{:x}".format(*parts)
+        return GuestNeed("device", "PCI device", path, one, "path")
+    ids = (one.get("id", "").replace("0x", "") for one in device.iterfind("source/*[@id]"))
+    return GuestNeed("device", f"{bus.upper()} device".strip(), ":".join(ids), device)
+
+
+def _guest_network(card: Any) -> Iterator[GuestNeed]:
+    kind = card.get("type", "")
+    for source in card.iterfind("source") if kind in SOURCES else ():
+        name = source.get(SOURCES[kind], "")
+        if name and kind == "network":
+            yield GuestNeed("network", "libvirt network", name, source, "network")
+        elif name:
+            noun = "bridge" if kind == "bridge" else "interface"
+            yield GuestNeed("network", noun, name, source, "interface")
+    if kind not in (*SOURCES, "user", "null"):
+        yield GuestNeed("other", "network card of the type", kind, card)
+
+
+def _guest_backend(device: Any) -> Iterator[GuestNeed]:
+    """Yield the paths, addresses and servers of the node behind an emulated device."""
+    for one in device.iter():
+        named = (one.get(key) for key in ("path", "evdev", "dev", "rendernode", "socket"))
+        path = next(filter(None, named), (one.text or "").strip())
+        address = one.get("listen") or (one.get("address") if one.tag == "listen" else "")
+        address = one.get("host") if one.get("mode") == "bind" else address
+        if address and not re.fullmatch(r"0(\.0\.0\.0)?|::1?|127\..*|localhost", address):
+            yield GuestNeed("device", "listen address", address, one)
+        elif path.startswith("/dev/virtio-ports/"):  # the node is a VM itself
+            yield GuestNeed("setup", "port", path, one)
+        elif path.startswith("/") and one.get("mode") == "connect":
+            yield GuestNeed("other", "socket", path, one)
+        elif path.startswith("/") and device.get("model") in ("nvdimm", "virtio-pmem"):
+            yield GuestNeed("data", "persistent memory", path, one, "path")
+        elif path.startswith("/") and device.get("type") != "pty" and not ON_EACH_NODE.match(path):
+            is_device = path.startswith("/dev/")
+            yield GuestNeed("device" if is_device else "other", f"<{device.tag}> at", path, one)
+    backend = device.get("type", "none") if device.tag == "audio" else "none"
+    if backend not in ("none", "spice") or device.get("mode", "").startswith("host"):
+        yield GuestNeed("other", "device", f"<{device.tag}>", device)
+    elif device.find("backend[@type='passthrough']") is not None and not device.findall("*/device"):
+        yield GuestNeed("device", "<tpm> at", "/dev/tpm0", device)

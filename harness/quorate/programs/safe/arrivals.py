@@ -69,7 +69,7 @@ class Arrival:
         except ParseError:
             yield f"{path} on {self._node} is no definition of a VM"
             return
-        for kind, noun, name, _ in needs_of_guest(definition):
+        for _, noun, name, _, kind in (one for one in needs_of_guest(definition) if one.probe):
             if kind == "path":
                 is_missing = self._lacks_path(name)
             elif kind == "network":

@@ -7,6 +7,7 @@ from quorate.site.drbd.replica_states import degraded
 from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.read.files import STATUS
 from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
 from quorate.text import named
 
 ADD_CIB = "add the output of `cibadmin -Q`"
@@ -73,6 +74,12 @@ def _of_nodes(site: Site) -> Iterator[str]:
     domains = site.cib.of_type("VirtualDomain")
     if guests := [one.id for one in domains if not site.definition_of(one)]:
         yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"
+    unknown = [part for part in vm_parts.every(site) if part.answer == "unknown" and part.is_usual]
+    written = [part for part in unknown if part.need.kind in ("data", "state")]
+    if labels := [f"{part.label} of {part.guest.id}" for part in written]:
+        yield f"Whether all nodes share {named(labels)}: compare them on the nodes"
+    if labels := [*dict.fromkeys(part.label for part in unknown if part not in written)]:
+        yield f"Whether each node has {named(labels)}, which VMs need"
     if not site.files.of("units"):
         yield "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings"
     if not site.running:

@@ -10,7 +10,7 @@ from quorate.site.names import quotable
 from quorate.site.pacemaker import locations
 from quorate.site.read.source import Remark
 from quorate.site.site import Site
-from quorate.site.takeover import reachability, unmet_requirements
+from quorate.site.takeover import reachability, unmet_requirements, vm_parts
 from quorate.text import named
 
 COMMANDS = {
@@ -40,6 +40,7 @@ COMMANDS = {
     "virsh-net-list": "virsh net-list",
 }
 """The command behind an output, where its name does not tell."""
+UNASKED = {"volume": "its storage pool", "network disk on": "its disk on the network"}
 AS_ROOT = "collect as root, or with --sudo"
 
 
@@ -94,6 +95,11 @@ def gaps(site: Site) -> Iterator[Remark]:
             continue
         for resource in site.resources:
             unknown = [*unmet_requirements.unasked(site, resource, node)]
+            unknown += (
+                UNASKED[part.need.noun]
+                for part in vm_parts.of(site, resource)
+                if part.answer == "unknown" and part.need.noun in UNASKED
+            )
             if site.running[node].facts(resource.id, "failed"):
                 unknown.append("what its start needs")
             if resource.type == "VirtualDomain" and not site.definition_of(resource):

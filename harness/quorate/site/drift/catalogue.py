@@ -1,6 +1,6 @@
 """All differences that the forecast tells. Those that stop a resource are in `obstacles.py`."""
 
-from quorate.site.drift import boot, bridges, corosync, drbd, mounts, nodes, resources
+from quorate.site.drift import boot, bridges, corosync, drbd, mounts, nodes, resources, vm_parts
 from quorate.site.drift.drift import Drift
 from quorate.site.once import once
 from quorate.site.site import Site
@@ -30,5 +30,6 @@ KINDS = (
 
 @once
 def drifts(site: Site) -> list[Drift]:
-    """Return them for the nodes that were read."""
-    return [one for kind in KINDS for one in kind(site)] if site.running else []
+    """Return what VMs leave behind, and the differences of the nodes that were read."""
+    kinds = (vm_parts.left_behind, *KINDS) if site.running else (vm_parts.left_behind,)
+    return [one for kind in kinds for one in kind(site)]

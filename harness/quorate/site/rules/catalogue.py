@@ -29,6 +29,7 @@ from quorate.site.rules import (
     timers,
     upgrade,
     values,
+    vm_parts,
     watchdog,
 )
 from quorate.site.rules.rule import Rule, Severity, meant
@@ -40,6 +41,7 @@ MODULES = (
     values,
     state,
     lacking,
+    vm_parts,
     survivor,
     running,
     boot,

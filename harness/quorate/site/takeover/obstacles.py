@@ -63,7 +63,9 @@ def _missing_definitions(site: Site) -> Iterator[Obstacle]:
         path = guest.params["config"].text
         if path.startswith("/") and not storage_dependencies.providers(site, path):
             asked = {node for node, own in site.running.items() if path in own.paths}
-            for node in (n for n in site.nodes if site.lacks(n, path) and n not in asked):
+            for node in (
+                n for n in site.nodes if site.lacks_definition(n, guest) and n not in asked
+            ):
                 yield Obstacle("file", guest, node, f"{node} lacks {quotable(path)}", path)
 
 

@@ -155,8 +155,9 @@ def _of_parameters(resource: Resource) -> Iterator[Want]:
 
 def of_guest(guest: Guest) -> Iterator[Want]:
     """Yield what a VM's definition names on its node."""
-    for kind, noun, name, element in needs_of_guest(guest.root):
-        yield Want(kind, noun, name, guest.at(element))
+    for need in needs_of_guest(guest.root):
+        if need.probe:
+            yield Want(need.probe, need.noun, need.name, guest.at(need.element))
 
 
 def is_provided(site: Site, want: Want) -> bool:

@@ -159,7 +159,3 @@ def unasked(site: Site, resource: Resource, node: str) -> Iterator[str]:
             yield "its machine type"
         if libvirt.cpu_refusal(guest) is None:
             yield "its CPU"
-        if guest.root.find("devices/disk[@type='volume']") is not None:
-            yield "its storage pool"
-        if guest.root.find("devices/disk[@type='network']") is not None:
-            yield "its disk on the network"

@@ -9,6 +9,7 @@ from quorate.site.drbd import replication
 from quorate.site.pacemaker import storage_dependencies, storage_layers
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
 from quorate.site.twin import cluster_fs
 from quorate.site.twin.names import distinct, for_lvm
 from quorate.site.twin.notes import Notes
@@ -57,14 +58,18 @@ def note_disks(site: Site, owner: Resource, storage: Sequence[Resource], notes: 
     if stack and stack[-1].type != "drbd":
         where = " of ".join(filter(None, (storage_layers.device_of(site, stack[-1]), stack[-1].id)))
         notes.replaced.add("The lab's shared disk; a local one would not fail over", where)
-    definition = site.definition_of(owner) if owner.is_guest else None
-    for path in [*definition.disks][1:] if definition else ():
-        risk = (
-            ""
-            if storage_dependencies.providers(site, path)
-            else ", which no resource moves to another node"
-        )
-        notes.left_out.add(f"Further disks{risk}", f"{path} of {owner.id}")
+    _note_parts(site, owner, notes)
+
+
+def _note_parts(site: Site, owner: Resource, notes: Notes) -> None:
+    """Name the further disks of a VM, and what else it needs of its node."""
+    first = storage_layers.device_of(site, owner)
+    for part in (part for part in vm_parts.of(site, owner) if part.need.name != first):
+        if part.need.noun == "disk":
+            risk = "" if part.answer == "moves" else ", which no resource moves to another node"
+            notes.left_out.add(f"Further disks{risk}", f"{part.need.name} of {owner.id}")
+        elif part.need.kind not in ("package", "network"):
+            notes.left_out.add("What a VM needs of its node", f"{part.label} of {owner.id}")
 
 
 def note_unused_replicas(site: Site, real: Sequence[Resource], notes: Notes) -> None:

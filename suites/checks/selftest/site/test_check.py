@@ -66,9 +66,10 @@ def test_what_drbdadm_dumps_does_not_contradict_the_files_that_it_has_read(tmp_p
         shutil.copy(captured / name, tmp_path)
     dump = (captured / "drbd_info.txt").read_text().split("drbd.conf\n")[1].partition("---")[0]
     (tmp_path / "alpha.dump").write_text(dump)
-    assert found(tmp_path) == set()
+    # This collection is older than the question for the VMs' kernels.
+    assert {rule for rule, _ in found(tmp_path)} == {"vm-part-unknown"}
     (tmp_path / "bravo.dump").write_text(dump.replace("crc32c", "sha1"))
-    assert {rule for rule, _ in found(tmp_path)} == {"files-differ"}
+    assert {rule for rule, _ in found(tmp_path)} == {"files-differ", "vm-part-unknown"}
 
 
 def test_nothing_that_a_file_names_is_run_or_read(tmp_path, quorate):

@@ -1,0 +1,72 @@
+"""The disks, devices and files that a VM does not take along. See `takeover/vm_parts.py`."""
+
+from collections.abc import Iterable
+
+from quorate.site.rules.rule import Hits, Severity, rule
+from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
+from quorate.site.takeover.vm_parts import Part
+
+
+def _hits(parts: Iterable[Part]) -> Hits:
+    for part in parts:
+        names = {"FILE": part.guest.params["config"].text}
+        yield part.place, f"{part.guest.id}: {part.label}", names
+
+
+@rule("warning", alerts=True)
+def disk_stays_behind(site: Site) -> Hits:
+    """No resource moves a disk of a VM to another node.
+
+    After a failover the VM does not start. If that node has an old copy, the VM starts with old
+    data, and nothing reports it.
+
+    Put the disk on a DRBD volume or on a file system of the cluster, and write its new path in
+    FILE. If all nodes share this storage without Pacemaker, switch this rule off for the VM.
+    """
+    below = {disk.value for drbd in site.drbds for disk in drbd.all("disk")}  # another rule's
+    parts = vm_parts.at_risk(site, "stays", "data", "file")
+    yield from _hits(part for part in parts if part.need.name not in below)
+
+
+@rule("warning")
+def device_stays_behind(site: Site) -> Hits:
+    """A VM uses hardware or an address of its node.
+
+    After a failover the VM does not start, or it gets whichever device has that address there.
+
+    Take the device out of FILE, or reach it over the network. Let a console listen on 127.0.0.1.
+    If each node has such a device at the same address, switch this rule off for the VM.
+    """
+    yield from _hits(vm_parts.at_risk(site, "stays", "device"))
+
+
+def _loses_keys(site: Site) -> Severity:
+    parts = vm_parts.at_risk(site, "stays", "state")
+    return "warning" if any(part.need.element.tag == "tpm" for part in parts) else "note"
+
+
+@rule("warning", in_use=_loses_keys)
+def firmware_state_stays_behind(site: Site) -> Hits:
+    """The TPM state or the UEFI variables of a VM are on one node.
+
+    After a failover the VM starts with new or old ones. BitLocker then asks for its recovery key,
+    and a boot entry can be missing.
+
+    Put that path on a file system of the cluster. UEFI variables that no longer change can be
+    copied to each node while the VM is off.
+    """
+    yield from _hits(vm_parts.at_risk(site, "stays", "state"))
+
+
+@rule("warning")
+def vm_part_unknown(site: Site) -> Hits:
+    """A VM needs something on its node, and nothing shows that each node has it.
+
+    On a node without it the start fails, and the VM stays down. A disk in a local storage pool
+    does not move with the VM.
+
+    Take what the VM does not need out of FILE, such as an installation CD. Write a disk as a path
+    on DRBD or on a file system of the cluster. `quorate collect` looks for files on each node.
+    """
+    yield from _hits(vm_parts.at_risk(site, "unknown"))

@@ -1,0 +1,192 @@
+"""Whether each disk, device and file of a VM is there after a failover.
+
+The check, the forecast, the monitor, the twin and the gate all ask here.
+"""
+
+import re
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from quorate.site import tools
+from quorate.site.corosync.networks import member_at
+from quorate.site.drbd import replication
+from quorate.site.names import quotable
+from quorate.site.once import once
+from quorate.site.pacemaker import locations, storage_dependencies, storage_layers
+from quorate.site.read.cib import Resource
+from quorate.site.read.constraints import End
+from quorate.site.read.source import Place
+from quorate.site.site import Site
+from quorate.site.takeover import start_requirements, unmet_requirements
+from quorate.survival.guest_needs import GuestNeed, needs_of_guest
+
+Answer = Literal["moves", "on each node", "stays", "missing", "unknown"]
+"""`moves`: a resource or DRBD brings it along. `stays`: another node has at most an old copy, or
+another device. `missing`: a node that was read lacks it, which is an obstacle there."""
+SAN = re.compile(r"/dev/disk/by-path/.*(iscsi|-fc-)|/dev/mapper/(mpath|3[\da-f]{16})|/dev/rbd")
+LOCAL_FILE_SYSTEMS = ("ext2", "ext3", "ext4", "xfs", "btrfs")
+
+
+class Part(NamedTuple):
+    """A disk, device or file of a VM, and what a failover does to it."""
+
+    guest: Resource
+    need: GuestNeed
+    place: Place
+    answer: Answer
+    is_usual: bool = False
+    """Whether sound clusters have such an unknown part too, as a bridge. It is then no finding."""
+
+    @property
+    def label(self) -> str:
+        """Its noun and name, such as `the disk /dev/vg0/data`."""
+        noun, name = self.need.noun.removeprefix("the "), self.need.name
+        shown = name if re.fullmatch(r"[\w<>/:. -]*", name) else quotable(name)
+        return f"the {noun} {shown}".strip()
+
+
+def of(site: Site, guest: Resource) -> list[Part]:
+    """Return the parts of a VM. A device that needs nothing of its node is none."""
+    return [part for part in every(site) if part.guest is guest]
+
+
+@once
+def every(site: Site) -> list[Part]:
+    """Return the parts of all VMs of the cluster, by the definition on each node."""
+    found: dict[tuple[Resource, str, str], Part] = {}
+    for guest in site.cib.of_type("VirtualDomain"):
+        copies = (start_requirements.definition_on(site, guest, node) for node in site.running)
+        for copy in filter(None, dict.fromkeys((site.definition_of(guest), *copies))):
+            for need in needs_of_guest(copy.root):
+                part = Part(guest, need, copy.at(need.element), *_answer(site, guest, need))
+                found.setdefault((guest, need.noun, need.name), part)
+    return [*found.values()]
+
+
+def at_risk(site: Site, answer: Answer, *kinds: str) -> Iterator[Part]:
+    """Yield the unusual parts with an answer, of the VMs that may change their node."""
+    for part in every(site):
+        is_meant = part.answer == answer and not part.is_usual
+        if is_meant and (not kinds or part.need.kind in kinds) and _may_move(site, part.guest):
+            yield part
+
+
+def _nodes(site: Site, guest: Resource) -> list[str]:
+    """Return the nodes from which no constraint is known to keep a VM. A standby ends one day."""
+    ends = (End(guest.id), *site.constraints.firm_colocations.leaders(guest.id))
+    try:
+        return [
+            node
+            for node in site.nodes
+            if not any(locations.ban(site, end.id, node, promoted=end.promoted) for end in ends)
+        ]
+    except tools.Failed:  # the rules about locations report it
+        return site.nodes
+
+
+def _may_move(site: Site, guest: Resource) -> bool:
+    return not guest.is_clone and (len(_nodes(site, guest)) > 1 or not site.nodes)
+
+
+def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
+    if need.noun == "network disk on":
+        hosts = need.name.split()
+        is_local = len(hosts) == 1 and member_at(site, hosts[0])
+        return ("stays", False) if is_local else ("unknown", True)
+    if need.noun == "volume":  # only libvirt knows where its pool is
+        return "unknown", any(one.type != "drbd" for one in storage_layers.below(site, guest))
+    if need.name.startswith("/") and (answer := _by_storage(site, _resolved(site, need.name))):
+        return answer, False
+    if _is_missing(site, guest, need):
+        return "missing", False
+    if need.kind in ("data", "state"):
+        return _of_written(site, guest, _resolved(site, need.name))
+    if need.kind == "device":
+        is_by_name = need.noun == "listen address" and not re.fullmatch(r"[\d.]+|.*:.*", need.name)
+        return "unknown" if is_by_name or _is_cluster_address(site, need.name) else "stays", False
+    if need.probe and _is_seen_everywhere(site, guest, need):
+        return "on each node", False
+    return "unknown", need.kind in ("package", "network", "setup")
+
+
+def _is_cluster_address(site: Site, address: str) -> bool:
+    return any(one.params["ip"].text == address for one in site.cib.of_type("IPaddr", "IPaddr2"))
+
+
+def _resolved(site: Site, path: str) -> str:
+    """Return where a link leads on the nodes that were read, if that is the cluster's storage."""
+    targets = (own.paths[path].target for own in site.running.values() if path in own.paths)
+    paths = (path, *filter(None, targets))
+    return next((one for one in paths if start_requirements.is_on_storage(site, one)), path)
+
+
+def _by_storage(site: Site, path: str, above: tuple[Resource, ...] = ()) -> Answer | None:
+    """Return the answer for a path on DRBD or on a resource's storage; None for any other."""
+    if path.startswith("/dev/drbd"):
+        return "moves" if _is_replicated(site, path) else "unknown"
+    for one in storage_dependencies.providers(site, path):
+        if one.type == "Filesystem" and one not in above:
+            device, fstype = one.params["device"].text, one.params["fstype"]
+            is_bound = fstype.is_("none") and not _by_storage(site, device, (*above, one))
+            is_own = one.is_clone and fstype.is_(*LOCAL_FILE_SYSTEMS)
+            if is_bound or is_own or _is_beside_replicas(site, device):
+                return None
+        return "moves"
+    return "moves" if start_requirements.is_on_storage(site, path) else None
+
+
+def _is_replicated(site: Site, device: str) -> bool:
+    """Return whether DRBD has a device, and can be primary for it. Without its files, it has."""
+    by_name = re.fullmatch(r"/dev/drbd/by-res/([^/]+)(?:/(\d+))?", device)
+    by_disk = device.replace("/drbd/by-disk/", "/")
+    for drbd in site.drbds:
+        is_named = by_name and by_name[1] == drbd.name
+        if is_named or device in drbd.devices or by_disk in (d.value for d in drbd.all("disk")):
+            volumes = [one.value for _, one in drbd.section.walk() if one.name == "volume"]
+            has_volume = not by_name or by_name[2] in (None, *(volumes or ["0"]))
+            is_promoted = any(drbd is managed for _, managed in site.managed) or not site.cib.whole
+            return has_volume and (is_promoted or replication.is_version_9(site, drbd))
+    return not site.drbds or len(site.managed) < len(site.replicas)
+
+
+def _is_beside_replicas(site: Site, device: str) -> bool:
+    """Return whether a device is in a volume group below DRBD, of which each node has its own."""
+    disks = (disk.value for drbd in site.drbds for disk in drbd.all("disk"))
+    groups = {_group_of(disk) for disk in disks} - {""}
+    return _group_of(device) in groups and not storage_dependencies.providers(site, device)
+
+
+def _group_of(device: str) -> str:
+    names = storage_dependencies.names_of(device)
+    found = (re.fullmatch(r"/dev/(?!mapper/|md/)([^/]+)/[^/]+", name) for name in names)
+    return next((one[1] for one in found if one and device.count("/") == 3), "")
+
+
+def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
+    """Return the answer for a path that no resource moves. That it exists proves nothing."""
+    if SAN.match(path):
+        return "unknown", True
+    if _is_beside_replicas(site, path) or storage_dependencies.providers(site, path):
+        return "stays", False
+    if not site.cib.whole or unmet_requirements.may_appear(site, guest, path):
+        return "unknown", True
+    return "stays", False
+
+
+def _is_missing(site: Site, guest: Resource, need: GuestNeed) -> bool:
+    lacks = unmet_requirements.every(site)
+    own = (lack for node in _nodes(site, guest) for lack in lacks.get((guest, node), ()))
+    return any(lack.name == need.name for lack in own) if need.probe else False
+
+
+def _is_seen_everywhere(site: Site, guest: Resource, need: GuestNeed) -> bool:
+    """Return whether each node that may run the VM was asked, and has the part."""
+    nodes = _nodes(site, guest)
+    if not nodes or any(node not in site.running for node in nodes):
+        return False
+    seen = [site.running[node] for node in nodes]
+    if need.probe == "path":
+        return all(own.paths.get(need.name, ("",))[0] == "there" for own in seen)
+    if need.probe == "interface":
+        return all(need.name in own.interfaces for own in seen)
+    return all(need.name in own.networks("active") for own in seen)

@@ -1,0 +1,115 @@
+"""Each disk, device and file of a VM gets one answer, which the check and the forecast use."""
+
+import pytest
+from quorate.report import site_words
+from quorate.site.read.files import find
+from quorate.site.rules.catalogue import RULES
+from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
+
+from suites.checks.selftest.site.example import checked, edited
+
+OWN_RULES = [rule for rule in RULES.values() if rule.find.__module__.endswith("vm_parts")]
+MOUNT = "crm.txt | | primitive images Filesystem directory=/srv/images "
+VOLUME = "drbd.res | meta-disk internal; | meta-disk internal; volume 0 { } volume 1 { }"
+DISK, DEVICE = "disk-stays-behind", "device-stays-behind"
+STATE, UNKNOWN = "firmware-state-stays-behind", "vm-part-unknown"
+
+
+def disk(source, more="", device="disk"):
+    return f"<disk device='{device}'><source {source}/>{more}</disk>"
+
+
+IMAGE = disk("file='/srv/images/b.qcow2'")
+PARTS = [
+    (disk("dev='/dev/guests/spool'"), (), "stays", DISK),
+    (IMAGE, (), "stays", DISK),
+    (IMAGE, (f"{MOUNT} device=nas:/images fstype=nfs",), "moves", ""),
+    (IMAGE, (f"{MOUNT} device=/dev/guests/images fstype=xfs",), "stays", DISK),
+    (IMAGE, (f"{MOUNT} device=/dev/sdb fstype=xfs\\nclone all images",), "stays", DISK),
+    (IMAGE, ("crm.txt | | location never mail -inf: west",), "stays", ""),
+    (
+        IMAGE,
+        ("crm.txt | west utilization | west attributes standby=on utilization",),
+        "stays",
+        DISK,
+    ),
+    (disk("file='/srv/b.img' startupPolicy='optional'"), (), "stays", DISK),
+    (disk("dev='/dev/drbd/by-res/mail/1'"), (VOLUME,), "moves", ""),
+    (disk("dev='/dev/drbd/by-res/mail/1'"), (), "unknown", UNKNOWN),
+    (disk("dev='/dev/drbd9'"), (), "unknown", UNKNOWN),
+    (disk("dev='/dev/mapper/mpatha'"), (), "unknown", ""),
+    (disk("pool='default' volume='b'"), (), "unknown", UNKNOWN),
+    ("<disk><source protocol='rbd'><host name='ceph'/></source></disk>", (), "unknown", ""),
+    ("<disk><source protocol='nbd'><host name='east'/></source></disk>", (), "stays", DISK),
+    (disk("file='/srv/setup.iso'", device="cdrom"), (), "unknown", UNKNOWN),
+    ("<filesystem><source dir='/srv/share'/></filesystem>", (), "stays", DISK),
+    ("<hostdev type='usb'><source><vendor id='0x1'/></source></hostdev>", (), "stays", DEVICE),
+    ("<hostdev type='pci'><source><address bus='3'/></source></hostdev>", (), "stays", DEVICE),
+    ("<serial type='dev'><source path='/dev/ttyS0'/></serial>", (), "stays", DEVICE),
+    ("<graphics type='vnc' listen='192.0.2.11'/>", (), "stays", DEVICE),
+    ("<tpm><backend type='passthrough'/></tpm>", (), "stays", DEVICE),
+    ("<tpm><backend type='emulator'/></tpm>", (), "stays", STATE),
+    ("<interface type='vhostuser'/>", (), "unknown", UNKNOWN),
+    ("<teleporter/>", (), "unknown", UNKNOWN),
+]
+NEED_NOTHING = """<disk device='cdrom'><readonly/></disk>
+<disk device='cdrom'><source file='/srv/setup.iso' startupPolicy='optional'/></disk>
+<channel type='unix'><source mode='bind' path='/var/lib/libvirt/qemu/channel/agent'/></channel>
+<serial type='pty'><source path='/dev/pts/3'/></serial><console type='pty' tty='/dev/pts/3'/>
+<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>
+<graphics type='vnc' listen='0.0.0.0'><listen type='address' address='::'/></graphics>
+<video><model type='qxl'/></video><audio type='spice'/><redirdev type='spicevmc'/>
+<watchdog model='i6300esb'/><memballoon model='virtio'/><input type='tablet'/>"""
+
+
+def with_devices(folder, devices, *edits):
+    return edited(folder, f"mail.xml | </devices> | {devices}</devices>", *edits)
+
+
+def broken(site):
+    return [rule.name for rule in OWN_RULES if rule.hits(site)]
+
+
+@pytest.mark.parametrize(("device", "edits", "answer", "rule"), PARTS)
+def test_part(tmp_path, device, edits, answer, rule):
+    site = Site(find(with_devices(tmp_path, device, *edits)))
+    assert [part.answer for part in vm_parts.every(site)] == ["moves", "unknown", answer]
+    assert broken(site) == ([rule] if rule else [])
+
+
+def test_a_device_that_needs_nothing_of_its_node_is_no_part(tmp_path):
+    site = Site(find(with_devices(tmp_path, NEED_NOTHING)))
+    assert [part.label for part in vm_parts.every(site)] == [
+        "the disk /dev/drbd0",
+        "the bridge br0",
+    ]
+
+
+def test_the_forecast_names_the_disk_that_stays_behind(tmp_path):
+    cut = checked(with_devices(tmp_path, IMAGE)).forecasts[0]
+    [alarm] = filter(site_words.is_alarm, site_words.outcome(cut))
+    assert alarm.endswith("old data: no resource moves the disk /srv/images/b.qcow2")
+
+
+SECOND = (
+    "crm.txt | | primitive disk2 ocf:linbit:drbd drbd_resource=shop",
+    "crm.txt | | clone disks2 disk2 meta promotable=true",
+    "crm.txt | | primitive shop VirtualDomain config=/etc/guests/shop.xml",
+    *(
+        f"{node}/{file} | | @{file}"
+        for node in ("east", "west")
+        for file in ("drbd.res", "mail.xml")
+    ),
+    "east/drbd.res | | resource shop { device /dev/drbd1; on east { } on west { } }",
+    "east/shop.xml | | <domain type='kvm'><name>shop</name></domain>",
+)
+COPIED = ("west/drbd.res | | resource shop { }", "west/shop.xml | | @east/shop.xml")
+
+
+@pytest.mark.parametrize("copied", [(), COPIED], ids=["on one node", "on both"])
+def test_the_node_whose_folder_lacks_a_part_is_named(tmp_path, copied):
+    site = Site(find(edited(tmp_path, *SECOND, *copied)))
+    lacking = {"disk2: west lacks DRBD's resource shop", "shop: west lacks /etc/guests/shop.xml"}
+    found = {hit.text for hit in RULES["file-missing-on-node"].hits(site)}
+    assert found == (set() if copied else lacking)
