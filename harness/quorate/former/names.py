@@ -45,6 +45,7 @@ RENAMED = {
 ATTRIBUTES = {
     "judge.invariants.catalogue": {"Invariant.sure": "former.records.always_sure"},
     "judge.judgement": {"Judgement.unfit": "former.judge.doubted"},
+    "plan.settings": {"Operations.longest_monitor_s": "former.suites.longest_monitor_s"},
     "record.finding": {
         "Finding.evidence": "former.judge.evidence",
         "Finding.invariant": "former.judge.number",

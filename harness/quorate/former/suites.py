@@ -41,3 +41,10 @@ def known_gap(
     re.compile(pattern)
     re.compile(more.get("evidence", ""))
     cluster.timeline.note(KnownGap(rule=rule, pattern=pattern, why=why, remedy=remedy, **more))
+
+
+def longest_monitor_s(operations: object) -> int:
+    """Return the longest monitor interval of the agents on a data node."""
+    of_drbd = ("drbd_monitor_promoted_s", "drbd_monitor_unpromoted_s")
+    keys = (*of_drbd, "guest_monitor_s", "ping_monitor_s")
+    return max(int(vars(operations).get(key, 0)) for key in keys)

@@ -230,13 +230,6 @@ class Operations(Partial):
     guest_migrate_from_timeout_s: Duration = 60
     """Timeout of `migrate_from` for a guest."""
 
-    @property
-    def longest_monitor_s(self) -> int:
-        """The longest monitor interval of the agents on a data node."""
-        of_drbd = ("drbd_monitor_promoted_s", "drbd_monitor_unpromoted_s")
-        keys = (*of_drbd, "guest_monitor_s", "ping_monitor_s")
-        return max(int(vars(self).get(key, 0)) for key in keys)
-
 
 class Timings(Partial):
     """Settings that differ between an emulated and an accelerated cluster."""

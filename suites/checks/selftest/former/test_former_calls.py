@@ -75,6 +75,12 @@ def test_a_module_that_lost_a_name_is_still_one_module():
     assert import_module("harness.lab.state") is import_module("quorate.lab.state")
 
 
+def test_the_longest_monitor_is_found_with_a_warning(plan):
+    operations = plan.operations.model_copy(update={"guest_monitor_s": 999})
+    with pytest.warns(OldName):
+        assert operations.longest_monitor_s == 999
+
+
 def test_former_attributes_are_found_with_a_warning():
     replica = Replica(role="Primary")
     with pytest.warns(OldName):
