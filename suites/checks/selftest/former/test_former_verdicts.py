@@ -2,6 +2,7 @@
 
 import json
 import lzma
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -96,6 +97,25 @@ def test_a_record_of_format_6_opens_whole_and_fails_as_before(tmp_path):
     assert {(one.diskless, one.thin) for one in record.topology.volumes.values()} == {((), False)}
     assert former(6).verdict is Verdict.FAIL
     assert differences(former(6), judge(record)) == []
+
+
+def verdicts_of(release):
+    """Return what a release's judge has stored for the captured records, by their names."""
+    with tarfile.open(CAPTURED / f"verdicts-of-{release}.tar.xz") as archive:
+        return {Path(one.name).parent.name: archive.extractfile(one).read() for one in archive}
+
+
+OF_0_7_0 = verdicts_of("0.7.0")
+
+
+@pytest.mark.parametrize("name", OF_0_7_0)
+def test_a_verdict_of_0_7_0_opens_and_its_record_gets_the_same_one(tmp_path, name):
+    stored = lzma.decompress((CAPTURED / f"{name}.jsonl.xz").read_bytes())
+    (tmp_path / "timeline.jsonl").write_bytes(stored)
+    before, now = read_judgement(OF_0_7_0[name]), judge(read(tmp_path / "timeline.jsonl"))
+    assert [*describe(before)]
+    assert now.verdict is before.verdict
+    assert {one.rule for one in now.broken} == {one.rule for one in before.broken}
 
 
 def test_a_newer_record_with_new_keys_is_not_called_damaged(tmp_path):
