@@ -15,7 +15,7 @@ from quorate.site.twin import folder, make
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives, as for `quorate check`.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder, or that of a twin.")
 _GUEST = typer.Option(
-    metavar="NAME", help="A VM or service that is real in the lab; can be repeated. Default: all."
+    metavar="NAME", help="A VM or service that the twin boots; can be repeated. Default: all."
 )
 
 

@@ -107,7 +107,7 @@ class Twin(StrictModel):
     vm_mib: dict[str, int] = Field(default={}, description="MiB by VM")
     """The real memory of the VMs, as the files state it."""
     others_mib: dict[Id, int] = Field(default={}, description="MiB by resource")
-    """The memory of the VMs that are not real. Each node must have room for them too."""
+    """The memory of the VMs that are not booted. Each node must have room for them too."""
     devices: dict[str, dict[str, str | int]] = Field(
         default={}, description="keys of a guest, by VM"
     )

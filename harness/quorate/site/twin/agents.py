@@ -60,7 +60,7 @@ def of_lock_manager(site: Site, notes: Notes) -> dict[str, Agent]:
 
 
 def of_other(one: Resource, plan: Plan, notes: Notes) -> Agent:
-    """Return the agent of a resource that no real VM needs."""
+    """Return the agent of a resource that no booted VM needs."""
     if one.type in ("ping", "pingd"):
         hosts = [str(plan.gateway("lan")) for _ in one.params["host_list"].text.split() or [""]]
         notes.replaced.add("The lab's gateway, for each ping target", one.id)

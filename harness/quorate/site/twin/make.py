@@ -78,7 +78,7 @@ def limits_for(timers: Timers) -> dict[str, Any]:
 
 
 def make(files: Files, wanted: Sequence[str] = ()) -> Made:
-    """Return the twin of a site. `wanted` names the real VMs; by default all are.
+    """Return the twin of a site. `wanted` names the booted VMs; by default all are.
 
     Raises:
         InputError: the lab cannot build it.

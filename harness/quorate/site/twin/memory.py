@@ -60,7 +60,7 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
         notes.replaced.add(f"1/{scale} of all memory; each VM takes all of its part at its start")
     rest = {"others_mib": others} if others and all(others.values()) else {}
     if rooms and others:
-        notes.replaced.add("Each node keeps the memory of the VMs that are not real", *others)
+        notes.replaced.add("Each node keeps the memory of the VMs that are not booted", *others)
     return {
         "twin": {"scale": scale, "node_mib": rooms, "vm_mib": sizes, **rest},
         "guests": {name: {"memory_mib": mib} for name, mib in sizes.items()},
@@ -80,7 +80,7 @@ def _rooms_mib(site: Site, others: dict[str, int], notes: Notes) -> dict[str, in
     if unknown := [node for node, mib in rooms.items() if mib < LEAST_NODE_MIB]:
         notes.left_out.add(f"{NO_SHORTAGE} until `quorate collect` has read that of", *unknown)
     elif unknown := [name for name, mib in others.items() if not mib or len(rooms) > 2]:
-        notes.left_out.add(f"{NO_SHORTAGE} while these VMs are not real", *unknown)
+        notes.left_out.add(f"{NO_SHORTAGE} while these VMs are not booted", *unknown)
     return {} if unknown else rooms
 
 

@@ -1,4 +1,4 @@
-"""The VMs or services of a site that can be real in the lab, each with its storage."""
+"""The VMs or services of a site that a twin can boot, each with its storage."""
 
 import re
 from collections.abc import Iterator, Sequence
