@@ -9,8 +9,9 @@ import typer
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
+from quorate.plan.twin import PLAN
 from quorate.site.check.check import clusters
-from quorate.site.twin import folder, make
+from quorate.site.twin import folder, make, own_vm
 
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives, as for `quorate check`.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder, or that of a twin.")
@@ -37,7 +38,8 @@ def twin(
     files, *others = clusters(paths)
     if others:
         raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
-    made = make.make(files, [name for names in guest or () for name in names.split(",")])
+    wanted = [name for names in guest or () for name in names.split(",")]
+    made = make.make(files, wanted, own_vm.split(into / PLAN)[1])
     kept = folder.write(made, into)
     write(folder.summary(made))
     for name in kept:

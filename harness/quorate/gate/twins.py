@@ -57,7 +57,7 @@ class Twins:
 
 def _stored(files: Files, real: Sequence[str], twins: Path, entries: Entries) -> Path:
     """The folder is named for its content, so that its checkpoint is found again."""
-    made = make(files, real)
+    made = make(files, real, entries)
     own = {name: entry for name, entry in entries.items() if name in made.plan["guests"]}
     digest = hashlib.sha256(repr((made.files, made.plan, own)).encode()).hexdigest()[:8]
     place = twins / f"{re.sub(r'[^A-Za-z0-9-]', '_', Path(files.name).name)[:40]}-{digest}"

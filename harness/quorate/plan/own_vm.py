@@ -73,7 +73,8 @@ def needs(plan: Plan, vm: GuestPlan, stated: Mapping[str, object]) -> dict[str, 
         nodes = (node for node in plan.data_nodes if node.memory_mib < least_mib)
         found["nodes"] = {node.name: {"memory_mib": least_mib} for node in nodes}
     if plan.twin:
-        found["twin"] = {"replaced": [*dict.fromkeys([f"{REAL}: {vm}", *plan.twin.replaced])]}
+        told = [f"{one}: {vm}" for one in (REAL, *plan.twin.unmatched.get(vm.name, ()))]
+        found["twin"] = {"replaced": [*dict.fromkeys([*told, *plan.twin.replaced])]}
     return found
 
 

@@ -23,6 +23,7 @@ from quorate.site.twin.disks import note_disks
 from quorate.site.twin.links import links_of
 from quorate.site.twin.memory import THIRD_MIB
 from quorate.site.twin.notes import Notes
+from quorate.site.twin.own_vm import SMALL_VM, label_of
 from quorate.site.twin.servers import PACKAGES
 from quorate.site.twin.systems import release_of, remedies_of
 from quorate.site.twin.workloads import Workload
@@ -131,8 +132,7 @@ def _guest(site: Site, vm: Workload, lab: Plan, number: int, notes: Notes) -> Ra
     elif not vm.owner.is_guest:
         notes.replaced.add("An added VM follows a service, and writes to its storage", vm.name)
     else:
-        name = vm.name if vm.name == vm.id else f"{vm.name} ({vm.id})"
-        notes.replaced.add("The lab's small VM with one raw disk", name)
+        notes.replaced.add(SMALL_VM, label_of(vm.name, vm.id))
         if definition:
             notes.own.add("Cache modes", f"{vm.disk.cache} for {vm.name}")
         else:

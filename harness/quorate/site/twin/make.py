@@ -30,13 +30,14 @@ from quorate.site.twin.features import lacking
 from quorate.site.twin.machines import machines_of
 from quorate.site.twin.memory import most_vms, sizes_of
 from quorate.site.twin.names import with_host_names
-from quorate.site.twin.notes import Notes
-from quorate.site.twin.own_vm import devices_of
+from quorate.site.twin.notes import Notes, Topics
+from quorate.site.twin.own_vm import SMALL_VM, Entries, devices_of, label_of
 from quorate.site.twin.placement import placement_of, unsettled
 from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons
 from quorate.site.twin.servers import page_of
 from quorate.site.twin.syntax import text_of
 from quorate.site.twin.systems import PACEMAKER
+from quorate.site.twin.unmatched import unmatched
 from quorate.site.twin.versions import versions_of
 from quorate.site.twin.workloads import Workload, candidates
 from quorate.storage.catalogue import storage_of
@@ -77,8 +78,10 @@ def limits_for(timers: Timers) -> dict[str, Any]:
     return {"kvm": classes}
 
 
-def make(files: Files, wanted: Sequence[str] = ()) -> Made:
+def make(files: Files, wanted: Sequence[str] = (), own: Entries | None = None) -> Made:
     """Return the twin of a site. `wanted` names the booted VMs; by default all are.
+
+    `own` has the entry of the user's own VM. It changes only what the user is told.
 
     Raises:
         InputError: the lab cannot build it.
@@ -93,7 +96,7 @@ def make(files: Files, wanted: Sequence[str] = ()) -> Made:
         if reason := next(reasons(site), ""):
             raise Refused(reason)
         vms, others = candidates(site)
-        return _made(site, _chosen(site, vms, others, wanted), others, notes)
+        return _made(site, _chosen(site, vms, others, wanted), others, notes, own or {})
     except (Refused, InputError) as error:
         raise InputError(hide(f"no twin of {files.name}: {error}")) from None
     except tools.Failed as error:
@@ -139,7 +142,9 @@ def _chosen(
     return chosen
 
 
-def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes: Notes) -> Made:
+def _made(
+    site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes: Notes, own: Entries
+) -> Made:
     hide = secrets_of(site).hide
     raw = merge(machines_of(site, vms, notes), sizes_of(site, vms, notes))
     raw = merge(raw, {"twin": {"of": hide(topology_of(site, {}).name or named(site.nodes))}})
@@ -175,8 +180,9 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
         "left_out": notes.left_out.lines(hide, ON_PAGE),
         "disks": {vm.name: vm.disk.model_dump(exclude_defaults=True) for vm in vms},
         "devices": {
-            vm.name: devices_of(own) for vm in vms if (own := site.definition_of(vm.owner))
+            vm.name: devices_of(one) for vm in vms if (one := site.definition_of(vm.owner))
         },
+        "unmatched": {vm.name: [*map(hide, found)] for vm in vms if (found := unmatched(site, vm))},
         "ping_attribute": topology.ping_attribute,
         "tie_breaker": topology.quorum.tie_breaker,
         "as_read": settings,
@@ -192,10 +198,26 @@ def _made(site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes:
     raw["twin"]["timers"] = {
         key: value for key, value in topology.timers if value not in (0, planned[key])
     }
-    told = {"Your own": notes.own, "Replaced": notes.replaced, "Left out": notes.left_out}
+    told = _told(vms, notes, own, raw["twin"]["unmatched"])
     lines = {title: topics.lines(hide) for title, topics in told.items()}
     failures = [*certain_failures(checked, [vm.id for vm in vms])]
     return Made(files | of_9, raw, objectives, lines, failures, topology.timers)
+
+
+def _told(
+    vms: Sequence[Workload], notes: Notes, own: Entries, lacks: Mapping[str, Sequence[str]]
+) -> dict[str, Topics]:
+    """Return the sentences by their heading. The plan names no image, since that may go again."""
+    for vm in (vm for vm in vms if vm.name in own):
+        notes.replaced.remove(SMALL_VM, label := label_of(vm.name, vm.id))
+        notes.own.add(label, f"a copy of {own[vm.name]['image']}")
+    images = Topics()
+    for name in (name for name in own or lacks if name in lacks):
+        for sentence in lacks[name]:
+            images.add(sentence, name)
+    told = {"Your own": notes.own, "Replaced": notes.replaced, "Left out": notes.left_out}
+    heading = "Your own VM in the lab" if own else "Before you copy a disk for an own VM"
+    return told | ({heading: images} if images.lines(str) else {})
 
 
 def _as_installed(twin: Site, plan: Plan, vms: Sequence[Workload]) -> Site:

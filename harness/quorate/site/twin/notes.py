@@ -15,6 +15,12 @@ class Topics:
         """Add a sentence, or more names to it."""
         self._names.setdefault(text, []).extend(names)
 
+    def remove(self, text: str, name: str) -> None:
+        """Take a name from a sentence, and with the last one the sentence."""
+        self._names[text] = [one for one in self._names.get(text, ()) if one != name]
+        if not self._names[text]:
+            del self._names[text]
+
     def add_further(self, other: "Topics", condition: str) -> None:
         """Add what only the other topics have, as true under a condition."""
         for text, names in other._names.items():

@@ -19,24 +19,42 @@ from quorate.site.read.xml import Guest
 
 Entries = Mapping[str, Mapping[str, Any]]
 """By VM: the keys that the user has written."""
+SMALL_VM = "The lab's small VM with one raw disk"
+DISK = "devices/disk[not(@device) or @device='disk' or @device='lun'][1]"
 
 
-def devices_of(definition: Guest) -> dict[str, str]:
-    """Return the firmware and the first network card, as far as a plan can state them."""
-    root, is_q35 = definition.root, "q35" in machine_of(definition)
-    mac, bus, slot = (
-        str(root.xpath(f"string(devices/interface[1]/{path})"))
-        for path in ("mac/@address", "address/@bus", "address/@slot")
-    )
-    card = "enp1s0" if is_q35 else "ens3"
-    with suppress(ValueError):
-        card = f"enp{int(bus, 0)}s{int(slot, 0)}" if is_q35 else f"ens{int(slot, 0)}"
+def devices_of(definition: Guest) -> dict[str, str | int]:
+    """Return the firmware, the sectors and the first card, as far as a plan can state them."""
+    root, card = definition.root, card_of(definition)
+    mac = str(root.xpath("string(devices/interface[1]/mac/@address)"))
     is_uefi = root.xpath("os[@firmware='efi' or loader/@type='pflash']")
     return {
         "firmware": "uefi" if is_uefi else "bios",
+        **(
+            {"sector_size": 4096} if root.xpath(f"{DISK}/blockio[@logical_block_size=4096]") else {}
+        ),
         **({"card": card} if re.match(CARD, card) else {}),
         **({"mac": mac} if re.match(MAC, mac) else {}),
     }
+
+
+def card_of(definition: Guest) -> str:
+    """Return the name that Linux gives to the first network card."""
+    is_q35 = "q35" in machine_of(definition)
+    index, bus, slot = (
+        str(definition.root.xpath(f"string(devices/interface[1]/{path})"))
+        for path in ("acpi/@index", "address/@bus", "address/@slot")
+    )
+    with suppress(ValueError):
+        if index:
+            return f"eno{int(index)}"
+        return f"enp{int(bus, 0)}s{int(slot, 0)}" if is_q35 else f"ens{int(slot, 0)}"
+    return "enp1s0" if is_q35 else "ens3"
+
+
+def label_of(name: str, resource: str) -> str:
+    """Return a VM as the summary of a twin names it."""
+    return name if name == resource else f"{name} ({resource})"
 
 
 def split(file: Path) -> tuple[dict[str, Any], Entries]:
