@@ -25,7 +25,15 @@ QUERY = b"id\1\0\0\1\0\0\0\0\0\0\4ldap\7example\0\0\1\0\1"
 REFUSED = 5
 DOMAIN = """<domain type='qemu'><name>db</name><memory unit='MiB'>16</memory>
 <os><type machine='pc'>hvm</type></os><devices><disk type='file'><driver name='qemu' type='raw'/>
-<source file='{}'/><target dev='vda' bus='virtio'/></disk></devices></domain>"""
+<source file='{}'/><target {}/></disk>
+<disk device='cdrom'><target dev='hda'/></disk></devices></domain>"""
+AS_ON_A_NODE = """cd {}; mkdir -m 711 /var/lib/libvirt/images
+virsh() {{
+    [ "$1" != blockcopy ] || setpriv --reuid 65534 --clear-groups env -C "${{4%/*}}" true || return
+    command virsh --connect qemu:///system "$@"
+}}
+{}
+rmdir /var/lib/libvirt/images"""
 
 
 def sh(script, **how):
@@ -150,12 +158,16 @@ def test_outside_a_lab_there_is_no_probe_no_write_and_no_login(planned, office, 
             office(act, vm)
 
 
-def test_the_manual_copies_the_disk_of_a_running_vm(planned, capsule, image, tmp_path, state):
+@pytest.mark.parametrize("target", ["dev='vda' bus='virtio'", "dev='sda' bus='sata'"])
+def test_the_manual_copies_the_disk_of_a_running_vm(planned, capsule, image, state, target):
+    """The capsule has its own /var/lib/libvirt. QEMU's user must be able to reach the copy."""
+    tmp_path = image.parent
     live = image.rename(tmp_path / "live")
     with closing(libvirt.open(capsule.libvirt_uri)) as node:
-        vm = node.createXML(DOMAIN.format(live))
-        env = os.environ | {"LIBVIRT_DEFAULT_URI": capsule.libvirt_uri}
-        sh(sample("copy-a-disk"), cwd=tmp_path, env=env)
+        vm = node.createXML(DOMAIN.format(live, target))
+        inside = ["nsenter", f"--target={capsule.init.pid}", "--mount", "--pid", "sh", "-ec"]
+        script = AS_ON_A_NODE.format(tmp_path, sample("copy-a-disk"))
+        subprocess.run([*inside, script], check=True)
         assert vm.isActive()
         assert str(live) in vm.XMLDesc()
     sh("qemu-img compare -U live db.qcow2", cwd=tmp_path)
