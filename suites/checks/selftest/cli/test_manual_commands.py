@@ -64,13 +64,16 @@ def prepare_project(quorate):
 
 
 def prepare_own_vm(quorate):
-    """Make a twin with the VM db, and type the keys of the page into it."""
+    """Make a twin with the VM db and its images, and type the keys of the page into it."""
     for file in filter(Path.is_file, [*Path("cluster").rglob("*")]):
         file.write_text(file.read_text().replace("mail", "db"))
         file.rename(file.with_name(file.name.replace("mail", "db")))
     quorate("twin", "cluster")
     plan, keys = Path("twin/plan.yml"), sample("own-vm").partition("  db:\n")[2]
     plan.write_text(plan.read_text().replace("    memory_mib: 4096\n", keys, 1))
+    Path("db.raw").write_bytes(bytes(510) + b"\x55\xaa" + bytes(2**20 - 512))
+    for name in ("db.qcow2", "db-upgraded.qcow2"):
+        subprocess.run(["qemu-img", "convert", "-O", "qcow2", "db.raw", name], check=True)
 
 
 def parsed(name, *words):
