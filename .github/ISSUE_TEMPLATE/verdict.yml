@@ -14,4 +14,4 @@ body:
   - type: textarea
     id: record
     attributes:
-      label: The test's `timeline.jsonl` (attach it; it contains no secret of the lab)
+      label: The test's `timeline.jsonl` (pack it with `gzip -k`, and attach that; it contains no secret of the lab)

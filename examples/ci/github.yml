@@ -45,7 +45,10 @@ jobs:
             pipx install --force "${QUORATE_SOURCE:?set this variable of the repository}"
       - name: Test
         timeout-minutes: 200 # the next steps still run
-        run: sudo --preserve-env examples/ci/night
+        # Ubuntu's sudo-rs keeps only the variables that are named.
+        run: |
+          names=$(compgen -e | grep -iE '^(NIGHT|QUORATE|PYTEST)_|_proxy$' | paste -sd,)
+          sudo --preserve-env="$names" examples/ci/night
       - name: Show the summary
         id: end
         if: always()

@@ -1,5 +1,12 @@
 # As .gitlab-ci.yml of your project, started by a schedule. The runner must be privileged.
+# It needs GitLab 17.11 or later.
 # Set the CI/CD variable QUORATE_SOURCE to what pipx shall install: a wheel in the project, or git+URL@TAG.
+spec:
+  inputs: # a manual run may set these, also where pipeline variables are forbidden
+    accept:
+      default: ""
+      description: Accept these runs, as the top of night.html names them, and test nothing
+---
 workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
@@ -7,9 +14,7 @@ variables:
   # One run a week fits the 400 free minutes of GitLab.com, which ends any job after 3 hours.
   # On a runner of your own, run it each night, and raise this and both timeouts.
   NIGHT_MINUTES: "55"
-  NIGHT_ACCEPT:
-    value: ""
-    description: Accept these runs, as the top of night.html names them, and test nothing
+  NIGHT_ACCEPT: "$[[ inputs.accept ]]"
   # Hosted runners are VMs, where KVM has not been measured. On a physical runner, remove this.
   QUORATE_ACCEL: tcg
   # Quorate brings the lab's programs along, in a Debian tree.

@@ -1,11 +1,16 @@
 """Exceptions and exit statuses, by the cause of an error: the input, the lab or the cluster."""
 
+import os
+import re
 import sys
 from dataclasses import dataclass
 from enum import IntEnum
 
-AS_ROOT = f"type the same with `sudo -E` before it, and {sys.prefix}/bin/quorate for `quorate`"
-"""sudo has a PATH of its own, without the folders of pipx and of a virtual environment."""
+_KEPT = ",".join(filter(re.compile(r"(?i)QUORATE_\w+|\w+_proxy").fullmatch, sorted(os.environ)))
+_SUDO = f"sudo --preserve-env={_KEPT}" if _KEPT else "sudo"
+AS_ROOT = f"type the same with `{_SUDO}` before it, and {sys.prefix}/bin/quorate for `quorate`"
+"""sudo has a PATH of its own, without the folders of pipx and of a virtual environment. Ubuntu's
+sudo-rs keeps only the variables that are named."""
 
 
 class Exit(IntEnum):

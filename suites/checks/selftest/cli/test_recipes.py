@@ -8,6 +8,7 @@ from email import message_from_string
 from pathlib import Path
 
 import pytest
+import yaml
 from quorate.errors import Exit
 
 from suites.checks.selftest.manual import sample
@@ -164,6 +165,43 @@ def test_a_call_that_tests_nothing_sends_no_mail(line, words):
     program("quorate", "printf '%s|' \"$@\"")
     assert typed(line.format("examples/ci/night")).stdout == words
     assert not Path("mail").exists()
+
+
+SUDO_RS = """
+names=$(echo "${1#--preserve-env=}" | tr , ' ') && shift
+for name in $names PATH; do set -- "$name=$(printenv "$name")" "$@"; done
+exec env -i "$@"
+"""
+"""It keeps only the variables that are named."""
+
+
+@pytest.mark.parametrize(
+    ("accept", "words"), [("", "night --minutes 180"), ("7", "accept reports/7")]
+)
+def test_the_variables_of_githubs_recipe_pass_through_sudo(monkeypatch, accept, words):
+    recipe = yaml.safe_load(Path("examples/ci/github.yml").read_text())
+    [step] = [one for one in recipe["jobs"]["night"]["steps"] if one.get("name") == "Test"]
+    for name, value in (recipe["env"] | {"NIGHT_ACCEPT": accept, "NIGHT_MAIL": ""}).items():
+        monkeypatch.setenv(name, str(value))
+    program("sudo", SUDO_RS)
+    program("quorate", 'echo "$@" $QUORATE_ACCEL >words')
+    subprocess.run(["bash", "-ec", step["run"]], capture_output=True, check=False)
+    assert Path("words").read_text() == f"{words} tcg\n"
+
+
+@pytest.mark.parametrize(
+    ("variables", "sudo"),
+    [("", "sudo"), ("QUORATE_LAB=a http_proxy=b", "sudo --preserve-env=QUORATE_LAB,http_proxy")],
+)
+def test_the_advice_for_root_names_the_variables_to_keep(variables, sudo):
+    show = "from quorate.errors import AS_ROOT; print(AS_ROOT)"
+    assert f"`{sudo}`" in typed(f"env -i {variables} {sys.executable} -c '{show}'").stdout
+
+
+def test_gitlabs_recipe_accepts_a_run_by_an_input():
+    head, recipe = yaml.safe_load_all(Path("examples/ci/gitlab.yml").read_text())
+    assert head["spec"]["inputs"]["accept"]["default"] == ""  # a schedule gives none
+    assert recipe["variables"]["NIGHT_ACCEPT"] == "$[[ inputs.accept ]]"
 
 
 def test_a_night_is_refused_outside_the_folder_of_the_project():
