@@ -1,6 +1,7 @@
 """`quorate night`: it lets pytest collect, takes the steps of `night/`, and prints."""
 
 import fcntl
+import re
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -30,6 +31,7 @@ from quorate.runs.night import Night
 from quorate.runs.pytest_process import LISTS, ORDINARY, Ended, chosen
 
 SELECTING = ("keyword", "deselect", "ignore", "ignore_glob", "quorate_shard")
+PYTESTS_LIST = re.compile(r"-[qv]+|--(quiet|verbose|setup-plan|fixtures|markers)")
 
 
 class NightProject(Collecting):
@@ -91,7 +93,9 @@ def list_tests(start: Launch, request: Request) -> int:
         why = "the first nightly run makes it; to list tests before, write it with `quorate twin`"
         raise InputError(f"{origin.twin}: there is no twin yet; {why}")
     plan = ordered(NightPlan(request, Night(), NightProject.of(start, request)))
-    status = run("pytest", [*request.words(), *chosen([test.id for test in plan.first()])], None)
+    asks_pytest = any(map(PYTESTS_LIST.fullmatch, request.arguments))
+    words = [*request.words(), *chosen([test.id for test in plan.first()])]
+    status = run("pytest", words, None) if asks_pytest or not plan.order else Exit.OK
     for line in listing(plan) if plan.order else ():
         write(line)
     return status

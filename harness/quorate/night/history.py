@@ -56,7 +56,7 @@ class History:
 
     def __init__(self, reports: Path, last: datetime, in_turn: Sequence[str] = ()) -> None:
         found = {began: runs for began, runs in nights(reports).items() if began <= last}
-        self.began, self._in_turn = last, in_turn
+        self.began, self._in_turn, self._runs = last, in_turn, found
         self.runs = found.setdefault(last, [])
         self.accepted = accepted(reports)
         self.last = points(self.runs)
@@ -183,8 +183,8 @@ class History:
 
     @cached_property
     def waiting(self) -> list[str]:
-        """The tests that wait their turn. One that was red when it last ran cannot wait."""
-        done = {*self.last, *self.skipped, *self.reds}
+        """The tests that wait their turn. A red one cannot wait, unless it is accepted."""
+        done = {*self.last, *self.skipped} | {*self.reds} - {*self.accepted_reds}
         return [test for test in self._in_turn if test not in done]
 
     @cached_property
@@ -196,6 +196,13 @@ class History:
             for test, point in results.items()
             if point.verdict is not Verdict.INVALID
         }
+
+    @cached_property
+    def turns(self) -> dict[str, datetime]:
+        """The last night in which each test had a valid result, or was skipped."""
+        skips = [(began, test) for began, runs in self._runs.items() for test in skipped(runs)]
+        results = [(began, test) for test, (began, _) in self.judged.items()]
+        return {test: began for began, test in sorted(skips + results)}
 
     @property
     def reds(self) -> list[str]:

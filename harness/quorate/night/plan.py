@@ -9,7 +9,7 @@ from quorate.night import clusters
 from quorate.night.check import check_night
 from quorate.night.history import History, valid_results
 from quorate.night.inputs import Project, Request
-from quorate.night.order import fitting, in_order
+from quorate.night.order import Past, fitting, in_order
 from quorate.night.today import Today, todays_cluster
 from quorate.night.turns import smaller_twin
 from quorate.runs import night as nights
@@ -102,20 +102,15 @@ def _with_tests(
     results = valid_results(plan.request.reports, plan.night.cluster)
     must = deciding([test for test in tests if test.can_run], concerns)
     undecided = [test for test in must if test.id not in results]
-    judged_s = {test: began.timestamp() for test, (began, _) in history.judged.items()}
-    order = in_order(
-        tests,
-        concerns,
-        judged_s=judged_s,
-        reds=history.reds,
-        accepted=history.accepted_reds,
-        deciding=undecided,
-        seconds=plan.request.hours.left_s - plan.start_s - plan.blame_s,
-    )
-    began_s = plan.night.began.timestamp()
+    age_s = {test: (history.began - at).total_seconds() for test, at in history.turns.items()}
+    past = Past(age_s, history.reds, history.accepted_reds, results)
+    seconds = plan.request.hours.left_s - plan.start_s - plan.blame_s
+    order = in_order(tests, concerns, past, undecided, seconds)
+    is_narrowed = plan.project and plan.project.is_narrowed  # then a topic may only seem untested
+    rows = (row for row in untestable(tests, concerns) if row.test or not is_narrowed)
     return replace(
         plan,
-        rows=[*plan.rows, *(row for row in untestable(tests, concerns) if row.test)],
-        order={test: why for test, why in order.items() if judged_s.get(test.id) != began_s},
+        rows=[*plan.rows, *rows],
+        order={test: why for test, why in order.items() if age_s.get(test.id) != 0},
         deciding=[test.id for test in undecided],
     )

@@ -188,6 +188,8 @@ def summary(
         yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
     if history.waiting:
         yield _waiting(history)
+    if old := [test.split("::", 1)[-1] for test in history.reds if test in history.waiting]:
+        yield f"Red, accepted and waiting: {', '.join(_first(old, NAMED))}"
     if history.runs and (others or answer(context.table(history)) is Exit.FAILED):
         one = f"; for one row, add --accept {others[0].name} to the next run" if others else ""
         yield f"To accept all this: `quorate accept {shlex.join(map(str, history.runs))}`{one}"
@@ -213,6 +215,9 @@ def _waiting(history: History) -> str:
     ages = [f"the oldest result is {age} old"] if nights else []
     if never := len(history.waiting) - len(nights):
         ages.append(f"{never} without a result yet")
+    waiting, ran = ({t.partition("[")[0] for t in own} for own in (history.waiting, history.turns))
+    if waiting - ran:
+        ages.append(f"{counted(len(waiting - ran), 'test function')} never run")
     return f"Waiting for their turn: {len(history.waiting)}; {', '.join(ages)}"
 
 

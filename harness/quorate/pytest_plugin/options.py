@@ -131,7 +131,7 @@ MARKS = (
     "one_guest: runs for the first guest only, because the data nodes are alike",
     "per_node: judges all guests, so one run serves each guest of the same node",
     "core: a gate runs it for any change, and so does each night",
-    "nightly: each night runs one of its cases before the tests that wait their turn",
+    "nightly: a night prefers one of its cases to the other tests that wait their turn",
     "concerns(*topics): a gate runs it for a change of these, as concerns('memory', 'placement')",
     "needs(*features): is skipped on a cluster without them, as needs('arbitrator', 'drbd')",
     "returns: waits until the cluster is as before; other tests end when their promise is kept",

@@ -1,6 +1,7 @@
 """Nights as values: from a cluster's files and stored runs, without `cli/`, pytest or a lab."""
 
 import shutil
+import time
 from pathlib import Path
 
 import pytest
@@ -11,6 +12,7 @@ from quorate.gate.choice import Candidate
 from quorate.gate.estimate import Estimate
 from quorate.lab.state import State
 from quorate.night.answer import Blame, answer_night
+from quorate.night.hours import Hours
 from quorate.night.inputs import Request
 from quorate.night.morning import end_night
 from quorate.night.origin import Origin, begin_night
@@ -19,7 +21,7 @@ from quorate.plan.load import load
 from quorate.runs.night import accept
 
 from suites.checks.selftest.gate.company import company
-from suites.checks.selftest.gate.stand_in import PASSED, STUCK, store
+from suites.checks.selftest.gate.stand_in import PASSED, SKIPPED, STUCK, store
 
 pytestmark = pytest.mark.programs
 CUT, MOVE = "suites/a.py::test_cut[shop]", "suites/a.py::test_move[shop]"
@@ -32,6 +34,7 @@ MONITOR = "shop.xml op monitor interval=30s"
 LATE_START = ("crm.txt", MONITOR, f"{MONITOR} op start interval=0 timeout=120s start-delay=90s")
 BELOW_DRBD = ("shop.xml", "/dev/drbd0", "/dev/data/shop")
 MAINTENANCE = ("crm.txt", "enabled=true", "enabled=true maintenance-mode=true")
+COMMENT = ("drbd.res", "", "# by the admin\n")
 BOTH = {CUT: PASSED, MOVE: PASSED}
 
 
@@ -65,12 +68,14 @@ def _project(tmp_path, monkeypatch):
     Path("reports").mkdir()
 
 
-def night(results, *edits, accepted=(), on_the_good_cluster=None):
+def night(results, *edits, accepted=(), waits=(), on_the_good_cluster=None):
     """Return the plan, the answer and the mail of a night whose tests have these results."""
     shutil.rmtree("files", ignore_errors=True)
     company(Path("files"), {"shop": 8, "mail": 4}, *edits, node_gib=32)
-    request = Request(Path.cwd(), accepted=accepted)
-    plan = plan_night(request, begin_night(request, Origin.of(request)), Project([*results]))
+    request = Request(Path.cwd(), hours=Hours(fit_s=time.time() + 3600), accepted=accepted)
+    plan = plan_night(
+        request, begin_night(request, Origin.of(request)), Project([*results, *waits])
+    )
     plan.night.write(store(results))
     if on_the_good_cluster:
         cluster, there = on_the_good_cluster
@@ -110,11 +115,11 @@ def test_a_mistake_fails_the_first_night_and_is_named_while_it_lasts(edit, kind,
     else:
         accept(first.history.runs[0])
 
-    _, later, mail = night(BOTH, edit, LATE_START)
+    _, later, mail = night(BOTH, edit, COMMENT)
     assert later.status == Exit.OK
     assert f"{len(names)} old mistake" in mail.splitlines()[0]
     assert all(f"\nStill wrong: [{name}] " in mail for name in names)
-    assert "Still wrong" not in night(BOTH, LATE_START)[2]
+    assert "Still wrong" not in night(BOTH, COMMENT)[2]
 
 
 def test_a_narrowed_night_does_not_make_a_changed_cluster_good():
@@ -130,9 +135,32 @@ def test_a_narrowed_night_does_not_make_a_changed_cluster_good():
     assert not night({MOVE: PASSED}, LATE_START)[1].night.is_good
 
 
+def test_a_change_that_no_test_meets_gets_no_pass():
+    night(BOTH)
+    _, changed, mail = night(BOTH, LATE_START)
+    assert (changed.status, changed.night.is_good) == (Exit.INVALID, False)
+    assert "\nUnknown: [topic:" in mail
+
+
 def test_a_person_can_accept_a_smaller_selection():
     night(BOTH)
     accept(night({MOVE: PASSED}, LATE_START)[1].history.runs[0])
     assert night({MOVE: PASSED}, (*LATE_START[:2], LATE_START[2].replace("90", "5")))[
         1
     ].night.is_good
+
+
+def test_an_accepted_red_may_wait_its_turn_and_is_named_meanwhile():
+    _, first, _ = night({CUT: PASSED, MOVE: STUCK})
+    assert night({CUT: PASSED}, waits=[MOVE])[1].status == Exit.INVALID
+    accept(first.history.runs[0])
+    _, later, mail = night({CUT: PASSED}, waits=[MOVE])
+    assert later.status == Exit.OK
+    assert "\nRed, accepted and waiting: test_move[shop]\n" in mail
+
+
+def test_a_test_that_skips_itself_has_had_its_turn():
+    assert "1 test function never run" in night({CUT: PASSED}, waits=[MOVE])[2]
+    assert night({CUT: PASSED, MOVE: SKIPPED})[0].order[TESTS[0]] == "never run"
+    plan, _, mail = night({CUT: PASSED}, waits=[MOVE])
+    assert (plan.order[TESTS[0]], "never run" in mail) == ("in turn", False)

@@ -136,7 +136,7 @@ def test_tests_that_wait_their_turn_do_not_spoil_a_night_but_a_red_one_does(nigh
     first, _, third = (night("--minutes=1") for _ in range(3))
     assert (first.code, third.code) == (Exit.OK, Exit.OK)
     assert first.out.startswith("Passed: 1 passed, 0 failed, 0 invalid, 0 not run, 2 waiting")
-    assert line(first, "Waiting") == "Waiting for their turn: 2; 2 without a result yet"
+    assert line(first, "Waiting").endswith("2; 2 without a result yet, 2 test functions never run")
     assert line(third, "Waiting").endswith("turn: 2; the oldest result is less than a day old")
     Path("storm").touch()
     night("--set=pacemaker.resource_stickiness=0")
