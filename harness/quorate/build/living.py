@@ -229,7 +229,7 @@ def _digest() -> str:
 
 
 def _all_equal(lab: Lab) -> Callable[[Mapping[str, int | None]], bool]:
-    """The user's own VM may make its replicas differ; see `convergence.differing_copies`."""
+    """The user's own VM may make its replicas differ; see `judge/invariants/copies.py`."""
     own = lab.plan.own_vm and lab.plan.own_vm.volume
     return lambda differ: (
         {*differ} == {*lab.plan.volumes}

@@ -7,7 +7,8 @@ from re import search
 
 from quorate.judge.invariants import log_errors
 from quorate.judge.invariants.catalogue import Invariant
-from quorate.judge.invariants.convergence import changed_parts, copies_equal
+from quorate.judge.invariants.convergence import changed_parts
+from quorate.judge.invariants.copies import copies_equal
 from quorate.judge.invariants.error_lines import ErrorLine
 from quorate.judge.invariants.periods import Within
 from quorate.record import power

@@ -1,5 +1,6 @@
 """The judgement of a test: its verdict, the reasons, and the measures. A run stores it as it is."""
 
+import re
 from enum import StrEnum
 
 from pydantic import BaseModel, ConfigDict
@@ -135,6 +136,13 @@ class Judgement(Stored):
     """Each objective, with the measured value and whether it was met."""
     performance: tuple[Performance, ...] = ()
     """Under each fault, in order."""
+
+    @property
+    def differing(self) -> list[str]:
+        """The own VMs whose replicas differ without a known cause."""
+        found = [one.subject for one in self.untested if one.is_of("untested.copies")]
+        of_format_8 = (re.match(r"why the replicas of (\S+)", one.subject) for one in self.untested)
+        return [*found, *(match[1] for match in of_format_8 if match)]
 
     @property
     def reasons(self) -> tuple[Finding, ...]:

@@ -3,9 +3,10 @@
 from collections.abc import Iterator, Sequence
 
 from quorate.judge.invariants.catalogue import CATALOGUE, coverage, invariants_of, is_judged
-from quorate.judge.invariants.convergence import differing_copies
+from quorate.judge.invariants.copies import unexplained_copies
+from quorate.judge.measures.defaults import spared_s
 from quorate.judge.measures.snapshots import agents_see
-from quorate.judge.measures.write_loss import stores_of, stores_read
+from quorate.judge.measures.write_loss import redundant_again, stores_of, stores_read
 from quorate.judge.results import Timed
 from quorate.record.boots import AGENT
 from quorate.record.events import (
@@ -43,6 +44,16 @@ def untested(record: Record) -> Iterator[Finding]:
         absent = [node for node in record.opened.nodes if away(record, node)]
         yield from [notes.untested_return(node) for node in absent] or [notes.untested_end()]
     yield from (notes.unobserved(what) for what in _unobserved(record))
+    yield from map(notes.differing, unexplained_copies(record))
+    yield from _unlimited_resyncs(record)
+
+
+def _unlimited_resyncs(record: Record) -> Iterator[Finding]:
+    """Yield the time until an own VM was redundant again, unless the user has limited it."""
+    limited = {one.guest for one in record.of(RedundancyObjective)}
+    for name in {*replicated(record.topology)} - limited if record.of(Recovered) else ():
+        if record.topology.guests[name].image and (took := redundant_again(record, name)):
+            yield notes.unlimited_resync(name, value=took.total_seconds() + spared_s(record, name))
 
 
 def _unobserved(record: Record) -> Iterator[str]:
@@ -56,8 +67,6 @@ def _unobserved(record: Record) -> Iterator[str]:
         if not _takes_writes(record, name):
             yield f"writes to {name}"
         if guest.image:
-            if name in differing_copies(record):
-                yield f"why the replicas of {name} differ (I7), which its swap or a log can cause"
             yield f"alarms on the console of {name}, and whether it rebooted in place"
             if guest.firmware == "uefi" and record.opened.acceleration == "tcg":
                 yield f"the UEFI boot of {name}, which a GRUB of the lab replaces in emulation"
@@ -94,7 +103,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
     for vm in (guest for guest in record.topology.guests.values() if guest.image):
         offered["I9"].append(False)
-        offered["I7"].append(vm.name not in differing_copies(record))
+        offered["I7"].append(vm.name not in unexplained_copies(record))
         offered["I5"].append(_takes_writes(record, vm.name))
     for number in OF_STORAGE if record.topology.unseen_storage else ():
         offered[number].append(False)

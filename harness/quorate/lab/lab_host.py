@@ -2,16 +2,24 @@
 
 import shutil
 import tempfile
-from collections.abc import Mapping
-from contextlib import suppress
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 import psutil
 
+from quorate.errors import LabError
 from quorate.lab.capsule import Capsule
 from quorate.lab.hypervisor import Hypervisor
-from quorate.lab.regions import Pieces, first_difference, of_volume, regions_of
+from quorate.lab.regions import (
+    Pieces,
+    Replica,
+    first_difference,
+    missed_writes,
+    of_volume,
+    regions_of,
+)
 from quorate.lab.state import State
 from quorate.plan.elements import Guest, Node
 from quorate.plan.plan import Plan
@@ -68,7 +76,54 @@ class LabHost:
 
     def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
         """See `Host.compare_copies`."""
-        return compare_copies(self.plan, self.shell, self.hypervisor, self.state.disks, sizes_mib)
+        with self._replicas(sizes_mib) as volumes:
+            return {
+                name: first_difference(*(one.now for one in replicas.values()), size=size)
+                for name, (replicas, size) in volumes.items()
+            }
+
+    def missed_writes(
+        self, volume: str, sizes_mib: Mapping[str, int] | None = None
+    ) -> dict[int, str]:
+        """See `Host.missed_writes`."""
+        with self._replicas(sizes_mib, with_saved=True) as volumes:
+            if volume not in volumes:
+                raise LabError(f"the volume {volume} is gone from a data node")
+            replicas, size = volumes[volume]
+            return missed_writes(replicas, size=size)
+
+    @contextmanager
+    def _replicas(
+        self, sizes_mib: Mapping[str, int] | None, *, with_saved: bool = False
+    ) -> Iterator[dict[str, tuple[dict[str, Replica], int]]]:
+        """Yield by volume its replicas by node, and its size in bytes.
+
+        One that is too small on a node, or neither linear nor thin, is left out. The machines are
+        paused only while their disks' files are copied. The regions lie in the copies.
+        """
+        plan, shell, disks = self.plan, self.shell, self.state.disks
+        tables = shell.each(plan.data_nodes, lambda node: shell.check(node, VOLUMES))
+        with_pool = (node for node in plan.data_nodes if " thin-pool " in tables[node.name])
+        dumps = shell.each(with_pool, lambda node: shell.check(node, thin.DUMP))
+        volumes = {}
+        with tempfile.TemporaryDirectory(dir=disks.parent) as folder:
+            copies = _copy_disks(plan, self.hypervisor, disks, Path(folder))
+            now = {node: regions_of(copy) for node, copy in copies.items()}
+            saved = {n: regions_of(copies[n], saved=True) for n in now} if with_saved else now
+            for name, volume in plan.volumes.items():
+                size = (sizes_mib or {}).get(name, volume.size_mib) << 20
+                found = {
+                    node: parse_volumes(tables[node], size=size)
+                    | (thin_volumes(tables[node], dumps[node]) if node in dumps else {})
+                    for node in volume.nodes
+                }
+                if all(name in offsets for offsets in found.values()):
+                    replicas = {
+                        node: Replica(*(of_volume(of[node], at[name], size) for of in (now, saved)))
+                        for node, at in found.items()
+                    }
+                    volumes[name] = replicas, size
+            yield volumes
 
 
 class Cables:
@@ -92,42 +147,6 @@ class Cables:
 
 VOLUMES = "dmsetup table"
 DATA = "vdb"
-
-
-def compare_copies(
-    plan: Plan,
-    shell: Shell,
-    hypervisor: Hypervisor,
-    disks: Path,
-    sizes_mib: Mapping[str, int] | None = None,
-) -> dict[str, int | None]:
-    """Return by volume the first offset in bytes at which its replicas differ, or None.
-
-    One that is too small on a node, or neither linear nor thin, is left out. The machines are
-    paused only while their disks' files are copied. The comparison reads the copies.
-
-    Raises:
-        ShellError: a data node does not list its volumes.
-        LabError, OSError: this machine cannot copy the disks, for lack of space for instance.
-    """
-    tables = shell.each(plan.data_nodes, lambda node: shell.check(node, VOLUMES))
-    with_pool = (node for node in plan.data_nodes if " thin-pool " in tables[node.name])
-    dumps = shell.each(with_pool, lambda node: shell.check(node, thin.DUMP))
-    differ = {}
-    with tempfile.TemporaryDirectory(dir=disks.parent) as folder:
-        copies = _copy_disks(plan, hypervisor, disks, Path(folder))
-        regions = {node: regions_of(copy) for node, copy in copies.items()}
-        for name, volume in plan.volumes.items():
-            size = (sizes_mib or {}).get(name, volume.size_mib) << 20
-            found = {
-                node: parse_volumes(tables[node], size=size)
-                | (thin_volumes(tables[node], dumps[node]) if node in dumps else {})
-                for node in volume.nodes
-            }
-            if all(name in offsets for offsets in found.values()):
-                one, other = (of_volume(regions[node], found[node][name], size) for node in found)
-                differ[name] = first_difference(one, other, size=size)
-    return differ
 
 
 def parse_volumes(table: str, *, size: int) -> dict[str, Pieces]:

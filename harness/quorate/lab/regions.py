@@ -2,8 +2,9 @@
 
 import json
 from bisect import bisect_right
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
+from operator import ne
 from pathlib import Path
 from typing import NamedTuple
 
@@ -11,6 +12,9 @@ from quorate.command import run
 from quorate.lab.images.disk import SEE_LOG
 
 BLOCK = 2**20
+PAGE = 4096
+FEW_BYTES = PAGE // 16
+"""A page that differs in fewer bytes may have been written again, and been changed in flight."""
 Pieces = dict[int, int | None]
 """By the offset in a volume at which a piece begins: its offset on the disk. Both in bytes. A piece
 of a thin volume that was never written has none."""
@@ -25,10 +29,20 @@ class Region(NamedTuple):
     offset: int = 0
 
 
-def regions_of(disk: Path) -> list[Region]:
-    """Return in which file of its chain each part of a disk lies."""
+class Replica(NamedTuple):
+    """The regions of one copy of a volume."""
+
+    now: Sequence[Region]
+    saved: Sequence[Region]
+    """As at the checkpoint."""
+
+
+def regions_of(disk: Path, *, saved: bool = False) -> list[Region]:
+    """Return in which file of its chain each part of a disk lies. `saved` leaves out the top."""
     how: list[str | Path] = ["-U", "--output=json", "-f", "qcow2", disk]
     chain = json.loads(run(["qemu-img", "info", "--backing-chain", *how], hint=SEE_LOG, logs=False))
+    if saved:
+        return regions_of(Path(chain[1]["filename"])) if chain[1:] else [Region(0)]
     return [
         Region(one["start"], chain[one["depth"]]["filename"], one["offset"])
         if one["data"] and not one["zero"]
@@ -51,13 +65,51 @@ def of_volume(disk: Sequence[Region], pieces: Mapping[int, int | None], size: in
 
 def first_difference(one: Sequence[Region], other: Sequence[Region], *, size: int) -> int | None:
     """Return the offset of the first block of 1 MiB in which two volumes differ, or None."""
+    return next((at - at % BLOCK for at, _, _ in _differences(one, other, size)), None)
+
+
+def missed_writes(replicas: Mapping[str, Replica], *, size: int) -> dict[int, str]:
+    """Return by offset each page that only one of two replicas got, with the node that lacks it.
+
+    A page that the guest changes in flight is written on both sides, so neither is as it was saved.
+    """
+    missed = {}
+    one, other = replicas.values()
+    for begin, *both in _differences(one.now, other.now, size):
+        for at in range(0, len(both[0]), PAGE):
+            mine, theirs = (data[at : at + PAGE] for data in both)
+            if mine == theirs:
+                continue
+            pages = zip(replicas.items(), (mine, theirs), strict=True)
+            old = [n for (n, of), page in pages if page == _bytes(of.saved, begin + at, len(page))]
+            if len(old) == 1 and not _may_be_rewritten(replicas[old[0]], begin + at, mine, theirs):
+                missed[begin + at] = old[0]
+    return missed
+
+
+def _may_be_rewritten(unchanged: Replica, at: int, page: bytes, other: bytes) -> bool:
+    """Return whether a replica may have got the page with its old content, as zeros to swap."""
+    is_written_near = _from(unchanged.now, at) != _from(unchanged.saved, at)
+    return is_written_near and sum(map(ne, page, other)) < FEW_BYTES
+
+
+def _differences(
+    one: Sequence[Region], other: Sequence[Region], size: int
+) -> Iterator[tuple[int, bytes, bytes]]:
+    """Yield the offset and both contents of each piece that differs. A piece has at most 1 MiB."""
     for begin, end in pairwise(sorted({size, *(region.begin for region in (*one, *other))})):
         if _from(one, begin) != _from(other, begin):
             borders: list[int] = [begin, *range(begin - begin % BLOCK + BLOCK, end, BLOCK), end]
             for at, until in pairwise(borders):
-                if _read(_from(one, at), until - at) != _read(_from(other, at), until - at):
-                    return at - at % BLOCK
-    return None
+                mine, theirs = (_read(_from(of, at), until - at) for of in (one, other))
+                if mine != theirs:
+                    yield at, mine, theirs
+
+
+def _bytes(regions: Sequence[Region], at: int, length: int) -> bytes:
+    inside = regions[_next(regions, at) : _next(regions, at + length - 1)]
+    borders = pairwise([at, *(region.begin for region in inside), at + length])
+    return b"".join(_read(_from(regions, begin), end - begin) for begin, end in borders)
 
 
 def _next(regions: Sequence[Region], at: int) -> int:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
 from itertools import pairwise
+from operator import not_
 from typing import TypeVar
 
 from quorate.cluster.node_state import (
@@ -31,6 +32,7 @@ from quorate.record.events import (
     Traces,
     Versions,
 )
+from quorate.record.events.state import OneSided
 from quorate.record.observers import FINAL_STATE
 from quorate.record.status import FAIL_COUNT
 from quorate.record.timeline import Timeline
@@ -150,16 +152,42 @@ class FinalState(Observer):
                 self._note_blind(guest, differ.reason)
             return
         differ = {name: differ[v.name] for name, v in topology.disks.items() if v.name in differ}
-        self._timeline.note(CopiesCompared(differ=differ))
+        own = (g for g in differ if topology.guests[g].image and differ[g] is not None)
+        one_sided = {guest: found for guest in own if (found := self._one_sided(guest))}
+        self._timeline.note(CopiesCompared(differ=differ, one_sided=one_sided))
         for guest in topology.disks.keys() - differ.keys():
             self._note_blind(guest, "it has no linear or thin volume on both data nodes")
 
     def _differences(self) -> dict[str, int | None] | Unknown:
-        sizes = [change.topology.sizes_mib for change in self._timeline.of(TopologyChanged)]
         try:
-            return self._target.host.compare_copies(*sizes[-1:])
+            return self._target.host.compare_copies(*self._sizes())
         except ShellError as error:
             return Unknown(first_line(error))
+
+    def _one_sided(self, guest: str) -> OneSided | None:
+        """Return the pages that stay missed. One that is on its way to the peer is so only once.
+
+        Raises:
+            LabError: a node does not tell where the volume is.
+        """
+        volume, rounds = self._target.topology.disks[guest].name, []
+
+        def still_missed() -> set[tuple[int, str]]:
+            rounds.append({*self._target.host.missed_writes(volume, *self._sizes()).items()})
+            return set.intersection(*rounds)
+
+        try:
+            missed = _last_answer("no copy lacks a write", still_missed, not_)
+        except ShellError as error:
+            raise LabError(first_line(error)) from None
+        if not missed:
+            return None
+        first, node = min(missed)
+        return OneSided(pages=len(missed), first=first, unchanged_on=node)
+
+    def _sizes(self) -> list[Mapping[str, int]]:
+        """Return the sizes of the volumes as one argument if the test has changed them."""
+        return [change.topology.sizes_mib for change in self._timeline.of(TopologyChanged)[-1:]]
 
 
 def _states(answers: Mapping[str, Answer]) -> dict[str, NodeState]:

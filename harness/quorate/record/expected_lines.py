@@ -51,6 +51,8 @@ class Period(Enum):
     IN_FAULT = auto()
     """From the first fault until some time after the last lift."""
     AT_BOOT = auto()
+    AT_JOIN = auto()
+    """After Pacemaker has started on the node, also without a boot."""
     AT_GUEST_START = auto()
     AT_GUEST_STOP = auto()
     AFTER_CHANGE = auto()

@@ -11,7 +11,7 @@ from allure_commons import model2
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
 from quorate.record.timeline import Damaged, Record, read
-from quorate.report.ending import figures
+from quorate.report.ending import figures, remarks
 from quorate.report.entry import Entry, parts, title_of
 from quorate.report.overview import Overview
 from quorate.report.rendering import render
@@ -67,7 +67,8 @@ def enrich(
         return
     entry = Entry(0, Result("", record.opened.test, folder, judged, None))
     is_valid = judged.verdict is not Verdict.INVALID
-    first = ", ".join(figures(judged)) if is_valid else f"this test is invalid. {entry.remedy}"
+    passed = "; ".join([", ".join(figures(judged)), *remarks(judged)])
+    first = passed if is_valid else f"this test is invalid. {entry.remedy}"
     values = {"entry": entry, "figures": f"{first[0].upper()}{first[1:].rstrip('.')}."}
     result.description, result.descriptionHtml = None, render("allure.html", values)
     result.steps += _steps(record, epoch_ms)

@@ -48,6 +48,11 @@ WAIT_FOR_FENCING = (
     "Set `stonith-enabled=true`, and remove `requires=quorum` or `requires=nothing` from the "
     "DRBD resource and from the resource defaults."
 )
+MISSED_WRITE = "DRBD calls both replicas up to date, but a write has reached only one of them"
+VERIFY = (
+    "Look for what writes to the volume below DRBD, or clears its bitmap. "
+    "On a real cluster, `drbdadm verify` finds such blocks."
+)
 STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
 OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
 PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
@@ -174,6 +179,8 @@ class Inquiry:
             yield self._untrue()
         if broken.is_of("I4"):
             yield self._mistake("quorum-ignored quorum-freezes")
+        if broken.is_of("I7.copies.missed", "I7.copies.not_resynced"):
+            yield configured(MISSED_WRITE, RECORD, VERIFY)
         if broken.is_of("I13.quorum"):
             yield self._mistake(f"{VOTES} quorum-device-silent")
         if re.search(EARLY_PROMOTION, f"{broken.subject}: {broken.facts.get('text')}"):

@@ -9,6 +9,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
@@ -60,6 +61,8 @@ class Longest(NamedTuple):
     limit_s: float
     """0 if the test states none."""
     over: bool
+    restart_s: float = 0.0
+    """The part of the limit in which an own VM was seen to stop and to boot."""
 
     @property
     def length(self) -> str:
@@ -226,15 +229,19 @@ def longest(judged: Judgement) -> Iterator[Longest]:
     for access, by_name in (("reads", judged.reads), ("writes", judged.writes)):
         for name, service in by_name.items():
             own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]
-            limit_s = min((one.limit for one in own if one.limit), default=0.0)
+            limited = [(one.limit, allowed_restart_s(one)) for one in own if one.limit]
+            limit_s, restart_s = min(limited, default=(0.0, 0.0))
+            what = f"{name} {access}"
             if own[1:] and not _is_unended(judged, name, access):  # a limit for each stage
-                for value, most in (
-                    (one.value, one.limit) for one in own if one.value and one.limit
-                ):
-                    yield Longest(value > most, value, f"{name} {access}", most, over=True)
+                for one in own:
+                    if one.value and one.limit:
+                        stage = Longest(
+                            one.value > one.limit, one.value, what, one.limit, over=True
+                        )
+                        yield stage._replace(restart_s=allowed_restart_s(one))
             elif outage := max(service.outages, key=lambda one: one.length_s, default=None):
                 missed = 0 < limit_s < outage.length_s or _is_unended(judged, name, access)
-                yield Longest(missed, outage.length_s, f"{name} {access}", limit_s, outage.over)
+                yield Longest(missed, outage.length_s, what, limit_s, outage.over, restart_s)
 
 
 def _is_unended(judged: Judgement, subject: str, access: str) -> bool:

@@ -2,9 +2,10 @@
 
 from typing import NamedTuple, cast
 
+from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.recovery import Step
 from quorate.record.finding import Finding
-from quorate.record.rules.promises import beside
+from quorate.record.rules.promises import beside, with_restart
 from quorate.report.sentences import sentence
 
 STEPS: dict[str, Step] = {
@@ -46,6 +47,7 @@ def row(one: Finding) -> Row:
     if one.is_of("limit.lost_writes"):
         return Row(f"{one.subject}: {what}", f"{one.value:.0f}", f"{one.limit:.0f}")
     measured, limit, facts = f"{beside(one.value, one.limit)} s", f"{one.limit:.4g} s", one.facts
+    limit += with_restart(allowed_restart_s(one))
     if facts.get("spared_s"):
         measured += ", in part calculated"
     if facts.get("further"):

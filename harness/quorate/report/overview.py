@@ -216,6 +216,18 @@ class Overview:
         found = (one for entry in self.valid for one in entry.judged.untested)
         return [*dict.fromkeys(one.subject for one in found if one.is_of("untested.unobserved"))]
 
+    @property
+    def differing(self) -> list[Entry]:
+        """The tests after which the replicas of an own VM differ without a known cause."""
+        return [entry for entry in self.valid if entry.judged.differing]
+
+    @property
+    def longest_resync(self) -> Finding | None:
+        """The longest time until an own VM was redundant again, of those without a limit."""
+        found = (one for entry in self.valid for one in entry.judged.untested)
+        resyncs = (one for one in found if one.is_of("untested.resync"))
+        return max(resyncs, key=lambda one: one.value or 0.0, default=None)
+
     def invariants(self) -> Iterator[tuple[str, str, Counter[str]]]:
         """Yield each invariant's number, its words, and in how many valid tests it was held."""
         known = [entry.judged.invariants for entry in self.valid if entry.judged.invariants]

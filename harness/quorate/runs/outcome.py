@@ -1,6 +1,7 @@
 """The runs of one test before and after a change, as rows."""
 
 import re
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from zlib import crc32
@@ -111,6 +112,7 @@ def outcome_of(
     if all(map(_ended_early, both.before)):  # they never came to where these would show
         gaps, lines = [], []
     rows = [*(row for row, _ in promises), *(row for row, _ in gaps), *map(both.line, lines)]
+    rows += both.replicas()
     return Outcome(
         test,
         old,
@@ -125,7 +127,9 @@ def outcome_of(
 
 
 def _is_clean(judged: Judgement) -> bool:
-    return judged.verdict is Verdict.PASS and not (judged.gaps or judged.new_lines)
+    return judged.verdict is Verdict.PASS and not (
+        judged.gaps or judged.new_lines or judged.differing
+    )
 
 
 def _has_thrashed(judged: Judgement) -> bool:
@@ -224,6 +228,19 @@ class _Both:
                     reading = run.read(gap.finding, is_broken=True)
                     is_alike = run.about(gap.finding).rule == promise.rule
                     yield reading if is_alike else reading._replace(size=float("inf"))
+
+    def replicas(self) -> Iterator[Row]:
+        """Yield that the replicas of an own VM differ, if they were equal in each earlier run."""
+        compared = [one for one in self.before if one.invariants.get("I7", "").startswith("held")]
+        newly = Counter(guest for one in self.after for guest in one.differing)
+        for guest, times in newly.items():
+            if any(guest in one.differing for one in self.before):
+                continue
+            standing = Standing.WORSE if compared else Standing.UNKNOWN
+            if times < len(self.after):
+                standing = Standing.NOT_WORSE
+            text = f"the replicas of {guest} newly differ, in {times} of {len(self.after)} runs"
+            yield self._row(Promise("replicas", "", ""), standing, text, RUNS_FOR_A_RACE)
 
     def line(self, text: str) -> Row:
         """Return the row of an error that all runs after the change have logged."""

@@ -318,4 +318,5 @@ STORAGE = Storage(
     slow_resync=defaults.SLOW_RESYNC,
     slow_floors_kib=defaults.SLOW_FLOORS_KIB,
     last_resync=defaults.last_resync,
+    unsynced_absence=defaults.unsynced_absence,
 )

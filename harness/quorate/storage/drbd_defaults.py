@@ -10,7 +10,7 @@ from quorate.record.boots import life_of
 from quorate.record.events import JournalLine
 from quorate.record.journal_lines import confirmations, requested
 from quorate.record.timeline import Record
-from quorate.storage.kind import Resync, Retry, Weakness
+from quorate.storage.kind import Absence, Resync, Retry, Weakness
 
 EARLY_PROMOTION = Weakness(
     "lost-peer-noticed-late: with this `ping-int`, Pacemaker can promote a replica before DRBD "
@@ -29,6 +29,9 @@ TOO_EARLY = f"(?:{NOT_OUTDATED}|Multiple primaries not allowed by config)"
 """DRBD says the first if it misses the peer during the attempt, and else the second."""
 LOST = r"conn\( \w+ -> (NetworkFailure|Timeout|BrokenPipe) "
 CONNECTED = r"conn\( \w+ -> Connected \)"
+PARTED = r"conn\( \w+ -> (NetworkFailure|Timeout|BrokenPipe|ProtocolError|TearDown) "
+MET = r"conn\( \w+ -> (WFReportParams|Connected) "
+COPIES = r"Began resync as \w+ \(will sync (\d+) KB"
 BEGAN = r"Began resync as \w*Sync(?:Source|S) \(will sync (\d+) KB"
 ORDER_S = 1.0
 """A line of the kernel can overtake one of the agent on its way into the journal."""
@@ -93,6 +96,25 @@ def last_resync(record: Record, volume: Volume) -> Resync | None:
             if "Resync done" in line.text and life_of(line) == life_of(began):
                 return Resync(began.at_s, line.at_s, kib)
     return None
+
+
+def unsynced_absence(record: Record, volume: Volume) -> Absence | None:
+    """Return the last time in which a node had no peer, if no resync has copied anything since."""
+    lines = [line for line in _of_kernel(record, volume) if _is_between_replicas(volume, line)]
+    parted = [line for line in lines if re.search(PARTED, line.text)]
+    if not parted:
+        return None
+    later = [line for line in lines if line.at_s >= parted[-1].at_s]
+    if any((found := re.search(COPIES, line.text)) and int(found[1]) for line in later):
+        return None
+    met_s = (line.at_s for line in later if re.search(MET, line.text))
+    return Absence(parted[-1].node, parted[-1].at_s, min(met_s, default=record.observed_until_s))
+
+
+def _is_between_replicas(volume: Volume, line: JournalLine) -> bool:
+    """DRBD 9 names the peer, which may be a tiebreaker without a disk."""
+    peer = re.match(r"drbd \S+(?: drbd\d+)?(?: (\S+))?: ", line.text)
+    return {line.node, (peer and peer[1]) or line.node} <= {*volume.nodes}
 
 
 def _of_kernel(record: Record, volume: Volume) -> list[JournalLine]:

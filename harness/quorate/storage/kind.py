@@ -50,6 +50,14 @@ class Resync(NamedTuple):
     kib: int
 
 
+class Absence(NamedTuple):
+    """A period in which a node's replica had no peer."""
+
+    node: str
+    from_s: float
+    until_s: float
+
+
 @dataclass(frozen=True)
 class Storage:
     """A kind of storage. The defaults are those of one that is absent."""
@@ -105,3 +113,5 @@ class Storage:
     """The values of `Topology.resync_floors_kib` that are slow, but no slower than its default."""
     last_resync: Callable[[Record, Volume], Resync | None] = lambda *_: None
     """Returns the last resync of a volume, if that has ended."""
+    unsynced_absence: Callable[[Record, Volume], Absence | None] = lambda *_: None
+    """Returns the last time without a peer, if no resync has copied anything since."""

@@ -179,6 +179,14 @@ class Host(Protocol):
             LabError, OSError: the disks cannot be read.
         """
 
+    def missed_writes(
+        self, volume: str, sizes_mib: Mapping[str, int] | None = None
+    ) -> dict[int, str]:
+        """Return the pages of a volume that have changed on only one node since the checkpoint.
+
+        Each offset in bytes has the node whose copy is unchanged. Raises as `compare_copies` does.
+        """
+
 
 class Job(Protocol):
     """A process of the target, the leader of its process group."""

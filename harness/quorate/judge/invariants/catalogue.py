@@ -8,12 +8,12 @@ from collections.abc import Iterable, Iterator
 from quorate.judge.invariants import by_snapshots
 from quorate.judge.invariants.convergence import (
     configuration_restored,
-    copies_equal,
     guards_run,
     links_restored,
     replicas_healthy,
     view_restored,
 )
+from quorate.judge.invariants.copies import copies_equal
 from quorate.judge.invariants.fencing import (
     fencing_is_true,
     nothing_before_fencing,

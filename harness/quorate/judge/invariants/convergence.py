@@ -9,7 +9,6 @@ from quorate.judge.invariants.last_moments import members_lost, replicas_harmed,
 from quorate.judge.measures.states import beginning_and_end, first_view, lasting, views
 from quorate.record.events import (
     Configuration,
-    CopiesCompared,
     JournalLine,
     NodeSurvey,
     Recovered,
@@ -113,26 +112,6 @@ def replicas_healthy(record: Record) -> Iterator[Finding]:
         if surveys := [survey for survey in record.of(NodeSurvey) if survey.node == node]:
             found = [*lasting((one.at_s, [*_of_replicas(record, one)]) for one in surveys)]
             yield from found or replicas_harmed(record, surveys[-1])
-
-
-def copies_equal(record: Record) -> Iterator[Finding]:
-    """I7: both copies of each guest's disk are bitwise equal."""
-    own = {name for name, guest in record.topology.guests.items() if guest.image}
-    for guest, offset in differing_copies(record).items():
-        if guest not in own:
-            yield ending.copies(guest, value=offset)
-
-
-def differing_copies(record: Record) -> dict[str, int]:
-    """Return by guest the first offset at which its copies differ in the end.
-
-    For the user's own VM that proves nothing. Swap and mapped files change a block while it is
-    written, so each replica may get another version.
-    """
-    differ: dict[str, int | None] = {}
-    for compared in record.of(CopiesCompared):
-        differ |= compared.differ
-    return {guest: offset for guest, offset in differ.items() if offset is not None}
 
 
 def changed_parts(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:

@@ -5,7 +5,7 @@ from quorate.record.expected_lines import Expected, Period
 from quorate.storage.catalogue import STORAGES
 
 _EARLY = (
-    "the controller of Pacemaker 2.1 publishes its feature set when it has joined, and does not "
+    "the controller of Pacemaker publishes its feature set when it has joined, and does not "
     "wait for the attribute manager, which was 0.04 s late; pacemakerd reports one that crashes"
 )
 EXPECTED = (
@@ -67,13 +67,13 @@ EXPECTED = (
     Expected(
         r"^pacemaker-controld: +error: Could not connect to attrd: Connection refused$",
         _EARLY,
-        (Period.AT_BOOT,),
+        (Period.AT_BOOT, Period.AT_JOIN),
     ),
     Expected(
         r"^pacemaker-controld: +error: Could not update attribute #feature-set=\S+ "
         r"for cluster node \S+: Connection refused$",
         _EARLY,
-        (Period.AT_BOOT,),
+        (Period.AT_BOOT, Period.AT_JOIN),
     ),
     Expected(
         r"^pacemaker-\w+: +error: Error in connection setup \(/dev/shm/qb-\S+\): Broken pipe ",

@@ -2,7 +2,9 @@
 
 from typing import Literal
 
-from quorate.record.events.base import Event, Moment
+from pydantic import Field
+
+from quorate.record.events.base import Event, Moment, Part
 from quorate.record.status import NodeStatus, Pacemaker
 
 
@@ -52,12 +54,24 @@ class Versions(Event):
     """The version by the name of a package; `linux` is the kernel, `drbd` its module."""
 
 
+class OneSided(Part):
+    """The pages of a disk that have changed in only one of its copies since the checkpoint."""
+
+    pages: int = Field(gt=0)
+    first: int = Field(ge=0)
+    """The offset of the first one, in bytes."""
+    unchanged_on: str
+    """The node that has the old content of that page."""
+
+
 class CopiesCompared(Event):
     """A comparison of both copies of each guest's disk, bit by bit."""
 
     kind: Literal["copies_compared"] = "copies_compared"
     differ: dict[str, int | None]
     """By guest: offset in bytes of the first difference, or None when the copies are equal."""
+    one_sided: dict[str, OneSided] = Field(default_factory=dict)
+    """By guest; looked for only in the user's own VM, whose copies may also differ without harm."""
 
 
 StateEvent = NodeSurvey | ClusterView | Configuration | Traces | Versions | CopiesCompared

@@ -21,6 +21,22 @@ failure = rule("I8.failure", STATE)(constraint.write)
 failed_setup = rule("I8.failure.setup", SETTING)(constraint.write)
 
 
+@rule("I7.copies.missed", By.FAULT_LEFT)
+def one_sided(f: Finding, *, pages: int, old: str) -> str:
+    return (
+        f"{f.subject}: {4 * pages} KiB of its disk have changed in only one replica; "
+        f"at byte {f.value:.0f}, {old} has the old data"
+    )
+
+
+@rule("I7.copies.not_resynced", By.FAULT_LEFT)
+def not_resynced(f: Finding, *, node: str) -> str:
+    return (
+        f"{f.subject}: its disk's copies differ; it wrote while {node} had no peer, "
+        "and no resync has copied anything"
+    )
+
+
 @rule("I7.changed", By.GAP | By.FAULT_LEFT)
 def changed(f: Finding, *, how: str, nodes: list[str]) -> str:
     verb = how if how == "changed" else f"is {how}"

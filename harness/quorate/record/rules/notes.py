@@ -9,6 +9,14 @@ from quorate.record.rules.rule import placed, rule, says
 untested_return = rule("untested.return")(says("the return of {subject}"))
 untested_end = rule("untested.end")(says("the state of the cluster after the test"))
 unobserved = rule("untested.unobserved")(says("{subject}"))
+differing = rule("untested.copies")(
+    says(
+        "why the replicas of {subject} differ (I7); swap can cause it, and no write was seen missed"
+    )
+)
+unlimited_resync = rule("untested.resync")(
+    says("a limit for the resync of {subject}, which was redundant again after {value:.0f} s")
+)
 reads_out = rule("gave.reads")(says("{subject} reads: out for {value:.1f} s"))
 writes_out = rule("gave.writes")(says("{subject} writes: out for {value:.1f} s"))
 failed = rule("gave.failure")(says("{subject}"))

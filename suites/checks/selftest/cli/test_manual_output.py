@@ -18,7 +18,7 @@ from quorate.night.summary import summary
 from quorate.paths import CHECKOUT
 from quorate.plan.load import load
 from quorate.record.events import JudgedInvariants
-from quorate.report.ending import figures
+from quorate.report.ending import remarks
 from quorate.report.failure import statement_of
 from quorate.runs import night, test_file
 from quorate.runs.store import TIMELINE, judged_anew, write_verdict
@@ -85,8 +85,8 @@ def test_a_passed_test_says_what_it_has_not_tested(tmp_path):
         sample("tutorial-gate"): judged_anew(tmp_path),
         sample("explore-result"): judge(schedule),
     }.items():
-        [untested] = (one for one in figures(judged) if "invariants" in one)
-        assert re.findall(r"\d+ of \d+ invariants.*", block) == [untested]
+        [untested] = (one for one in remarks(judged) if "invariants" in one)
+        assert re.findall(r"not tested: \d+ of \d+ invariants.*", block) == [untested]
 
 
 def test_the_schedules():

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from quorate.judge.invariants.convergence import (
     configuration_restored,
-    copies_equal,
     replicas_healthy,
     view_restored,
 )
+from quorate.judge.invariants.copies import copies_equal
 from quorate.record.events import Configuration, NodeSurvey, TopologyChanged
 from quorate.record.status import Fencing, Member, NodeStatus, Pacemaker, Replica, Resource
 

@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 import pytest
-from quorate.judge.invariants.convergence import copies_equal, view_restored
+from quorate.judge.invariants.convergence import view_restored
+from quorate.judge.invariants.copies import copies_equal
 from quorate.record.events import CopiesCompared, Settled
 from quorate.record.status import Member, Pacemaker, Resource
 from quorate.record.timeline import Record

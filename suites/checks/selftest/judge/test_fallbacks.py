@@ -15,8 +15,8 @@ def levels():
 
 
 def test_a_pass_names_the_device_that_has_fenced(levels, tmp_path):
-    [line] = brief("test_fence", judge(levels), tmp_path)
-    assert line.startswith("PASS")
+    first, *_, line = brief("test_fence", judge(levels), tmp_path)
+    assert first.startswith("PASS")
     assert "pcmk-1 fenced by ipmi-1 after kdump had failed" in line
 
 

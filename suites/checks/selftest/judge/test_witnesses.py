@@ -131,5 +131,6 @@ def test_pacemaker_2_0_confirms_a_fencing_in_other_words(wording):
 
 def test_the_line_of_a_pass_says_what_was_not_tested(tmp_path):
     judged = judge(lacking("write_workload", "node_agent", "journals"))
-    [line] = brief("test_cut", judged, tmp_path)
-    assert line.endswith(", writes not tested, 10 of 13 invariants not tested")
+    first, second = brief("test_cut", judged, tmp_path)
+    assert first.endswith(", writes not tested")
+    assert second == "  not tested: 10 of 13 invariants"

@@ -57,7 +57,7 @@ def test_its_differing_replicas_are_neither_sound_nor_broken(of, found):
     differ = {name: 0 if name == of else None for name in ("web", "shop")}
     judged = judge(edited(own(honest()), CopiesCompared, lambda _: {"differ": differ}))
     assert judged.invariants["I7"] == found
-    assert any("replicas of web differ" in one.subject for one in judged.untested) == (of == "web")
+    assert judged.differing == (["web"] if of == "web" else [])
 
 
 def test_a_build_goes_on_if_only_its_replicas_differ(planned):

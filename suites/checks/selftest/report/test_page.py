@@ -132,10 +132,10 @@ def test_a_loss_within_its_limit_is_shown_with_that_limit(tmp_path, most):
     record = edited(honest(), StoreRead, lambda read: {"found": read.found[1:]}, store="web.file")
     judged = judge(edited(record, LossObjective, lambda _: {"most": most}))
     store(tmp_path, **dict(judged))
-    summary, line = text(page_of(tmp_path)), next(brief("test_cut", judged, tmp_path))
+    summary, line = text(page_of(tmp_path)), "".join(brief("test_cut", judged, tmp_path))
     assert "lost or altered in 1 test" in summary
     assert ("In 1, the test's limit allows that" in summary) == bool(most)
-    assert ("writes lost (1 on web, limit 2: power_cut.hit)" in line) == bool(most)
+    assert ("lost within its limit: 1 on web, limit 2: power_cut.hit" in line) == bool(most)
 
 
 def test_an_outage_that_misses_its_limit_is_worse_than_a_longer_one(tmp_path):

@@ -33,9 +33,9 @@ def test_a_promise_under_a_known_gap_is_on_the_first_screen_and_counted(tmp_path
     page = page_of(tmp_path)
     assert "Not kept Under a known gap: I4 (" in text(page)
     assert page.xpath("//header/@class") == ["gap"]
-    first, *_, last = quorate("report", tmp_path).out.splitlines()
+    first, *more, last = quorate("report", tmp_path).out.splitlines()
     assert first.startswith("PASS cut[web]: outage")
-    assert "it hangs" in first
+    assert "  known gap: it hangs. Fix: wait" in more
     assert last.endswith("1 with a known gap")
 
 

@@ -1,0 +1,73 @@
+"""I7: both copies of a guest's disk are equal in the end.
+
+Those of the user's own VM may differ without harm. Swap and mapped files change a page while it is
+written, so each replica may get another version. Such a VM fails if a replica has missed a write.
+"""
+
+from collections.abc import Iterator
+from math import inf
+
+from quorate.judge.measures.spans import processes
+from quorate.judge.measures.write_loss import guest_of
+from quorate.record.events import CopiesCompared, Read, Write
+from quorate.record.finding import Finding
+from quorate.record.power import Stretch, losses_of_power
+from quorate.record.rules import ending
+from quorate.record.timeline import Record
+from quorate.storage.catalogue import storage_of
+
+
+def copies_equal(record: Record) -> Iterator[Finding]:
+    """I7: both copies of each guest's disk are bitwise equal."""
+    for guest, offset in _differing(record).items():
+        if _is_own(record, guest):
+            yield from filter(None, [_missed(record, guest)])
+        else:
+            yield ending.copies(guest, value=offset)
+
+
+def unexplained_copies(record: Record) -> list[str]:
+    """Return each own VM whose copies differ, though nothing shows a missed write."""
+    own = (guest for guest in _differing(record) if _is_own(record, guest))
+    return [guest for guest in own if not _missed(record, guest)]
+
+
+def _is_own(record: Record, guest: str) -> bool:
+    return guest in record.topology.disks and bool(record.topology.guests[guest].image)
+
+
+def _differing(record: Record) -> dict[str, int]:
+    """Return by guest the first offset at which its copies differ in the end."""
+    differ: dict[str, int | None] = {}
+    for compared in record.of(CopiesCompared):
+        differ |= compared.differ
+    return {guest: offset for guest, offset in differ.items() if offset is not None}
+
+
+def _missed(record: Record, guest: str) -> Finding | None:
+    """Return the evidence that a replica has missed a write: in the disks, or in the journals."""
+    last = [one for one in record.of(CopiesCompared) if guest in one.differ][-1]
+    if found := last.one_sided.get(guest):
+        return ending.one_sided(guest, None, found.first, pages=found.pages, old=found.unchanged_on)
+    absence = storage_of(record.topology).unsynced_absence(record, record.topology.disks[guest])
+    if absence is None:
+        return None
+    period = Stretch(absence.from_s, absence.until_s)
+    has_lost_lines = any(
+        off.from_s > period.from_s for off in losses_of_power(record, absence.node)
+    )
+    if has_lost_lines or not _has_written(record, guest, period):
+        return None
+    witness = (f"journals {absence.node}",)
+    return ending.not_resynced(guest, period, node=absence.node).seen_by(witness)
+
+
+def _has_written(record: Record, guest: str, period: Stretch) -> bool:
+    """Return whether a VM confirmed a write in a period. Without a store, whether it booted."""
+    writes = [write for write in record.of(Write) if guest_of(write.store) == guest]
+    if not writes:
+        starts_s = (process.started_s for process in processes(record, guest))
+        answers_s = [e.answered_s for e in record.of(Read) if e.guest == guest and e.answered_s]
+        booted = (start_s for start_s in starts_s if period.has(start_s))
+        return any(start_s < at_s <= period.until_s for start_s in booted for at_s in answers_s)
+    return any(period.has(e.at_s) and period.has(e.acknowledged_s or inf) for e in writes)
