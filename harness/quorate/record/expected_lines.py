@@ -51,7 +51,7 @@ class Period(Enum):
     IN_FAULT = auto()
     """From the first fault until some time after the last lift."""
     AT_BOOT = auto()
-    AT_JOIN = auto()
+    AT_PACEMAKER_START = auto()
     """After Pacemaker has started on the node, also without a boot."""
     AT_GUEST_START = auto()
     AT_GUEST_STOP = auto()

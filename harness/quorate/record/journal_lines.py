@@ -21,6 +21,12 @@ def corosync_starts(record: Record) -> Iterator[JournalLine]:
     return (line for line, _ in _matching(record, "corosync", Kind.STARTING))
 
 
+def controller_starts(record: Record) -> Iterator[JournalLine]:
+    """Yield lines in which Pacemaker's controller reports that it starts."""
+    lines = lines_of(record, "pacemaker-controld")
+    return (line for line in lines if line.text.endswith("Starting Pacemaker controller"))
+
+
 def memberships(record: Record) -> Iterator[JournalLine]:
     """Yield lines in which Corosync reports a new membership."""
     return (line for line, _ in _matching(record, "corosync", Kind.MEMBERS))

@@ -67,13 +67,13 @@ EXPECTED = (
     Expected(
         r"^pacemaker-controld: +error: Could not connect to attrd: Connection refused$",
         _EARLY,
-        (Period.AT_BOOT, Period.AT_JOIN),
+        (Period.AT_BOOT, Period.AT_PACEMAKER_START),
     ),
     Expected(
         r"^pacemaker-controld: +error: Could not update attribute #feature-set=\S+ "
         r"for cluster node \S+: Connection refused$",
         _EARLY,
-        (Period.AT_BOOT, Period.AT_JOIN),
+        (Period.AT_BOOT, Period.AT_PACEMAKER_START),
     ),
     Expected(
         r"^pacemaker-\w+: +error: Error in connection setup \(/dev/shm/qb-\S+\): Broken pipe ",

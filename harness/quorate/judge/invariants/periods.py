@@ -6,7 +6,7 @@ from quorate.judge.invariants.error_lines import ErrorLine
 from quorate.record.boots import AGENT, Life, booted_in_test, first_signs
 from quorate.record.events import DomainChange, NodeSample, PowerChange
 from quorate.record.expected_lines import Period
-from quorate.record.journal_lines import joins, memberships, stops
+from quorate.record.journal_lines import controller_starts, memberships, stops
 from quorate.record.power import losses_of_power
 from quorate.record.timeline import Record
 
@@ -52,9 +52,11 @@ def at_boot(record: Record, line: ErrorLine) -> bool:
     return line.at_s <= first_s + AFTER_BOOT_S
 
 
-def at_join(record: Record, line: ErrorLine) -> bool:
+def at_pacemaker_start(record: Record, line: ErrorLine) -> bool:
     """Within 60 s after Pacemaker's controller has started on that node."""
-    own = (e.at_s for e in joins(record) if (e.node, e.boot) == (line.machine, line.boot))
+    own = (
+        e.at_s for e in controller_starts(record) if (e.node, e.boot) == (line.machine, line.boot)
+    )
     return any(0 <= line.at_s - started_s <= AFTER_BOOT_S for started_s in own)
 
 
@@ -114,7 +116,7 @@ PERIODS: Mapping[Period, Within] = {
     Period.IN_PLACE: in_place,
     Period.IN_FAULT: in_fault,
     Period.AT_BOOT: at_boot,
-    Period.AT_JOIN: at_join,
+    Period.AT_PACEMAKER_START: at_pacemaker_start,
     Period.AT_GUEST_START: at_guest_start,
     Period.AT_GUEST_STOP: at_guest_stop,
     Period.AFTER_CHANGE: after_change,

@@ -96,6 +96,17 @@ def test_noise_of_a_boot_is_expected_soon_after_that_boot_alone(noise):
     )
 
 
+@pytest.mark.parametrize("noise", EARLY, ids=["connect", "update"])
+@pytest.mark.parametrize(
+    ("node", "after_s", "count"),
+    [("alpha", 0, 0), ("alpha", 60, 0), ("alpha", 61, 1), ("alpha", -1, 1), ("bravo", 5, 1)],
+)
+def test_that_noise_is_expected_after_a_start_of_pacemaker_too(noise, node, after_s, count):
+    started = line(100, node, "pacemaker-controld", " notice: Starting Pacemaker controller")
+    late = noise.model_copy(update={"at_s": 100.0 + after_s, "boot": "1"})
+    assert len(found(BOOT_BEFORE, started, late)) == count
+
+
 def test_the_life_that_the_test_began_with_did_not_boot_in_it():
     noise = EARLY[0].model_copy(update={"at_s": 3.0, "boot": "1"})
     assert len(found(BOOT_BEFORE, noise)) == 1

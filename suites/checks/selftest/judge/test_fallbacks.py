@@ -15,9 +15,9 @@ def levels():
 
 
 def test_a_pass_names_the_device_that_has_fenced(levels, tmp_path):
-    first, *_, line = brief("test_fence", judge(levels), tmp_path)
+    first, *more = brief("test_fence", judge(levels), tmp_path)
     assert first.startswith("PASS")
-    assert "pcmk-1 fenced by ipmi-1 after kdump had failed" in line
+    assert any("pcmk-1 fenced by ipmi-1 after kdump had failed" in line for line in more)
 
 
 @pytest.mark.parametrize(
