@@ -3,7 +3,7 @@
 import pytest
 from quorate.judge.explanation import explained
 from quorate.judge.known_gaps import needs_journals
-from quorate.judge.measures.defaults import keeps_floor, spared_s, throttled_s
+from quorate.judge.measures.defaults import keeps_floor, spared_s, stayed_slow, throttled_s
 from quorate.judge.twin_gaps import resync_gap_s, twin_gap_of
 from quorate.record.events import (
     FaultStep,
@@ -67,6 +67,15 @@ def test_only_a_higher_rate_of_this_resync_has_spared_time(at_s, volume, left_ki
     raised = ResyncSpedUp(at_s=at_s, volume=volume, seen_kib=250, left_kib=left_kib)
     record = plus(resync(40, 50), raised)
     assert (spared_s(record, "web"), throttled_s(record, "web")) == (expected_s, 10 + expected_s)
+
+
+@pytest.mark.parametrize(
+    ("left_kib", "after_s", "is_slow"),
+    [(9000, 18, False), (9000, 18.5, True), (2500, 10, False), (2500, 10.5, True)],
+)
+def test_a_higher_rate_halves_the_rest_or_ends_it_in_ten_seconds(left_kib, after_s, is_slow):
+    raised = ResyncSpedUp(at_s=50, volume="web", seen_kib=250, left_kib=left_kib)
+    assert stayed_slow(plus(resync(40, 50 + after_s), raised), "web") == is_slow
 
 
 def test_the_gap_covers_no_more_than_the_resync():

@@ -56,6 +56,14 @@ def test_only_a_page_that_is_unchanged_on_one_side_was_missed(lab, case):
     assert lab.host.missed_writes("shop") == missed
 
 
+@pytest.mark.parametrize(("length", "missed"), [(255, {}), (256, {PAGE: "bravo"})])
+def test_beside_a_write_that_both_got_a_few_bytes_prove_nothing(lab, length, missed):
+    for node in ("alpha", "bravo"):
+        write(lab, node, 0, 7)
+    write(lab, "alpha", PAGE, 7, length)
+    assert lab.host.missed_writes("shop") == missed
+
+
 def compared(lab):
     timeline = Timeline()
     observer = FinalState(lab, timeline)

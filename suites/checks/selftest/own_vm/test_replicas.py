@@ -1,6 +1,7 @@
 """What verdict, line, page and gate make of an own VM's replicas. The record is real."""
 
 import pytest
+from quorate.judge.invariants.copies import copies_equal
 from quorate.judge.judgement import Gap
 from quorate.judge.verdict import judge
 from quorate.record.events import (
@@ -19,7 +20,8 @@ from quorate.report.failure import state
 from quorate.runs.outcome import outcome_of
 from quorate.runs.rows import Standing
 
-from suites.checks.selftest.doctored import at, edited, honest, logging, outcome
+from suites.checks.selftest.doctored import at, edited, honest, logging, outcome, unacknowledged
+from suites.checks.selftest.node_events import power
 from suites.checks.selftest.own_vm.doctored_vm import SHIPPED, own, plus, requiring
 from suites.checks.selftest.report.test_page import page_of, store, text
 
@@ -56,6 +58,18 @@ def test_a_page_that_one_replica_has_missed_fails_with_a_fix(tmp_path):
 def test_what_it_wrote_without_a_peer_must_be_resynced(record, old, new):
     assert outcome(differing(record())) == ("pass", set())
     assert outcome(differing(reworded(record(), old, new))) == NOT_RESYNCED
+
+
+def test_a_vm_that_confirmed_no_write_without_a_peer_needs_no_resync():
+    record = differing(reworded(own(honest()), "Began resync", ""))
+    assert not [*copies_equal(Record(map(unacknowledged("web", 0, 64), record.events)))]
+
+
+@pytest.mark.parametrize(("cut_s", "count"), [(-5, 1), (66, 0)])
+def test_a_later_power_cut_may_have_taken_the_line_of_the_resync(cut_s, count):
+    record = differing(reworded(own(honest()), "Began resync", ""))
+    cut = power(at(cut_s), "bravo"), power(at(cut_s + 1), "bravo", "started")
+    assert len([*copies_equal(plus(record, *cut))]) == count
 
 
 def test_equal_replicas_need_no_resync():
