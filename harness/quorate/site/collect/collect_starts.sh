@@ -23,7 +23,7 @@ like_unit() {
         printf '%s\n' "$shown" | sed -nE 's/^EnvironmentFiles?=(\S+).*/\1/p' | xargs -r sed -E "s/=([\"'])(.*)\1\s*$/=\2/"
     } | grep -E '^[A-Z][A-Z0-9_]*=' | grep -vE '^(PATH|LC_ALL)='); do export "${pair?}"; done
     unset IFS
-    command=$(printf '%s\n' "$shown" | sed -nE 's/^ExecStart=.*argv\[\]=([^;]*);.*/\1/p' | awk '{
+    command=$(printf '%s\n' "$shown" | sed -nE 's/^ExecStart=.*argv\[\]=(.*) ; ignore_errors=.*/\1/p' | awk '{
         for (rest = $0; match(rest, /[$][{]?[A-Z0-9_]+[}]?/); rest = substr(rest, RSTART + RLENGTH)) {
             name = substr(rest, RSTART, RLENGTH); gsub(/[${}]/, "", name)
             printf "%s%s", substr(rest, 1, RSTART - 1), ENVIRON[name]
@@ -213,7 +213,7 @@ unit() {
     {
         echo "$shown" | sed -nE 's/^EnvironmentFiles=(\S+) \(ignore_errors=no\)/\1/p'
         echo "$shown" | sed -nE 's/^(WorkingDirectory|RootDirectory)=//p'
-        echo "$shown" | sed -nE 's/^ExecStart=.*argv\[\]=\S+ ([^;]*);.*/\1/p' | tr ' ' '\n' |
+        echo "$shown" | sed -nE 's/^ExecStart=.*argv\[\]=\S+ (.*) ; ignore_errors=.*/\1/p' | tr ' ' '\n' |
             grep -E '\.(py|sh|pl|rb|js|jar|php|conf|cfg|ini|ya?ml|toml)$'
         systemctl cat -- "$1" | sed -nE 's/^(Condition|Assert)(PathExists|PathIsDirectory|FileNotEmpty)=//p'
     } | grep -vE '^/(var/)?run/' | need_paths

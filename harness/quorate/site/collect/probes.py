@@ -3,7 +3,7 @@
 import re
 import shlex
 from collections.abc import Iterable, Iterator
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from quorate.site.drbd import tiebreakers
 from quorate.site.fencing import agent_call, levels as fencing
@@ -84,9 +84,10 @@ def _of_services(site: Site, node: str, within_s: float) -> Iterator[str]:
     if calls:
         made = (one.param(name) for one in site.resources for name in ("directory", "link"))
         tops = "/".join(path.strip("/").partition("/")[0] for path in made if path)
-        yield shlex.join(
-            ("export", f"tops={tops}", "starts=" + "".join(map(Path.read_text, STARTS)))
-        )
+        mounts = (one.param("directory") for one in site.cib.of_type("Filesystem"))
+        moved = "\n".join(str(PurePosixPath(path)) for path in mounts)
+        starts = "".join(map(Path.read_text, STARTS))
+        yield shlex.join(("export", f"tops={tops}", f"moved={moved}", f"starts={starts}"))
         lanes = ([*map(shlex.join, calls[number::LANES])] for number in range(LANES))
         yield _in_lanes("starts", within_s, lanes)
 
