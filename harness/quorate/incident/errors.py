@@ -12,7 +12,7 @@ from quorate.incident.messages import Fact, Kind
 from quorate.incident.operations import NOUNS, why_barred
 from quorate.incident.replicas import PREFIX
 from quorate.incident.spans import LAST_S, NOTICE_S, OPERATION_S, REPLY_S, SLACK_S
-from quorate.incident.troubles import Trouble, advice, is_denial, trouble_of
+from quorate.incident.troubles import Trouble, advice, is_denial, is_noise, trouble_of
 
 CHANGE_S = 60.0
 """So near to an orderly start or stop, daemons miss each other and say so."""
@@ -43,6 +43,34 @@ def unexplained_errors(evidence: Evidence, from_s: float, until_s: float) -> Ite
             yield _why(evidence, _first_of_burst(line, lines))
             told = line.node, line.agent_of
             lines = [each for each in lines if each.agent_of and (each.node, each.agent_of) != told]
+
+
+def errors_without_result(
+    evidence: Evidence, from_s: float, until_s: float, told: list[Chain]
+) -> Iterator[Chain]:
+    """Yield the errors of the agents of an incident's resources, if no failure follows them."""
+    links = [link for chain in told for link in chain.links]
+    names, places = {name for link in links for name in link.about}, {e.place for e in links}
+    errors = evidence.all(Kind.ERROR, from_s, until_s)
+    own: dict[tuple[str, str], list[Line]] = {}
+    for error in (e for e in errors if e.line.agent_of in names):
+        same = {"node": error.node, "resource": error.line.agent_of}
+        has_result = evidence.first(Kind.FAILED, error.at_s - SLACK_S, until_s, **same)
+        if not (has_result or _is_harmless(evidence, error, errors)):
+            own.setdefault((error.node, error.line.agent_of), []).append(words.printed(error.line))
+    for lines in own.values():
+        if places.isdisjoint(e.place for e in lines) and (line := words.most_telling(lines)):
+            chain, below = _why(evidence, line), _of_libvirt(evidence, line)
+            yield chain.because(below) if below else chain
+
+
+def _of_libvirt(evidence: Evidence, error: Line) -> Chain:
+    """Return what libvirt or QEMU complained of right before an error of a VM's agent."""
+    near = evidence.lines(error.node, error.at_s - SLACK_S, error.at_s + 1)
+    said = [e for e in near if e.is_of_vm and e.is_complaint and not is_noise(e)]
+    if not (error.program.startswith("VirtualDomain") and (line := words.most_telling(said))):
+        return Chain()
+    return words.quoted(evidence, line, words.what_is_missing(evidence, line, error.agent_of))
 
 
 def _first_of_burst(line: Line, lines: list[Line]) -> Line:

@@ -8,7 +8,7 @@ from quorate.incident.chain import Chain, Link, logged
 from quorate.incident.copies import two_copies, unequal_replicas
 from quorate.incident.deaths import death_of, pause_s, why_died, why_paused
 from quorate.incident.drbd import lost_redundancy, read_only
-from quorate.incident.errors import unexplained_errors
+from quorate.incident.errors import errors_without_result, unexplained_errors
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing import fencing_is_off, why_fenced, why_not_fenced
 from quorate.incident.guests import lost_vms
@@ -54,6 +54,7 @@ def all_chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]
         found = _distinct([*found, *(c for c in search(*period) if not _is_told(c, found))])
     for search in (dropped_members, lost_rings, _of_pauses, unexplained_errors):
         found = found or _distinct(search(*period))
+    found = [*found, *errors_without_result(*period, found)]
     return [*grave, *(replace(chain, is_lesser=True) for chain in found[len(grave) :])]
 
 
