@@ -16,10 +16,15 @@ EXCERPT = re.compile(
     re.IGNORECASE,
 )
 """How a writer says that only a part of Pacemaker's configuration follows."""
+HEADER = re.compile(
+    r"^[ \t]*<!--(?:(?!-->|quorate:).){1,2000}-->(?=\s*<domain\b)", re.MULTILINE | re.DOTALL
+)
+"""A comment above a definition, as libvirt writes one into each file that it saves."""
 
 
 def split(name: str, text: str, *, is_quoted: bool = False) -> paste.Split:
     """Return a source for each kind of text. Only a file that no program gets may be a post."""
+    text = HEADER.sub(lambda comment: "\n" * comment[0].count("\n"), text)
     is_long_xml = paste.only_xml(text) and not re.search(r"\.\.\.|\u2026|snip|x\.x|=\"<", text)
     if is_installed(name, text) or is_long_xml:
         return paste.split(name, text)

@@ -9,7 +9,7 @@ from quorate.site.read.cib import (
 )
 from quorate.site.read.constraints import End, Link, Links, references
 from quorate.site.remedy import Names
-from quorate.site.rules.rule import Hits, meant, rule
+from quorate.site.rules.rule import Hit, Hits, meant, rule
 from quorate.site.site import Site
 
 
@@ -32,6 +32,25 @@ def _names(user: Resource, disk: Resource, relation: str) -> Names:
     }
 
 
+def _missing(site: Site, user: Resource, disk: Resource, names: Names) -> Hits:
+    """Yield a missing constraint, unless the files are a part that need not have it."""
+    hit = Hit(user.place, f"{user.id} needs {disk.id}", names)
+    if site.cib.whole:
+        yield hit
+    elif _script_constrains(site, user, disk):
+        yield hit._replace(unless="unless a later command adds the constraint")
+
+
+def _script_constrains(site: Site, user: Resource, disk: Resource) -> bool:
+    """Return whether one script creates two resources, and some of their constraints."""
+    scripts = {one.name for one in site.files.of("pcs-script", "crm") if not one.is_post}
+    if site.unread or user.place.file != disk.place.file or user.place.file not in scripts:
+        return False
+    links = (*site.constraints.orders.all, *site.constraints.colocations.all)
+    ends = (end for link in links if link.element.tag != "group" for end in link[:2])
+    return any(end.id in (user.id, disk.id) for end in ends)
+
+
 @rule("error")
 def order_missing(site: Site) -> Hits:
     """A resource does not wait for its storage.
@@ -43,9 +62,9 @@ def order_missing(site: Site) -> Hits:
     crmsh `order ID Mandatory: STORAGE USER`. For a replica, type `pcs constraint order promote
     CLONE then start USER`, or in crmsh `order ID Mandatory: CLONE:promote USER:start`.
     """
-    for user, disk, wrong in _unmet(site, site.constraints.orders) if site.cib.whole else ():
+    for user, disk, wrong in _unmet(site, site.constraints.orders):
         if not wrong:
-            yield user.place, f"{user.id} needs {disk.id}", _names(user, disk, "after")
+            yield from _missing(site, user, disk, _names(user, disk, "after"))
 
 
 @rule("error")
@@ -97,8 +116,8 @@ def colocation_missing(site: Site) -> Hits:
         names = _names(user, disk, "with")
         if wrong:
             yield site.cib.at(wrong.element), f"{user.id} runs with {disk.id} in any role", names
-        elif site.cib.whole and not _is_wherever(site, disk, user):
-            yield user.place, f"{user.id} needs {disk.id}", names
+        elif not _is_wherever(site, disk, user):
+            yield from _missing(site, user, disk, names)
 
 
 def _is_wherever(site: Site, disk: Resource, user: Resource) -> bool:

@@ -47,9 +47,10 @@ Facts = dict[Fact, Place]
 def not_understood(site: Site) -> Hits:
     """A part of a file was not understood.
 
-    It was not checked, and the program that it is written for will probably refuse it.
+    It was not checked, so the findings and the forecast may be wrong or incomplete.
 
-    Fix the line, or save the file again from the cluster.
+    If the line has a mistake, fix it. Otherwise check what the cluster has made of it: `quorate
+    collect` fetches that.
     """
     yield from (one for one in site.unread if not pasted_text.is_excused(site, one))
     yield from ((Place(site.files.name), text) for text in site.files.damaged)

@@ -1,6 +1,7 @@
 """Scripts of pcs and crmsh commands, as people write and post them."""
 
 import pytest
+from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.site.read.reading import site_of, values
 
@@ -39,6 +40,26 @@ def test_each_form_creates_the_resource(tmp_path, text):
     site = site_of(tmp_path, text)
     assert site.unread == []
     assert {one.id: values(one.params) for one in site.resources} == {"a": {"fake": "x y"}}
+
+
+STACK = """#!/bin/sh
+pcs resource create files Filesystem device=/dev/sdb directory=/srv/vms fstype=xfs
+pcs resource create mail VirtualDomain config=/srv/vms/mail.xml
+"""
+ORDER, WITH = (
+    "pcs constraint order files then mail",
+    "pcs constraint colocation add mail with files",
+)
+
+
+@pytest.mark.parametrize(
+    ("lines", "missing"),
+    [([], []), ([ORDER], ["colocation-missing"]), ([WITH], ["order-missing"]), ([ORDER, WITH], [])],
+)
+def test_a_script_with_some_constraints_of_its_resources_needs_all(tmp_path, lines, missing):
+    site = site_of(tmp_path, STACK + "".join(f"{line}\n" for line in lines))
+    hits = {name: RULES[name].hits(site) for name in ("order-missing", "colocation-missing")}
+    assert [name for name, own in hits.items() for hit in own if hit.unless] == missing
 
 
 @pytest.mark.parametrize(
