@@ -14,7 +14,7 @@ from quorate.cli.options import Json, Page, app, new_file
 from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.files import write_text
-from quorate.report import site_check as report, site_data
+from quorate.report import site_check as report, site_data, site_words
 from quorate.site.check.check import STDIN, Checked, check, clusters
 from quorate.site.check.compare import Difference, compare, completed
 from quorate.site.collect.collect import Login, fetch, login_command, save_visits
@@ -81,6 +81,9 @@ def check_files(
     else:
         for *numbers, name in report.counts(sites):
             write(" ".join(f"{number:>7}" for number in numbers) + f"  {one_line(name)}")
+        for checked in sites if forecast and not difference else ():
+            cluster = f"{checked.site.files.name}: " if sites[1:] else ""
+            write(one_line(cluster + site_words.conclusion(checked)))
     if page:
         report.write_check(sites, page, difference)
     if sarif:

@@ -1,6 +1,7 @@
 """A site and its forecast in words, for the terminal and the page."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from quorate.site.check.check import Checked
 from quorate.site.check.compare import Difference, Worse
@@ -13,6 +14,7 @@ from quorate.site.pacemaker import storage_dependencies
 from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.secrets import device
 from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
 from quorate.text import named
 
 
@@ -233,6 +235,34 @@ def _fencing(forecast: Forecast) -> Iterator[str]:
         )
     if forecast.held:
         yield f"Writes wait until it is fenced: {named(forecast.held, MOST)}"
+
+
+def conclusion(checked: Checked) -> str:
+    """Return in one sentence what the loss of a node does, by the forecast and the errors."""
+    cuts = [one for one in checked.forecasts if one.event == "power"]
+    if checked.not_read or not cuts:
+        why = "a part was not read" if checked.not_read else "there is no forecast"
+        return f"Whether this cluster fails over is not known: {why}."
+    for cut in cuts:
+        down = [fate.resource for fate in cut.fates if fate.what == "down"]
+        if down or cut.unfenced:
+            what = f"{named(down)} will be down" if down else "nobody fences it"
+            return f"If {cut.nodes[0]} loses power, {what}."
+    if errors := [one.rule.name for one in checked.of("error")]:
+        return f"Do not rely on a failover before you fix {named(errors)}."
+    if not any(fate.what in ("starts", "promoted") for cut in cuts for fate in cut.fates):
+        return "No resource changes its node when a node loses power."
+    for cut in cuts:
+        alarms = (line for line in outcome(replace(cut, shares_power=False)) if is_alarm(line))
+        if alarm := next(alarms, ""):
+            return f"The failover of {cut.nodes[0]} is at risk: {alarm}."
+    if any(cut.fencing == "unknown" for cut in cuts):
+        return "Each node's resources fail over if its fencing works, which the files do not show."
+    if disks := [part.label for part in vm_parts.maybe_shared(checked.site)]:
+        return checked.secrets.hide(f"The VMs fail over only if all nodes share {named(disks)}.")
+    what = "VMs" if checked.site.guests else "resources"
+    unless = ", unless its BMC loses power too" if any(cut.shares_power for cut in cuts) else ""
+    return f"By the forecast, each node's {what} fail over{unless}."
 
 
 def is_alarm(line: str) -> bool:

@@ -17,6 +17,7 @@ SETUP_OF_GUEST = {
     "vcpu[@cpuset]": "the pinned CPUs",
     "numatune/*[@nodeset]": "the NUMA nodes",
     "launchSecurity": "the memory encryption",
+    "{*}commandline": "the QEMU that takes its further arguments",
     "devices/interface/filterref": "the network filter",
 }
 EMULATED_DEVICES = """audio channel console controller crypto disk emulator filesystem graphics

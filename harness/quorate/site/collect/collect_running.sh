@@ -100,7 +100,8 @@ paths() {
     soon sh -c 'for path; do
         above=$path
         until [ -e "${above:-/}" ]; do above=${above%/*}; done
-        if [ "$above" = "$path" ]; then printf "there\t%s\t\n" "$path"
+        if [ "$above" = "$path" ]; then
+            printf "there\t%s\t%s\t%s\n" "$path" "$(readlink -m "$path")" "$(findmnt -no FSTYPE -T "$path" | tail -n 1)"
         elif [ -d "$above" ] && [ ! -x "$above" ]; then printf "hidden\t%s\t\n" "$path"
         else printf "missing\t%s\t%s\n" "$path" "$(readlink -m "$path")"
         fi

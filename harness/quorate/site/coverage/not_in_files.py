@@ -75,7 +75,7 @@ def _of_nodes(site: Site) -> Iterator[str]:
     if guests := [one.id for one in domains if not site.definition_of(one)]:
         yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"
     unknown = [part for part in vm_parts.every(site) if part.answer == "unknown" and part.is_usual]
-    written = [part for part in unknown if part.need.kind in ("data", "state")]
+    written = vm_parts.maybe_shared(site)
     if labels := [f"{part.label} of {part.guest.id}" for part in written]:
         yield f"Whether all nodes share {named(labels)}: compare them on the nodes"
     if labels := [*dict.fromkeys(part.label for part in unknown if part not in written)]:

@@ -37,7 +37,8 @@ class PathAnswer(NamedTuple):
     state: str
     """`there`, `missing`, or `hidden` from the user who asked."""
     target: str
-    """Where a missing path leads after all symbolic links."""
+    """Where it leads after all symbolic links."""
+    fstype: str = ""
 
 
 class Running:
@@ -128,8 +129,8 @@ class Running:
     @cached_property
     def paths(self) -> dict[str, PathAnswer]:
         """The paths that were asked for."""
-        lines = self.lines("paths", r"(\w+)\t([^\t]+)\t?(.*)")
-        return {line[2]: PathAnswer(line[1], line[3]) for _, line in lines}
+        lines = self.lines("paths", r"(\w+)\t([^\t]+)\t?([^\t]*)\t?(.*)")
+        return {line[2]: PathAnswer(line[1], line[3], line[4]) for _, line in lines}
 
     @cached_property
     def digests(self) -> dict[str, Value]:

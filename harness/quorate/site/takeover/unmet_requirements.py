@@ -89,7 +89,7 @@ def _why_missing(site: Site, resource: Resource, want: Want, node: str) -> str:
             return f"the unit {name} is {state} on {node}"
         is_missing = state == "not-found"
     else:
-        state, target = own.paths.get(want.name, ("", ""))
+        state, target, _ = own.paths.get(want.name, ("", "", ""))
         may_come = want.kind == "path" and may_appear(site, resource, target)
         is_missing = state == "missing" and not may_come
     return f"{node} has no {want.noun} {name}" if is_missing else ""
@@ -99,15 +99,23 @@ def may_appear(site: Site, resource: Resource, path: str) -> bool:
     """Return whether a resource that starts earlier may bring a path with it."""
     if start_requirements.is_on_storage(site, path):
         return True
-    leaders = [site.cib.resources[end.id] for end in site.constraints.orders.leaders(resource.id)]
-    for leader in (one for one in leaders if one.is_promotable or not one.is_clone):
-        makes_devices = leader.type in (*storage_dependencies.VOLUMES, "drbd")
-        is_untold = leader.type in UNTOLD or leader.type.endswith(".mount")
-        if is_untold or not leader.agent.startswith(KNOWN_AGENTS):
-            return True
-        if makes_devices and path.startswith(("/dev/disk/", "/dev/mapper/", "/dev/md")):
-            return True
-    return False
+    volumes = (*storage_dependencies.VOLUMES, "drbd")
+    has_devices = any(leader.type in volumes for leader in _leaders(site, resource))
+    is_device = path.startswith(("/dev/disk/", "/dev/mapper/", "/dev/md"))
+    return (has_devices and is_device) or follows_untold_storage(site, resource)
+
+
+def follows_untold_storage(site: Site, resource: Resource) -> bool:
+    """Return whether a resource starts after one that may bring any path with it."""
+    return any(
+        one.type in UNTOLD or one.type.endswith(".mount") or not one.agent.startswith(KNOWN_AGENTS)
+        for one in _leaders(site, resource)
+    )
+
+
+def _leaders(site: Site, resource: Resource) -> list[Resource]:
+    leaders = (site.cib.resources[end.id] for end in site.constraints.orders.leaders(resource.id))
+    return [one for one in leaders if one.is_promotable or not one.is_clone]
 
 
 def of_guest(site: Site, resource: Resource, guest: Guest, node: str) -> Iterator[Lack]:

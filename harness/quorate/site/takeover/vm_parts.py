@@ -24,6 +24,10 @@ Answer = Literal["moves", "on each node", "stays", "missing", "unknown"]
 """`moves`: a resource or DRBD brings it along. `stays`: another node has at most an old copy, or
 another device. `missing`: a node that was read lacks it, which is an obstacle there."""
 SAN = re.compile(r"/dev/disk/by-path/.*(iscsi|-fc-)|/dev/mapper/(mpath|3[\da-f]{16})|/dev/rbd")
+BY_SERIAL = re.compile(
+    r"/dev/disk/by-id/(wwn|scsi|dm-uuid-mpath|nvme-eui)|/dev/mapper/3[\da-f]{16}"
+)
+SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.glusterfs", "gfs2", "ocfs2")
 LOCAL_FILE_SYSTEMS = ("ext2", "ext3", "ext4", "xfs", "btrfs")
 
 
@@ -61,6 +65,12 @@ def every(site: Site) -> list[Part]:
                 part = Part(guest, need, copy.at(need.element), *_answer(site, guest, need))
                 found.setdefault((guest, need.noun, need.name), part)
     return [*found.values()]
+
+
+def maybe_shared(site: Site) -> list[Part]:
+    """Return the disks that may be on shared storage, such as a SAN, though nothing shows it."""
+    usual = (part for part in every(site) if part.answer == "unknown" and part.is_usual)
+    return [part for part in usual if part.need.kind in ("data", "state")]
 
 
 def at_risk(site: Site, answer: Answer, *kinds: str) -> Iterator[Part]:
@@ -164,13 +174,32 @@ def _group_of(device: str) -> str:
 
 def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
     """Return the answer for a path that no resource moves. That it exists proves nothing."""
-    if SAN.match(path):
-        return "unknown", True
     if _is_beside_replicas(site, path) or storage_dependencies.providers(site, path):
         return "stays", False
-    if not site.cib.whole or unmet_requirements.may_appear(site, guest, path):
+    if _is_shared(site, guest, path):
+        return "on each node", False
+    has_locks = _group_of(path) and site.cib.of_type(*storage_dependencies.LVM_LOCKERS)
+    if SAN.match(path) or has_locks or unmet_requirements.follows_untold_storage(site, guest):
         return "unknown", True
-    return "stays", False
+    if not site.cib.whole:  # files that show some of a VM's storage usually show all of it
+        return "unknown", not storage_layers.below(site, guest)
+    is_open = BY_SERIAL.match(path) or re.match(r"/dev/disk/by-(part)?(uuid|label)/", path)
+    return "unknown" if is_open else "stays", False
+
+
+def _is_shared(site: Site, guest: Resource, path: str) -> bool:
+    """Return whether each node has a path on a shared file system, or a disk with one serial."""
+    seen = [
+        site.running[node].paths.get(path) for node in _nodes(site, guest) if node in site.running
+    ]
+    if not seen or len(seen) < len(_nodes(site, guest)):
+        return False
+    return all(
+        one
+        and one.state == "there"
+        and (one.fstype in SHARED_FILE_SYSTEMS or BY_SERIAL.match(path))
+        for one in seen
+    )
 
 
 def _is_missing(site: Site, guest: Resource, need: GuestNeed) -> bool:

@@ -39,6 +39,10 @@ PARTS = [
     (disk("dev='/dev/drbd/by-res/mail/1'"), (), "unknown", UNKNOWN),
     (disk("dev='/dev/drbd9'"), (), "unknown", UNKNOWN),
     (disk("dev='/dev/mapper/mpatha'"), (), "unknown", ""),
+    (disk("dev='/dev/disk/by-id/wwn-0x5000'"), (), "unknown", UNKNOWN),
+    (disk("dev='/dev/disk/by-id/ata-DISK_1'"), (), "stays", DISK),
+    (disk("dev='/dev/mapper/other-data'"), (), "stays", DISK),
+    (disk("dev='/dev/md0'"), (), "stays", DISK),
     (disk("pool='default' volume='b'"), (), "unknown", UNKNOWN),
     ("<disk><source protocol='rbd'><host name='ceph'/></source></disk>", (), "unknown", ""),
     ("<disk><source protocol='nbd'><host name='east'/></source></disk>", (), "stays", DISK),
@@ -90,6 +94,28 @@ def test_the_forecast_names_the_disk_that_stays_behind(tmp_path):
     cut = checked(with_devices(tmp_path, IMAGE)).forecasts[0]
     [alarm] = filter(site_words.is_alarm, site_words.outcome(cut))
     assert alarm.endswith("old data: no resource moves the disk /srv/images/b.qcow2")
+
+
+def test_the_comment_that_libvirt_writes_is_no_unread_line(tmp_path):
+    header = "<!--\\nWARNING: A FILE OF LIBVIRT. Change it with:\\n  virsh edit mail\\n-->\\n"
+    site = Site(find(with_devices(tmp_path, IMAGE, f"mail.xml | <domain | {header}<domain")))
+    assert (site.unchecked, vm_parts.every(site)[0].place.line) == ([], 12)
+
+
+CONCLUSIONS = {
+    "By the forecast, each node's VMs fail over.": (),
+    "VMs fail over, unless its BMC loses power too.": ("crm.txt | fence_apc | fence_ipmilan",),
+    "If east loses power, mail, disk will be down.": ("crm.txt | list=east | list=other",),
+    "before you fix cache-unsafe.": ("mail.xml | none | unsafe",),
+    "no resource moves the disk /dev/guests/b.": ("mail.xml | drbd0 | guests/b",),
+    "only if all nodes share the disk /dev/mapper/mpatha.": ("mail.xml | drbd0 | mapper/mpatha",),
+    "is not known: a part was not read.": ("shop.xml | | <domain type='kvm'><name>",),
+}
+
+
+@pytest.mark.parametrize(("end", "edits"), CONCLUSIONS.items())
+def test_the_last_line_says_whether_the_vms_fail_over(quorate, tmp_path, end, edits):
+    assert quorate("check", edited(tmp_path, *edits)).out.splitlines()[-1].endswith(end)
 
 
 SECOND = (
