@@ -9,7 +9,6 @@ from typing import Literal, NamedTuple
 
 from quorate.site import tools
 from quorate.site.corosync.networks import member_at
-from quorate.site.drbd import replication
 from quorate.site.names import quotable
 from quorate.site.once import once
 from quorate.site.pacemaker import locations, storage_dependencies, storage_layers
@@ -17,7 +16,7 @@ from quorate.site.read.cib import Resource
 from quorate.site.read.constraints import End
 from quorate.site.read.source import Place
 from quorate.site.site import Site
-from quorate.site.takeover import start_requirements, unmet_requirements
+from quorate.site.takeover import moved_paths, start_requirements, unmet_requirements
 from quorate.survival.guest_needs import GuestNeed, needs_of_guest
 
 Answer = Literal["moves", "on each node", "stays", "missing", "unknown"]
@@ -28,7 +27,6 @@ BY_SERIAL = re.compile(
     r"/dev/disk/by-id/(wwn|scsi|dm-uuid-mpath|nvme-eui)|/dev/mapper/3[\da-f]{16}"
 )
 SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.glusterfs", "gfs2", "ocfs2")
-LOCAL_FILE_SYSTEMS = ("ext2", "ext3", "ext4", "xfs", "btrfs")
 
 
 class Part(NamedTuple):
@@ -105,12 +103,14 @@ def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]
         return ("stays", False) if is_local else ("unknown", True)
     if need.noun == "volume":  # only libvirt knows where its pool is
         return "unknown", any(one.type != "drbd" for one in storage_layers.below(site, guest))
-    if need.name.startswith("/") and (answer := _by_storage(site, _resolved(site, need.name))):
+    if need.name.startswith("/") and (
+        answer := moved_paths.by_storage(site, moved_paths.resolved(site, need.name))
+    ):
         return answer, False
     if _is_missing(site, guest, need):
         return "missing", False
     if need.kind in ("data", "state"):
-        return _of_written(site, guest, _resolved(site, need.name))
+        return _of_written(site, guest, moved_paths.resolved(site, need.name))
     if need.kind == "device":
         is_by_name = need.noun == "listen address" and not re.fullmatch(r"[\d.]+|.*:.*", need.name)
         return "unknown" if is_by_name or _is_cluster_address(site, need.name) else "stays", False
@@ -123,62 +123,13 @@ def _is_cluster_address(site: Site, address: str) -> bool:
     return any(one.params["ip"].text == address for one in site.cib.of_type("IPaddr", "IPaddr2"))
 
 
-def _resolved(site: Site, path: str) -> str:
-    """Return where a link leads on the nodes that were read, if that is the cluster's storage."""
-    targets = (own.paths[path].target for own in site.running.values() if path in own.paths)
-    paths = (path, *filter(None, targets))
-    return next((one for one in paths if start_requirements.is_on_storage(site, one)), path)
-
-
-def _by_storage(site: Site, path: str, above: tuple[Resource, ...] = ()) -> Answer | None:
-    """Return the answer for a path on DRBD or on a resource's storage; None for any other."""
-    if path.startswith("/dev/drbd"):
-        return "moves" if _is_replicated(site, path) else "unknown"
-    for one in storage_dependencies.providers(site, path):
-        if one.type == "Filesystem" and one not in above:
-            device, fstype = one.params["device"].text, one.params["fstype"]
-            is_bound = fstype.is_("none") and not _by_storage(site, device, (*above, one))
-            is_own = one.is_clone and fstype.is_(*LOCAL_FILE_SYSTEMS)
-            if is_bound or is_own or _is_beside_replicas(site, device):
-                return None
-        return "moves"
-    return "moves" if start_requirements.is_on_storage(site, path) else None
-
-
-def _is_replicated(site: Site, device: str) -> bool:
-    """Return whether DRBD has a device, and can be primary for it. Without its files, it has."""
-    by_name = re.fullmatch(r"/dev/drbd/by-res/([^/]+)(?:/(\d+))?", device)
-    by_disk = device.replace("/drbd/by-disk/", "/")
-    for drbd in site.drbds:
-        is_named = by_name and by_name[1] == drbd.name
-        if is_named or device in drbd.devices or by_disk in (d.value for d in drbd.all("disk")):
-            volumes = [one.value for _, one in drbd.section.walk() if one.name == "volume"]
-            has_volume = not by_name or by_name[2] in (None, *(volumes or ["0"]))
-            is_promoted = any(drbd is managed for _, managed in site.managed) or not site.cib.whole
-            return has_volume and (is_promoted or replication.is_version_9(site, drbd))
-    return not site.drbds or len(site.managed) < len(site.replicas)
-
-
-def _is_beside_replicas(site: Site, device: str) -> bool:
-    """Return whether a device is in a volume group below DRBD, of which each node has its own."""
-    disks = (disk.value for drbd in site.drbds for disk in drbd.all("disk"))
-    groups = {_group_of(disk) for disk in disks} - {""}
-    return _group_of(device) in groups and not storage_dependencies.providers(site, device)
-
-
-def _group_of(device: str) -> str:
-    names = storage_dependencies.names_of(device)
-    found = (re.fullmatch(r"/dev/(?!mapper/|md/)([^/]+)/[^/]+", name) for name in names)
-    return next((one[1] for one in found if one and device.count("/") == 3), "")
-
-
 def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
     """Return the answer for a path that no resource moves. That it exists proves nothing."""
-    if _is_beside_replicas(site, path) or storage_dependencies.providers(site, path):
+    if moved_paths.is_beside_replicas(site, path) or storage_dependencies.providers(site, path):
         return "stays", False
     if _is_shared(site, guest, path):
         return "on each node", False
-    has_locks = _group_of(path) and site.cib.of_type(*storage_dependencies.LVM_LOCKERS)
+    has_locks = moved_paths.group_of(path) and site.cib.of_type(*storage_dependencies.LVM_LOCKERS)
     if SAN.match(path) or has_locks or unmet_requirements.follows_untold_storage(site, guest):
         return "unknown", True
     if not site.cib.whole:  # files that show some of a VM's storage usually show all of it

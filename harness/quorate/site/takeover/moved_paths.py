@@ -1,0 +1,64 @@
+"""Whether DRBD or a resource of the cluster brings a path to another node, with its data."""
+
+import re
+from typing import Literal
+
+from quorate.site.drbd import replication
+from quorate.site.pacemaker import storage_dependencies
+from quorate.site.read.cib import Resource
+from quorate.site.site import Site
+from quorate.site.takeover import start_requirements
+
+LOCAL_FILE_SYSTEMS = ("ext2", "ext3", "ext4", "xfs", "btrfs")
+
+
+def resolved(site: Site, path: str) -> str:
+    """Return where a link leads on the nodes that were read, if that is the cluster's storage."""
+    targets = (own.paths[path].target for own in site.running.values() if path in own.paths)
+    paths = (path, *filter(None, targets))
+    return next((one for one in paths if start_requirements.is_on_storage(site, one)), path)
+
+
+def by_storage(
+    site: Site, path: str, above: tuple[Resource, ...] = ()
+) -> Literal["moves", "unknown"] | None:
+    """Return the answer for a path on DRBD or on a resource's storage; None for any other."""
+    if path.startswith("/dev/drbd"):
+        return "moves" if _is_replicated(site, path) else "unknown"
+    for one in storage_dependencies.providers(site, path):
+        if one.type == "Filesystem" and one not in above:
+            device, fstype = one.params["device"].text, one.params["fstype"]
+            is_bound = fstype.is_("none") and not by_storage(site, device, (*above, one))
+            is_own = one.is_clone and fstype.is_(*LOCAL_FILE_SYSTEMS)
+            if is_bound or is_own or is_beside_replicas(site, device):
+                return None
+        return "moves"
+    return "moves" if start_requirements.is_on_storage(site, path) else None
+
+
+def _is_replicated(site: Site, device: str) -> bool:
+    """Return whether DRBD has a device, and can be primary for it. Without its files, it has."""
+    by_name = re.fullmatch(r"/dev/drbd/by-res/([^/]+)(?:/(\d+))?", device)
+    by_disk = device.replace("/drbd/by-disk/", "/")
+    for drbd in site.drbds:
+        is_named = by_name and by_name[1] == drbd.name
+        if is_named or device in drbd.devices or by_disk in (d.value for d in drbd.all("disk")):
+            volumes = [one.value for _, one in drbd.section.walk() if one.name == "volume"]
+            has_volume = not by_name or by_name[2] in (None, *(volumes or ["0"]))
+            is_promoted = any(drbd is managed for _, managed in site.managed) or not site.cib.whole
+            return has_volume and (is_promoted or replication.is_version_9(site, drbd))
+    return not site.drbds or len(site.managed) < len(site.replicas)
+
+
+def is_beside_replicas(site: Site, device: str) -> bool:
+    """Return whether a device is in a volume group below DRBD, of which each node has its own."""
+    disks = (disk.value for drbd in site.drbds for disk in drbd.all("disk"))
+    groups = {group_of(disk) for disk in disks} - {""}
+    return group_of(device) in groups and not storage_dependencies.providers(site, device)
+
+
+def group_of(device: str) -> str:
+    """Return the volume group of a logical volume, or ""."""
+    names = storage_dependencies.names_of(device)
+    found = (re.fullmatch(r"/dev/(?!mapper/|md/)([^/]+)/[^/]+", name) for name in names)
+    return next((one[1] for one in found if one and device.count("/") == 3), "")
