@@ -7,6 +7,7 @@ from pathlib import Path
 
 from quorate.errors import Unmet, one_line
 from quorate.incident.chain import Chain
+from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.known_gaps import only_closed
 from quorate.judge.measures.spans import running
@@ -215,8 +216,10 @@ def _slow_step(judged: Judgement, record: Record, lead: Finding) -> tuple[Recove
     runs = sorted(running(record, guest), key=lambda span: span.first_s)
     if not runs or sum(lengths_s.values()) <= (lead.limit or 0):
         return None  # a later outage has missed the limit
+    boot_s = allowed_restart_s(lead)
+    unexcused_s = {end: s - boot_s if end == "answer" else s for end, s in lengths_s.items()}
     late = [str(one.facts.get("phase")) for one in judged.broken if one.subject == guest]
-    end = max([one for one in late if one in lengths_s] or lengths_s, key=lengths_s.__getitem__)
+    end = max([one for one in late if one in lengths_s] or unexcused_s, key=unexcused_s.__getitem__)
     if end not in STEPS or (end == "answer" and "started" not in lengths_s):
         return None
     step, lost = STEPS[end], [node for _, node in confirmations(record)]

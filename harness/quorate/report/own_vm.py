@@ -1,10 +1,13 @@
 """The causes of a failed test that lie inside the user's own VM."""
 
 from quorate.incident.chain import Chain, configured
+from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.judgement import Judgement
+from quorate.judge.measures.restart import restarts
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.record.events import Diagnosed, DomainChange, JournalLine
 from quorate.record.finding import Finding
+from quorate.record.power import Stretch
 from quorate.record.timeline import Record
 from quorate.report.recorded_evidence import RECORD
 
@@ -17,6 +20,7 @@ SYNC = (
     "Let its server sync before it answers: `synchronous_commit = on` and `fsync = on` for "
     "PostgreSQL, `innodb_flush_log_at_trx_commit = 1` for MariaDB, `appendfsync always` for Redis."
 )
+RAISE = "If {} is that slow on your cluster too, raise its `restart_s` in the plan."
 SLOW_STOP_S = 60
 """A VM that still runs so long after its power button has not obeyed it."""
 
@@ -37,6 +41,12 @@ def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> 
     if waited_s := _unheeded_s(record, vm.name, vm.domain):
         text = f"{vm} did not shut down within {waited_s:.0f} s after its ACPI power button"
         return configured(text, RECORD, BUTTON.format(vm))
+    if lead.is_of("limit.reads", "limit.writes") and allowed_restart_s(lead) == vm.restart_s > 0:
+        outage = Stretch(lead.from_s or 0.0, lead.until_s or 0.0)
+        took_s = outage.covered_s(restarts(record, vm.name, outage))
+        if took_s - vm.restart_s >= lead.excess_s > 0:
+            text = f"{vm} took {took_s:.0f} s to stop and boot, and `restart_s` is {vm.restart_s}"
+            return outside or configured(text, RECORD, RAISE.format(vm))
     for seen in (one for one in record.of(Diagnosed) if one.subject == vm.name):
         text = seen.cause or f"{vm} runs on {seen.node}, but its service does not answer"
         return configured(text, RECORD, seen.fix) if seen.cause or not outside else outside

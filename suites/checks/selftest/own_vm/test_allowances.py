@@ -9,6 +9,7 @@ from quorate.judge.objectives import measured, missed
 from quorate.judge.verdict import judge
 from quorate.record.events import JournalRead, KnownGap, OutageObjective
 from quorate.record.timeline import Record
+from quorate.report.failure import state
 from quorate.report.sentences import sentence
 
 from suites.checks.selftest.doctored import at, honest, unacknowledged, unanswered
@@ -184,6 +185,17 @@ def test_a_stop_or_boot_that_no_observer_could_see_blames_no_cluster():
     assert judge(record).verdict == "fail"
     assert judge(record.without(JournalRead)).verdict == "invalid"
     assert judge(power_cut(60, 10, 20).without(JournalRead)).verdict == "fail"
+
+
+@pytest.mark.parametrize(
+    ("base_s", "restart_s", "words"),
+    [(30, 20, "web took 39 s to stop and boot"), (10, 120, "The detection took")],
+)
+def test_a_failure_blames_its_boot_only_beyond_restart_s(tmp_path, base_s, restart_s, words):
+    record = power_cut(60, base_s, restart_s)
+    said = " ".join(state(judge(record), record, tmp_path).lines)
+    assert words in said
+    assert ("raise its `restart_s`" in said) == (restart_s == 20)
 
 
 @seeded
