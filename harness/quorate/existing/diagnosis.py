@@ -164,7 +164,8 @@ def _packet(service: Probed) -> Packet:
     """Return the first packet of a probe. Of a service that has no known port, take a ping."""
     port, source, destination = service.url.port or 0, "", service.host
     with suppress(OSError):
-        port = port or socket.getservbyname(service.url.scheme.replace("dns", "domain"), "tcp")
+        name = service.url.scheme.replace("dns", "domain").replace("mariadb", "mysql")
+        port = port or socket.getservbyname(name, "tcp")
     with suppress(OSError):
         family, *_, address = socket.getaddrinfo(service.host, port or 1)[0]
         with socket.socket(family, socket.SOCK_DGRAM) as unused:  # it only looks up the route

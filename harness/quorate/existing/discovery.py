@@ -70,7 +70,7 @@ def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) ->
     for name, service in inventory.services.items():
         guest, stores = found.guests[key_of(name)], tuple(dict.fromkeys(service.write))
         volume = guest.volume if guest.volume in volumes else ""
-        guests[guest.name] = guest.model_copy(update={"services": stores, "volume": volume})
+        guests[guest.name] = service.guest(stores, guest.model_copy(update={"volume": volume}))
     storage = {
         "storage": "drbd" if volumes else "none",
         "unseen_storage": "the VMs' storage" if found.by_domain and not volumes else "",

@@ -10,9 +10,10 @@ from quorate.services import mysql_probe
 from quorate.site.read.cib import Resource
 from quorate.site.read.listeners import Listener, Sockets
 from quorate.site.site import Site
-from quorate.site.takeover.servers import ADDRESSES, NO_SERVICE, kind_of
+from quorate.site.takeover.servers import ADDRESSES, NO_SERVICE, SERVERS, kind_of
 
-MYSQL = {"mysqld", "mariadbd"}
+DATABASES = {"mysql": "mysql", "postgres": "postgresql", "redis": "redis"}
+"""The scheme of a probe, by `Server.test`."""
 
 
 def first_probes(
@@ -41,11 +42,19 @@ def _probe_at(site: Site, resource: Resource, sockets: Sequence[Sockets]) -> str
     parts = [*tied_to(site, resource.id), *ordered_after(site, resource.id)]
     if not (port := _port(site, parts, heard, str(address))):
         return f"ping://{host}"
-    of_mysql = [one for one in parts if (kind := kind_of(one)) and kind.test == "mysql"]
-    programs = {one.program for one in heard if one.port == port}
-    if port == mysql_probe.PORT or port in _usual_ports(of_mysql) or programs & MYSQL:
-        return f"mysql://{host}:{port}"
-    return f"http://{host}/" if port == 80 else f"tcp://{host}:{port}"
+    scheme = _scheme(port, parts, {one.program for one in heard if one.port == port})
+    return f"http://{host}/" if (scheme, port) == ("tcp", 80) else f"{scheme}://{host}:{port}"
+
+
+def _scheme(port: int, parts: list[Resource], programs: set[str]) -> str:
+    """Return the scheme of a database, unless `tcp` at that port asks it the same."""
+    if port == mysql_probe.PORT:
+        return "mysql"
+    for kind in (one for one in SERVERS if one.test in DATABASES and one.port != port):
+        usual = _usual_ports([one for one in parts if kind_of(one) == kind])
+        if port in usual or any(re.fullmatch(kind.programs, name) for name in programs):
+            return DATABASES[kind.test]
+    return "tcp"
 
 
 def _port(site: Site, tied: list[Resource], heard: list[Listener], address: str) -> int:

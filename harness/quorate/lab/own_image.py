@@ -54,7 +54,7 @@ def check(state: State, plan: Plan) -> None:
     """
     if not (vm := plan.own_vm):
         return
-    for wrong in probes.mistakes({vm.name: Probed(probe=vm.probe, write=[*vm.write])}, "guests"):
+    for wrong in probes.mistakes({vm.name: Probed.of(vm)}, "guests"):
         raise InputError(wrong)
     check_files(state, plan)
 

@@ -164,6 +164,13 @@ class Guest(Named):
         return tuple(filter(None, (self.resource, self._disk.resource if self._disk else "")))
 
 
+class ProbedGuest(Guest):
+    """A guest with the user's own servers. A record has only its keys of `Guest`."""
+
+    probe: str = ""
+    password_file: str = ""
+
+
 class FenceDevice(StrictModel):
     """A STONITH device that switches power. Its key is its id in Pacemaker."""
 

@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 from pydantic import AfterValidator, BeforeValidator, Field
 from pydantic_core import PydanticCustomError
 
-from quorate.plan.elements import LAX, FenceDevice, Guest, Node, Role, Volume
+from quorate.plan.elements import LAX, FenceDevice, Node, ProbedGuest, Role, Volume
 from quorate.plan.partial import Partial
 from quorate.plan.settings import Delay, Id, Switch
 
@@ -60,7 +60,7 @@ class NodePlan(Node, Partial):
         return self.memory_mib - OVERHEAD_MIB
 
 
-class GuestPlan(Guest, Partial):
+class GuestPlan(ProbedGuest, Partial):
     """A guest: its preferred data node, its address on `lan`, its memory and its services."""
 
     address: Address
@@ -91,6 +91,8 @@ class GuestPlan(Guest, Partial):
     """How clients read the service in `image`, with its own IPv4 address."""
     write: ServiceNames = Field(default=(), description="services to write to, as [postgresql]")
     """The services in `image` that get numbered writes. Without any, lost writes are not tested."""
+    password_file: str = Field(default="", description="the path of a file with the password")
+    """Has the password of the database user `quorate`. Without it, `QUORATE_DB_PASSWORD` has."""
     login: str = Field(default="", pattern=r"^(\w[\w.@-]{0,63})?$", description="a user's name")
     """For SSH to `image`: root, or a user with sudo. Exhaustion inside the VM needs it."""
     key: str = Field(default="", description="the path of a private SSH key")

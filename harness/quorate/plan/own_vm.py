@@ -12,14 +12,14 @@ from math import ceil
 from pathlib import Path
 from typing import Any
 
-from quorate.plan.lab_elements import LARGEST_MIB, PROBES, GuestPlan
+from quorate.plan.lab_elements import LARGEST_MIB, GuestPlan
 from quorate.plan.plan import Plan
 from quorate.plan.probed import Probed
 from quorate.plan.sizes import node_mib_for
 
 KEYS = (
     *("image", "format", "firmware", "sector_size", "mac", "card", "gateway"),
-    *("probe", "write", "restart_s", "login", "key"),
+    *("probe", "write", "password_file", "restart_s", "login", "key"),
 )
 """What the user writes of such a guest, beside its memory."""
 QCOW2 = b"QFI\xfb"
@@ -30,7 +30,7 @@ REAL = "A copy of your image runs instead of the small VM, and no test shows a n
 def with_files(plan: dict[str, Any], file: Path) -> dict[str, Any]:
     """Return a file's content with absolute paths, and with the size and the age of the image."""
     for guest in _guests(plan).values():
-        for key in ("image", "key"):
+        for key in ("image", "key", "password_file"):
             if guest.get(key) and isinstance(guest[key], str):
                 guest[key] = str(file.absolute().parent / os.path.expanduser(guest[key]))  # noqa: PTH111  # it never raises
         if isinstance(guest.get("image"), str) and "image_stamp" not in guest:
@@ -90,9 +90,8 @@ def mistakes(plan: Plan) -> Iterator[str]:
     """Yield what keeps the lab from running an image."""
     for guest in plan.guests.values():
         if not guest.image:
-            for key in (
-                key for key in ("format", "probe", "write", "login") if getattr(guest, key)
-            ):
+            keys = ("format", "probe", "write", "password_file", "login")
+            for key in (key for key in keys if getattr(guest, key)):
                 yield f"guests.{guest}.{key}: is only for your own VM; write its `image` too"
         elif guest is not plan.own_vm:
             yield f"guests.{guest}.image: a lab runs one image, that of {plan.own_vm}; remove one"
@@ -103,8 +102,8 @@ def mistakes(plan: Plan) -> Iterator[str]:
 def _mistakes(plan: Plan, vm: GuestPlan) -> Iterator[str]:
     if not vm.format:
         yield "format: missing; write raw or qcow2, as the VM's definition says"
-    if not _address(vm.probe):  # it is not quoted, since it may hold a password
-        yield f"probe: write {PROBES}, with the VM's IPv4 address and without a login"
+    if wrong := _wrong_probe(vm.probe):
+        yield f"probe: {wrong}"
     else:
         yield from _of_network(plan, vm)
     if vm.sector_size != 512 and vm.firmware == "bios":
@@ -132,18 +131,23 @@ def _of_network(plan: Plan, vm: GuestPlan) -> Iterator[str]:
 
 
 def _address(probe: object) -> str:
-    """A name would need DNS, which may answer through a socket outside the lab."""
-    with suppress(ValueError):
-        service = Probed(probe=probe if isinstance(probe, str) else "")
+    is_sound = isinstance(probe, str) and not _wrong_probe(probe)
+    return Probed(probe=str(probe)).host if is_sound else ""
+
+
+def _wrong_probe(probe: str) -> str:
+    """Return what is wrong, or "". A name would need DNS, which may answer from outside the lab."""
+    service = Probed(probe=probe)
+    if service.mistake:
+        return service.mistake
+    if "@" in service.url.netloc:
+        return "it has a login; write it without a login"
+    try:
         found = IPv4Address(service.host)
-        is_special = found.is_loopback or found.is_multicast or found.is_reserved
-        if (
-            service.is_valid
-            and "@" not in service.url.netloc
-            and found.packed[0]
-            and not is_special
-        ):
-            return str(found)
+    except ValueError:
+        return "its host is no IPv4 address; write that of the VM, since the lab has no DNS or IPv6"
+    if found.is_loopback or found.is_multicast or found.is_reserved or not found.packed[0]:
+        return f"no client can reach {found}; write the VM's IPv4 address in its network"
     return ""
 
 

@@ -360,6 +360,7 @@ class Plan(Partial):
     def build_digest(self) -> str:
         """Hash of what a checkpoint depends on. The image has what comes from `sources`."""
         of_twin = {"folder", "replaced", "left_out", "devices", "unmatched"}
-        told = {"__all__": {"calculation_ms"}}, of_twin
-        built = self.model_dump_json(exclude={"timings": told[0], "twin": told[1], "sources": True})
+        told = {"timings": {"__all__": {"calculation_ms"}}, "twin": of_twin, "sources": True}
+        unused: Any = told | {"guests": {"__all__": {"password_file"}}}
+        built = self.model_dump_json(exclude=unused)
         return hashlib.sha256(built.encode()).hexdigest()[:16]

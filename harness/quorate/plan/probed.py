@@ -1,15 +1,30 @@
 """How clients reach a service that is not the lab's: in an inventory, or in the user's own VM."""
 
 import re
+from collections.abc import Iterable
 from urllib.parse import SplitResult, urlsplit
 
 from pydantic import Field
 
-from quorate.plan.lab_elements import PROBES, ServiceName
+from quorate.plan.elements import Guest, ProbedGuest
+from quorate.plan.lab_elements import PROBES, GuestPlan, ServiceName
 from quorate.plan.strict_yaml import StrictModel
 
 HOST = r"^[A-Za-z0-9][A-Za-z0-9.:_-]{0,252}$"
 """An address or a host name. The pattern excludes what SSH would read as an option or a user."""
+USUAL_PORTS = {
+    5432: "postgresql",
+    3306: "mysql",
+    6379: "redis",
+    25: "smtp",
+    587: "smtp",
+    143: "imap",
+    110: "pop3",
+    21: "ftp",
+}
+"""At these ports, `tcp://` asks the server whether it serves."""
+OTHER_NAMES = {"mariadb": "mysql"}
+WITH_PORT = ("tcp", "connect", *dict.fromkeys(USUAL_PORTS.values()), *OTHER_NAMES)
 
 
 class Probed(StrictModel):
@@ -17,6 +32,18 @@ class Probed(StrictModel):
 
     probe: str = Field(description=PROBES)
     write: list[ServiceName] = Field(default=[], description="services to write to, as [redis]")
+    password_file: str = Field(default="", description="the path of a file with the password")
+
+    @classmethod
+    def of(cls, vm: GuestPlan) -> "Probed":
+        """Return how clients reach the user's own VM."""
+        return cls(probe=vm.probe, write=[*vm.write], password_file=vm.password_file)
+
+    def guest(self, services: Iterable[str], like: Guest | None = None) -> ProbedGuest:
+        """Return the guest whose clients use these services with this login."""
+        keys = dict(like or Guest(address=self.host)) | {"services": tuple(services)}
+        guest = ProbedGuest(**keys, probe=self.probe, password_file=self.password_file)
+        return guest.named(like.name) if like else guest
 
     @property
     def url(self) -> SplitResult:
@@ -29,14 +56,47 @@ class Probed(StrictModel):
         return self.url.hostname or ""
 
     @property
-    def is_valid(self) -> bool:
-        """Whether `probe` has one of the forms of `PROBES`."""
+    def protocol(self) -> str:
+        """What the server at the probe's port speaks: a value of `USUAL_PORTS`, or ""."""
+        scheme, port = self.url.scheme, self.url.port
+        named = USUAL_PORTS.get(port or 0) if scheme == "tcp" else OTHER_NAMES.get(scheme, scheme)
+        return named if port and named and named in USUAL_PORTS.values() else ""
+
+    @property
+    def mistake(self) -> str:
+        """The wrong part of `probe` and its fix, or "". It quotes no part: one may be secret."""
+        if not self.probe:
+            return f"missing; write {PROBES}"
+        if not self.probe.isprintable():
+            return "it has a control character, such as a tab or a line break; remove that"
+        if not re.match(r" *[A-Za-z][A-Za-z0-9+.-]*://", self.probe):
+            return f"it does not begin with a scheme such as tcp://; write {PROBES}"
         try:
-            url, port = self.url, self.url.port
+            url = self.url
         except ValueError:
-            return False
-        if not (url.scheme and re.match(HOST, self.host) and self.probe.isprintable()):
-            return False
-        is_bare = url.path in ("", "/") and not url.username
-        fits = url.scheme in ("tcp", "mysql") if port else url.scheme != "tcp"
-        return url.scheme in ("http", "https") or (is_bare and fits)
+            return "its host has wrong brackets; write an IPv6 address as [2001:db8::1]"
+        return _wrong_place(url) or ("" if url.scheme in ("http", "https") else _wrong_form(url))
+
+
+def _wrong_place(url: SplitResult) -> str:
+    if url.netloc.rpartition("@")[2].count(":") > 1 and "[" not in url.netloc:
+        return "its host has colons; write an IPv6 address in brackets, as [2001:db8::1]"
+    if not re.match(HOST, url.hostname or ""):
+        return "its host is missing or malformed; write an address or a host name after ://"
+    try:
+        has_port = url.port != 0
+    except ValueError:
+        has_port = False
+    return "" if has_port else "its port is wrong; write a number from 1 to 65535"
+
+
+def _wrong_form(url: SplitResult) -> str:
+    if url.username or url.password:
+        return "it has a login; remove that, and write `password_file` for a database"
+    if url.path not in ("", "/") or url.query:
+        return "it has a path or a query, which only http:// and https:// take; remove it"
+    if url.port and url.scheme not in WITH_PORT:
+        return f"its scheme takes no port; remove the port, or write one of {', '.join(WITH_PORT)}"
+    if not url.port and url.scheme in ("tcp", "connect"):
+        return f"its port is missing; write {url.scheme}://HOST:PORT"
+    return ""

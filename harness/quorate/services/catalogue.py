@@ -26,6 +26,8 @@ PACKAGED = {
     "dns": "quorate.services.dns:Dns",
     "ftp": "quorate.services.ftp:Ftp",
     "mail": "quorate.services.mail:Mail",
+    "mariadb": "quorate.services.mariadb:Mariadb",
+    "mysql": "quorate.services.mariadb:Mysql",
     "postgresql": "quorate.services.postgresql:Postgresql",
     "smb": "quorate.services.smb:Smb",
 }

@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 from quorate import lab_time
 from quorate.plan.elements import Guest
 from quorate.services.connection import RefusedError, address_of, raise_if_ours, refused
+from quorate.services.database import Database
 from quorate.services.guest_service import GuestService
 
 T = TypeVar("T")
@@ -90,7 +91,10 @@ class ServiceClient:
             raise RefusedError("TimeoutError")
         if self._request and self._request.exception():
             self.close()
-        self._client = self._client or self.service(address)
+        if self._client is None:
+            self._client = self.service(address)
+            if isinstance(self._client, Database):
+                self._client.use_login_of(self.guest)
         return self._client
 
 

@@ -22,6 +22,11 @@ OURS = frozenset(
 """Errors of this machine: it has no file, memory, port or route left to send a request. A guest
 that does not answer gives other errors: refused, timed out, or unreachable (EHOSTUNREACH)."""
 LAB_BRIDGE = "lab-lan"
+ENDED, WRONG = "no reply", "a wrong answer"
+LOGIN_REFUSED = "the login of quorate is refused; check its account and `password_file`"
+NO_SECRET = re.compile(
+    rf"[A-Z][A-Za-z]+$|{ENDED}$|(answer|error) (\d[\dA-Z]{{4}}\b|\d+)|{LOGIN_REFUSED}$"
+)
 
 
 class RefusedError(Exception):
@@ -47,8 +52,8 @@ def address_of(guest: Guest) -> str:
 def refused(guest: Guest, problem: str) -> RefusedError:
     """Return the error of a request. It quotes no answer of the user's own VM."""
     if guest.image:
-        ours = re.match(r"[A-Z][A-Za-z]+$|no reply$|(answer|error) \d+", problem)
-        problem = ours[0] if ours else "a wrong answer"
+        ours = NO_SECRET.match(problem)
+        problem = ours[0] if ours else WRONG
     return RefusedError(problem)
 
 
@@ -114,5 +119,5 @@ def raise_if_ours(error: BaseException) -> None:
     cause: BaseException | None = error
     while cause is not None:
         if isinstance(cause, OSError) and cause.errno in OURS:
-            raise LabError(f"this machine cannot ask: {cause.strerror}") from error
+            raise LabError(f"this machine cannot ask: {cause.strerror}") from None
         cause = cause.__cause__ or cause.__context__

@@ -7,6 +7,8 @@ server blocks the client's address until somebody flushes its hosts. A refused l
 import asyncio
 import struct
 
+from quorate.services.connection import WRONG
+
 PORT = 3306
 USER = b"quorate-probe"
 OK, ERROR = 0x00, 0xFF
@@ -17,8 +19,11 @@ LOGIN = (
     + USER
     + b"\0\0mysql_native_password\0"
 )
-OUT_OF_SERVICE = (1040, 1047, 1053)
-"""Too many connections; a node of Galera that is not ready; a shutdown."""
+OUT_OF_SERVICE = (1037, 1040, 1041, 1047, 1053, 1135, 3032)
+"""No memory, connection or thread left; a node of Galera that is not ready; a shutdown; offline."""
+NO_ACCOUNT = 1130
+"""The greeting of a running server for a host that has no account."""
+PROTOCOL = 10
 ROUNDS = 4
 """The server may ask for the password again, for another method."""
 
@@ -28,14 +33,16 @@ async def problem(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) ->
     try:
         number, packet = await _receive(reader)
         if packet[0] == ERROR:
-            return _error(packet)
+            return "" if _code(packet) == NO_ACCOUNT else _error(packet)
+        if packet[0] != PROTOCOL:
+            return WRONG
         for answer in (LOGIN, *[b""] * ROUNDS):
             writer.write(len(answer).to_bytes(3, "little") + bytes([(number + 1) % 256]) + answer)
             number, packet = await _receive(reader)
             if packet[0] in (OK, ERROR):
                 break
-    except (asyncio.IncompleteReadError, IndexError):
-        return "the connection ended before the login"
+    except IndexError:  # an empty packet
+        return WRONG
     return _error(packet) if packet[0] == ERROR and _code(packet) in OUT_OF_SERVICE else ""
 
 

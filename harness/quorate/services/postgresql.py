@@ -1,11 +1,13 @@
 """PostgreSQL: a commit returns when its record in the write-ahead log is on the disk."""
 
 import math
-from functools import cached_property
+import re
 
 import psycopg
 
-from quorate.services.guest_service import GREETING, USER, GuestService, expect
+from quorate.services.connection import LOGIN_REFUSED
+from quorate.services.database import Cursor, Database
+from quorate.services.guest_service import GREETING, PASSWORD, USER
 
 CONFIGURATION = """\
 listen_addresses = '0.0.0.0'
@@ -23,7 +25,7 @@ recovery_init_sync_method = syncfs
 """
 AS_POSTGRES = "setpriv --reuid postgres --regid postgres --init-groups"
 TABLES = f"""
-CREATE USER {USER}
+CREATE USER {USER} PASSWORD '{PASSWORD}'
 CREATE TABLE greeting AS SELECT '{GREETING}' AS words
 CREATE TABLE ledger (id bigint GENERATED ALWAYS AS IDENTITY, entry text)
 GRANT ALL ON greeting, ledger TO {USER}
@@ -44,24 +46,31 @@ START = f"""
 trap 'kill -INT $!; wait' TERM
 wait
 """
+DENIED = re.compile(r"authentication failed|no password supplied|pg_hba\.conf")
+"""libpq gives no code for an error during the login."""
 
 
-class Postgresql(GuestService):
-    """Each entry is a row, in a transaction of its own."""
+class Postgresql(Database):
+    """The tables are in the database `postgres`."""
 
     kind, packages = "postgresql", ("postgresql",)
     files = {"/etc/postgresql/lab.conf": CONFIGURATION}
     setup, start = SETUP, START
     errors = (psycopg.Error,)
+    protocol, port = "postgresql", 5432
 
-    @cached_property
-    def _database(self) -> psycopg.Connection[tuple[str]]:
+    def _connect(self, password: str) -> Cursor:
         seconds = math.ceil(self.timeout_s)
         connection = psycopg.Connection[tuple[str]].connect(
             # Stated in full, so that no PG… variable of the user leads to another server.
-            f"host={self.address} hostaddr={self.address} port=5432 dbname=postgres user={USER}",
+            host=self.address,
+            hostaddr="",
+            port=self.port,
+            dbname="postgres",
+            user=USER,
+            password=password or None,
             options="",
-            sslmode="disable",
+            sslmode="prefer",
             gssencmode="disable",
             autocommit=True,
             connect_timeout=seconds,
@@ -70,16 +79,7 @@ class Postgresql(GuestService):
             tcp_user_timeout=seconds * 1000,
         )
         self.cleanup.callback(connection.close)
-        return connection
+        return connection.cursor()
 
-    def read(self) -> None:
-        """Select a row."""
-        expect(self._database.execute("SELECT words FROM greeting").fetchall(), [(GREETING,)])
-
-    def write(self, entry: str) -> None:
-        """Insert a row and commit it."""
-        self._database.execute("INSERT INTO ledger (entry) VALUES (%s)", [entry])
-
-    def read_all(self) -> list[str]:
-        """Select all rows."""
-        return [row[0] for row in self._database.execute("SELECT entry FROM ledger ORDER BY id")]
+    def _problem(self, error: Exception) -> str:
+        return LOGIN_REFUSED if DENIED.search(str(error)) else type(error).__name__

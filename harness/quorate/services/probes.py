@@ -1,4 +1,4 @@
-"""The probes of the user's services: HTTP, TCP, MySQL, ping, or a service's read. None writes."""
+"""The probes of the user's services: HTTP, a handshake, ping, or a service's read. None writes."""
 
 import asyncio
 import shutil
@@ -15,17 +15,27 @@ from quorate import lab_time
 from quorate.errors import InputError
 from quorate.plan.elements import Guest
 from quorate.plan.lab_elements import GuestPlan
-from quorate.plan.probed import Probed
-from quorate.services import mysql_probe
+from quorate.plan.probed import WITH_PORT, Probed
+from quorate.services import handshakes
 from quorate.services.catalogue import SERVICES, clients_of
 from quorate.services.client import ServiceClient
-from quorate.services.connection import RefusedError, address_of, raise_if_ours, refused
+from quorate.services.connection import (
+    ENDED,
+    WRONG,
+    RefusedError,
+    address_of,
+    raise_if_ours,
+    refused,
+)
+from quorate.services.database import Database, password_from
 from quorate.services.http import PATIENCE
 from quorate.services.service import Readable
 from quorate.waiting import wait_until
 
 PLAIN = ("http", "https", "tcp", "ping")
 UNTRUSTED = "its certificate is not trusted for that name; give its CA in SSL_CERT_FILE"
+UNSPOKEN = (ENDED, WRONG, "TimeoutError", "ConnectionResetError")
+ONLY = "write connect://HOST:PORT"
 _trusted = cache(ssl.create_default_context)
 """The certificates of this machine."""
 
@@ -45,7 +55,7 @@ class Probes(Readable):
     @classmethod
     def of(cls, vm: GuestPlan) -> "Probes":
         """Return that of the user's own VM. Its certificate has a name, and a lab has no DNS."""
-        return cls({vm.name: Probed(probe=vm.probe)}, verifies=False)
+        return cls({vm.name: Probed.of(vm)}, verifies=False)
 
     async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
         """See `Readable.read`."""
@@ -77,7 +87,7 @@ class Probes(Readable):
             return await asyncio.shield(self._reads[client])
         if service.url.scheme == "ping":
             return await _ping(service.host)
-        if service.url.scheme in ("tcp", "mysql"):
+        if service.url.scheme in WITH_PORT:
             return await _connect(service)
         reply = await self._http.get(service.probe)
         return f"answer {reply.status_code}" if reply.is_error else ""
@@ -88,10 +98,11 @@ def mistakes(services: Mapping[str, Probed], key: str = "services") -> Iterator[
     for name, service in services.items():
         kind = service.url.scheme
         try:
-            _client(service)
-            clients_of(Guest(address=service.host, services=tuple(service.write)))
+            clients = [*filter(None, [_client(service)]), *clients_of(service.guest(service.write))]
         except InputError as error:
             yield f"{key}.{name}: {str(error).partition(': ')[2]}"
+        else:
+            yield from _wrong_password(service, clients, f"{key}.{name}")
         if not (kind in PLAIN or service.url.port) and kind in (one.kind for one in SERVICES):
             yield f"{key}.{name}.probe: {kind} is only written to; write tcp://HOST:PORT"
         if "http" in service.write:
@@ -100,10 +111,30 @@ def mistakes(services: Mapping[str, Probed], key: str = "services") -> Iterator[
             yield f"{key}.{name}.probe: no ping; type: sudo apt-get install iputils-ping"
 
 
+def _wrong_password(service: Probed, clients: list[ServiceClient], key: str) -> Iterator[str]:
+    if any(issubclass(client.service, Database) for client in clients):
+        try:
+            password_from(service.password_file)
+        except InputError as error:
+            yield f"{key}.{error}" if service.password_file else str(error)
+    elif service.password_file:
+        fix = "add postgresql, mariadb or mysql to `write`, or remove the key"
+        yield f"{key}.password_file: nothing logs in with it; {fix}"
+
+
 def silent(services: Mapping[str, Probed]) -> list[str]:
     """Probe each service once, and return a sentence for each one that does not answer."""
-    found = problems(services).items()
-    return [f"{name} does not answer at {services[name].host} ({why})" for name, why in found]
+    found = ((name, services[name], why) for name, why in problems(services).items())
+    return [
+        f"{name} does not answer at {at.host} ({_with_hint(at, why)})" for name, at, why in found
+    ]
+
+
+def _with_hint(service: Probed, problem: str) -> str:
+    """Return a problem, with the way out if a sound server may have failed the handshake."""
+    if service.protocol and problem in UNSPOKEN:
+        return f"{problem}; if it runs, but greets late or not in plain {service.protocol}, {ONLY}"
+    return problem
 
 
 def problems(services: Mapping[str, Probed]) -> dict[str, str]:
@@ -114,7 +145,8 @@ def problems(services: Mapping[str, Probed]) -> dict[str, str]:
 
 def problem_of(vm: GuestPlan) -> str:
     """Probe the user's own VM once, and return what is wrong, or ""."""
-    return asyncio.run(_problems(Probes.of(vm), [vm])).get(vm.name, "")
+    problem = asyncio.run(_problems(Probes.of(vm), [vm])).get(vm.name, "")
+    return _with_hint(Probed.of(vm), problem)
 
 
 async def _problems(probes: Probes, guests: Iterable[Guest]) -> dict[str, str]:
@@ -145,9 +177,9 @@ def warnings(services: Mapping[str, Probed]) -> Iterator[str]:
 
 
 def _client(service: Probed) -> ServiceClient | None:
-    # Without a port, `mysql` may be the name of a user's own service.
+    # Without a port, `mysql` is a service with its login.
     kinds = () if service.url.scheme in PLAIN or service.url.port else (service.url.scheme,)
-    return next(iter(clients_of(Guest(address=service.host, services=kinds))), None)
+    return next(iter(clients_of(service.guest(kinds))), None)
 
 
 def _read(client: ServiceClient) -> str:
@@ -161,8 +193,8 @@ def _read(client: ServiceClient) -> str:
 async def _connect(service: Probed) -> str:
     reader, writer = await asyncio.open_connection(service.host, service.url.port)
     with closing(writer):
-        is_mysql = service.url.scheme == "mysql" or service.url.port == mysql_probe.PORT
-        return await mysql_probe.problem(reader, writer) if is_mysql else ""
+        protocol = service.protocol
+        return await handshakes.problem(protocol, reader, writer) if protocol else ""
 
 
 async def _ping(host: str) -> str:
@@ -170,7 +202,7 @@ async def _ping(host: str) -> str:
     quiet = subprocess.DEVNULL
     ping = await asyncio.create_subprocess_exec("ping", "-nc1", host, stdout=quiet, stderr=quiet)
     try:
-        return "no reply" if await ping.wait() else ""
+        return ENDED if await ping.wait() else ""
     finally:
         with suppress(ProcessLookupError):
             ping.kill()

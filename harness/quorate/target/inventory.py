@@ -20,7 +20,6 @@ from pydantic import Field
 
 from quorate.errors import InputError
 from quorate.plan.elements import RESTART_S as RESTART_S
-from quorate.plan.lab_elements import PROBES
 from quorate.plan.mistakes import cut, first_of
 from quorate.plan.plain_yaml import NotPlain, read_text
 from quorate.plan.plan import Plan
@@ -111,7 +110,7 @@ def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
         addresses=dict(content.nodes),
         user=content.user or ("root" if content.key else ""),
         ssh_config=files.get("ssh_config"),
-        services=content.services,
+        services={name: _beside(file, one) for name, one in content.services.items()},
         allow=tuple(content.allow),
         restart_s=content.restart_s,
         revert_after_s=content.revert_after_s,
@@ -137,6 +136,13 @@ def other_nodes(hosts: Mapping[str, str], nodes: list[str], whose: str) -> Itera
             yield f"nodes.{cut(name)}: {wrong}; write an address for each of {', '.join(nodes)}"
 
 
+def _beside(file: Path, service: Probed) -> Probed:
+    """Make the path of a service's password absolute. `probes.mistakes` checks that file."""
+    found = service.password_file and _existing(file.parent, service.password_file)
+    path = str(found or file.absolute().parent / service.password_file)
+    return service.model_copy(update={"password_file": path}) if service.password_file else service
+
+
 def _existing(folder: Path, name: str) -> Path | None:
     """Return the file, or None if there is no such file."""
     try:
@@ -155,7 +161,7 @@ def _mistakes(content: _File) -> Iterator[str]:
         if owners.setdefault(host, name) != name:
             yield f"nodes.{cut(name)}: is {cut(owners[host])}'s address; write its own"
     for name, service in content.services.items():
-        if not service.is_valid:  # it is not quoted, since it may hold a password
-            yield f"services.{cut(name)}.probe: write {PROBES}"
+        if service.mistake:
+            yield f"services.{cut(name)}.probe: {service.mistake}"
     if content.allow and not content.services:
         yield "services: missing; a fault needs at least one service to probe"

@@ -10,6 +10,7 @@ from quorate import RefusedError
 from quorate.judge.measures.write_loss import Losses, losses
 from quorate.observe.write_workload import WriteWorkload
 from quorate.record.events import Opened, StoreRead, Write
+from quorate.record.events.client import entry
 from quorate.record.timeline import Record, Timeline
 from quorate.services.mail import Mail
 from quorate.waiting import wait_until
@@ -22,6 +23,7 @@ DATA = {
     "ftp": "srv/ftp",
     "smb": "srv/files",
     "postgresql": "var/lib/postgresql",
+    "mariadb": "var/lib/mysql",
     "etcd": "var/lib/etcd",
 }
 
@@ -109,7 +111,7 @@ def test_a_file_that_a_crash_has_emptied_is_a_lost_entry(server, kind, writing, 
 
 @pytest.mark.parametrize("kind", ["dns"])
 def test_a_server_that_does_not_sync_loses_what_it_has_acknowledged(server, writing):
-    """Knot then has the updates in its memory alone. The others need a power cut to lose theirs."""
+    """Knot then has the updates in its memory alone. Most others need a power cut for that."""
     server.stop()
     server.start(sync="no")
     writing.workload.start()
@@ -117,6 +119,21 @@ def test_a_server_that_does_not_sync_loses_what_it_has_acknowledged(server, writ
     server.kill()
     server.start(sync="no")
     assert writing.losses().lost == writing.acknowledged
+
+
+@pytest.mark.parametrize("sync", ["yes", "no"])
+@pytest.mark.parametrize("kind", ["mariadb"])
+def test_mariadb_loses_its_last_commits_unless_it_flushes_its_log(idle, sync):
+    """That is `innodb_flush_log_at_trx_commit`."""
+    entries = [entry(uuid4().hex, "web.mariadb", number) for number in range(1, 21)]
+    idle.start(sync)
+    with idle.client() as client:
+        for line in entries:
+            client.write(line)
+        idle.kill()
+    idle.start()
+    with idle.client() as client:
+        assert (entries[-1] in client.read_all()) == (sync == "yes")
 
 
 @pytest.mark.parametrize("kind", ["smb"])

@@ -74,10 +74,15 @@ def test_each_address_gets_the_probe_of_what_runs_with_it(tmp_path):
         (GROUP.replace("haproxy", "nginx"), [("[::]:8443", "nginx")], "tcp://192.0.2.1:8443"),
         (GROUP, [("127.0.0.1:80", "haproxy"), ("*:9100", "exporter")], "ping://192.0.2.1"),
         (GROUP.replace("haproxy", "mysqld"), [("*:3307", "mysqld")], "mysql://192.0.2.1:3307"),
+        (GROUP, [("192.0.2.1:5433", "postgres")], "postgresql://192.0.2.1:5433"),
+        (GROUP, [("192.0.2.1:5432", "postgres")], "tcp://192.0.2.1:5432"),
         (ORDERED, [("*:8443", "haproxy")], "tcp://192.0.2.1:8443"),
         (ORDERED.replace("haproxy", "nginx"), [], "http://192.0.2.1/"),
     ],
-    ids=["group", "clone", "other port", "nothing", "mysql", "only ordered", "left behind"],
+    ids=[
+        *("group", "clone", "other port", "nothing", "mysql"),
+        *("second postgresql", "postgresql", "only ordered", "left behind"),
+    ],
 )
 def test_the_port_is_that_at_which_the_server_listens(resources, listens, probe):
     files = Files("cluster")

@@ -204,3 +204,11 @@ def test_limits_have_time_for_a_restart_and_yield_to_the_users(connect, tmp_path
 def test_a_journal_without_its_secrets_is_still_json(connect):
     line = json.dumps({"__CURSOR": "s=1", "MESSAGE": 'fence_ipmilan password="hunter2"'})
     assert json.loads(connect().redact(line.encode()))["MESSAGE"] == 'fence_ipmilan password="****"'
+
+
+def test_the_writer_knows_the_file_of_a_password_and_a_record_does_not(connect, tmp_path):
+    web = {"probe": "ping://127.0.0.1", "write": ["mysql"], "password_file": str(tmp_path / "word")}
+    topology = connect(services={"web": web}).topology
+    guest = topology.guests["web"]
+    assert (guest.name, guest.password_file) == ("web", web["password_file"])
+    assert "password_file" not in topology.model_dump_json()

@@ -69,7 +69,7 @@ def test_https_needs_a_trusted_certificate(monkeypatch, tmp_path):
         ("user: -oX", "user: found"),
         ("services: {'a;b': {probe: 'ping://h'}}", "write the name that crm_mon shows"),
         *(
-            (f"services: {{a: {{probe: '{url}'}}}}", "services.a.probe: write http://HOST")
+            (f"services: {{a: {{probe: '{url}'}}}}", "services.a.probe: it.*; (write|remove)")
             for url in ("h", "tcp://h", "tcp://h:x", "ping://-f", "dns://h:53", "http://[")
         ),
     ],

@@ -80,8 +80,10 @@ def test_the_lab_is_its_router(planned, address, stated, gateway):
     [
         ({"format": ""}, "format: missing"),
         ({"format": "vmdk"}, "raw or qcow2"),
-        ({"probe": ""}, "probe: write"),
-        ({"probe": "http://db.example.net/"}, "IPv4 address"),
+        ({"probe": ""}, "probe: missing; write"),
+        ({"probe": "192.0.2.50:5432"}, "probe: it does not begin with a scheme"),
+        ({"probe": "tcp://192.0.2.50:99999"}, "probe: its port is wrong"),
+        ({"probe": "http://db.example.net/"}, "probe: its host is no IPv4 address"),
         ({"probe": "tcp://127.0.0.1:5432"}, "IPv4 address"),
         ({"probe": "http://me:hunter2@192.0.2.50/"}, "without a login"),
         ({"probe": "ping://10.77.1.50"}, "overlaps networks.backplane"),

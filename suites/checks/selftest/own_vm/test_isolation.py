@@ -102,7 +102,7 @@ def copy(planned, office, capsule, machine):
 
 @pytest.mark.usefixtures("production")
 def test_neither_the_copy_nor_its_probe_reaches_the_office(planned, office, capsule, copy):
-    plan = planned()
+    plan = planned(probe=f"connect://{VM}:5432")
     assert office(problem_of, plan.own_vm)
     with copy(socket.create_server, (VM, 5432)), copy(socket.create_server, (VM, 80)):
         office(socket.create_connection, (VM, 80), 30).close()
@@ -150,7 +150,7 @@ def test_outside_a_lab_no_route_is_added(planned, office):
 
 
 @pytest.mark.usefixtures("production")
-@pytest.mark.parametrize("service", ["postgresql", "redis"])
+@pytest.mark.parametrize("service", ["postgresql", "mariadb", "redis"])
 def test_outside_a_lab_there_is_no_probe_no_write_and_no_login(planned, office, service):
     vm = planned(write=[service], login="root", key="key").own_vm
     for act in (problem_of, lambda vm: stores_of(vm)[0].write("x"), lambda vm: run_in(vm, ":")):

@@ -1,9 +1,14 @@
 """The tables that the manual asks for in a user's VM."""
 
-from quorate.services.postgresql import TABLES
+from quorate.services import mariadb, postgresql
 
 from suites.checks.selftest.manual import sample
 
 
+def statements(text):
+    return text.replace("'CHOOSE ONE'", "'quorate'").replace(";", "").strip()
+
+
 def test_the_manual_has_the_tables_that_the_labs_own_server_gets():
-    assert sample("own-vm-tables").replace(";", "").strip() == TABLES.strip()
+    assert statements(sample("own-vm-tables")) == statements(postgresql.TABLES)
+    assert statements(sample("own-vm-mariadb")) == statements(mariadb.TABLES)

@@ -64,9 +64,10 @@ def test_a_guest_has_the_services_that_it_lists(own, own_plan, web):
     assert packaged_in(own_plan) == [own]
 
 
-def test_the_profile_has_each_packaged_service_within_6_gib(plan):
+def test_the_profile_has_each_packaged_service_but_a_second_database_within_6_gib(plan):
     services = load(profiles=["services"])
-    assert [service.kind for service in packaged_in(services)] == [*catalogue.PACKAGED]
+    wanted = [kind for kind in catalogue.PACKAGED if kind not in ("mariadb", "mysql")]
+    assert [service.kind for service in packaged_in(services)] == wanted
     assert sum(node.memory_mib for node in services.nodes.values()) <= 6 * 1024
     assert packaged_in(plan) == []
 

@@ -1,0 +1,77 @@
+"""Whether the server behind an open port serves. None of these handshakes logs in or writes.
+
+An open port says little: PostgreSQL and Redis listen while they recover, and a proxy or systemd
+accepts connections for a server that is down. A server that refuses only this client counts as up.
+"""
+
+import asyncio
+import re
+import struct
+from collections.abc import Awaitable, Callable
+from functools import partial
+
+from quorate.services import mysql_probe
+from quorate.services.connection import ENDED, WRONG
+
+LOGIN = b"user\0quorate-probe\0database\0postgres\0\0"
+STARTUP = struct.pack(">IHH", 8 + len(LOGIN), 3, 0) + LOGIN
+OUT_OF_SERVICE = (b"53", b"57", b"58", b"F0", b"XX")
+"""Classes of PostgreSQL's errors: no resources; a start, a recovery or a shutdown; and defects."""
+SQLSTATE = re.compile(rb"\0C([0-9A-Z]{5})\0")
+NOT_READY = re.compile(rb"-(LOADING|MASTERDOWN|BUSY|MISCONF|DENIED) ")
+"""Redis loads data, has lost its master, runs a script, cannot save, or is in protected mode."""
+Handshake = Callable[[asyncio.StreamReader, asyncio.StreamWriter], Awaitable[str]]
+
+
+async def problem(protocol: str, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
+    """Return why the server at the other end does not serve, or ""."""
+    try:
+        return await HANDSHAKES[protocol](reader, writer)
+    except asyncio.IncompleteReadError:
+        return ENDED
+    except asyncio.LimitOverrunError:
+        return WRONG
+
+
+async def _postgresql(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
+    """Begin a login. The server checks its own state before it looks at pg_hba.conf."""
+    writer.write(STARTUP)
+    kind, length = struct.unpack(">cI", await reader.readexactly(5))
+    if kind not in b"RE" or not 4 < length < 2**16:
+        return WRONG
+    body = await reader.readexactly(length - 4)
+    if kind == b"R":
+        return ""
+    if not (state := SQLSTATE.search(b"\0" + body)):
+        return WRONG
+    return f"error {state[1].decode()}" if state[1].startswith(OUT_OF_SERVICE) else ""
+
+
+async def _redis(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
+    writer.write(b"*1\r\n$4\r\nPING\r\n")
+    line = await reader.readuntil()
+    if refusal := NOT_READY.match(line):
+        return refusal[1].decode()
+    if line.startswith(b"-ERR max number of clients"):
+        return "TooManyClients"
+    return "" if line.startswith((b"+PONG", b"-NOAUTH", b"-NOPERM", b"-ERR unknown")) else WRONG
+
+
+async def _greeting(ready: bytes, reader: asyncio.StreamReader, _: asyncio.StreamWriter) -> str:
+    """Read the first line. Send nothing: a mail server takes an early word for a spammer's."""
+    line = await reader.readuntil()
+    if re.match(ready, line):
+        return ""
+    return f"answer {line[:3].decode()}" if re.match(rb"\d{3}[ -]", line) else WRONG
+
+
+HANDSHAKES: dict[str, Handshake] = {
+    "postgresql": _postgresql,
+    "mysql": mysql_probe.problem,
+    "redis": _redis,
+    "smtp": partial(_greeting, rb"220|554 5\.7\."),  # the latter refuses this client
+    "ftp": partial(_greeting, rb"220"),
+    "imap": partial(_greeting, rb"\* (OK|PREAUTH) (?!Waiting for authentication process)"),
+    "pop3": partial(_greeting, rb"\+OK"),
+}
+"""By the protocols of `USUAL_PORTS`."""
