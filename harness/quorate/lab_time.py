@@ -1,29 +1,97 @@
 """The time of the lab: seconds on the clocks of its nodes.
 
-An emulated cluster on a slow machine misses its own time-outs. So its clocks can run at a lower
-rate than this machine's (`Plan.clock_rate`). Everything then takes fewer seconds by these clocks,
-as on a quicker machine, and all time-outs and limits keep their meaning. Research calls this time
-dilation (Gupta et al., "To Infinity and Beyond: Time-Warped Network Emulation", NSDI 2006).
+An emulated cluster on a slow machine misses its own timeouts. So its clock runs at a lower rate
+than this machine's while a node works, and faster while all wait (`clock/`). Work then takes
+fewer seconds by this clock, as on a quicker machine, and all timeouts and limits keep their
+meaning. Under KVM and on an existing cluster, it is this machine's clock.
 
 The harness observes and judges in the same time. Code that concerns the cluster takes it from here,
 code that concerns this machine from `time`.
 """
 
 import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 from datetime import timedelta
+from typing import Protocol
 
-_rate = 1.0
+LOOK_AGAIN_S = 0.01
+"""Real time in which the rate of a clock rises by no more than a third."""
+SHORTEST_S = 0.0005
+"""Shortest real wait. A clock that is held must not keep its readers busy."""
+
+
+class TimeSource(Protocol):
+    """A clock of a lab. Each rate is in its seconds for a second of this machine."""
+
+    def now_s(self) -> float:
+        """Return its time, which never goes back."""
+
+    @property
+    def rate(self) -> float:
+        """Its rate at this moment."""
+
+    @property
+    def working_rate(self) -> float:
+        """Its rate while a node works, if no other program takes the CPUs."""
+
+    @property
+    def rates(self) -> tuple[float, float]:
+        """Its lowest and its highest rate."""
+
+
+@dataclass(frozen=True)
+class Steady:
+    """A clock with one rate."""
+
+    rate: float
+    offset_s: float = 0.0
+
+    def now_s(self) -> float:
+        """See `TimeSource.now_s`."""
+        return time.monotonic() * self.rate + self.offset_s
+
+    @property
+    def working_rate(self) -> float:
+        """See `TimeSource.working_rate`."""
+        return self.rate
+
+    @property
+    def rates(self) -> tuple[float, float]:
+        """See `TimeSource.rates`."""
+        return self.rate, self.rate
+
+
+_source: TimeSource = Steady(1.0)  # a process has one lab
+
+
+def source() -> TimeSource:
+    """Return the clock that this process reads."""
+    return _source
+
+
+def follow(clock: TimeSource) -> None:
+    """Read this clock from now on."""
+    global _source  # noqa: PLW0603
+    _source = clock
+
+
+def leave(clock: TimeSource) -> None:
+    """Go on from the time of a clock that has ended, so that each wait ends too."""
+    if _source is clock:
+        rate = clock.working_rate
+        follow(Steady(rate, clock.now_s() - time.monotonic() * rate))
 
 
 def run_at(rate: float) -> None:
-    """Set the rate of the lab's clocks: its seconds in a second of this machine."""
-    global _rate  # noqa: PLW0603  # a process has one lab
-    _rate = rate
+    """Set the rate of the lab's time, unless it comes from the clock of a lab that is up."""
+    if isinstance(_source, Steady):
+        follow(Steady(rate))
 
 
 def now_s() -> float:
     """Return the monotonic time of the lab, in seconds. Every process gets the same."""
-    return time.monotonic() * _rate
+    return _source.now_s()
 
 
 def sleep(seconds: float) -> None:
@@ -33,19 +101,53 @@ def sleep(seconds: float) -> None:
         with inject(FrozenNode(victim)):
             sleep(1.5)
     """
-    time.sleep(machine_s(seconds))
+    wait(time.sleep, seconds)
+
+
+def wait(has_come: Callable[[float], object], duration: timedelta | float) -> bool:
+    """Wait for something for at most a duration of the lab. Return whether it has come.
+
+    `has_come` takes a timeout in seconds of this machine. It is called at least once.
+
+    Example:
+        lab_time.wait(event.wait, timedelta(seconds=2))
+    """
+    return any(map(has_come, timeouts(duration)))
+
+
+def timeouts(duration: timedelta | float) -> Iterator[float]:
+    """Yield timeouts in seconds of this machine, until a duration of the lab has passed."""
+    left_s = _seconds(duration)
+    if isinstance(_source, Steady) or left_s <= 0:
+        yield machine_s(max(0.0, left_s))
+        return
+    end_s = now_s() + left_s
+    yield _timeout_s(left_s)
+    while (left_s := end_s - now_s()) > 0:
+        yield _timeout_s(left_s)
+
+
+def _timeout_s(left_s: float) -> float:
+    """Return how long a wait may sleep without ending late, whatever the rate does meanwhile."""
+    safe_s = max(left_s / _source.rates[1], LOOK_AGAIN_S)
+    return max(SHORTEST_S, min(left_s / _source.rate, safe_s))
 
 
 def lab_s(seconds: float) -> float:
-    """Convert seconds of this machine to seconds of the lab."""
-    return seconds * _rate
+    """Convert seconds of this machine to seconds of the lab, at its working rate."""
+    return seconds * _source.working_rate
 
 
 def machine_s(duration: timedelta | float) -> float:
-    """Convert a duration in the lab, or its seconds, to seconds of this machine.
+    """Return the most seconds of this machine that a duration in the lab takes.
+
+    A timeout of this length does not end early. It can end much later; `wait` is exact.
 
     Example:
         httpx.get(url, timeout=lab_time.machine_s(PATIENCE))
     """
-    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
-    return seconds / _rate
+    return _seconds(duration) / _source.rates[0]
+
+
+def _seconds(duration: timedelta | float) -> float:
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration

@@ -14,9 +14,8 @@ from quorate.cluster.overdue import overdue
 from quorate.cluster.scheduler import schedule
 from quorate.cluster.slow_resync import sped_up
 from quorate.errors import ClusterError, Invalid, LabError, first_line
-from quorate.judge.doubts.load import busy_now
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.judge.measures.slowness import slowness
+from quorate.judge.measures.clock import real_s
 from quorate.judge.verdict import judge
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observation import Observation, Observers, all_observers
@@ -27,19 +26,14 @@ from quorate.progress import log, reporter
 from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Recovered, Settled
 from quorate.report.drawing import draw_levels
 from quorate.report.failure import state
-from quorate.report.sentences import sentence
 from quorate.report.story import story
 from quorate.report.verdicts import describe, why
 from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
 from quorate.target.target import Capability
 from quorate.violation_watch import ViolationWatch
-from quorate.waiting import Timeout, wait_until
 
 CHECK_PERIOD = timedelta(seconds=1)
-FITNESS_PATIENCE = timedelta(minutes=2)
-"""Limit of the wait for an unfit lab to become fit, before a fault is injected. The wait is for
-other programs, so it counts in real seconds, whatever the lab's clock rate."""
 
 
 class Trial:
@@ -91,21 +85,25 @@ class Trial:
         end_s = ends[-1].at_s if ends else lab_time.now_s()
         return timedelta(seconds=end_s - settled[0].at_s)
 
+    @property
+    def real_time(self) -> timedelta:
+        """`cluster_time` by this machine's clock."""
+        record = self._timeline.record()
+        until_s = record.settled_s + self.cluster_time.total_seconds()
+        return timedelta(seconds=real_s(record, record.settled_s, until_s))
+
     def begin(self) -> None:
-        """Start all observers, and wait until the lab is fit.
+        """Start all observers, and wait until the cluster is settled.
 
         Raises:
             LabError: an observer cannot start.
             ClusterError: the cluster acknowledges no writes, or does not answer.
-            Invalid: the lab stays unfit for `FITNESS_PATIENCE`.
         """
         test, strict = self.folder.name, self._fail_on_new_lines
         self._timeline.note(self._observation.opened(test, fail_on_new_lines=strict))
         self._observation.begin(self._verify)
         for client in self.clients.values() if self._baseline else ():
             client.hopeless = self._overdue
-        if self._unfit():
-            self._wait_until_fit()
         self._timeline.note(Settled())
         if self._watch:
             self._watch.start()
@@ -222,7 +220,6 @@ class Trial:
             self._timeline.close()
             self._judgement = judge(self._timeline.record())
             write_verdict(self.folder, self._judgement)
-            self._report_slowness(self._judgement)
         return self._judgement
 
     def describe(self) -> dict[str, str]:
@@ -250,10 +247,6 @@ class Trial:
         self.close()
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def _unfit(self) -> list[str]:
-        found = busy_now(self._timeline.record(), lab_time.now_s())
-        return [*{(doubt.rule, doubt.subject): sentence(doubt) for doubt in found}.values()]
-
     def _overdue(self) -> str | None:
         """A client asks many times a second, which is too often for a snapshot."""
         if lab_time.now_s() < self._next_look_s:
@@ -277,34 +270,6 @@ class Trial:
         """
         self.wait_until_served()
         self._observation.wait_until_served(after_s=self._cluster.timings.write_period_ms / 1000)
-
-    def _wait_until_fit(self) -> None:
-        unfit = self._unfit()
-        most_s = FITNESS_PATIENCE.total_seconds()
-
-        def fit() -> bool:
-            unfit[:] = self._unfit()
-            return not unfit
-
-        log.info("the test waits, because %s", "; ".join(unfit))
-        reporter.say_once(f"this machine is busy, so a test may wait for up to {most_s:.0f} s")
-        try:
-            within = timedelta(seconds=lab_time.lab_s(most_s))
-            wait_until("this machine is free for the lab", fit, within=within)
-        except Timeout:
-            raise Invalid("; ".join(unfit)) from None
-        self._verify()
-
-    def _report_slowness(self, judgement: Judgement) -> None:
-        """Let the target slow down after an invalid test.
-
-        Slower clocks are no remedy for other programs, or for a hang. And a new cluster ends the
-        frozen ones.
-        """
-        strangers = any(doubt.is_of("load.strangers", "emulator") for doubt in judgement.doubts)
-        invalid = judgement.verdict is Verdict.INVALID
-        if self._baseline and invalid and not strangers and not self._freeze:
-            self._baseline.slow_down(slowness(self._timeline.record()))
 
     def _raise(self, judgement: Judgement) -> None:
         if judgement.verdict is Verdict.INVALID:

@@ -44,7 +44,8 @@ def observations(
 
 def awaiting(verb: str, sentence: str, within: timedelta) -> AbstractContextManager[Awaited]:
     """Name a wait in the lines of progress, while the body of the context runs."""
-    return reporter.awaiting(Awaited(verb, sentence, lab_time.machine_s(within)))
+    real_s = within.total_seconds() / lab_time.source().working_rate
+    return reporter.awaiting(Awaited(verb, sentence, real_s))
 
 
 def wait_for(

@@ -6,7 +6,6 @@ before the next one. A cluster that does not settle any more is built anew.
 
 from collections.abc import Callable
 
-from quorate.build.clock_rate import ClockRate
 from quorate.build.settle import LAB_ERRORS, put_in_order
 from quorate.cluster.configuration import read_settings
 from quorate.errors import LabError, first_line
@@ -21,17 +20,14 @@ class LabBaseline:
     """See `Baseline`."""
 
     def __init__(self, lab: Lab, build: Callable[[], None], *, restores: bool) -> None:
-        """`build` makes a new cluster at the fitting rate, and saves it if this `restores`."""
+        """`build` makes a new cluster, and saves it if this `restores`."""
         self.broken: str | None = None
         self.restores = restores
-        self.clock_rate = ClockRate(lab)
         self._lab = lab
         self._build = build
         self._distrusted = ""
         self._touched = False
         """Whether a test has begun since the cluster was built or restored."""
-        self._slows_down = False
-        """Whether this run asked for slower clocks. Only then may a rebuild end its frozen labs."""
 
     @property
     def identity(self) -> str | None:
@@ -46,10 +42,7 @@ class LabBaseline:
     def begin_test(self) -> None:
         """See `Baseline.begin_test`."""
         touched, self._touched = self._touched, True
-        if touched and self._slows_down and self.clock_rate.fitting() < self._lab.plan.clock_rate:
-            self._distrusted = ""
-            self.build()
-        elif self.restores and self._distrusted:
+        if self.restores and self._distrusted:
             self.go_without(self._distrusted)
         elif touched and self.restores:
             try:
@@ -91,11 +84,6 @@ class LabBaseline:
         self._distrusted = why
         if not self.restores:
             self.broken = why
-
-    def slow_down(self, slowness: float) -> None:
-        """See `Baseline.slow_down`."""
-        self._slows_down = True
-        self.clock_rate.lower(slowness)
 
     def freeze(self, name: str) -> None:
         """See `Baseline.freeze`."""

@@ -6,7 +6,7 @@ from contextlib import contextmanager, nullcontext
 from datetime import timedelta
 
 from quorate.build.baseline import LabBaseline
-from quorate.build.clock_rate import ClockRate
+from quorate.build.clock_rate import use_with_clock
 from quorate.build.component import build, digest, load_stack
 from quorate.build.settle import (
     AGAIN,
@@ -55,7 +55,7 @@ def living_cluster(
     unchanged = lab.plan
 
     def bring_up() -> None:
-        _use(lab, unchanged, baseline.clock_rate)
+        use_with_clock(lab, unchanged)
         if baseline.restores:
             _restore_or_build(lab, keep=keep)
         else:
@@ -70,7 +70,7 @@ def living_cluster(
         except LAB_ERRORS as error:
             if baseline.has_begun or not lab.emulate_instead(first_line(error)):
                 raise
-            baseline.clock_rate = _emulated(lab, unchanged)
+            milestones.facts["profile"] = lab.accel
             bring_up()
         lab.note_built()
         if changed != unchanged or any(change.acts for change in changes):
@@ -81,21 +81,6 @@ def living_cluster(
         make()
     except Unrestorable as error:
         baseline.go_without(first_line(error))
-
-
-def _emulated(lab: Lab, plan: Plan) -> ClockRate:
-    """Take back what was noted for KVM, and return the clock rate for emulation."""
-    milestones.facts["profile"] = lab.accel
-    milestones.facts.pop("clock_rate", None)
-    lab.use(plan)
-    return ClockRate(lab)
-
-
-def _use(lab: Lab, plan: Plan, clock_rate: ClockRate) -> None:
-    """Give the lab a plan, with the clock rate that fits this machine."""
-    rate = clock_rate.fitting()
-    lab.use(plan.model_copy(update={"clock_rate": rate}))
-    milestones.extend("clock_rate", f"{rate:g}")
 
 
 def _restore_or_build(lab: Lab, *, keep: bool) -> None:
@@ -155,12 +140,12 @@ def _build(lab: Lab, *, keep: bool) -> None:
 
 
 def _check_rate(lab: Lab) -> None:
-    """Check that slower clocks took effect. If only the harness slows down, no test is valid."""
+    """Check that the nodes follow the lab's clock. If only the harness does, no test is valid."""
     if lab.plan.clock_rate < 1:
         try:
             check_clock(lab.shell, lab.plan.first_dc)
         except LabError as error:
-            way_out = "is libfaketime installed? `--set clock_rate=1` needs none"
+            way_out = "QEMU must be linked dynamically; `--set clock_rate=1` runs in real time"
             raise LabError(f"{error}; {way_out}") from None
 
 

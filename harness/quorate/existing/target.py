@@ -44,9 +44,6 @@ class AsFound:
         """See `Baseline.distrust`."""
         self.broken = why
 
-    def slow_down(self, slowness: float) -> None:
-        """Its clocks are not ours."""
-
     def freeze(self, name: str) -> None:
         """See `Baseline.freeze`."""
         raise LabError(f"{name}: an existing cluster cannot be saved")

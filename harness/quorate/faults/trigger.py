@@ -3,6 +3,7 @@
 import queue
 import shlex
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
 from typing import Literal
@@ -39,10 +40,10 @@ class Reported:
                 met_s.put(event.at_s)
 
         with timeline.subscribed(hear):
-            try:
-                return met_s.get(timeout=lab_time.machine_s(within))
-            except queue.Empty:
-                raise Timeout("no event") from None
+            for timeout_s in lab_time.timeouts(within):
+                with suppress(queue.Empty):
+                    return met_s.get(timeout=timeout_s)
+        raise Timeout("no event")
 
 
 @dataclass(frozen=True)

@@ -8,8 +8,9 @@ from pathlib import Path
 from statistics import median
 
 from quorate.build.sides import Sides
+from quorate.clock.speed import quick_rate, setting_for
 from quorate.errors import InputError
-from quorate.host.speed import chosen_rate, rate_range_of
+from quorate.host.speed import known_slowness
 from quorate.judge.judgement import Verdict
 from quorate.lab.accel import plain_reason
 from quorate.lab.checkpoint import MANIFEST
@@ -20,7 +21,7 @@ from quorate.runs.junit import durations
 from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 
-USUAL_RATE = 0.5
+USUAL_SLOWNESS = 2.0
 GUESSES_S = {False: (50, 14, 42), True: (12, 30, 25)}
 """In seconds of the lab, without and with the timers of hardware: a test with a fault, and what the
 marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
@@ -51,7 +52,7 @@ class Estimate:
     @cached_property
     def _has_kvm(self) -> bool:
         if self.accel == "auto" and self.plan.clock_rate == 1:
-            return not (chosen_rate(self.state) or plain_reason())
+            return not (known_slowness(self.state) or plain_reason())
         return self.accel == "kvm"
 
     @property
@@ -64,8 +65,8 @@ class Estimate:
         """The clock rate that the lab is likely to have."""
         if self._has_kvm or "clock_rate" in self.plan.model_fields_set:
             return self.plan.clock_rate
-        rates = rate_range_of(self.plan)
-        return chosen_rate(self.state, rates) or USUAL_RATE * rates.share
+        slowness = known_slowness(self.state) or USUAL_SLOWNESS
+        return setting_for(quick_rate(self.plan), slowness).working_rate
 
     def build_s(self, sides: Sides) -> float:
         """Return the time until the first test with a change, if the images are there."""

@@ -8,10 +8,11 @@ import shutil
 from dataclasses import replace
 from pathlib import Path
 
+from quorate.clock.speed import MARGIN, quick_rate, setting_for
 from quorate.errors import LabError
 from quorate.host import checks, own_vm
 from quorate.host.checks import Requirement, Verdict
-from quorate.host.speed import chosen_rate, in_words, measure_slowness, rate_for, rate_range_of
+from quorate.host.speed import in_words, measure_slowness
 from quorate.host.tree.common import FOLDER
 from quorate.host.where import Where, where
 from quorate.lab import accel
@@ -103,19 +104,18 @@ def speed(plan_file: Path, state: State | None = None) -> Requirement:
     plan, state = load(plan_file), state or State(HOME / ".lab")
     image = built(state, "node")
     if image is None:
-        detail = "not measured yet: the first run measures it, and chooses a clock rate"
+        detail = "not measured yet: the first run measures it"
         return Requirement("speed", Verdict.NOTE, detail)
     try:
         slowness = measure_slowness(image)
     except (OSError, LabError) as error:
         return Requirement("speed", Verdict.NOTE, f"not measured: {error}")
-    rates = rate_range_of(plan)
-    stated, fitting = "clock_rate" in plan.model_fields_set, rate_for(slowness, rates)
-    rate = plan.clock_rate if stated else chosen_rate(state, rates) or fitting
-    detail = f"{in_words(slowness)}; emulated nodes run at clock rate {rate:g}"
-    if slowness * rate / rates.share <= MOST_SLOWNESS:
+    quick, stated = quick_rate(plan), "clock_rate" in plan.model_fields_set
+    rate = plan.clock_rate if stated else setting_for(quick, slowness).working_rate
+    detail = in_words(slowness, plan)
+    if slowness * rate * MARGIN / quick <= MOST_SLOWNESS:
         return Requirement("speed", Verdict.OK, detail)
-    lower = fitting if fitting < rate else min(0.1, rates.lowest)
+    lower = max(0.04, round(quick / slowness, 2))
     return Requirement(
         "speed", Verdict.NOTE, f"{detail}; for tests, add `--set clock_rate={lower}`"
     )

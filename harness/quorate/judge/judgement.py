@@ -109,7 +109,9 @@ class Judgement(Stored):
     known_lines: dict[str, int] = {}
     """By reason: the number of error lines that are known, or that a fault or the test expects."""
     clock_rate: float | None = None
-    """The rate of the lab's clocks, if the record states it."""
+    """The working rate of the lab's clock, if the record states it."""
+    mean_clock_rate: float | None = None
+    """The mean rate of a clock that followed the lab's work; None for a fixed one."""
     fault_s: float | None = None
     """The time of the first fault, else that of the settled cluster."""
     invariants: dict[str, str] = {}

@@ -17,6 +17,7 @@ from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Verd
 from quorate.judge.known_gaps import closed, gap_of, only_closed
 from quorate.judge.measures import outage
 from quorate.judge.measures.at_stake import at_stake
+from quorate.judge.measures.clock import mean_rate
 from quorate.judge.measures.performance import performance
 from quorate.judge.measures.phases import detections_s, phases
 from quorate.judge.measures.shortage import shortages
@@ -62,6 +63,7 @@ def judge(record: Record) -> Judgement:
         fallbacks=tuple(fallbacks(record)),
         known_lines=known_lines(record),
         clock_rate=record.opened.clock_rate,
+        mean_clock_rate=mean_rate(record),
         fault_s=record.faults[0].at_s if record.faults else record.settled_s,
         invariants=states_of_invariants(record, found),
         reads={

@@ -115,10 +115,12 @@ class Capsule:
                 ended = select.poll()
                 ended.register(process, select.POLLIN)
                 ended.poll()
-                act()
+            act()
 
         if init := self.init:
             threading.Thread(target=wait, args=[init.pid], name="lab's end", daemon=True).start()
+        else:
+            act()
 
     def enter_network(self) -> None:
         """Move this thread into the lab's network namespace, before it starts other threads.

@@ -1,7 +1,7 @@
-"""What the labs of one folder have chosen for this machine: acceleration and clock rate.
+"""What the labs of one folder have chosen for this machine: acceleration and first speed.
 
-Another choice would need another cluster. So each holds as long as a checkpoint can: until CPU,
-QEMU or kernel change, or the last checkpoint is discarded.
+Another acceleration would need another cluster. So each choice holds as long as a checkpoint can:
+until CPU, QEMU or kernel change, or the last checkpoint is discarded.
 """
 
 import shutil

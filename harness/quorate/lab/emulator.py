@@ -13,9 +13,11 @@ from quorate.lab.this_machine import QEMU, qemu_build
 
 EMULATOR = Path("/etc/libvirt/hooks/quorate") / QEMU
 """Its path in the capsule. The profile allows scripts below `hooks`, and none in a lab's folder."""
+LIBRARY, PAGE = EMULATOR.with_name("clock.so"), EMULATOR.with_name("clock")
+"""The lab's clock in the capsule. These paths have no space, and allow programs."""
 SCRIPT = """#!/bin/sh
 # For QEMU {build}
-[ -z "$FAKETIME" ] || preload='LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1'
+[ ! -e {page} ] || preload='LD_PRELOAD={library} QUORATE_CLOCK={page}'
 exec /usr/bin/env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $preload {qemu} "$@"
 """
 """The emulator spends much of its time in a hash table of translated code. Huge pages for its heap
@@ -27,7 +29,8 @@ def write_emulator(folder: Path) -> Path:
 
     libvirt examines QEMU again, for 0.6 s, whenever this file changes. It changes with QEMU.
     """
-    script = SCRIPT.format(build=qemu_build(), qemu=shlex.quote(shutil.which(QEMU) or QEMU))
+    qemu = shlex.quote(shutil.which(QEMU) or QEMU)
+    script = SCRIPT.format(build=qemu_build(), qemu=qemu, library=LIBRARY, page=PAGE)
     file = folder / EMULATOR.name
     if not file.exists() or file.read_text() != script:
         folder.mkdir(parents=True, exist_ok=True)

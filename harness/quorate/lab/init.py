@@ -15,8 +15,10 @@ import threading
 import time
 from pathlib import Path
 
+from quorate.clock.library import build_library
 from quorate.lab.cpu_priority import pass_to_new_sessions
-from quorate.lab.emulator import EMULATOR, write_emulator
+from quorate.lab.emulator import EMULATOR, LIBRARY, PAGE, write_emulator
+from quorate.lab.state import State
 
 QEMU_CONF = """
 user = "root"
@@ -40,6 +42,7 @@ def main() -> None:
     _hide_host_libvirt(folder)
     _hide_host_network()
     _provide_emulator(folder)
+    _start_clock(State(folder.parent, folder.name))
     _command("ip", "link", "set", "lo", "up")
     # There is no route out of the lab. A router says so; dead_end.py makes that quick.
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
@@ -90,13 +93,35 @@ def _hide_host_network() -> None:
 
 
 def _provide_emulator(folder: Path) -> None:
-    """Put the emulator's script in place, and keep libfaketime's files out of the host's memory."""
+    """Put the emulator's script in place."""
     write_emulator(EMULATOR.parent)
     lasting = write_emulator(folder / "emulator")
     if os.access(lasting, os.X_OK):  # not on a file system with `noexec`
         _command("mount", "--bind", str(lasting), str(EMULATOR))
-    if not any(path.resolve().is_relative_to("/dev/shm") for path in (folder, Path(__file__))):
-        _command("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
+
+
+def _start_clock(state: State) -> None:
+    """Start the pacer of an emulated lab. Without it no time passes, so the lab ends with it."""
+    if not state.clock.exists():
+        return
+    shutil.copy(build_library(state.clock.with_name("emulator")), LIBRARY)
+    PAGE.symlink_to(state.clock)
+    pacer = subprocess.Popen(
+        [sys.executable, "-m", "quorate.clock.pacer", state.clock],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
+
+    def watch() -> None:
+        try:
+            why = (pacer.communicate()[0].strip().splitlines() or ["it was killed"])[-1]
+            state.last_words.write_text(f"the pacer of the lab's clock has ended ({why})")
+        finally:
+            os._exit(1)
+
+    threading.Thread(target=watch, daemon=True).start()
 
 
 def _start_libvirtd(folder: Path) -> "subprocess.Popen[bytes]":

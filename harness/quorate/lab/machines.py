@@ -52,7 +52,7 @@ UNUSED_BY_ARBITRATOR = (
 """Units masked on the arbitrator. It boots the same image as the data nodes, but runs no guest."""
 KERNEL = (
     "root=/dev/vda1 rw console=ttyS0 net.ifnames=0 quiet mitigations=off no_timer_check "
-    "tsc=reliable audit=0 init_on_alloc=0 rcupdate.rcu_cpu_stall_timeout=120 systemd.show_status=0 "
+    "audit=0 init_on_alloc=0 rcupdate.rcu_cpu_stall_timeout=120 systemd.show_status=0 "
     "norandmaps"
 )
 """Kernel command line of every machine. It switches off features that cost an emulated processor
@@ -61,10 +61,13 @@ time and serve no test.
 `norandmaps` saves most. QEMU caches translated code by address, so with randomized addresses a
 program is translated at each start: fork and exec take 55 ms instead of 23 ms."""
 
+TSC = {Acceleration.KVM: "tsc=reliable", Acceleration.TCG: "tsc=unstable"}
+"""An emulated TSC is that of this machine, so it does not follow the lab's clock."""
+
 
 def definition_digest() -> str:
     """Return a digest of the machines' definition. A checkpoint is valid only for the same one."""
-    definition = VAGRANTFILE.read_text() + KERNEL + "".join(UNUSED_BY_ARBITRATOR)
+    definition = VAGRANTFILE.read_text() + KERNEL + str(TSC) + "".join(UNUSED_BY_ARBITRATOR)
     return hashlib.sha256(definition.encode()).hexdigest()[:8]
 
 
@@ -224,6 +227,7 @@ class Machines:
             unused = [*unused, "corosync.service", "pacemaker.service"]
         words = [
             KERNEL,
+            TSC[accel],
             f"quorate.boot_delay_s={self.plan.timings[self.plan.timers(accel)].boot_delay_s}",
             *(f"systemd.mask={unit}" for unit in unused),
             f"systemd.hostname={node.name}",

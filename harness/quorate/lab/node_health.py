@@ -33,15 +33,14 @@ def check_rate(name: str, read_s: Callable[[], float], *, apart_s: float = APART
         LabError: it does not run at the lab's rate.
     """
     read_s()  # a login takes seconds
-    asked_s, first_s, answered_s = time.monotonic(), read_s(), time.monotonic()
+    asked_s, first_s, answered_s = lab_time.now_s(), read_s(), lab_time.now_s()
     time.sleep(apart_s)
-    shortest_s = time.monotonic() - answered_s
+    shortest_s = lab_time.now_s() - answered_s
     passed_s = read_s() - first_s
-    longest_s = time.monotonic() - asked_s
-    rate = lab_time.lab_s(1)
-    if not shortest_s * rate / TOLERANCE <= passed_s <= longest_s * rate * TOLERANCE:
-        measured = 2 * passed_s / (shortest_s + longest_s)
-        raise LabError(f"the clock of {name} runs at rate {measured:.1f} instead of {rate:g}")
+    longest_s = lab_time.now_s() - asked_s
+    if not shortest_s / TOLERANCE <= passed_s <= longest_s * TOLERANCE:
+        factor = 2 * passed_s / (shortest_s + longest_s)
+        raise LabError(f"the clock of {name} runs {factor:.1f} times as fast as the lab's")
 
 
 def kernel_trouble(shell: Shell, node: Node) -> list[str]:

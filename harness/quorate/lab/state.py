@@ -55,6 +55,16 @@ class State:
         return self.folder / "plan.json"
 
     @property
+    def clock(self) -> Path:
+        """The page of an emulated lab's clock. A lab under KVM has none."""
+        return self.folder / "clock"
+
+    @property
+    def last_words(self) -> Path:
+        """Why the lab has ended by itself, if it has."""
+        return self.folder / "ended.txt"
+
+    @property
     def expiries(self) -> Path:
         """Faults in place, each from before its injection until it is lifted."""
         return self.folder / "expiries"

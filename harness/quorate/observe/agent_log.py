@@ -4,13 +4,14 @@ from collections import defaultdict
 from functools import partial
 
 from quorate import lab_time
+from quorate.clock.speed import SpeedFollower
 from quorate.errors import LabError
 from quorate.observe.agent_lines import events, parse
 from quorate.observe.clock import Clock, Measured, halts_of
 from quorate.plan.elements import Node
 from quorate.plan.topology import Topology
 from quorate.record.boots import AGENT, Life
-from quorate.record.events import Blind, NodeSample
+from quorate.record.events import Blind, NodeLoad, NodeSample
 from quorate.record.timeline import Timeline
 
 
@@ -23,6 +24,7 @@ class AgentLog:
         """Nodes of which a sample was noted."""
         self.last_line_s: dict[str, float] = defaultdict(float)
         self._topology = topology
+        self._speed = SpeedFollower.of_this_process()
         self._clocks: dict[Life, Clock] = {}
         """The best measurement of each boot's clock."""
         self._noted: set[str] = set()
@@ -60,6 +62,13 @@ class AgentLog:
         # Whatever the error of the clocks, no line was printed after it arrived.
         at_s = max(0.0, min(monotonic(line.epoch_s), lab_time.now_s()))
         for event in events(line.fact, life, at_s, topology=self._topology, monotonic=monotonic):
-            self.timeline.note(event)
+            self.timeline.note(self._weighed(event) if isinstance(event, NodeLoad) else event)
             if isinstance(event, NodeSample):
                 self.sampled.add(node.name)
+
+    def _weighed(self, load: NodeLoad) -> NodeLoad:
+        """Return the load with its calculation at the working rate of a clock that changes."""
+        if not (self._speed and load.calculation_ms):
+            return load
+        took_ms = self._speed.hear(load.node, load.calculation_ms, at_s=load.at_s)
+        return load.model_copy(update={"calculation_ms": round(took_ms, 3)})

@@ -98,8 +98,8 @@ class NodeAgents(Observer):
     def _keep_running(self, node: Node) -> None:
         """Start an agent again after its node was lost or the agent ended."""
         pause_s = 0.0
-        while not self._end.wait(pause_s):
-            pause_s = lab_time.machine_s(1)
+        while not lab_time.wait(self._end.wait, pause_s):
+            pause_s = 1.0
             try:
                 self._transport.attend(node)
             except LabError as gap:

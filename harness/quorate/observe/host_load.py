@@ -16,10 +16,12 @@ from datetime import timedelta
 import psutil
 
 from quorate import lab_time
+from quorate.clock.page import Totals, adaptive_page
 from quorate.errors import LabError
 from quorate.observe.observer import Observer, observer_thread, wait_while_observed
 from quorate.observe.processor_time import Neighbours, QemuTime, Strangers, qemus_below
 from quorate.record import events
+from quorate.record.events.machine import Pacing
 from quorate.record.observers import HOST_LOAD
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability, Needs, Target
@@ -37,9 +39,11 @@ Process = tuple[str, int]
 
 @dataclass(frozen=True)
 class Reading:
-    """The values of all counters at one moment, in seconds of the lab."""
+    """The values of all counters at one moment, in seconds of this machine."""
 
     at_s: float
+    """By the lab's clock."""
+    real_s: float
     busy_s: float
     """Processor time of all processes of this machine."""
     own_s: float
@@ -47,9 +51,11 @@ class Reading:
     stolen_s: float
     waited_s: dict[Process, float]
     stalled_s: dict[Process, float]
-    """Longest stall since the previous reading."""
+    """Longest stall since the previous reading, by the lab's clock."""
     neighbours_s: float = 0.0
     """Processor time of other labs."""
+    totals: Totals | None = None
+    """Those of a clock that follows the lab's work."""
 
 
 class HostLoad(Observer):
@@ -65,11 +71,12 @@ class HostLoad(Observer):
         self._strangers = Strangers()
         self._neighbours = Neighbours()
         self._lab_s = 0.0
+        self._sampled_s = time.monotonic(), lab_time.now_s()
         self._end = threading.Event()
         self._thread = observer_thread(self.name, self._run, timeline)
 
     def start(self) -> None:
-        """See `Observer.start`. The first load tells the trial whether this machine is free."""
+        """See `Observer.start`."""
         try:
             self._find()
         except OSError as error:
@@ -98,7 +105,7 @@ class HostLoad(Observer):
 
     def _run(self) -> None:
         last = self._reading()
-        while not self._end.wait(lab_time.machine_s(SAMPLE)):
+        while not lab_time.wait(self._end.wait, SAMPLE):
             self._sample()
             if lab_time.now_s() - last.at_s >= PERIOD.total_seconds():
                 with suppress(OSError):  # a process ended meanwhile; the next pass skips it
@@ -117,10 +124,12 @@ class HostLoad(Observer):
         return ""
 
     def _sample(self) -> None:
-        at_s = time.monotonic()
+        (real_s, lab_s), at_s = self._sampled_s, time.monotonic()
+        self._sampled_s = at_s, lab_time.now_s()
+        rate = (self._sampled_s[1] - lab_s) / (at_s - real_s)
         for qemu in list(self._qemus):
             used_s = qemu.used_s
-            if qemu.sample(at_s):
+            if qemu.sample(at_s, rate):
                 self._lab_s += qemu.used_s - used_s
             else:
                 self._qemus.remove(qemu)
@@ -147,23 +156,25 @@ class HostLoad(Observer):
             qemu.close()
 
     def _reading(self) -> Reading:
-        lab_s = lab_time.lab_s
         cpu, serving = psutil.cpu_times(), [qemu for qemu in self._qemus if qemu.serving]
+        page = adaptive_page()
         return Reading(
             at_s=lab_time.now_s(),
+            real_s=time.monotonic(),
             # `user` includes the time of virtual machines.
-            busy_s=lab_s(cpu.user + cpu.nice + cpu.system + cpu.irq + cpu.softirq),
-            own_s=lab_s(self._lab_s + time.process_time()),
-            neighbours_s=lab_s(self._neighbours.used_s(self._target.host.neighbours())),
-            stolen_s=lab_s(cpu.steal),
-            waited_s={(of.node, of.pid): lab_s(of.waited_s) for of in serving},
-            stalled_s={(of.node, of.pid): lab_s(of.take_longest_stall_s()) for of in serving},
+            busy_s=cpu.user + cpu.nice + cpu.system + cpu.irq + cpu.softirq,
+            own_s=self._lab_s + time.process_time(),
+            neighbours_s=self._neighbours.used_s(self._target.host.neighbours()),
+            stolen_s=cpu.steal,
+            waited_s={(of.node, of.pid): of.waited_s for of in serving},
+            stalled_s={(of.node, of.pid): of.take_longest_stall_s() for of in serving},
+            totals=page.totals if page else None,
         )
 
 
 def load_between(last: Reading, now: Reading, *, processors: int) -> events.HostLoad:
     """Return the load between two readings, of nodes that had power at both."""
-    seconds = now.at_s - last.at_s
+    seconds = now.real_s - last.real_s
     neighbours_s = now.neighbours_s - last.neighbours_s
     strangers_s = (now.busy_s - last.busy_s) - (now.own_s - last.own_s) - neighbours_s
     stolen_s = now.stolen_s - last.stolen_s
@@ -173,10 +184,22 @@ def load_between(last: Reading, now: Reading, *, processors: int) -> events.Host
     strangers = min(strangers_s / seconds / processors, max(waited.values(), default=1.0))
     return events.HostLoad(
         at_s=now.at_s,
-        seconds=round(seconds, 3),
+        seconds=round(now.at_s - last.at_s, 3),
         waited={node: round(max(0.0, share), 3) for node, share in waited.items()},
         stalled_s={of[0]: round(now.stalled_s[of], 3) for of in both},
         strangers=round(max(0.0, strangers), 3),
         stolen=round(stolen_s / seconds / processors, 3),
         neighbours=round(neighbours_s / seconds / processors, 3),
+        clock=_pacing(last, now),
+    )
+
+
+def _pacing(last: Reading, now: Reading) -> Pacing | None:
+    if not (last.totals and now.totals):
+        return None
+    lab_s = now.at_s - last.at_s
+    return Pacing(
+        rate=max(1e-4, round(lab_s / (now.real_s - last.real_s), 4)),
+        working_rate=round((now.totals.working_s - last.totals.working_s) / lab_s, 4),
+        missed=min(1.0, round((now.totals.missed_s - last.totals.missed_s) / lab_s, 3)),
     )

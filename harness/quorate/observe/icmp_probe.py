@@ -1,14 +1,13 @@
 """The ICMP probe: echo requests to each guest, fifty times a second around the first fault."""
 
 import os
-import select
 import socket
 import struct
 import threading
 from collections.abc import Iterable
 from datetime import timedelta
 
-from quorate import lab_time
+from quorate import deadlines, lab_time
 from quorate.errors import LabError
 from quorate.observe.observer import Observer, observer_thread, wait_while_observed
 from quorate.observe.pace import PROBE_PERIOD, next_due_s
@@ -99,7 +98,7 @@ class IcmpProbe(Observer):
 
     def _receive(self, *, until_s: float) -> None:
         while (left_s := until_s - lab_time.now_s()) > 0:
-            if not select.select([self._socket], [], [], lab_time.machine_s(left_s))[0]:
+            if not deadlines.readable(self._socket, left_s):
                 return
             packet, (address, _) = self._socket.recvfrom(256)
             received_s = lab_time.now_s()

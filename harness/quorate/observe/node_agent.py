@@ -6,7 +6,7 @@ when a QEMU process ends. It prints a line for each change, and at least one a s
 life. A process is printed with its id and its start time. At the end of the line follow, in
 seconds, the run time and the wait of the guest's virtual processor; then the node's free memory in
 MiB, the seconds for which some program waited for a processor, for memory and for a disk, and the
-processor time of a fixed calculation in milliseconds:
+time of a fixed calculation in milliseconds:
 
     boot=b0f0... at=1795386596.469600 runs=web/1234@1795386501.47 open=1 primary=1
         served=web/1234:6.279+5.748 free=624 waited=107.904+4.962+0.012 calculation=1.532
@@ -31,6 +31,7 @@ of processor time a second.
 
 import _socket
 import os
+import resource
 import select
 import sys
 import time
@@ -318,13 +319,16 @@ def waited() -> str:
 
 
 def calculation_ms() -> float:
-    """Return the processor time of a fixed calculation, which depends on the processor's speed.
+    """Return the time of a fixed calculation, or 0 if another program has interrupted it.
 
-    Compiling runs through much code, like the cluster's own programs.
+    Compiling runs through much code, like the cluster's own programs. Linux counts CPU time by the
+    TSC, which does not follow the clock of an emulated lab.
     """
-    began_s = time.thread_time()
+    interruptions = resource.getrusage(resource.RUSAGE_SELF).ru_nivcsw
+    began_s = time.monotonic()
     compile(CALCULATION, "", "exec")
-    return (time.thread_time() - began_s) * 1e3
+    took_ms = (time.monotonic() - began_s) * 1e3
+    return took_ms if resource.getrusage(resource.RUSAGE_SELF).ru_nivcsw == interruptions else 0.0
 
 
 def process_ids() -> list[int]:

@@ -8,6 +8,7 @@ from threading import Thread
 from typing import cast
 
 from quorate import lab_time, signals
+from quorate.clock.page import adaptive_page
 from quorate.errors import Invalid, first_line
 from quorate.observe.agents import NodeAgents
 from quorate.observe.consoles import Consoles
@@ -100,7 +101,7 @@ class Observation:
 
     def opened(self, test: str, *, fail_on_new_lines: bool) -> Opened:
         """Return the first event of a record: what is observed, and how."""
-        target = self._target
+        target, page = self._target, adaptive_page()
         return Opened(
             test=test,
             run=self._run,
@@ -116,7 +117,8 @@ class Observation:
             quorum_stop_s=target.timings.quorum_stop_s,
             calculation_ms=target.timings.calculation_ms,
             restored=Capability.BASELINE in target.capabilities and target.baseline.restores,
-            clock_rate=target.plan.clock_rate,
+            clock_rate=round(page.working_rate, 3) if page else target.plan.clock_rate,
+            adaptive_clock=bool(page),
             fail_on_new_lines=fail_on_new_lines,
             services=self.services,
             topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab

@@ -33,8 +33,13 @@ class VcpuWait:
         self._last: tuple[float, int, int, bool] | None = None
         self._pending_s = 0.0
 
-    def add(self, at_s: float, *, ran_ns: int, waited_ns: int, ready: bool) -> None:
-        """Add a sample: run time and wait so far, and whether the thread is runnable now."""
+    def add(
+        self, at_s: float, *, ran_ns: int, waited_ns: int, ready: bool, rate: float = 1.0
+    ) -> None:
+        """Add a sample: run time and wait so far, and whether the thread is runnable now.
+
+        `rate` is that of the lab's clock since the last sample. A stall counts in its time.
+        """
         last_s, *last, was_ready = self._last or (at_s, ran_ns, waited_ns, False)
         self._pending_s = (
             self._pending_s + at_s - last_s
@@ -44,7 +49,7 @@ class VcpuWait:
         total_s = waited_ns / 1e9 + self._pending_s
         grown_s = total_s - self.waited_s if self._last else 0.0
         stalled = grown_s > 0 and grown_s >= STALLED * (at_s - last_s)
-        self.stalled_s = self.stalled_s + grown_s if stalled else 0.0
+        self.stalled_s = self.stalled_s + grown_s * rate if stalled else 0.0
         self.waited_s = total_s
         self._last = (at_s, ran_ns, waited_ns, ready)
 
@@ -88,7 +93,7 @@ class QemuTime:
         longest_s, self._longest_stall_s = self._longest_stall_s, 0.0
         return longest_s
 
-    def sample(self, at_s: float) -> bool:
+    def sample(self, at_s: float, rate: float = 1.0) -> bool:
         """Read all files. Return False if the process has ended."""
         try:
             fields = _fields(self._stat)
@@ -99,7 +104,7 @@ class QemuTime:
             for schedstat, stat, wait in self._threads:
                 ran_ns, waited_ns, _ = _read(schedstat).split()
                 ready = _fields(stat)[0] == b"R"
-                wait.add(at_s, ran_ns=int(ran_ns), waited_ns=int(waited_ns), ready=ready)
+                wait.add(at_s, ran_ns=int(ran_ns), waited_ns=int(waited_ns), ready=ready, rate=rate)
                 self._longest_stall_s = max(self._longest_stall_s, wait.stalled_s)
         except OSError:
             self.serving = False

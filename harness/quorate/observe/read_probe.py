@@ -7,7 +7,7 @@ from contextlib import AsyncExitStack, aclosing
 from datetime import timedelta
 from functools import partial
 
-from quorate import lab_time
+from quorate import deadlines, lab_time
 from quorate.observe.guest_client import GuestClient
 from quorate.observe.observer import Observer, observer_thread
 from quorate.observe.pace import PROBE_PERIOD, Backoff, next_due_s
@@ -100,7 +100,7 @@ class ReadProbe(Observer):
                     else:
                         self._timeline.note(ReadHeld(guest=name))
                 due_s = next_due_s(due_s, PROBE_PERIOD)
-                await asyncio.sleep(lab_time.machine_s(max(0.0, due_s - lab_time.now_s())))
+                await deadlines.pause(due_s - lab_time.now_s())
 
 
 async def _ask(service: Readable, client: GuestClient, backoff: Backoff) -> None:

@@ -30,7 +30,7 @@ class ServiceReader:
                 self._guest.note_service(self._read())
                 now_s = lab_time.now_s()
                 due_s = next_due_s(now_s, self._reading.service.period)
-                end.wait(lab_time.machine_s(due_s - now_s))
+                lab_time.wait(end.wait, due_s - now_s)
         finally:
             self._reading.close()
 

@@ -133,7 +133,7 @@ class WriteWorkload(Observer):
                 write = self._timeline.note(_push(store, self._run, number))
                 self._latest[store.name] = (*self._latest[store.name], write)[-IN_A_ROW:]
                 self._burst.count(write)
-                waker.wait(lab_time.machine_s(self._pause_s(write)))
+                lab_time.wait(waker.wait, self._pause_s(write))
                 waker.clear()
         finally:
             store.close()

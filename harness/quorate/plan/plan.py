@@ -91,9 +91,8 @@ class Plan(Partial):
     data_disk_mib: int = Field(ge=1024, le=2**24, description="MiB from 1024 to 16777216")
     """Size of a data node's disk for its volumes."""
     clock_rate: float = Field(default=1.0, ge=0.04, le=1, description="a factor from 0.04 to 1")
-    """Rate of the emulated nodes' clocks. With less than 1 the lab takes longer, and misses no
-    timeout on a slow machine (`lab_time.py`). If nothing states it, the lab measures this machine
-    and chooses (`build/clock_rate.py`)."""
+    """A fixed rate for the clock of an emulated lab. If nothing states it, the clock follows the
+    lab's work: it is slow while a node works, and faster while all wait."""
     hardware_timers: bool = Field(default=False, description="true or false")
     """Use the timings and the limits of `kvm` in emulation too. It needs slow clocks."""
     system_disks: int = Field(ge=1, le=2, description="1, or 2 for a RAID1")
@@ -361,6 +360,6 @@ class Plan(Partial):
         """Hash of what a checkpoint depends on. The image has what comes from `sources`."""
         of_twin = {"folder", "replaced", "left_out", "devices", "unmatched"}
         told = {"timings": {"__all__": {"calculation_ms"}}, "twin": of_twin, "sources": True}
-        unused: Any = told | {"guests": {"__all__": {"password_file"}}}
+        unused: Any = told | {"guests": {"__all__": {"password_file"}}, "clock_rate": True}
         built = self.model_dump_json(exclude=unused)
         return hashlib.sha256(built.encode()).hexdigest()[:16]

@@ -11,8 +11,10 @@ import pytest
 from allure_commons import model2
 
 from quorate import lab_time
+from quorate.judge.measures.clock import real_s
 from quorate.pytest_plugin.stash import CONFIRMS, RUN, about, folder_of
 from quorate.pytest_plugin.use import RECORDED
+from quorate.record.timeline import Record
 from quorate.report import allure as export
 from quorate.runs.test_file import suite_of
 
@@ -87,5 +89,5 @@ def _now_ms() -> int:
     return round(1000 * time.time())
 
 
-def _epoch_ms(at_s: float) -> int:
-    return _now_ms() - round(1000 * lab_time.machine_s(lab_time.now_s() - at_s))
+def _epoch_ms(record: Record, at_s: float) -> int:
+    return _now_ms() - round(1000 * real_s(record, at_s, lab_time.now_s()))

@@ -6,7 +6,6 @@ from contextlib import suppress
 import allure
 import pytest
 
-from quorate import lab_time
 from quorate.errors import ClusterError, Invalid, LabError
 from quorate.observe.evidence import Evidence
 from quorate.progress import reporter
@@ -126,7 +125,7 @@ def _failed(item: pytest.Item, trial: Observed, error: BaseException) -> bool:
 
 def _report(item: pytest.Item, trial: Observed) -> None:
     """Attach the trial's texts to the report, and its duration to junit.xml."""
-    cluster_s = lab_time.machine_s(trial.cluster_time)
+    cluster_s = trial.real_time.total_seconds()
     item.user_properties.append((CLUSTER_S, f"{cluster_s:.1f}"))
     for title, text in trial.describe().items():
         allure.attach(text, title, allure.attachment_type.TEXT)

@@ -227,6 +227,8 @@ def _verdicts(
     profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
     if profile != "kvm" and has_hardware_timers(next(iter(folders.values())).parent):
         profile = "those of hardware, emulated"
+    if rates := [one.mean_clock_rate for one in judged.values() if one.mean_clock_rate]:
+        clock_rate = f"{clock_rate} at work, {sum(rates) / len(rates):.2g} on average"
     timings = f"timings and limits: {profile}, clock rate: {clock_rate}"
     if verbose:
         yield timings

@@ -34,7 +34,7 @@ class Observed(Protocol):
     """A test that is observed and judged. `Trial` implements it."""
 
     @property
-    def cluster_time(self) -> timedelta:
+    def real_time(self) -> timedelta:
         """Time from the settled cluster to the recovered one."""
 
     def passed(self) -> None:

@@ -46,6 +46,7 @@ SETTINGS = "allurerc.json"
 """For Allure 3."""
 LARGEST = 2 * 2**20
 """Bytes of an attachment. A longer log is cut at its beginning."""
+EpochMs = Callable[[Record, float], int]
 Attach = Callable[[str, str, str], model2.Attachment]
 """Stores a text with a name and a type of media."""
 
@@ -56,9 +57,7 @@ def title(about: About) -> str:
     return f"{title_of(about.id)} [{case}]" if case else title_of(about.id)
 
 
-def enrich(
-    result: model2.TestResult, folder: Path, epoch_ms: Callable[[float], int], attach: Attach
-) -> None:
+def enrich(result: model2.TestResult, folder: Path, epoch_ms: EpochMs, attach: Attach) -> None:
     """Add what the folder of an observed test has. `epoch_ms` converts a time of its record."""
     try:
         judged, record = read_verdict(folder), read(folder / TIMELINE)
@@ -81,7 +80,7 @@ def enrich(
     result.attachments += _logs(folder, attach)
 
 
-def _steps(record: Record, epoch_ms: Callable[[float], int]) -> Iterator[model2.TestStepResult]:
+def _steps(record: Record, epoch_ms: EpochMs) -> Iterator[model2.TestStepResult]:
     """Allure shows real durations, so each name has the time of the lab since the first fault."""
     zero_s = record.faults[0].at_s if record.faults else record.settled_s
     for step in steps(record):
@@ -89,8 +88,8 @@ def _steps(record: Record, epoch_ms: Callable[[float], int]) -> Iterator[model2.
         yield model2.TestStepResult(
             name=f"{step.name} (until {step.until_s - zero_s:+.1f} s)",
             status={"cluster": "failed", "lab": "broken", None: "passed"}[blame],
-            start=epoch_ms(step.from_s),
-            stop=epoch_ms(step.until_s),
+            start=epoch_ms(record, step.from_s),
+            stop=epoch_ms(record, step.until_s),
         )
 
 

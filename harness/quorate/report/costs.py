@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.judge.measures.clock import real_s
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.steps import steps
 from quorate.runs.store import TIMELINE, judged_tests
@@ -65,4 +66,4 @@ def _waits(record: Record) -> Iterator[Cost]:
     words = dict.fromkeys(opened.nodes, "NODE") | dict.fromkeys(opened.guests, "VM")
     for step in steps(record):
         kind = re.sub(r"[\w-]+", lambda m: words.get(m[0], m[0]), step.name.partition(":")[0])
-        yield Cost(kind, (step.until_s - step.from_s) / (opened.clock_rate or 1.0))
+        yield Cost(kind, real_s(record, step.from_s, step.until_s))

@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import isnan
 from pathlib import Path
+from statistics import fmean
 
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
@@ -130,9 +131,18 @@ class Overview:
         return "tcg" in (run.facts.get("profile") for run in self.runs) or "tcg" in recorded
 
     @property
+    def adaptive_rates(self) -> tuple[float, float] | None:
+        """The working rate and the mean rate of the tests whose clock followed the work."""
+        judged = [entry.judged for entry in self.valid]
+        rates = [
+            (one.clock_rate or 1.0, one.mean_clock_rate) for one in judged if one.mean_clock_rate
+        ]
+        return (fmean(r for r, _ in rates), fmean(r for _, r in rates)) if rates else None
+
+    @property
     def slowed(self) -> list[float]:
-        """The clock rates below 1 at which valid tests ran."""
-        stated = {entry.judged.clock_rate for entry in self.valid}
+        """The fixed clock rates below 1 at which valid tests ran."""
+        stated = {one.judged.clock_rate for one in self.valid if not one.judged.mean_clock_rate}
         unknown = any(rate is None or isnan(rate) for rate in stated)
         for run in self.runs if unknown else ():  # of an earlier release
             stated |= {*map(float, re.findall(r"0\.\d+", str(run.facts.get("clock_rate"))))}

@@ -8,6 +8,14 @@ from quorate.judge.judgement import Judgement
 from quorate.runs.repeats import valid
 from quorate.runs.run_folder import FACTS, read_values
 
+ADAPTIVE = 0.0
+"""Stands for the rate of a clock that follows the work. It keeps the nodes' speed the same."""
+
+
+def rate_of(judged: Judgement) -> float | None:
+    """Return the rate by which a test is compared with others."""
+    return ADAPTIVE if judged.mean_clock_rate else judged.clock_rate
+
 
 def with_rates(run: Path, verdicts: Mapping[str, Judgement]) -> dict[str, Judgement]:
     """Give the verdicts of an earlier release the rate of their run; NaN if it had several."""
@@ -31,7 +39,7 @@ def paired(
     """Pair the valid repeats of a test in their order, each with one of the same rate."""
     pairs, left = [], valid(after)
     for old in valid(before):
-        places = (place for place, new in enumerate(left) if same(old.clock_rate, new.clock_rate))
+        places = (place for place, new in enumerate(left) if same(rate_of(old), rate_of(new)))
         if (place := next(places, None)) is not None:
             pairs.append((old, left.pop(place)))
     return pairs
@@ -39,8 +47,8 @@ def paired(
 
 def matching(side: Sequence[Judgement], other: Sequence[Judgement]) -> list[Judgement]:
     """Return the valid repeats whose rate the other side has too."""
-    rates = {one.clock_rate for one in valid(other)}
-    return [one for one in valid(side) if any(same(one.clock_rate, rate) for rate in rates)]
+    rates = {*map(rate_of, valid(other))}
+    return [one for one in valid(side) if any(same(rate_of(one), rate) for rate in rates)]
 
 
 def mismatch(before: Sequence[Judgement], after: Sequence[Judgement]) -> str:
@@ -52,5 +60,10 @@ def mismatch(before: Sequence[Judgement], after: Sequence[Judgement]) -> str:
 
 
 def _rates(side: Sequence[Judgement]) -> str:
-    rates = (one.clock_rate or nan for one in side)
-    return " and ".join(dict.fromkeys("unknown" if isnan(r) else f"{r:g}" for r in rates))
+    return " and ".join(dict.fromkeys(_in_words(rate_of(one)) for one in side))
+
+
+def _in_words(rate: float | None) -> str:
+    if rate is None or isnan(rate):
+        return "unknown"
+    return "adaptive" if rate == ADAPTIVE else f"{rate:g}"

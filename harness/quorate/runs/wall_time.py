@@ -6,6 +6,7 @@ from itertools import pairwise
 from math import inf
 from pathlib import Path
 
+from quorate.judge.measures.clock import mean_rate
 from quorate.judge.verdict import judge
 from quorate.record.events import (
     ClusterView,
@@ -58,7 +59,7 @@ def of_record(record: Record) -> dict[str, float]:
     """Return the seconds of this machine for each part but the restore."""
     parts = {part: 0.0 for part in PARTS if part != "restore"}
     for part, lab_s in _stretches(record):
-        parts[part] += lab_s / (record.opened.clock_rate or 1.0)
+        parts[part] += lab_s / (mean_rate(record) or record.opened.clock_rate or 1.0)
     began_s = time.process_time()
     judge(record)
     return parts | {"judging": time.process_time() - began_s}

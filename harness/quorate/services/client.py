@@ -73,7 +73,8 @@ class ServiceClient:
         client = self._idle_client(deadline_s)
         self._request = request = _in_background(lambda: act(client))
         try:
-            return request.result(_left_s(deadline_s))
+            _ends_by(request, deadline_s)
+            return request.result(0)
         except self._errors as error:
             raise_if_ours(error)
             problem = str(error) if isinstance(error, RefusedError) else ""
@@ -86,7 +87,7 @@ class ServiceClient:
         after the other, and finish none.
         """
         address = address_of(self.guest)
-        if self._request and not wait([self._request], _left_s(deadline_s)).done:
+        if self._request and not _ends_by(self._request, deadline_s):
             self.close()
             raise RefusedError("TimeoutError")
         if self._request and self._request.exception():
@@ -98,8 +99,8 @@ class ServiceClient:
         return self._client
 
 
-def _left_s(deadline_s: float) -> float:
-    return lab_time.machine_s(max(0.0, deadline_s - lab_time.now_s()))
+def _ends_by(request: Future[Any], deadline_s: float) -> bool:
+    return lab_time.wait(lambda s: wait([request], s).done, deadline_s - lab_time.now_s())
 
 
 def _in_background(act: Callable[[], T]) -> Future[T]:

@@ -5,7 +5,7 @@ import re
 import socket
 from datetime import timedelta
 
-from quorate import lab_time
+from quorate import deadlines, lab_time
 from quorate.errors import LabError
 from quorate.plan.elements import Guest
 
@@ -74,7 +74,7 @@ class LineConnection:
         deadline_s = lab_time.now_s() + PATIENCE.total_seconds()
         try:
             if self._socket is None:
-                self._socket = socket.create_connection(self._place, lab_time.machine_s(CONNECTING))
+                self._socket = deadlines.connect(*self._place, CONNECTING)
             answer = _exchange(self._socket, message, deadline_s)
         except OSError as error:
             self.close()
@@ -94,15 +94,11 @@ class LineConnection:
 
 def _exchange(connection: socket.socket, message: bytes, deadline_s: float) -> bytes:
     """Send a message and return the answer up to the end of a line."""
-
-    def limit() -> None:
-        connection.settimeout(lab_time.machine_s(max(0.001, deadline_s - lab_time.now_s())))
-
-    limit()
     connection.sendall(message)
     answer = b""
     while not answer.endswith(b"\n"):
-        limit()
+        if not deadlines.readable(connection, deadline_s - lab_time.now_s()):
+            raise TimeoutError
         piece = connection.recv(4096)
         if not piece:
             raise ConnectionResetError

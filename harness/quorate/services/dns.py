@@ -1,13 +1,12 @@
 """DNS: Knot answers queries, and syncs a dynamic update (RFC 2136) to its journal."""
 
-import select
 import socket
 from datetime import timedelta
 from uuid import uuid4
 
 from dns import exception, message, query, rcode, update, zone
 
-from quorate import lab_time
+from quorate import deadlines
 from quorate.services.guest_service import GREETING, GuestService, expect
 
 ZONE = "quorate.test."
@@ -85,9 +84,9 @@ class Dns(GuestService):
         )[0]
         with socket.socket(family, kind) as udp:
             udp.connect(server)
-            for _ in range(round(self.timeout_s / lab_time.machine_s(RESEND))):
+            for _ in range(round(self.timeout / RESEND)):
                 udp.send(request.to_wire())
-                if select.select([udp], [], [], lab_time.machine_s(RESEND))[0]:
+                if deadlines.readable(udp, RESEND):
                     reply = message.from_wire(udp.recv(65535))
                     if request.is_response(reply):  # else it is a late one to an earlier request
                         expect(rcode.to_text(reply.rcode()), "NOERROR")

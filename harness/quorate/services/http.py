@@ -1,13 +1,12 @@
 """The page that a guest serves over HTTP. It tells which guest this is, and which boot of it."""
 
-import asyncio
 import re
 from collections.abc import Callable
 from datetime import timedelta
 
 import httpx
 
-from quorate import lab_time
+from quorate import deadlines
 from quorate.plan.elements import Guest
 from quorate.services.connection import RefusedError, raise_if_ours
 from quorate.services.service import Readable
@@ -26,7 +25,7 @@ class Http(Readable):
     kind, port, part = "http", 80, "etc/nginx/nginx.conf"
 
     def __init__(self) -> None:
-        self._client = httpx.AsyncClient(timeout=lab_time.machine_s(PATIENCE))
+        self._client = httpx.AsyncClient(timeout=None)  # `read` has one in the lab's time
 
     async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
         """Return the boot id in the guest's page."""
@@ -36,7 +35,7 @@ class Http(Readable):
                 connected()
 
         try:
-            async with asyncio.timeout(lab_time.machine_s(PATIENCE)):
+            async with deadlines.timeout(PATIENCE):
                 url = f"http://{guest.address}/"
                 reply = await self._client.get(url, extensions={"trace": trace})
         except (httpx.HTTPError, OSError, TimeoutError) as error:

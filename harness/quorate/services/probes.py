@@ -11,7 +11,7 @@ from functools import cache
 
 import httpx
 
-from quorate import lab_time
+from quorate import deadlines
 from quorate.errors import InputError
 from quorate.plan.elements import Guest
 from quorate.plan.lab_elements import GuestPlan
@@ -62,7 +62,7 @@ class Probes(Readable):
         del connected
         address_of(guest)
         try:
-            async with asyncio.timeout(lab_time.machine_s(PATIENCE)):
+            async with deadlines.timeout(PATIENCE):
                 problem = await self._ask(guest.name)
         except (httpx.HTTPError, OSError) as error:
             raise_if_ours(error)

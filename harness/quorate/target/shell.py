@@ -2,11 +2,12 @@
 
 import io
 import logging
+import socket
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -14,10 +15,9 @@ from typing import TypeVar
 
 from fabric import Config, Connection
 from fabric.runners import Remote
-from invoke.exceptions import CommandTimedOut
 from paramiko.ssh_exception import SSHException
 
-from quorate import lab_time
+from quorate import deadlines, lab_time
 from quorate.errors import LabError
 from quorate.plan.elements import Node
 
@@ -62,7 +62,7 @@ class _NodeCommand(Remote):  # type: ignore[misc]  # fabric is not typed
     def kill(self) -> None:
         """Kill the command, and ignore a broken connection.
 
-        A timer's thread calls this. pytest would report an exception in it as a failure.
+        An exception here would hide the interrupt that has led to it.
         """
         with suppress(OSError, EOFError, SSHException):
             super().kill()
@@ -138,27 +138,20 @@ class SshShell(BaseShell):
         Raises:
             Unreachable: there was no connection, it broke, or `deadline` passed.
         """
-        limit_s = deadline.total_seconds()
+        late = threading.Event()
         try:
             connection = self._connected(node)
-            with _closed_after(connection, deadline + CONNECT_DEADLINE):
-                done = connection.run(
-                    command,
-                    hide=True,
-                    warn=True,
-                    in_stream=False,
-                    timeout=lab_time.machine_s(deadline),
-                )
-        except CommandTimedOut:
-            self.forget(node)
-            raise Unreachable(
-                f"{node}: no end of `{shortened(command)}` in {limit_s:.0f} s"
-            ) from None
+            with _closed_after(connection, deadline) as late:
+                done = connection.run(command, hide=True, warn=True, in_stream=False)
         except (OSError, EOFError, SSHException) as error:
+            if not late.is_set():
+                self.forget(node)
+                why = str(error) or type(error).__name__
+                raise Unreachable(f"{node}: does not answer ({why})") from None
+        if late.is_set():
             self.forget(node)
-            raise Unreachable(
-                f"{node}: does not answer ({str(error) or type(error).__name__})"
-            ) from None
+            limit_s = deadline.total_seconds()
+            raise Unreachable(f"{node}: no end of `{shortened(command)}` in {limit_s:.0f} s")
         if done.exited == NO_EXIT_CODE:
             self.forget(node)
             raise Unreachable(f"{node}: went away in the middle of `{shortened(command)}`")
@@ -180,13 +173,13 @@ class SshShell(BaseShell):
         with self._reachable(node, command):
             connection = self._connected(node)
             assert connection.transport is not None
-            channel = connection.transport.open_session()
+            with _closed_after(connection, CONNECT_DEADLINE):
+                channel = connection.transport.open_session()
         with channel:
-            channel.settimeout(lab_time.machine_s(deadline))
             lines = channel.makefile("r")
 
             def ask() -> str:
-                with self._reachable(node, command):
+                with self._reachable(node, command), _closed_after(connection, deadline):
                     channel.sendall(b"\n")
                     return _complete_line(str(lines.readline()))
 
@@ -263,27 +256,40 @@ class SshShell(BaseShell):
                 "channel_timeout": limit,
             },
         )
-        connection.open()
+        if isinstance(lab_time.source(), lab_time.Steady):
+            connection.open()
+        else:
+            _open_in_lab_time(connection)
         assert connection.transport is not None
         connection.transport.channel_timeout = limit
         connection.transport.set_keepalive(int(KEEPALIVE.total_seconds()))
         return connection
 
 
-@contextmanager
-def _closed_after(connection: Connection, limit: timedelta) -> Iterator[None]:
+def _open_in_lab_time(connection: Connection) -> None:
+    """Open a connection to a node of a lab. With its clock, fabric's own limits end too late."""
+    wire = deadlines.connect(connection.host, connection.port, CONNECT_DEADLINE)
+
+    def cut() -> None:
+        with suppress(OSError):  # it has ended already
+            wire.shutdown(socket.SHUT_RDWR)
+
+    connection.connect_kwargs["sock"] = wire
+    with ExitStack() as on_error, deadlines.alarm(2 * CONNECT_DEADLINE, cut):
+        on_error.callback(wire.close)
+        connection.open()
+        on_error.pop_all()
+
+
+def _closed_after(
+    connection: Connection, limit: timedelta
+) -> AbstractContextManager[threading.Event]:
     """Close the connection if the body takes longer.
 
     paramiko waits without a limit until a node confirms that a command or a transfer begins. A node
     that loses its power at that moment never does.
     """
-    timer = threading.Timer(lab_time.machine_s(limit), connection.transport.close)
-    timer.daemon = True
-    timer.start()
-    try:
-        yield
-    finally:
-        timer.cancel()
+    return deadlines.alarm(limit, connection.transport.close)
 
 
 def _complete_line(line: str) -> str:

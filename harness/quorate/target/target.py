@@ -129,12 +129,6 @@ class Baseline(Protocol):
     def distrust(self, why: str) -> None:
         """Note that the cluster does not settle from it."""
 
-    def slow_down(self, slowness: float) -> None:
-        """Note that a test was invalid while the nodes were that many times slower than expected.
-
-        Emulated nodes may get slower clocks before the next test.
-        """
-
     def freeze(self, name: str) -> None:
         """Save the present state of the target for inspection, then restore the target.
 

@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import pytest
+from quorate.clock.page import Setting, adaptive_page
 from quorate.paths import CHECKOUT
 from quorate.target.inventory import FAULTS
 
@@ -49,6 +50,8 @@ def inventory(cluster, tmp_path):
 def accept(cluster, inventory):
     """Start `pytest suites/smoke --inventory`. As our child it is in the lab's network."""
     lab, started = cluster.target, []
+    if page := adaptive_page():  # the run knows nothing of a lab, so it needs a fixed rate
+        page.set(Setting(lab.plan.clock_rate))
     clocks = [f"--accel={lab.accel}", f"--set=clock_rate={lab.plan.clock_rate}"]
     files = [f"--inventory={inventory}", f"--lab-dir={inventory.parent}/lab"]
     environment = {key: one for key, one in os.environ.items() if not key.startswith("QUORATE_")}

@@ -22,7 +22,6 @@ from quorate.errors import Exit
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.paths import HOME
-from quorate.plan.load import load
 from quorate.runs.pytest_process import PYTEST
 from quorate.waiting import Timeout, observations, wait_until
 
@@ -133,9 +132,6 @@ def main(seed, phases, options):
     # The first run uses the usual lab, whose checkpoint ours takes over.
     usual = Run(folder, "ring", *options, "--lab=default")
     lengths = lengths_s(usual, "ring", before)
-    # That needs the same clock rate, also when a lowered one expires meanwhile.
-    rate = load(usual.folder / "reports" / "latest" / "plan.json").clock_rate
-    options = [*options, f"--set=clock_rate={rate}"]
     lengths |= lengths_s(Run(folder, "freeze", *options), "freeze", before)
     lengths["building"] = BUILDING_S
     moments = [phase for phase in phases for _ in range(PHASES[phase][0])]

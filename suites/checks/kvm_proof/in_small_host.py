@@ -16,6 +16,7 @@ from pathlib import Path
 import libvirt
 import libvirt_qemu
 from quorate import lab_time
+from quorate.clock.page import Page, Setting
 from quorate.command import run
 from quorate.lab import accel, choices
 from quorate.lab.capsule import Capsule
@@ -49,6 +50,7 @@ class Host:
     @cached_property
     def hypervisor(self) -> Hypervisor:
         """The lab's libvirt. The first use starts it."""
+        Page.create(self.state.clock, 0.0, Setting(RATE))
         self.capsule.start(keep=False)
         profile = _shell("cat /proc/$(pgrep -o libvirtd)/attr/current").strip()
         assert profile == "libvirtd (enforce)", f"AppArmor does not confine libvirtd: {profile}"
@@ -84,7 +86,7 @@ def clock(host: Host) -> None:
 
 def rate(host: Host) -> None:
     """Under AppArmor, the clock rate applies to a restored emulated machine."""
-    host.hypervisor.define((), [emulated("slow", RATE)])
+    host.hypervisor.define((), [emulated("slow")])
     domain = libvirt.open(host.capsule.libvirt_uri).lookupByName("slow")
     domain.createWithFlags(libvirt.VIR_DOMAIN_START_PAUSED)
     ask = {"execute": "qom-get", "arguments": {"path": "/machine", "property": "rtc-time"}}
@@ -94,12 +96,12 @@ def rate(host: Host) -> None:
         rest = (now[f"tm_{name}"] for name in ("mday", "hour", "min", "sec"))
         return calendar.timegm((now["tm_year"] + 1900, now["tm_mon"] + 1, *rest))
 
-    lab_time.run_at(RATE)
+    lab_time.follow(Page(host.state.clock))
     try:
         host.save_and_restore("slow")
         check_rate("the emulated machine", rtc_s, apart_s=20)  # an RTC counts whole seconds
     finally:
-        lab_time.run_at(1)
+        lab_time.follow(lab_time.Steady(1.0))
         host.capsule.kill_machines()
 
 

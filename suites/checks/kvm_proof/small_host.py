@@ -21,7 +21,7 @@ from suites.checks.checkout import copy_checkout
 from suites.checks.kvm_proof import emulator, hypervisor
 
 PACKAGES = (
-    *("apparmor", "dnsmasq-base", "iptables", "libfaketime", "libvirt-daemon-system"),
+    *("apparmor", "dnsmasq-base", "gcc", "iptables", "libc6-dev", "libvirt-daemon-system"),
     *("python3-libvirt", "qemu-system-x86", CLOUD_KERNEL),
     "python3-async-timeout",  # redis needs it with Debian 12's Python; a later one's .venv lacks it
 )

@@ -15,7 +15,7 @@ DOMAIN = """<domain type='{kind}' xmlns:qemu='http://libvirt.org/schemas/domain/
 <devices><controller type='usb' model='none'/><memballoon model='none'/>{devices}</devices>
 <qemu:commandline>
 <qemu:arg value='-object'/><qemu:arg value='memory-backend-ram,id=memory,size={mib}M'/>
-<qemu:arg value='-machine'/><qemu:arg value='memory-backend=memory'/>{env}
+<qemu:arg value='-machine'/><qemu:arg value='memory-backend=memory'/>
 </qemu:commandline></domain>"""
 DISK = """<disk type='file'><driver name='qemu' type='{}'/><source file='{}'/>
 <target dev='{}' bus='virtio'/><address type='pci' bus='0' slot='{}'/></disk>"""
@@ -41,17 +41,13 @@ def with_kvm(name: str, image: Image, folder: Path) -> str:
         cpu="<cpu mode='host-passthrough'/>",
         boot=f"{boot}<cmdline>{KERNEL}</cmdline>",
         devices="".join(devices),
-        env="",
     )
 
 
-def emulated(name: str, rate: float) -> str:
-    """Return a machine with slower clocks and without a system."""
-    devices, env = (
-        f"<emulator>{EMULATOR}</emulator>",
-        f"<qemu:env name='FAKETIME' value='+0 x{rate}'/>",
-    )
-    return DOMAIN.format(kind="qemu", name=name, mib=16, cpu="", boot="", devices=devices, env=env)
+def emulated(name: str) -> str:
+    """Return a machine with the lab's clock and without a system."""
+    devices = f"<emulator>{EMULATOR}</emulator>"
+    return DOMAIN.format(kind="qemu", name=name, mib=16, cpu="", boot="", devices=devices)
 
 
 def uptime_s(folder: Path) -> float:

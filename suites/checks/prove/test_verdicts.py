@@ -3,8 +3,6 @@
 import os
 import subprocess
 import sys
-import threading
-import time
 from contextlib import ExitStack, contextmanager
 from datetime import timedelta
 
@@ -20,7 +18,6 @@ from quorate.lab.cpu_priority import pass_to_session
 STALL = timedelta(seconds=60)
 BUSY = f"import os\nwhile os.getppid() == {os.getpid()}: pass"
 LOOPS_PER_CPU = 6
-BUSY_FOR = timedelta(seconds=30)
 
 
 @contextmanager
@@ -80,19 +77,12 @@ def test_a_killed_agent_and_a_cut_record_are_invalid(proof):
     assert cut.doubts[0].is_of("damaged")
 
 
-def test_a_busy_machine_is_waited_for_before_and_named_during_a_fault(proof):
-    """Given a machine with many more busy loops than CPUs,
-    when a test begins, then it waits until they end;
-    when they run again during the fault, then the verdict names them and blames no cluster.
+def test_a_busy_machine_is_named_during_a_fault(proof):
+    """Given a machine with more busy loops than the lab's clock can make up for,
+    when they run during a fault, then the verdict names them and blames no cluster.
     """
     cluster = proof.cluster
-    with busy_loops() as loops:
-        ending = threading.Timer(BUSY_FOR.total_seconds(), loops.close)
-        ending.start()
-        began_s = time.monotonic()
-        proof.trial.begin()
-        waited_s = time.monotonic() - began_s
-    assert waited_s >= BUSY_FOR.total_seconds()
+    proof.trial.begin()
     with proof.inject(PowerOff(cluster.arbitrator)), busy_loops():
         cluster.wait_until(fenced(cluster.arbitrator))
         proof.trial.clients[proof.guest.name].wait_while_asking(timedelta(seconds=10))

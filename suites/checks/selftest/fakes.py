@@ -148,9 +148,6 @@ class FakeBaseline:
     def distrust(self, why):
         self.broken = why
 
-    def slow_down(self, slowness):
-        pass
-
     def freeze(self, name):
         pass
 

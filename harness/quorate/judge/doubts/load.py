@@ -22,9 +22,6 @@ MOST_STRANGERS = 0.4
 """Largest share of this machine's processors that other processes may take over five seconds. Four
 busy loops take 0.57 to 0.8 of two processors. On a host that runs only the lab, the share stays
 below 0.1, but for a kernel thread that once took 0.34 (kdamond, which looks for idle memory)."""
-MOST_STRANGERS_BEFORE = 0.1
-"""The same limit before a test. A lab that was just restored uses all processor time that it gets:
-four busy loops then took only 0.12 to 0.25. Without them the share was at most 0.05."""
 MOST_MISSED = 0.25
 """Largest share of the needed processor time that the hypervisor under this machine may take over
 five seconds. When it took a third, a healthy cluster left a bystander without an answer for 4 s."""
@@ -57,19 +54,6 @@ def _client_stalled(record: Record) -> Iterator[Doubt]:
                 yield disturbed.client("", (from_s, until_s), until_s - from_s)
 
 
-def busy_now(record: Record, now_s: float) -> Iterator[Doubt]:
-    """Yield why no test should begin, by the last `WINDOW_S` seconds or as far as observed.
-
-    A lab with slow clocks needs only a part of the CPU time, and can leave the rest to others.
-    """
-    since_s = now_s - WINDOW_S - 1
-    recent = [load for load in record.of(HostLoad) if load.at_s >= since_s]
-    # Slightly less than the sum, because a sum in another order may be rounded differently.
-    window_s = min(WINDOW_S, 0.999 * sum(load.seconds for load in recent))
-    most = max(MOST_STRANGERS_BEFORE, 1 - needed(record, since_s, now_s))
-    return too_busy(recent, record.opened.token_s, window_s=window_s, most_strangers=most)
-
-
 def too_busy(
     loads: Sequence[HostLoad],
     token_s: float,
@@ -78,7 +62,8 @@ def too_busy(
     most_strangers: float = MOST_STRANGERS,
 ) -> Iterator[Doubt]:
     """Yield when other processes took too much of this machine, and when a node stood still."""
-    for busy, share in _busy(loads, [load.strangers for load in loads], window_s, most_strangers):
+    shares = [_not_made_up(load, load.strangers) for load in loads]
+    for busy, share in _busy(loads, shares, window_s, most_strangers):
         yield Doubt(
             rule="load.strangers",
             from_s=busy.from_s,
@@ -90,10 +75,16 @@ def too_busy(
     yield from _stalled(loads, token_s * STALL_SHARE)
 
 
+def _not_made_up(load: HostLoad, share: float) -> float:
+    """Return a share of the CPUs that others took, as far as the clock did not slow down for it."""
+    return min(share, load.clock.missed) if load.clock else share
+
+
 def _stolen(record: Record, loads: Sequence[HostLoad]) -> Iterator[Doubt]:
     """Yield when the hypervisor under this machine left too little for the lab."""
     enough = (1 - MOST_MISSED) * min(1.0, needed(record, record.settled_s, record.end_s))
-    for busy, share in _busy(loads, [load.stolen for load in loads], WINDOW_S, 1 - enough):
+    shares = [_not_made_up(load, load.stolen) for load in loads]
+    for busy, share in _busy(loads, shares, WINDOW_S, 1 - enough):
         yield Doubt(
             rule="load.stolen",
             from_s=busy.from_s,

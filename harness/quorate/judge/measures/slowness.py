@@ -39,7 +39,10 @@ def _taken(load: HostLoad) -> float:
     """Return the share of this machine that others took from the lab.
 
     Other labs count only as far as a node had to wait: a large machine has processors for all.
+    What the lab's clock has made up for does not count.
     """
+    if load.clock:
+        return load.clock.missed
     waited = max(load.waited.values(), default=0.0)
     return load.strangers + load.stolen + min(load.neighbours, waited)
 
@@ -52,7 +55,7 @@ def needed(record: Record, begin_s: float, end_s: float) -> float:
     """
     took_ms = defaultdict(list)
     for load in record.of(NodeLoad):
-        if begin_s <= load.at_s <= end_s:
+        if begin_s <= load.at_s <= end_s and load.calculation_ms:
             took_ms[load.node].append(load.calculation_ms)
     least = LEAST_PRESENT * max(map(len, took_ms.values()), default=0)
     measured_ms = min((_usual(own) for own in took_ms.values() if len(own) >= least), default=0.0)

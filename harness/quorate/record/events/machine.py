@@ -2,7 +2,7 @@
 
 from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import BaseModel, Field
 
 from quorate.record.events.base import Event
 
@@ -32,6 +32,17 @@ class PowerChange(Event):
     """For example started, suspended, resumed, stopped, shut down."""
 
 
+class Pacing(BaseModel, frozen=True, extra="forbid"):
+    """How a clock that follows the lab's work has run in a period."""
+
+    rate: float = Field(gt=0)
+    """Seconds of the lab for each second of this machine."""
+    working_rate: float = Field(gt=0)
+    """Its rate while a node worked. It follows this machine's speed, and other programs."""
+    missed: float = Field(ge=0, le=1)
+    """Share of the CPU time that the nodes missed, although the clock slowed down for it."""
+
+
 class HostLoad(Event):
     """Processor time that the lab got and missed in the second that ends at `at_s`."""
 
@@ -49,6 +60,8 @@ class HostLoad(Event):
     """Share of this machine's processors that the hypervisor under it took (steal time)."""
     neighbours: float = 0.0
     """Share of this machine's processors used by other labs."""
+    clock: Pacing | None = None
+    """None at a fixed rate, and before format 9."""
 
 
 class BootState(Event):

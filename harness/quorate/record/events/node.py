@@ -84,8 +84,8 @@ class NodeLoad(Event):
     memory_s: float = Field(ge=0)
     disk_s: float = Field(ge=0)
     calculation_ms: float = Field(ge=0)
-    """Processor time of a fixed calculation, by the node's clock. It depends on the speed of the
-    node's processor. Some calculations take longer, because the hypervisor interrupts the node."""
+    """Time of a fixed calculation at the working rate of the lab's clock; 0 if it is not known. It
+    depends on the speed of the node's CPU. Some take longer, because the hypervisor interrupts."""
 
 
 class ReplicaChange(Event):

@@ -53,7 +53,9 @@ class Opened(Event):
     services: dict[str, Terms] = Field(default_factory=dict)
     """The stores that have a reader of their own, as `office.dns`, with their terms."""
     clock_rate: float | None = Field(default=None, gt=0)
-    """The rate of the lab's clocks in this test. Records up to version 0.2.0 do not state it."""
+    """The working rate of the lab's clock. Records up to version 0.2.0 do not state it."""
+    adaptive_clock: bool = False
+    """Whether that clock followed the lab's work. `HostLoad` then has its rate. Since format 9."""
     fail_on_new_lines: bool = True
     """Whether each new error line fails the test, as it did in all records up to version 0.2.0."""
     topology: Topology | None = None

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from quorate.host.speed import rate_for, rate_range_of
+from quorate.clock.speed import quick_rate
 from quorate.plan.load import load
 from quorate.plan.sizes import Sizes
 from quorate.pytest_plugin.settings import plan_of
@@ -80,7 +80,7 @@ def test_a_night_with_time_for_all_tests_has_all_vms(night):
 
 def test_a_small_twin_has_faster_clocks_but_both_sides_of_a_gate_have_one_rate(quorate, stand_in):
     old, new = (company(Path(f"{n}-vms"), dict([*VMS.items()][:n]), node_gib=32) for n in (3, 4))
-    assert [rate_for(1.6, rate_range_of(load(twin_of(one)))) for one in (old, new)] == [0.15, 0.1]
+    assert [round(quick_rate(load(twin_of(one))), 2) for one in (old, new)] == [0.24, 0.16]
     quorate("gate", new, "--against", old, "--guest", "shop,mail,dns,wiki", "--test-anyway")
     assert not load(
         Path(option(stand_in, "plan")), settings=[option(stand_in, "set")]

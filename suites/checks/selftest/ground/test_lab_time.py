@@ -8,7 +8,7 @@ from quorate import lab_time
 
 @pytest.fixture(autouse=True)
 def half_the_rate(monkeypatch):
-    monkeypatch.setattr(lab_time, "_rate", 1.0)  # restores it
+    monkeypatch.setattr(lab_time, "_source", lab_time.Steady(1.0))  # restores it
     lab_time.run_at(0.5)
 
 

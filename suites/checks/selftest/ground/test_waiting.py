@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from quorate.lab_time import Steady
 from quorate.progress import reporter
 from quorate.waiting import Impossible, Timeout, missing, observations, wait_for, wait_until
 
@@ -43,7 +44,7 @@ def test_a_wait_names_what_is_missing_and_its_timeout_in_real_minutes(monkeypatc
 
     said: list[str] = []
     world, parts = Views("down", "up"), ["a disk is there", *["another thing is there"] * 20]
-    monkeypatch.setattr("quorate.lab_time._rate", 0.1)
+    monkeypatch.setattr("quorate.lab_time._source", Steady(0.1))
     wait_for("it is up", look, up, within=6 * WITHIN, lacking=lambda _: parts)
     assert [*said, reporter.doing] == [
         "waiting until it is up (at most 10 min)",

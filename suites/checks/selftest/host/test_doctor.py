@@ -8,7 +8,6 @@ from quorate.errors import LabError
 from quorate.host import checks, doctor, speed
 from quorate.host.bug_report import bug_report
 from quorate.host.checks import Verdict
-from quorate.lab import choices
 from quorate.lab.state import State
 from quorate.plan.load import DEFAULT_PLAN
 
@@ -120,20 +119,18 @@ def test_acceleration_is_tried_with_the_newest_image_and_builds_none(monkeypatch
 
 
 @pytest.mark.parametrize(
-    ("times", "chosen", "verdict", "detail"),
+    ("times", "verdict", "detail"),
     [
-        (2.0, "", Verdict.OK, "limits expect; emulated nodes run at clock rate 0.4"),
-        (2.0, "0.6", Verdict.OK, "clock rate 0.6"),
-        (3.0, "0.6", Verdict.NOTE, "clock rate 0.6; for tests, add `--set clock_rate=0.3`"),
-        (20.0, "", Verdict.NOTE, "clock rate 0.2; for tests, add `--set clock_rate=0.1`"),
+        (2.0, Verdict.OK, "rate 0.40 while a node works, and faster while all wait"),
+        (7.0, Verdict.OK, "rate 0.20 while a node works, and faster while all wait"),
+        (20.0, Verdict.NOTE, "; for tests, add `--set clock_rate=0.04`"),
     ],
 )
 def test_the_speed_is_told_with_the_rate_of_the_next_run(
-    monkeypatch, state, times, chosen, verdict, detail
+    monkeypatch, state, times, verdict, detail
 ):
     assert doctor.speed(DEFAULT_PLAN, state).detail.startswith("not measured yet")
     (state.images / "node-image-abc").mkdir(parents=True)
-    choices.remember(state, speed.RATE, chosen)
     monkeypatch.setattr(speed, "run_probe", lambda *_, **__: f"calculation={times * 1.3:.3f}\n" * 9)
     found = doctor.speed(DEFAULT_PLAN, state)
     assert found.verdict is verdict

@@ -2,7 +2,6 @@
 
 import pytest
 from quorate.judge.doubts.load import (
-    MOST_STRANGERS_BEFORE,
     corosync_not_scheduled,
     lab_load,
     too_busy,
@@ -71,15 +70,6 @@ def test_of_two_periods_each_names_its_own_process():
 def test_a_node_that_was_not_measured_did_not_stand_still():
     loads = [host_load(1), host_load(2).model_copy(update={"stalled_s": {}})]
     assert [*too_busy(loads, 0.5)] == []
-
-
-def test_before_a_test_strangers_may_take_less():
-    for share, unfit in (
-        (0.11, [STRANGERS.format("11%").replace("40%", "10%") + LEAVE]),
-        (0.1, []),
-    ):
-        loads = taken(share, seconds=5)
-        assert sentences(too_busy(loads, TOKEN_S, most_strangers=MOST_STRANGERS_BEFORE)) == unfit
 
 
 @pytest.mark.parametrize(

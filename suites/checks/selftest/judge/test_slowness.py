@@ -1,11 +1,14 @@
 """Slowness of the machine makes a missed limit invalid. It never makes a test pass."""
 
 import pytest
+from quorate.judge.doubts.load import too_busy
 from quorate.judge.judgement import Verdict
+from quorate.judge.measures.clock import mean_rate, real_s
 from quorate.judge.measures.outage import writes
 from quorate.judge.measures.slowness import allowance, slowness
 from quorate.judge.verdict import judge
 from quorate.record.events import HostLoad, NodeLoad, PhaseObjective
+from quorate.record.events.machine import Pacing
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.client_events import write
@@ -225,3 +228,28 @@ def test_a_very_slow_machine_explains_a_long_outage_only_if_the_nodes_computed(b
         for e in real(6, limit_s=5).events
     )
     assert judge(Record(counted)).verdict is expected
+
+
+def paced(at_s, *, missed, rate=0.5):
+    """Return a second in which other programs took most of a machine whose clock adapts."""
+    clock = Pacing(rate=rate, working_rate=0.1, missed=missed)
+    return host_load(at_s, strangers=0.8).model_copy(update={"clock": clock})
+
+
+@pytest.mark.parametrize(("missed", "expected"), [(0.0, 1.0), (0.5, 2.0)])
+def test_load_counts_only_as_far_as_the_clock_has_not_made_up_for_it(missed, expected):
+    loads = [paced(second, missed=missed) for second in range(1, 9)]
+    assert slowness(of(loads)) == expected
+    assert [doubt.rule for doubt in too_busy(loads, 3.0)] == (["load.strangers"] if missed else [])
+
+
+def test_a_calculation_that_was_not_measured_hides_no_slowness():
+    assert slowness(of([load(1, 0.0), load(2, 0.0), load(3, 2.0)])) == pytest.approx(2.0)
+
+
+def test_the_record_tells_how_fast_the_clock_ran():
+    loads = [paced(1, missed=0, rate=0.1), paced(2, missed=0, rate=0.5)]
+    adaptive = of(loads, reference={"adaptive_clock": True, "clock_rate": 0.1})
+    assert (mean_rate(adaptive), real_s(adaptive, 0.5, 3.0)) == (0.167, pytest.approx(17.0))
+    fixed = of([host_load(1)], reference={"clock_rate": 0.1})
+    assert (mean_rate(fixed), real_s(fixed, 0.5, 3.0)) == (None, pytest.approx(25.0))

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 from quorate.lab import this_machine, vagrant_plugin
-from quorate.lab.emulator import write_emulator
+from quorate.lab.emulator import LIBRARY, write_emulator
 from quorate.lab.images import debian
 from quorate.lab.lab import Lab
 from quorate.target.shell import SshShell
@@ -23,13 +23,13 @@ def qemu(tmp_path, monkeypatch):
 
 
 @pytest.mark.usefixtures("qemu")
-@pytest.mark.parametrize("rate", ["", "+0 x0.5"])
-def test_the_emulator_loads_libfaketime_only_for_a_rate(tmp_path, rate):
-    script = write_emulator(tmp_path / "lab")
-    script.write_text(script.read_text().replace("MT.so", "MT.absent"))  # it leaves files behind
-    said = subprocess.check_output([script, "a b"], env={"FAKETIME": rate}, text=True)
-    assert said.endswith("|a b\n")
-    assert ("/usr/$LIB/faketime/" in said) is bool(rate)
+@pytest.mark.parametrize("has_clock", [False, True])
+def test_the_emulator_loads_the_library_only_in_a_lab_with_a_clock(
+    tmp_path, monkeypatch, has_clock
+):
+    monkeypatch.setattr("quorate.lab.emulator.PAGE", tmp_path if has_clock else tmp_path / "none")
+    said = subprocess.check_output([write_emulator(tmp_path / "lab"), "a b"], env={}, text=True)
+    assert said == f"{LIBRARY if has_clock else ''}|a b\n"
 
 
 def test_the_emulator_changes_only_with_qemu(qemu, tmp_path):

@@ -7,6 +7,7 @@ from itertools import pairwise
 
 import psutil
 import pytest
+from quorate.clock.page import Totals
 from quorate.errors import Invalid, LabError
 from quorate.observe import host_load as module
 from quorate.observe.host_load import HostLoad, Reading, load_between
@@ -23,13 +24,16 @@ ALPHA, BRAVO, BRAVO_AGAIN = ("alpha", 4000), ("bravo", 5000), ("bravo", 6000)
 
 def waits(of):
     nobody = dict.fromkeys(of, 0.0)
-    return Reading(10.0, busy_s=0.0, own_s=0.0, stolen_s=0.0, waited_s=of, stalled_s=nobody)
+    return Reading(10.0, 10.0, busy_s=0.0, own_s=0.0, stolen_s=0.0, waited_s=of, stalled_s=nobody)
 
 
 def test_waits_and_stalls_are_those_of_nodes_that_had_power_all_the_time():
     last = waits({ALPHA: 5.0, BRAVO: 7.0})
     now = replace(
-        waits({ALPHA: 5.5, BRAVO_AGAIN: 9.0}), at_s=12.0, stalled_s={ALPHA: 0.4, BRAVO_AGAIN: 0.6}
+        waits({ALPHA: 5.5, BRAVO_AGAIN: 9.0}),
+        at_s=12.0,
+        real_s=12.0,
+        stalled_s={ALPHA: 0.4, BRAVO_AGAIN: 0.6},
     )
     load = load_between(last, now, processors=2)
     assert (load.at_s, load.seconds) == (12.0, 2.0)
@@ -38,7 +42,7 @@ def test_waits_and_stalls_are_those_of_nodes_that_had_power_all_the_time():
 
 
 def test_a_wait_that_was_estimated_too_long_is_never_less_than_none():
-    now = replace(waits({ALPHA: 4.9}), at_s=11.0)
+    now = replace(waits({ALPHA: 4.9}), at_s=11.0, real_s=11.0)
     assert load_between(waits({ALPHA: 5.0}), now, processors=2).waited == {"alpha": 0.0}
 
 
@@ -49,7 +53,7 @@ def test_strangers_have_what_is_busy_and_not_our_own_as_a_share_of_all_processor
     busy_s, own_s, strangers
 ):
     last = replace(waits({}), busy_s=100.0, own_s=50.0)
-    now = replace(last, at_s=12.0, busy_s=100.0 + busy_s, own_s=50.0 + own_s)
+    now = replace(last, at_s=12.0, real_s=12.0, busy_s=100.0 + busy_s, own_s=50.0 + own_s)
     assert load_between(last, now, processors=2).strangers == strangers
 
 
@@ -60,20 +64,31 @@ def test_strangers_have_what_is_busy_and_not_our_own_as_a_share_of_all_processor
 )
 def test_other_programs_count_only_as_far_as_a_node_waited(processors, busy, waited, strangers):
     last = waits({ALPHA: 0.0, BRAVO: 0.0})
-    now = replace(waits({ALPHA: 0.0, BRAVO: waited}), at_s=11.0, busy_s=busy)
+    now = replace(waits({ALPHA: 0.0, BRAVO: waited}), at_s=11.0, real_s=11.0, busy_s=busy)
     assert load_between(last, now, processors=processors).strangers == strangers
 
 
 def test_another_lab_has_a_share_of_its_own_and_is_no_stranger():
     last = replace(waits({}), neighbours_s=7.0)
-    now = replace(last, at_s=12.0, busy_s=4.0, own_s=1.0, neighbours_s=9.0)
+    now = replace(last, at_s=12.0, real_s=12.0, busy_s=4.0, own_s=1.0, neighbours_s=9.0)
     load = load_between(last, now, processors=2)
     assert (load.neighbours, load.strangers) == (0.5, 0.25)
 
 
+def test_a_load_has_the_rates_of_a_clock_that_follows_the_work():
+    last = replace(waits({ALPHA: 0.0}), totals=Totals(0.0, 0.0))
+    now = replace(waits({ALPHA: 2.0}), at_s=11.0, real_s=14.0, totals=Totals(0.1, 0.2))
+    load = load_between(last, now, processors=2)
+    assert (load.seconds, load.waited) == (1.0, {"alpha": 0.5})
+    assert dict(load.clock) == {"rate": 0.25, "working_rate": 0.1, "missed": 0.2}
+
+
 def test_theft_is_a_share_of_all_processors():
     last = replace(waits({}), stolen_s=3.0)
-    assert load_between(last, replace(last, at_s=12.0, stolen_s=4.0), processors=2).stolen == 0.25
+    assert (
+        load_between(last, replace(last, at_s=12.0, real_s=12.0, stolen_s=4.0), processors=2).stolen
+        == 0.25
+    )
 
 
 @pytest.fixture

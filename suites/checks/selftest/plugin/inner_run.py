@@ -14,7 +14,7 @@ from quorate.errors import ClusterError, Invalid, LabError
 from quorate.pytest_plugin.stash import EVIDENCE, TRIAL
 
 class Trial:
-    cluster_time = timedelta(seconds=5)
+    real_time = timedelta(seconds=5)
 
     def passed(self):
         print("judged")

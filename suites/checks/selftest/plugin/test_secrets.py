@@ -102,7 +102,6 @@ def trial(lab, tmp_path, monkeypatch):
     """One that hears what nodes and consoles say, the only ones that could tell a secret."""
     for observer in QUIET:
         monkeypatch.setattr(f"quorate.observe.observation.{observer}", Quiet)
-    monkeypatch.setattr("quorate.trial.busy_now", lambda *_, **__: ())
     folder = tmp_path / "run" / "test_one"
     folder.mkdir(parents=True)
     return Trial(Settled(lab, Timeline(folder / "timeline.jsonl")), folder)

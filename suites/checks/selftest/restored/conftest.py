@@ -3,14 +3,13 @@
 import pytest
 from quorate.build import living as module, settle
 from quorate.host import speed
-from quorate.lab import choices
 
 from suites.checks.selftest.restored.recording_lab import RecordingLab
 
 
 @pytest.fixture
 def living_cluster(plan, state, shell, hypervisor):
-    choices.remember(state, speed.RATE, "1")
+    speed.remember_slowness(state, 0.8)
     return RecordingLab(plan, state, shell, hypervisor)
 
 

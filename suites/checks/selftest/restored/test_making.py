@@ -12,6 +12,7 @@ from quorate.errors import LabError
 from quorate.lab import node_health
 from quorate.lab.checkpoint import Unrestorable
 from quorate.lab.lab_host import LabHost
+from quorate.lab_time import Steady
 from quorate.observe.agent_control import PORT
 from quorate.plan.plan import Acceleration
 from quorate.waiting import Timeout
@@ -122,22 +123,23 @@ def clocks_at(rate, lab, monkeypatch):
         return real(node, command, **options)
 
     monkeypatch.setattr(node_health, "time", SimpleNamespace(monotonic=now_s, sleep=sleep))
+    monkeypatch.setattr("quorate.lab_time.time", node_health.time)
     monkeypatch.setattr(lab.shell, "check", check)
 
 
 def test_a_rate_that_does_not_apply_ends_the_build(making, monkeypatch):
-    monkeypatch.setattr("quorate.lab_time._rate", 0.5)
+    monkeypatch.setattr("quorate.lab_time._source", Steady(0.5))
     making.plan = making.plan.model_copy(update={"clock_rate": 0.5})
     clocks_at(0.5, making, monkeypatch)
     module._check_rate(making)
     clocks_at(1, making, monkeypatch)
-    with pytest.raises(LabError, match=r"runs at rate 1\.0 instead of 0\.5; is libfaketime"):
+    with pytest.raises(LabError, match=r"runs 2\.0 times as fast as the lab's; QEMU must"):
         module._check_rate(making)
 
 
 @pytest.mark.parametrize(
     ("rate", "logged", "harm"),
-    [(1, "eth0: up", ""), (0, "", "runs at rate 0.0"), (1, "BUG: soft lockup", "logs: BUG: soft")],
+    [(1, "eth0: up", ""), (0, "", "runs 0.0 times"), (1, "BUG: soft lockup", "logs: BUG: soft")],
 )
 def test_under_kvm_a_restore_that_harms_a_node_leaves_no_checkpoint(
     making, monkeypatch, rate, logged, harm

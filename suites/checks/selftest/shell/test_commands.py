@@ -1,7 +1,6 @@
 """Every command on a node ends before its deadline, and what it says is returned."""
 
 import threading
-from datetime import timedelta
 
 import pytest
 from quorate.target.shell import ShellError, Unreachable
@@ -16,7 +15,7 @@ def test_what_a_command_said_is_returned_whatever_its_code(shell, fabric):
     assert (done.stdout, done.stderr, done.ok) == ("out\n", "err\n", False)
 
 
-def test_a_command_carries_its_deadline(shell, fabric):
+def test_a_command_reads_no_input_and_prints_nothing(shell, fabric):
     given: dict[str, object] = {}
 
     def answer(_, **options):
@@ -24,8 +23,8 @@ def test_a_command_carries_its_deadline(shell, fabric):
         return OK
 
     fabric.answers = staticmethod(answer)
-    shell.run(ALPHA, "true", deadline=timedelta(seconds=7))
-    assert given["timeout"] == 7.0
+    shell.run(ALPHA, "true")
+    assert given == {"hide": True, "warn": True, "in_stream": False}
 
 
 def test_a_command_that_must_succeed_gives_its_output(shell, fabric):

@@ -8,8 +8,6 @@ from datetime import timedelta
 import pytest
 from fabric import Config, Connection
 from fabric.runners import Remote
-from invoke.exceptions import CommandTimedOut
-from invoke.runners import Result as InvokeResult
 from paramiko.ssh_exception import SSHException
 from quorate.target import shell as seam
 from quorate.target.shell import Unreachable
@@ -42,13 +40,12 @@ def test_no_part_of_a_connection_waits_for_ever(shell, fabric):
 @pytest.mark.parametrize(
     ("error", "text"),
     [
-        (CommandTimedOut(InvokeResult(), 60), "alpha: no end of `sleep 99` in 120 s"),
         (OSError("Network is unreachable"), "alpha: does not answer (Network is unreachable)"),
         pytest.param(TimeoutError(), "alpha: does not answer (TimeoutError)"),
         pytest.param(EOFError(), "alpha: does not answer (EOFError)"),
         (SSHException("not active"), "alpha: does not answer (not active)"),
     ],
-    ids=["deadline", "network", "timeout", "end of file", "ssh"],
+    ids=["network", "timeout", "end of file", "ssh"],
 )
 def test_a_node_that_stops_answering_is_unreachable_and_its_connection_dropped(
     shell, fabric, error, text
@@ -64,7 +61,7 @@ def test_a_node_that_stops_answering_is_unreachable_and_its_connection_dropped(
     assert len(fabric.made) == 2
 
 
-def test_a_node_that_never_confirms_the_start_of_a_command_is_unreachable(
+def test_a_command_that_does_not_begin_or_end_by_its_deadline_leaves_the_node_unreachable(
     shell, fabric, monkeypatch
 ):
     """It loses its power right after it has opened the channel."""
@@ -75,9 +72,8 @@ def test_a_node_that_never_confirms_the_start_of_a_command_is_unreachable(
         raise SSHException("Channel closed.")
 
     monkeypatch.setattr(fabric, "close", lambda _: closed.set())
-    monkeypatch.setattr(seam, "CONNECT_DEADLINE", timedelta())
     fabric.answers = staticmethod(start)
-    with pytest.raises(Unreachable, match=r"^alpha: does not answer \(Channel closed\.\)$"):
+    with pytest.raises(Unreachable, match=r"^alpha: no end of `true` in 0 s$"):
         shell.run(ALPHA, "true", deadline=timedelta(seconds=0.1))
 
 

@@ -1,5 +1,6 @@
 """A dialog asks one command again and again."""
 
+import threading
 from datetime import timedelta
 from types import SimpleNamespace
 
@@ -16,10 +17,6 @@ class FakeChannel:
     def __init__(self, answers, *, refuses=None):
         self.answers, self.refuses = answers, refuses
         self.command, self.asked, self.closed = "", 0, False
-        self.limit_s: float | None = None
-
-    def settimeout(self, limit_s):
-        self.limit_s = limit_s
 
     def exec_command(self, command):
         if self.refuses:
@@ -51,7 +48,7 @@ def test_a_dialog_asks_one_command_again_and_again(shell, monkeypatch):
     over(channel, shell, monkeypatch)
     with shell.dialog(ALPHA, "answer", deadline=timedelta(seconds=3)) as ask:
         assert [ask(), ask()] == ["1", "2"]
-    assert (channel.command, channel.asked, channel.limit_s) == ("answer", 2, 3.0)
+    assert (channel.command, channel.asked) == ("answer", 2)
     assert channel.closed
 
 
@@ -72,3 +69,15 @@ def test_a_dialog_that_cannot_begin_leaves_the_node_unreachable(shell, monkeypat
         shell.dialog(ALPHA, "answer"),
     ):
         pass
+
+
+def test_an_answer_that_is_late_leaves_the_node_unreachable(shell, monkeypatch):
+    channel, closed = FakeChannel([]), threading.Event()
+    channel.makefile = lambda _: SimpleNamespace(readline=lambda: closed.wait() and "")
+    over(channel, shell, monkeypatch)
+    shell._connected(ALPHA).transport.close = closed.set
+    with (
+        pytest.raises(Unreachable, match="does not answer"),
+        shell.dialog(ALPHA, "answer", deadline=timedelta(seconds=0.05)) as ask,
+    ):
+        ask()

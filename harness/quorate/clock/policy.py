@@ -1,0 +1,59 @@
+"""The rate of each tick, from what the machines' threads did in the ticks before."""
+
+from dataclasses import dataclass
+
+from quorate.clock.page import LEAST_SHARE
+
+BURST = 6
+"""Ticks in a row in which a machine works, until that counts as a burst. The answer to a probe
+takes fewer."""
+FULL = 0.75
+"""Share of the ticks with work from which the clock slows down. Any machine's work counts, so that
+a chain of short steps between two nodes does too."""
+RISE, FALL = 1.15, 0.85
+MEMORY = 20
+"""Ticks over which shares are averaged."""
+ENOUGH = 0.8
+"""Share of the CPU time that the machines get without other programs. The harness has the rest."""
+NOISE = 0.05
+"""CPUs. If the machines want less than that, it says little how much of it they get."""
+
+
+@dataclass
+class RatePolicy:
+    """Chooses a rate between the working rate and real time, or less for other programs."""
+
+    cpus: int
+    rate: float = 0.0
+    _streak: int = 0
+    _busy: float = 0.0
+    _wanted: float = 0.0
+    _got: float = 0.0
+
+    def next_rate(self, working_rate: float, *, wanted: int, got: float) -> float:
+        """Return the rate after a tick in which the threads wanted and got so many CPUs.
+
+        Threads that wait for each other lower no rate: a node that a test has loaded must miss its
+        timers as it would at a fixed rate.
+        """
+        self._streak = self._streak + 1 if wanted else 0
+        self._busy += (bool(wanted) - self._busy) / MEMORY
+        self._wanted += (min(wanted, self.cpus) - self._wanted) / MEMORY
+        self._got += (got - self._got) / MEMORY
+        factor = 0.0 if self._streak >= BURST else FALL if self._busy > FULL else RISE
+        self.rate = min(1.0, max(working_rate * self.share, self.rate * factor))
+        return self.rate
+
+    @property
+    def share(self) -> float:
+        """The share of the working rate that makes up for other programs."""
+        return max(LEAST_SHARE, self._left)
+
+    @property
+    def missed(self) -> float:
+        """The share of the CPU time that the lowest rate does not make up for."""
+        return 1 - self._left / self.share
+
+    @property
+    def _left(self) -> float:
+        return min(1.0, (self._got + NOISE) / (ENOUGH * self._wanted + NOISE))

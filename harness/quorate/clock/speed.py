@@ -1,0 +1,67 @@
+"""The working rate that fits this machine. It follows the speed that the nodes measure."""
+
+from collections import defaultdict, deque
+
+from quorate.clock.page import Page, Setting, adaptive_page
+from quorate.plan.plan import Plan
+
+EXPECTED_MS = 1.3
+"""The nodes' calculation on the machine on which the limits of `tcg` were measured."""
+MARGIN = 0.8
+"""Slowness that the lab should have by its own clock. Tests can be judged up to 1.8."""
+SLOWEST = 4.0
+"""The highest slowness that the rate follows."""
+TWIN, SMALL_TWIN = 0.2, 0.3
+"""A twin has the timeouts of hardware, so its rate is this share of the usual one. With six booted
+VMs, the survivor's CPU is the limit. With two, it idles two thirds of the time."""
+FRESH_S = 0.1
+"""Age up to which a calculation has run at about the present rate."""
+SAMPLES = 16
+"""Calculations of each node, one in each second of the lab, from which the speed is known."""
+
+
+def quick_rate(plan: Plan) -> float:
+    """Return the working rate of a plan on a machine that is as quick as the limits expect."""
+    if not plan.twin:
+        return MARGIN
+    return MARGIN * (SMALL_TWIN if plan.twin.is_small else TWIN)
+
+
+def setting_for(quick: float, slowness: float) -> Setting:
+    """Return how the clock runs on a machine that takes so many times as long."""
+    return Setting(quick / min(SLOWEST, max(MARGIN, slowness)), quick)
+
+
+class SpeedFollower:
+    """Sets the working rate of a clock by the last calculations of the nodes."""
+
+    def __init__(self, page: Page) -> None:
+        self._page = page
+        self._real_ms: dict[str, deque[tuple[float, float]]] = defaultdict(
+            lambda: deque(maxlen=SAMPLES)
+        )
+
+    @classmethod
+    def of_this_process(cls) -> "SpeedFollower | None":
+        """Return a follower for the lab's clock, unless that has a fixed rate."""
+        page = adaptive_page()
+        return cls(page) if page else None
+
+    def hear(self, node: str, calculation_ms: float, *, at_s: float) -> float:
+        """Take a calculation. Return its time at the working rate, or 0 if it is too old to tell.
+
+        The quickest node counts, so that no fault lowers the rate by slowing one down.
+        """
+        page, now_s = self._page, self._page.now_s()
+        if now_s - at_s > FRESH_S:
+            return 0.0
+        real_ms = calculation_ms / page.rate
+        at_working_rate_ms = real_ms * page.working_rate
+        self._real_ms[node].append((now_s, real_ms))
+        recent = (
+            sorted(took_ms for heard_s, took_ms in samples if heard_s > now_s - 2 * SAMPLES)
+            for samples in self._real_ms.values()
+        )
+        if usual := [took[len(took) // 4] for took in recent if len(took) >= SAMPLES // 2]:
+            page.set(setting_for(page.setting.quick_rate, min(usual) / EXPECTED_MS))
+        return at_working_rate_ms
