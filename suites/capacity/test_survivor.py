@@ -41,6 +41,7 @@ def test_one_data_node_carries_all_guests(cluster, clients, inject, objectives, 
 @pytest.mark.one_guest
 @pytest.mark.needs("second guest", "templates")
 @pytest.mark.nightly
+@pytest.mark.concerns("placement.full")
 def test_guest_that_does_not_fit_waits_for_its_node(
     cluster, guest, probe, bystander, inject, objectives
 ):

@@ -28,7 +28,7 @@ def _migrates(guest):
 @pytest.mark.returns
 @pytest.mark.needs("free move")
 @pytest.mark.core
-@pytest.mark.concerns("stop", "placement")
+@pytest.mark.concerns("stop", "placement", "stop.live", "stop.move")
 def test_guest_is_moved_without_a_reboot(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest with allow-migrate,
     when the administrator moves it to the other data node and then clears the constraint,

@@ -9,7 +9,7 @@ pytestmark = [pytest.mark.network, pytest.mark.needs("two members")]
 
 @pytest.mark.core
 @pytest.mark.minutes
-@pytest.mark.concerns("fencing", "quorum")
+@pytest.mark.concerns("fencing", "quorum", "quorum.split", "replication.split")
 def test_one_node_survives_a_split(cluster, clients, inject, objectives):
     """Given two nodes that both reach their clients, their fence devices and any quorum device,
     when all packets between them are lost,

@@ -9,7 +9,7 @@ pytestmark = [pytest.mark.power, pytest.mark.minutes, pytest.mark.needs("two nod
 NO_QUORUM = Condition("no node has quorum", lambda status: not status.view.quorate)
 
 
-@pytest.mark.concerns("quorum")
+@pytest.mark.concerns("quorum", "quorum.lost", "quorum.start")
 def test_node_that_starts_alone_runs_nothing(cluster, clients, inject):
     """Given two nodes that have both lost power,
     when only one has power again,

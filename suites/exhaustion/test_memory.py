@@ -13,6 +13,7 @@ ENLARGE = "choom --adjust 500 --pid $(cat /run/libvirt/qemu/{}.pid)"
 
 @pytest.mark.needs("vm", "restart in place")
 @pytest.mark.nightly
+@pytest.mark.concerns("memory.killed")
 def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
     cluster, guest, probe, bystander, inject, objectives
 ):

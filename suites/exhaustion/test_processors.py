@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.exhaustion]
 @pytest.mark.parametrize(
     "role", ["host", pytest.param("arbitrator", marks=pytest.mark.needs("arbitrator"))]
 )
-@pytest.mark.concerns("cpu", "monitors")
+@pytest.mark.concerns("cpu", "monitors", "monitors.busy")
 @pytest.mark.nightly
 def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     cluster, guest, clients, inject, objectives, role

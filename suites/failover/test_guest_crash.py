@@ -8,7 +8,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.process]
 
 @pytest.mark.needs("restart in place")
 @pytest.mark.core
-@pytest.mark.concerns("monitors")
+@pytest.mark.concerns("monitors", "monitors.crash")
 def test_guest_is_started_again_when_its_qemu_is_killed(
     cluster, guest, probe, bystander, inject, objectives
 ):

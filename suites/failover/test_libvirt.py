@@ -67,6 +67,7 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
 
 
 @pytest.mark.needs("cold move", "free move")
+@pytest.mark.concerns("stop.failed")
 def test_guest_moves_though_libvirt_is_gone(cluster, guest, probe, bystander, inject, objectives):
     """Given a data node on which libvirt's daemon is stopped,
     when the administrator moves a guest away from it,

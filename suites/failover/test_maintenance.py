@@ -41,6 +41,7 @@ def test_guest_that_dies_in_maintenance_mode_starts_when_it_ends(
 
 @pytest.mark.quick
 @pytest.mark.nightly
+@pytest.mark.concerns("replication.leave")
 def test_guest_leaves_when_a_person_stops_pacemaker_on_its_node(cluster, guest, outcome):
     """Given a guest on a data node,
     when the administrator stops Pacemaker there, the first step of any maintenance, and later

@@ -13,7 +13,7 @@ pytestmark = [
 
 @pytest.mark.returns
 @pytest.mark.core
-@pytest.mark.concerns("stop", "placement")
+@pytest.mark.concerns("stop", "placement", "stop.move")
 def test_guest_is_moved_by_a_person(cluster, guest, probe, bystander, inject, objectives):
     """Given a guest on a data node,
     when the administrator moves it to the other data node and then clears the constraint,

@@ -9,6 +9,7 @@ pytestmark = pytest.mark.power
 @pytest.mark.quick
 @pytest.mark.core
 @pytest.mark.per_node
+@pytest.mark.concerns("failover")
 def test_guest_moves_when_its_node_loses_power(cluster, guest, outcome):
     """Given a guest on one data node,
     when that node loses power,

@@ -18,7 +18,7 @@ def delay_ms(timings):
 
 
 @pytest.mark.core
-@pytest.mark.concerns("replication", "disks")
+@pytest.mark.concerns("replication", "disks", "replication.slow", "disks.cache")
 def test_no_write_is_lost_when_a_node_with_slow_replication_loses_power(
     cluster, guest, probe, bystander, inject, objectives
 ):

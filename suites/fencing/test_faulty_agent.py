@@ -111,6 +111,7 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
 
 @pytest.mark.needs("one peer")
 @pytest.mark.nightly
+@pytest.mark.concerns("fencing.refused")
 def test_fencing_is_tried_again_until_the_device_accepts_it(
     cluster, guest, probe, bystander, inject, objectives
 ):

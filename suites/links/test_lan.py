@@ -24,7 +24,7 @@ LOSSES: dict[str, Callable[[NodePlan], Fault]] = {
 
 @pytest.mark.parametrize("loss", LOSSES.values(), ids=LOSSES)
 @pytest.mark.returns
-@pytest.mark.concerns("ping")
+@pytest.mark.concerns("ping", "ping.lan")
 def test_guest_moves_when_its_node_loses_the_lan(cluster, guest, outcome, loss):
     """Given a guest that clients reach over the lan, and Corosync's ring 0 on another network,
     when the guest's node loses its carrier on the lan, or packets in one direction or in both,

@@ -9,7 +9,7 @@ from quorate.suites.links.ping_rule import time_to_act, wait_until_noticed
 pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("ping rule")]
 
 
-@pytest.mark.concerns("ping")
+@pytest.mark.concerns("ping", "ping.target")
 @pytest.mark.nightly
 def test_guests_stay_when_all_nodes_lose_the_ping_target(cluster, clients, inject, objectives):
     """Given a rule that moves a guest from a node that has lost its ping target,

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.network, pytest.mark.needs("drb
 
 @pytest.mark.parametrize("way", [pytest.param("both", marks=pytest.mark.common), "in", "out"])
 @pytest.mark.returns
-@pytest.mark.concerns("replication")
+@pytest.mark.concerns("replication", "replication.cut")
 @pytest.mark.nightly
 def test_primary_goes_on_alone_when_its_replication_is_cut(
     cluster, guest, probe, bystander, inject, objectives, way

@@ -9,7 +9,7 @@ from quorate.suites.quorum.held_writes import LOST, expect_failed_stop, expect_l
 pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("third vote", "drbd")]
 
 
-@pytest.mark.concerns("quorum")
+@pytest.mark.concerns("quorum", "quorum.lost")
 def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
     """Given three nodes with a vote each,
     when all lose both rings at once,

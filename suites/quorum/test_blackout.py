@@ -13,7 +13,7 @@ NEWER = timedelta(seconds=10)
 pytestmark = [pytest.mark.one_guest, pytest.mark.power, pytest.mark.minutes]
 
 
-@pytest.mark.concerns("quorum")
+@pytest.mark.concerns("quorum", "quorum.start", "disks.blackout")
 def test_all_guests_come_back_after_a_blackout(cluster, clients, inject):
     """Given a guest on each data node,
     when all nodes lose power at once, and it returns,

@@ -11,7 +11,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.network]
 @pytest.mark.common
 @pytest.mark.needs("arbitrator")
 @pytest.mark.core
-@pytest.mark.concerns("quorum", "replication")
+@pytest.mark.concerns("quorum", "replication", "replication.split")
 def test_no_write_is_lost_when_a_firewall_cuts_the_host_from_the_cluster(cluster, guest, outcome):
     """Given a guest whose clients use the same networks as the cluster,
     when its node drops the packets of both Corosync rings and of the replication,

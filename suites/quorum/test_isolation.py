@@ -9,7 +9,7 @@ pytestmark = pytest.mark.network
 @pytest.mark.needs("third vote")
 @pytest.mark.core
 @pytest.mark.per_node
-@pytest.mark.concerns("quorum", "fencing")
+@pytest.mark.concerns("quorum", "fencing", "quorum.split")
 def test_majority_runs_the_guest_of_a_node_that_loses_both_rings(
     cluster, guest, bystander, outcome
 ):

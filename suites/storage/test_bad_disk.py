@@ -42,6 +42,7 @@ def test_guest_keeps_serving_when_a_disk_is_slow(cluster, guest, clients, inject
 
 
 @pytest.mark.needs("one primary", "verify-alg", "small guests")
+@pytest.mark.concerns("resync.verify")
 def test_writes_that_a_disk_has_forgotten_are_found_and_repaired(
     cluster, guest, clients, inject, objectives
 ):

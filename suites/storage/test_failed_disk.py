@@ -8,7 +8,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.storage, pytest.mark.needs("drb
 
 
 @pytest.mark.common
-@pytest.mark.concerns("disks")
+@pytest.mark.concerns("disks", "disks.failed")
 def test_guest_moves_when_the_disk_of_its_primary_fails(cluster, guest, outcome):
     """Given a guest with a replica on each data node,
     when the disk under its primary fails all I/O,

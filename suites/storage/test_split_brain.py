@@ -11,7 +11,7 @@ pytestmark = [
 
 
 @pytest.mark.returns
-@pytest.mark.concerns("replication")
+@pytest.mark.concerns("replication", "replication.diverged")
 @pytest.mark.nightly
 def test_split_brain_is_refused(cluster, guest, inject):
     """Given both replicas of a guest, each of which was primary without the other one and written,

@@ -12,7 +12,7 @@ STALL = timedelta(seconds=100)
 
 
 @pytest.mark.returns
-@pytest.mark.concerns("disks")
+@pytest.mark.concerns("disks", "disks.stalled")
 @pytest.mark.nightly
 def test_writes_go_on_without_a_secondary_whose_disk_has_stalled(
     cluster, guest, probe, bystander, inject, objectives

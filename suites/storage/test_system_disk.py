@@ -21,6 +21,7 @@ def raid1(plan):
 
 
 @pytest.mark.parametrize(("number", "disk"), list(enumerate(DISKS)), ids=DISKS)
+@pytest.mark.concerns("disks.system")
 def test_nothing_moves_when_a_data_node_loses_one_of_its_system_disks(
     cluster, outcome, number, disk
 ):

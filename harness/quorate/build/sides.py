@@ -71,8 +71,7 @@ def sides_of(changes: Sequence[Change], read: ReadPlan) -> Sides:
     is_built = bool(twin) or _has_other_machines(unchanged, changed)
     for change, (name, overlay) in zip(changes, overlays.items(), strict=True):
         if not change.acts and read({name: overlay}, change.twin) == unchanged:
-            why = "the plan, or a --set over it, has the same values"
-            raise InputError(f"{name}: changes nothing: {why}; leave it out")
+            raise InputError(f"{change.name}: changes nothing: {_already(change)}")
         for key in (key for key in _keys(change.plan) if not _is_among(key, living)):
             if unchanged.twin and not _is_among(key, OF_MACHINES):
                 way_out = "edit a copy of them, and type `quorate gate COPY --against FILES`"
@@ -80,6 +79,15 @@ def sides_of(changes: Sequence[Change], read: ReadPlan) -> Sides:
             is_built = True
     load_stack(changed.stack)
     return Sides(changes, unchanged, changed, is_built)
+
+
+def _already(change: Change) -> str:
+    """Return why a change has no effect, with the way out."""
+    match [key.split(".") for key in _keys(change.plan)]:
+        case [["guests" | "nodes" as kind, name, "memory_mib"]]:
+            mib = change.plan[kind][name]["memory_mib"]
+            return f"{name} already has {mib} MiB; write another size"
+    return "the cluster already has these values; write others, or leave it out"
 
 
 def _has_other_machines(unchanged: Plan, changed: Plan) -> bool:

@@ -17,7 +17,7 @@ from quorate.gate.choice import Candidate
 from quorate.gate.estimate import Estimate
 from quorate.gate.parts import of_plans
 from quorate.gate.plan_files import files_of
-from quorate.gate.topics import INSIDE, TOPICS
+from quorate.gate.topics import FAULTS, INSIDE, TOPICS
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.paths import SUITES
@@ -90,7 +90,7 @@ class Collecting:
         for item in self._items:
             marks, guest = frozenset(mark.name for mark in item.iter_markers()), guest_of(item)
             topics = _arguments(item, "concerns")
-            for wrong in (topic for topic in topics if topic not in TOPICS):
+            for wrong in (topic for topic in topics if topic not in TOPICS | FAULTS):
                 way_out = f"write some of {', '.join(TOPICS)}"
                 raise InputError(f"{item.nodeid}: concerns {wrong!r}: unknown, {way_out}")
             could, can = (all(has(t, one) for one in _arguments(item, "needs")) for t in both)

@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, NoReturn
 
@@ -19,7 +19,7 @@ from quorate.gate.choice import BLIND_MINUTES, MINUTES, Choice, choose
 from quorate.gate.twins import Twins, of_difference
 from quorate.project import has_option
 from quorate.report import comparison as page_of, site_check
-from quorate.report.answer import ANSWERS, how_to_accept, last_screen, unused
+from quorate.report.answer import ANSWERS, blaming_the_change, how_to_accept, last_screen, unused
 from quorate.runs.comparison import Comparison, Pair, compare
 from quorate.runs.pytest_process import Ended, only_lists, run_pytest
 from quorate.runs.rows import Row, answer, has_failed
@@ -53,7 +53,7 @@ _ROUNDS = typer.Option(
     show_default=f"{ROUNDS} for named tests",
     help="Run each test so often on each side.",
 )
-_ANYWAY = typer.Option("--test-anyway", help="Run the tests, even if the check fails the change.")
+_ANYWAY = typer.Option("--test-anyway", help="Run all tests, even after the change has failed.")
 
 
 @app.command(no_args_is_help=True, context_settings={"ignore_unknown_options": True})
@@ -77,7 +77,7 @@ def gate(
     from quorate.cli.gating import Gating, given_file  # pytest is slow to import
 
     given = [*[f"--quorate-plan={plan}"] * bool(plan), *(selection or ())]
-    screen, real = _Screen(given, listed(accept)), listed(guest)
+    screen, real = _Screen(given, listed(accept), anyway), listed(guest)
     own = given_file(given, "plan")
     if real and not against:
         raise InputError("--guest chooses the VMs of a new twin; add --against FILES")
@@ -147,10 +147,11 @@ def _test(
         write(words.SO_FAR[answer(so_far.rows)])
     if not lists:
         gating.make_room()
-        rounds = gating.rounds(choice, screen.accepted)
+        rounds = gating.rounds(choice, screen.accepted, runs_all=screen.runs_all)
         if not (found := rounds.run(repeat)).rows:
             raise InputError("no test gave a verdict: all were skipped")
-        screen.end(found.with_rows(rows, screen.accepted), rounds.pairs, remarks)
+        ended = [*words.ended_early(choice, found)]
+        screen.end(found.with_rows(rows, screen.accepted), rounds.pairs, ended + remarks)
 
 
 @dataclass(frozen=True)
@@ -159,6 +160,7 @@ class _Screen:
 
     given: Sequence[str]
     accepted: Sequence[str]
+    runs_all: bool
 
     @property
     def reports(self) -> Path:
@@ -175,6 +177,7 @@ class _Screen:
         _say(map(one_line, lines) if self.is_verbose else ())
 
     def end(self, found: Comparison, pairs: Sequence[Pair], remarks: list[str]) -> NoReturn:
+        found = replace(found, rows=tuple(blaming_the_change(found.rows)))
         if self.is_verbose:
             page_of.show(found)
         remarks = [*remarks, *words.other_versions(pairs), *unused(found.rows, self.accepted)]

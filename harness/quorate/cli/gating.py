@@ -3,6 +3,7 @@
 import os
 from collections.abc import Collection, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -42,7 +43,7 @@ class Gating(Collecting):
         if not self.has_options or (self.status and not self.is_named):
             print(self.printed, end="")
             raise typer.Exit(self.status)
-        self.concerns = concerns_of(self.sides)
+        self.concerns = concerns_of(self.sides, twins.moved if twins else ())
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool | None:
@@ -74,10 +75,12 @@ class Gating(Collecting):
                 )
                 overlays = {one.name: one.plan for one in self.sides.changes}
                 self.settings.read_plan(overlays, twins.folders[0])
-                return Gating(*self._given, twins)
+                return Gating(*self._given, replace(twins, moved=self.twins.moved))
         return self
 
-    def rounds(self, choice: Choice, accepted: Collection[str]) -> Rounds:
+    def rounds(
+        self, choice: Choice, accepted: Collection[str], *, runs_all: bool = False
+    ) -> Rounds:
         """Return the runs of both sides.
 
         A lab has one cluster. So a change that is built gets a second lab, and neither stays up.
@@ -87,9 +90,10 @@ class Gating(Collecting):
             common.append(ONE_RATE)
         changed = [*common, self._change, *["--quorate-limits-of=changed"] * (LIMITS in accepted)]
         if not self.sides.is_built:
-            return Rounds([*common, "--keep-lab"], [*changed, "--keep-lab"], choice, accepted)
-        second = f"--quorate-lab={self.second_lab(SECOND).name}"
-        return Rounds(common, [*changed, second], choice, accepted)
+            common, changed = [*common, "--keep-lab"], [*changed, "--keep-lab"]
+        else:
+            changed.append(f"--quorate-lab={self.second_lab(SECOND).name}")
+        return Rounds(common, changed, choice, accepted, runs_all)
 
     def check_images(self) -> None:
         """Refuse an own VM that the lab of either side would refuse.

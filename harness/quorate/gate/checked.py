@@ -5,7 +5,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.build.sides import Sides
+from quorate.judge.derived_limits import limit_at
 from quorate.judge.limits import in_force
+from quorate.judge.waits import waits
 from quorate.plan.plan import Acceleration
 from quorate.report import site_words
 from quorate.runs.promises import NOISE
@@ -18,6 +20,18 @@ from quorate.text import named
 
 LIMITS = "limits"
 """The name of a row. Once it is accepted, the limits follow the new timers."""
+OUTAGES = {
+    "power_cut": "a failover",
+    "guest_crash": "the restart of a crashed VM",
+    "stalled_disk": "a write to a stalled disk",
+    "replication_loss": "a write after a cut of the replication",
+    "lan_loss": "a move after the loss of the LAN",
+}
+PROMISES = {
+    "verify-alg": "without verify-alg, nobody can compare the replicas",
+    "fast resync": "a resync may now crawl while a VM writes (c-min-rate)",
+}
+"""By the feature that they need. Without another feature, a main test is skipped, and is a row."""
 
 
 def of_check(difference: Difference) -> Iterator[Row]:
@@ -33,6 +47,8 @@ def of_check(difference: Difference) -> Iterator[Row]:
     lacking = difference.new.failed or [NO_TRANSITION] * (difference.actions is None)
     if lacking:
         yield incomplete(lacking[0])
+    if forced := sorted(_stopped_by_force(difference.new) - _stopped_by_force(difference.old)):
+        yield _dropped("orderly stop", f"each stop or move switches {named(forced)} off at once")
     for action in difference.actions or ():
         old = difference.old.site.cib.resources.get(action.resource)
         ends = action.what == "stops" and not action.after and not (old and old.is_fence_device)
@@ -95,13 +111,35 @@ def gib(mib: int) -> str:
 
 
 def of_limits(sides: Sides, accel: Acceleration, objectives: Path) -> Iterator[Row]:
-    """Yield a row if the new timers would widen the limits. Those that a user states never grow."""
+    """Yield a row for each limit that the new timers widen. Those of the user never grow."""
     old, new = (
         in_force(objectives, one.timers(accel))[sides.unchanged.timers(accel)]
         for one in (sides, replace(sides, limits_of=sides.changed))
     )
-    was_s, now_s = (one["power_cut"]["hit"]["reads"]["longest_s"] for one in (old, new))
-    if old != new:
-        standing = Standing.WORSE if now_s > NOISE * was_s else Standing.NOT_WORSE
-        text = f"with the new timers, a failover may take {now_s:g} s; the limit is {was_s:g} s"
-        yield Row(LIMITS, standing, text, fix="keep the old timers, or accept the new limits")
+    grown: dict[str, tuple[float, float]] = {}
+    for key, seconds in waits((sides.limits_of or sides.unchanged).topology_with(accel).timers):
+        was_s, now_s = (limit_at(one, key) for one in (old, new))
+        is_promised = seconds[0] or not key.startswith("lan_loss")  # only with a ping rule
+        if key.endswith("longest_s") and is_promised and was_s and now_s > NOISE * was_s:
+            grown.setdefault(key.partition(".")[0], (was_s, now_s))
+    for fault in [one for one in grown if one in OUTAGES] or grown:  # others share their timers
+        was_s, now_s = grown[fault]
+        what = OUTAGES.get(fault, f"the outage of the class {fault}")
+        text = f"with the new timers, {what} may take {now_s:g} s; the limit is {was_s:g} s"
+        yield Row(LIMITS, Standing.WORSE, text, fix="keep the old timers, or accept the new limits")
+    if old != new and not grown:
+        yield Row(LIMITS, Standing.NOT_WORSE, "no limit of an outage grows by over a quarter")
+
+
+def of_promises(sides: Sides) -> Iterator[Row]:
+    """Yield each promise that the tests of the changed twin no longer hold it to."""
+    dropped = {*sides.changed.twin.lacks} - {*sides.unchanged.twin.lacks}
+    yield from (_dropped(name, text) for name, text in PROMISES.items() if name in dropped)
+
+
+def _dropped(promise: str, text: str) -> Row:
+    return Row(row_name("promise", promise), Standing.WORSE, f"a promise is dropped: {text}")
+
+
+def _stopped_by_force(checked: Checked) -> set[str]:
+    return {one.id for one in checked.site.guests if one.params["force_stop"].on}

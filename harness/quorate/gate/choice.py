@@ -1,13 +1,13 @@
 """The choice of tests for a change: those that decide, the project's own, and what else fits."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain, zip_longest
 from math import ceil
 
 from quorate.gate.concerns import Concern, Concerns
-from quorate.gate.topics import TOPICS
+from quorate.gate.topics import FAULTS, INSIDE, MOVE, TOPICS
 from quorate.runs.outcome import for_any_guest, unknown
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.text import named
@@ -51,7 +51,7 @@ class Candidate:
 
     @property
     def fault(self) -> tuple[str, str]:
-        """What is the same in the tests that one fault serves."""
+        """Tests with equal values share one injected fault."""
         return (self.function, self.node) if self.node else (self.id, "")
 
 
@@ -72,6 +72,8 @@ class Choice:
     untestable: Sequence[Row] = ()
     peers: Mapping[str, str] = field(default_factory=dict)
     """For each new VM, an old one to compare it with."""
+    old_gaps: Collection[str] = ()
+    """The reasons of the known gaps that the change has no part in."""
 
     @property
     def seconds(self) -> float:
@@ -82,6 +84,10 @@ class Choice:
         """Return the test that stands for this one on the unchanged cluster."""
         new = max((vm for vm in self.peers if for_any_guest(test, [vm]) != test), default="")
         return test.replace(f"[{new}", f"[{self.peers.get(new, new)}", 1)
+
+    def is_the_change(self, test: str) -> bool:
+        """Return whether a test does what the change does, so that it must pass."""
+        return any(one.id == test and why.startswith(MOVE) for one, why in self.chosen.items())
 
     def rows(self, build_s: float, runs: int) -> Iterator[Row]:
         """Yield the deciding tests that will not run."""
@@ -102,6 +108,8 @@ def choose(
     chosen: dict[Candidate, str] = {}
     late: dict[Candidate, str] = {}
     faults: set[tuple[str, str]] = set()
+    if concerns.only_moves:
+        tests = [test for test in tests if MOVE in test.topics and test.guest in concerns.guests]
     able = [test for test in tests if test.can_run]
     must = deciding(able, concerns)
     for test, why in (*must.items(), *by_importance(able, concerns)):
@@ -113,7 +121,8 @@ def choose(
             (chosen if fits else late)[test] = why
             seconds -= test.seconds if fits else 0
     others = [one for one in able if one.is_usual and one.fault not in faults]
-    return Choice(chosen, late, others, [*must], [*untestable(tests, concerns)], concerns.peers)
+    rows = [*untestable(tests, concerns)]
+    return Choice(chosen, late, others, [*must], rows, concerns.peers, concerns.old_gaps)
 
 
 def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, str]:
@@ -122,9 +131,9 @@ def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, 
     In that order they are likely to fail.
     """
     best: dict[tuple[str, str, bool], tuple[Candidate, str]] = {}
-    for concern in concerns.topics:
+    for concern in sorted(concerns.topics, key=lambda one: one.topic != MOVE):
         for test, why in _concerned([test for test in tests if not test.is_own], concern):
-            exhausts = "exhaustion" in test.marks
+            exhausts = "exhaustion" in test.marks and concern.topic in TOPICS
             if not exhausts or test.topics[0] == concern.topic:
                 for guest in (
                     [test.guest] if test.guest in concern.guests else concern.guests or [""]
@@ -148,27 +157,37 @@ def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
     gained = {t.topics[:1] for t in tests if t.is_core and t.can_run and not t.could_run}
     core = (test for test in old if test.is_core and test.is_usual)
     lost = [t for t in (*deciding(old, concerns), *core) if not (t.can_run or t.is_cut)]
+    lost = [test for test in lost if test.topics[:1] not in gained]
     for test in {for_any_guest(one.id, [one.guest]): one for one in reversed(lost)}.values():
-        if test.topics[:1] not in gained:
-            yield unknown(test.id, "the change takes away what this test needs, so it cannot run")
+        yield unknown(test.id, "the change takes away what this test needs, so it cannot run")
     topics = {topic for test in tests if test.can_run for topic in test.topics}
-    tested = {what for one in concerns.topics if one.topic in topics for what in one.what}
+    told = {topic for test in lost for topic in test.topics}
     for concern in concerns.topics:
-        if not tested.issuperset(concern.what):
-            text = f"no test of {concern.topic} fits this cluster: {named(concern.what, 2)}"
-            yield Row(row_name("topic", concern.topic), Standing.UNKNOWN, text)
+        if concern.needed_by and concern.topic not in topics | told:
+            yield _without_test(concern)
+
+
+def _without_test(concern: Concern) -> Row:
+    kind = f"that {FAULTS[concern.topic]}" if concern.topic in FAULTS else f"of {concern.topic}"
+    why, fix = f"no test {kind} fits this cluster", ""
+    if concern.topic == INSIDE:
+        why = f"not tested inside {named(concern.guests) or 'your VM'}"
+        fix = "write `login` and `key` into its entry of the plan"
+    text = f"{why}: {named(concern.needed_by, 2)}"
+    return Row(row_name("topic", concern.broad.topic), Standing.UNKNOWN, text, fix=fix)
 
 
 def by_importance(tests: Sequence[Candidate], concerns: Concerns) -> Reasons:
     """Yield the tests that follow those that decide, with their reasons."""
     own = [test for test in tests if test.is_own]
     yield from ((test, OWN) for test in own if test.is_usual and not test.topics)
-    yield from _in_turn(_concerned(own, concern) for concern in concerns.topics)
+    broad = [*concerns.topics, *(concern.broad for concern in concerns.topics)]
+    yield from _in_turn(_concerned(own, concern) for concern in broad)
     yield from ((test, OWN) for test in own if test.is_usual and concerns.blind)
     core = [test for test in tests if test.is_core]
     yield from ((test, CORE) for test in core if test.node or test.is_cut)
     yield from ((test, CORE) for test in core if _is_for(test, concerns.guests[:1]))
-    yield from _in_turn(_concerned(tests, concern) for concern in concerns.topics)
+    yield from _in_turn(_concerned(tests, concern.broad) for concern in concerns.topics)
     blind = (Concern(topic, ["a blind choice"]) for topic in TOPICS if concerns.blind)
     yield from _in_turn(iter([*_concerned(tests, concern)][:1]) for concern in blind)
 
@@ -180,7 +199,8 @@ def _concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
     for test in own:
         turns[test] = seen[kind := (test.function, test.guest if concern.guests else "")]
         seen[kind] += 1
-    own.sort(key=lambda t: (t.topics.index(concern.topic), turns[t], not t.is_core, t.seconds))
+    places = {t: 0 if concern.topic in FAULTS else t.topics.index(concern.topic) for t in own}
+    own.sort(key=lambda t: (places[t], turns[t], not t.is_core, t.seconds))
     return ((test, f"{concern.topic}: {named(concern.what, 2)}") for test in own)
 
 

@@ -1,16 +1,17 @@
 """What a change concerns: its topics, each with its VMs and nodes, and what nobody can tell."""
 
 import re
-from collections.abc import Iterator
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 
 from quorate.build.sides import Sides
-from quorate.gate.settings import Changed, Setting, differing, of_files, of_plan
-from quorate.gate.topics import INSIDE, topics_of
+from quorate.gate.settings import OF_A_VM, Changed, Setting, differing, differing_files, of_plan
+from quorate.gate.topics import INSIDE, MOVE, Use, use_of
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
 from quorate.site.site import Site
 from quorate.site.twin.make import read_back
+from quorate.storage.catalogue import storage_of
 from quorate.text import named
 
 NO_SETTING = (
@@ -22,6 +23,9 @@ FROM_FILES = (
     rf"({'|'.join(IN_FILES)}|timings|fencing|volumes)\.|data_disk_mib|guests\..*(address|\.mac$)"
 )
 """Keys of a twin's plan that follow from its files."""
+PACKAGES = r"packages|sources|release|twin\.versions"
+BLIND = rf"{PACKAGES}|stack|components|clock_rate|hardware_timers|timings\.\w+\.(boot|quorum)"
+"""Keys of a plan that may concern anything."""
 SCRIPT = "a script"
 OF_A_NEW_GUEST = ("memory", "placement")
 
@@ -35,6 +39,13 @@ class Concern:
     """The settings, without their values."""
     guests: list[str] = field(default_factory=list)
     """The guests to test. For a node it is one that runs there. Empty if it is about all."""
+    needed_by: list[str] = field(default_factory=list)
+    """The settings that no other topic can test."""
+
+    @property
+    def broad(self) -> "Concern":
+        """The same for all faults of its topic."""
+        return replace(self, topic=self.topic.partition(".")[0])
 
 
 @dataclass(frozen=True)
@@ -46,6 +57,13 @@ class Concerns:
     """The parts of which it is not known what they concern."""
     peers: dict[str, str] = field(default_factory=dict)
     """For each new VM, an old one; of the same node if there is one."""
+    old_gaps: Collection[str] = ()
+    """The reasons of a twin's known gaps whose settings the change does not touch."""
+
+    @property
+    def only_moves(self) -> bool:
+        """Whether the change leaves the cluster as it was, so that no other fault can tell more."""
+        return [one.topic for one in self.topics] == [MOVE] and not self.blind
 
     @property
     def guests(self) -> list[str]:
@@ -53,27 +71,27 @@ class Concerns:
         return [guest for concern in self.topics for guest in concern.guests]
 
 
-def concerns_of(sides: Sides) -> Concerns:
-    """Compare both sides of a change."""
-    plan, old, blind = sides.changed, sides.unchanged.guests, [*acts(sides)]
+def concerns_of(sides: Sides, moved: Sequence[str] = ()) -> Concerns:
+    """Compare both sides of a change. It may also move some resources by hand."""
+    plan, old, changed = sides.changed, sides.unchanged.guests, changed_settings(sides)
     new = [name for name in plan.guests if name not in old]
-    found = {topic: Concern(topic) for topic in OF_A_NEW_GUEST if new}
-    for concern in found.values():
-        concern.what, concern.guests = [f"the new VM {name}" for name in new], [*new]
     known = _guests_by_name(plan) | _guests_by_name(sides.unchanged)
+    found: dict[str, Concern] = {}
+    for topic in OF_A_NEW_GUEST if new else ():
+        what = [f"the new VM {name}" for name in new]
+        found[topic] = Concern(topic, what, [*new], [*what])
+    if guests := [guest for name in moved for guest in known.get(name, ())]:
+        found[MOVE] = Concern(MOVE, what := [f"the move of {named(moved)}"], guests, what)
     alike: dict[tuple[str, ...], list[str]] = {}
-    for setting, (was, now) in changed_settings(sides).items():
+    for setting, (was, now) in changed.items():
         names = _names(setting, was + now)
         guests = [guest for name in names for guest in known.get(name, ())]
-        if guests and {*guests} <= {*new}:
+        is_own = setting.area in OF_A_VM and setting.name != "resource"
+        if is_blind(setting) or (guests and {*guests} <= {*new} and not is_own):
             continue
-        is_of_device = not plan.topology.fencing.devices.keys().isdisjoint(names)
-        if not (topics := ["fencing"] if is_of_device else topics_of(setting)):
-            blind.append(_unknown(setting))
-        if setting.name == f"guests.{plan.own_vm}.memory_mib":
-            topics.append(INSIDE)
-        for topic in topics:
+        for place, topic in enumerate(_use(plan, setting, was, now).topics.split()):
             found.setdefault(topic, Concern(topic)).what.append(str(setting))
+            found[topic].needed_by += [] if place else [str(setting)]
             alike.setdefault((topic, setting.name.rpartition(".")[2], *now), []).extend(guests)
     for (topic, *_), guests in alike.items():
         if not {*guests} >= {*plan.guests}:
@@ -81,7 +99,28 @@ def concerns_of(sides: Sides) -> Concerns:
             found[topic].guests = [*dict.fromkeys(own)]
     homes = {guest.prefers: guest.name for guest in reversed(old.values())}
     peers = {name: homes.get(plan.guests[name].prefers, next(iter(old))) for name in new}
-    return Concerns([*found.values()], [*dict.fromkeys(blind)], peers)
+    keys = (one.name for one in changed if is_blind(one))
+    blind = [*acts(sides), *("packages" if re.match(PACKAGES, key) else key for key in keys)]
+    gaps = () if blind or new else _old_gaps(plan, {one.broad.topic for one in found.values()})
+    return Concerns([*found.values()], [*dict.fromkeys(blind)], peers, gaps)
+
+
+def _use(plan: Plan, setting: Setting, was: list[str], now: list[str]) -> Use:
+    if setting.name == f"guests.{plan.own_vm}.memory_mib":
+        return Use(f"{INSIDE} memory")
+    is_of_device = plan.topology.fencing.devices.keys() & {*_names(setting, was + now)}
+    return (
+        Use("fencing") if is_of_device and setting.area != "stonith" else use_of(setting, was, now)
+    )
+
+
+def _old_gaps(plan: Plan, topics: set[str]) -> list[str]:
+    storage = storage_of(plan.topology)
+    causes = {
+        storage.early_promotion.why: {"replication", "token", "rings", "quorum", "fencing"},
+        storage.slow_resync.why: {"replication", "resync", "disks"},
+    }
+    return [why for why, own in causes.items() if why and not own & topics]
 
 
 def changed_settings(sides: Sides) -> Changed:
@@ -90,7 +129,7 @@ def changed_settings(sides: Sides) -> Changed:
     found, skipped = differing(*(of_plan(one.model_dump(mode="json")) for one in plans)), NO_SETTING
     if sides.unchanged.twin.digest != sides.changed.twin.digest:
         skipped += f"|{FROM_FILES}"
-        found |= differing(*(of_files(_files(plan)) for plan in plans))
+        found |= differing_files(*map(_files, plans))
     is_real = (key for key in found if not (key.area == "plan" and re.match(skipped, key.name)))
     return {key: found[key] for key in is_real}
 
@@ -109,9 +148,9 @@ def acts(sides: Sides) -> Iterator[str]:
             yield SCRIPT
 
 
-def _unknown(setting: Setting) -> str:
-    is_package = re.match(r"packages|sources|release|twin\.versions", setting.name)
-    return "packages" if is_package else str(setting)
+def is_blind(setting: Setting) -> bool:
+    """Return whether a setting may concern anything, as a package does."""
+    return setting.area == "plan" and bool(re.match(BLIND, setting.name))
 
 
 def _names(setting: Setting, values: list[str]) -> list[str]:

@@ -2,35 +2,44 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from copy import deepcopy
-from itertools import product
+from itertools import chain, product
 from pathlib import Path
 
-from lxml import etree
-
 from quorate.build.sides import Sides
-from quorate.gate.concerns import acts, changed_settings
-from quorate.gate.settings import Changed, Setting, differing, of_files
+from quorate.gate import definitions
+from quorate.gate.concerns import acts, changed_settings, is_blind
+from quorate.gate.definitions import LACKS
+from quorate.gate.settings import (
+    Changed,
+    Edit,
+    Setting,
+    by_node,
+    differing_files,
+    names_of,
+    on_nodes,
+)
+from quorate.gate.topics import Use, use_of
 from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import secrets_of
 from quorate.site.read.source import Source
-from quorate.site.read.xml import Guest
 from quorate.site.rules.nodes import units
-from quorate.site.secrets import shown
+from quorate.site.secrets import MASK, SECRET, masked, shown
 from quorate.site.site import Site
+from quorate.site.twin.cleaning import KEPT
 from quorate.text import named
 
 PART = "part"
-LACKS = "a twin does not have it"
+REPLACED = "a twin replaces its agent"
+PLAIN = (
+    r"resource|agent|fencing level|pcmk_\w+|\w*(ip|addr|host|timeout|delay|wait)\w*|method|action"
+    r"|plug|port|nic|cidr_netmask|fstype|\w*(vg|lv|volgrp)name|vg_access_mode|privlvl|cipher"
+    r"|run_fsck|force_unmount"
+)
+"""The parameters of other agents that hold no secret."""
 BOOKKEEPING = r"property (dc-version|last-lrm-refresh)|corosync totem\.config_version"
 """What a cluster writes itself."""
-ONLY_TELLS = (
-    r"alert .*|tag .*|corosync logging\..*|drbd (usage-count|dialog-refresh)"
-    r"|\w+ (description|comment|verbose|debug_file)"
-)
-"""Areas and names of the settings that take no part in a failover."""
 NOTIFIES = r"/usr/lib/drbd/notify(-split-brain|-out-of-sync|-io-error)?\.sh( [\w@.+-]+)?;?"
 TRANSLATED = r"constraint .*|stonith (delay|pcmk_host_list|fencing level)|replica monitor .*"
 """A twin has them in other words."""
@@ -43,6 +52,7 @@ OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "wrapper")
 def of_plans(sides: Sides) -> Iterator[Row]:
     """Yield the parts of a change of the plan."""
     is_twin, lacks_sizes = bool(sides.changed.twin), Sizes(sides.changed).unknown
+    new = {*sides.changed.guests} - {*sides.unchanged.guests}
     for setting, (was, now) in changed_settings(sides).items():
         if setting.name.endswith(".image_stamp"):  # the row of the image says that
             continue
@@ -51,6 +61,8 @@ def of_plans(sides: Sides) -> Iterator[Row]:
             why = f"beside your image, only the memory of {vm} is real" * (setting.owner != vm.name)
         elif lacks_sizes and setting.name.endswith(".memory_mib"):
             why = f"the twin lacks the memory of {named(lacks_sizes)}, and its README says why"
+        if not (why or is_blind(setting) or setting.owner in new):
+            why = use_of(setting, was, now).why_not
         yield _row(_name(setting), f"{setting}: {_values(was)} -> {_values(now)}", why)
     yield from (_row([act], act) for act in acts(sides))
 
@@ -58,26 +70,54 @@ def of_plans(sides: Sides) -> Iterator[Row]:
 def of_sites(old: Site, new: Site, twins: Sides | None) -> Iterator[Row]:
     """Yield the parts of a change of the files, given the twins of both versions."""
     kept, plan = (changed_settings(twins), twins.changed) if twins else ({}, None)
-    others, secrets = _names(old) ^ _names(new), (secrets_of(old), secrets_of(new))
-    real = {name for guest in (plan.guests.values() if plan else ()) for name in guest.resources}
-    for setting, (was, now) in differing(of_files(old), of_files(new)).items():
-        if setting.owner in others:
-            if setting.name == "resource":
-                is_kept = not now or _is_kept(setting, now, kept)
-                text = f"{setting.owner} is {'added' if now else 'removed'}"
-                yield _row([setting.owner], text, "" if is_kept else "a twin replaces its agent")
-        elif not _is(setting, BOOKKEEPING):
-            why = "" if _is_kept(setting, now, kept) else LACKS
-            sides = [[_safe(setting, one) if why else one for one in own] for own in (was, now)]
-            if _is(setting, ONLY_TELLS) or _only_notifies(setting, was + now):
+    secrets = secrets_of(old), secrets_of(new)
+    edits = chain(
+        _settings(old, new, kept, plan),
+        definitions.edits(old, new, plan),
+        _protections(old, new, plan if kept else None),
+        _files(old, new),
+        _moves(old, new, plan),
+    )
+    for edit in edits:
+        values = f": {_values(edit.was)} -> {_values(edit.now)}" if edit.was or edit.now else ""
+        text = secrets[0].hide(secrets[1].hide(masked(edit.label + values)))
+        yield _row(edit.name, text, edit.why_unknown)
+
+
+def _settings(old: Site, new: Site, kept: Changed, plan: Plan | None) -> Iterator[Edit]:
+    removed, added = names_of(old) - names_of(new), names_of(new) - names_of(old)
+    not_real = {one.id for one in (*new.guests, *new.replicas)} - _real(plan)
+    for setting, (was, now) in differing_files(old, new).items():
+        is_kept, use = _is_kept(setting, now, kept), use_of(setting, was, now)
+        if setting.name == "resource" and setting.owner in removed | added:
+            text = f"{setting.owner} is {'added' if now else 'removed'}"
+            yield Edit([setting.owner], text, [], [], "" if is_kept or not now else REPLACED)
+        elif not (setting.owner in removed or _is(setting, BOOKKEEPING)):
+            why = use.why_not if is_kept else LACKS
+            if use == Use() or _only_notifies(setting, was + now):
                 why = ""
-            elif setting.owner in {one.id for one in (*new.guests, *new.replicas)} - real:
+            elif setting.owner in not_real:
                 why = "its VM is not real in the twin"
-            text = f"{setting}: {_values(sides[0])} -> {_values(sides[1])}"
-            yield _row(_name(setting), secrets[0].hide(secrets[1].hide(text)), why)
-    yield from _definitions(old, new, plan)
-    yield from _protections(old, new, plan if kept else None)
-    yield from _files(old, new)
+            each = [*on_nodes(by_node(old, setting), by_node(new, setting))] or [("", was, now)]
+            for where, *sides in each:
+                then, after = ([_safe(setting, one) for one in own] for own in sides)
+                yield Edit(_name(setting), f"{setting}{where}", then, after, why)
+
+
+def _real(plan: Plan | None) -> set[str]:
+    return {name for guest in (plan.guests.values() if plan else ()) for name in guest.resources}
+
+
+def moved(old: Site, new: Site) -> dict[str, str]:
+    """Return how the commands of a change move each resource by hand."""
+    return {name: how for name, how in new.read.moves.items() if old.read.moves.get(name) != how}
+
+
+def _moves(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
+    for name, how in moved(old, new).items():
+        is_real = any(one.id in _real(plan) for one in new.cib.members(name))
+        why = "" if is_real else "that resource is not real in the twin"
+        yield Edit([name, "move"], f"{name} is moved {how}".strip(), [], [], why)
 
 
 def _row(name: Sequence[object], text: str, why: str = "") -> Row:
@@ -95,19 +135,19 @@ def _values(values: Sequence[str]) -> str:
 
 
 def _safe(setting: Setting, value: str) -> str:
-    """A twin has no secrets. Any other value may be one."""
+    """Return a value unless it may be a secret, as a parameter of an unknown agent may."""
     if setting.name == setting.area:  # an alert, a tag or the like, as a whole
         return ""
-    is_address = re.search("ip|addr|host", setting.name) and re.fullmatch(r"[\d.: ]+", value)
-    is_word = setting.name in (
-        "resource",
-        "agent",
-        "target-role",
-        "protocol",
-        "on-no-quorum",
-        "on-congestion",
+    is_known = setting.name.rpartition(" ")[2] in KEPT or re.fullmatch(PLAIN, setting.name)
+    is_of_stack = setting.area not in ("resource", "stonith", "node", "alert")
+    is_secret = re.search(
+        SECRET, setting.name.rpartition(".")[2].removeprefix("token"), re.IGNORECASE
     )
-    return value if is_address or is_word else shown(setting.name, value)
+    is_command = value.startswith(("/", "echo", "sh ")) or bool(re.search("[;|&$`]", value))
+    is_plain = setting.area == "constraint" or (
+        (is_known or is_of_stack) and not (is_secret or is_command)
+    )
+    return value if is_plain else shown(setting.name.rpartition(".")[2], value)
 
 
 def _is(setting: Setting, pattern: str) -> bool:
@@ -127,45 +167,7 @@ def _is_kept(setting: Setting, now: Sequence[str], kept: Changed) -> bool:
     return bool(found) and (_is(setting, TRANSLATED) or wanted <= set().union(*found))
 
 
-def _names(site: Site) -> set[str]:
-    ids = (one.get("id", "") for one in site.cib.root.iter("primitive", "clone", "master", "group"))
-    return {*ids, *(one.name for one in site.drbds)}
-
-
-def _definitions(old: Site, new: Site, plan: Plan | None) -> Iterator[Row]:
-    """Of several copies of a definition, a twin has the first. The check judges a balloon."""
-    real = {vm.resource for vm in plan.vms} if plan else set()
-    in_twin = [new.definition_of(guest) for guest in new.guests if guest.id in real]
-    for name in dict.fromkeys(one.name for one in new.definitions):
-        was, now = ([_parts(one) for one in s.definitions if one.name == name] for s in (old, new))
-        sizes = {one.memory_mib for one in (*old.definitions, *new.definitions) if one.name == name}
-        has_size = len(sizes) == 1 or bool(plan and Sizes(plan).are_enforced)
-        is_real = any(one and one.name == name for one in in_twin)
-        for part in sorted({part for one in was + now for part in one}) if was else ():
-            then, after = ([*dict.fromkeys(one.get(part, "") for one in own)] for own in (was, now))
-            if then != after:
-                is_kept = has_size and part in ("memory", "currentMemory")
-                is_kept |= is_real and part in ("cache", "error_policy")
-                values = " -> ".join(_values([*filter(None, own)]) for own in (then, after))
-                text = f"<{part}> of {name}" + ("" if "[" in values else f": {values}")
-                yield _row([name, part], text, "" if is_kept and not after[1:] else LACKS)
-
-
-def _parts(guest: Guest) -> dict[str, str]:
-    """Return each element of a definition: its number, or else all of it in brackets."""
-    root, found = deepcopy(guest.root), dict[str, str]()
-    etree.strip_elements(root, "title", "description", "metadata")
-    for driver in root.findall("devices/disk/driver")[:1]:
-        found |= {name: str(driver.attrib.pop(name, "")) for name in ("cache", "error_policy")}
-    for one in (one for one in (*root, *root.iterfind("devices/*")) if one.tag != "devices"):
-        text = repr([(e.tag, sorted(e.items()), (e.text or "").strip()) for e in one.iter()])
-        if (one.text or "").isdecimal() and {*one.attrib} <= {"unit", "placement"}:
-            text = f"{one.text} {one.get('unit', '')}".strip()
-        found[str(one.tag)] = found.get(str(one.tag), "") + text
-    return found
-
-
-def _protections(old: Site, new: Site, plan: Plan | None) -> Iterator[Row]:
+def _protections(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
     """Yield the settings of systemd that protect the cluster. A twin has one for all nodes."""
     weight = plan.systemd.pacemaker_cpu_weight if plan and "processor" in plan.stack else 0
     score = plan.memory.oom_score_adj if plan and "memory" in plan.stack else 0
@@ -174,27 +176,45 @@ def _protections(old: Site, new: Site, plan: Plan | None) -> Iterator[Row]:
     for unit, key in product(UNITS, ("CPUWeight", "OOMScoreAdjust")):
         was, now = ({own[key].number for _, own in units(one, unit)} for one in (old, new))
         if was != now:
-            values = " -> ".join(_values([*map(str, sorted(own - {0}))]) for own in (was, now))
+            then, after = ([*map(str, sorted(own - {0}))] for own in (was, now))
             is_kept = plan and now == {in_twin.get((unit, key))}
-            yield _row([unit, key], f"{key} of {unit}: {values}", "" if is_kept else LACKS)
+            yield Edit([unit, key], f"{key} of {unit}", then, after, "" if is_kept else LACKS)
 
 
-def _files(old: Site, new: Site) -> Iterator[Row]:
+def _files(old: Site, new: Site) -> Iterator[Edit]:
     """Yield the files and the commands that differ, and that neither check nor twin follows."""
-    for name, _ in sorted(_texts(old) ^ _texts(new)):
-        yield _row([name], f"the file {name}", LACKS)
+    was, now = _lines(old), _lines(new)
+    for name in sorted(was | now):
+        then, after = was.get(name, {}), now.get(name, {})
+        if {*map(tuple, then.values())} != {*map(tuple, after.values())}:
+            after = {node: [] for node in then if after.keys() <= then.keys()} | after
+            for where, *sides in [*on_nodes(then, after)] or [("", [], [])]:
+                gone, came = ([_safe_line(one) for one in own if one[0] != "#"] for own in sides)
+                yield Edit([name], f"the file {name}{where}", gone, came, LACKS)
     known = {command for _, command in old.read.unfollowed}
     for place, command in new.read.unfollowed:
         if command not in known:
-            name, program = Path(place.file).name, secrets_of(new).hide(command.partition(" ")[0])
+            name, program = Path(place.file).name, command.partition(" ")[0]
             text = f"line {place.line} of {name} ({program})"
-            yield _row([name, place.line], text, "a twin does not run it")
+            yield Edit([name, place.line], text, [], [], "a twin does not run it")
 
 
-def _texts(site: Site) -> set[tuple[str, str]]:
-    sources = site.files.of(*OF_THE_NODES)
-    texts = {one.name: " ".join(_other_settings(one).split()) for one in sources}
-    return {(Path(name).name, text) for name, text in (texts | site.files.digests).items()}
+def _lines(site: Site) -> dict[str, dict[str, list[str]]]:
+    """Return the lines of each file by its name and node. An unread one has "#" and a digest."""
+    texts = {one.name: _other_settings(one) for one in site.files.of(*OF_THE_NODES)}
+    found: dict[str, dict[str, list[str]]] = {}
+    for path, text in (
+        texts | {name: f"#{own}" for name, own in site.files.digests.items()}
+    ).items():
+        lines = filter(None, (" ".join(line.split()) for line in text.splitlines()))
+        found.setdefault(Path(path).name, {}).setdefault(site.owner_of(path), []).extend(lines)
+    return found
+
+
+def _safe_line(line: str) -> str:
+    """Return a line of a node's file, but only the first word of a command or of a secret."""
+    is_plain = not re.search(rf"{SECRET}|^(\w+-)?(up|down) |Exec|Environ", line, re.IGNORECASE)
+    return line if is_plain else f"{re.split('[ =:]', line)[0]} {MASK}"
 
 
 def _other_settings(source: Source) -> str:

@@ -1,7 +1,7 @@
 """The runs of a gate. A test runs without the change, or again, only if the answer needs it."""
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from quorate.gate.choice import Choice
 from quorate.judge.judgement import Verdict
@@ -10,7 +10,9 @@ from quorate.runs import pytest_process as process
 from quorate.runs.comparison import Comparison, Pair, compare, skipped
 from quorate.runs.outcome import RUNS_FOR_A_RACE, unknown
 from quorate.runs.repeats import plain_name
-from quorate.runs.rows import Row, has_failed, to_repeat
+from quorate.runs.rows import Row, Standing, has_failed, to_repeat
+
+MOVE_FAILS = "this move fails on the twin; the report of its test says why"
 
 
 @dataclass
@@ -23,6 +25,8 @@ class Rounds:
     choice: Choice
     """Empty if the arguments name the tests."""
     accepted: Collection[str] = ()
+    runs_all: bool = False
+    """Whether the tests go on after the first worse row."""
     pairs: list[Pair] = field(default_factory=list)
 
     def run(self, rounds: int | None) -> Comparison:
@@ -37,10 +41,17 @@ class Rounds:
                 reporter.say("a difference may be chance, so its test runs again on both sides")
                 self._both(tests)
         found = self._compared()
+        if self.choice.chosen and self._is_over:  # the other tests have not had their turn
+            known = (row for row in found.rows if row.standing is not Standing.UNKNOWN)
+            return replace(found, rows=tuple(known))
         return found.with_rows(self._missing(found), self.accepted)
 
     def _compared(self) -> Comparison:
-        return compare(self.pairs, once=bool(self.choice.chosen)).with_rows((), self.accepted)
+        found = compare(self.pairs, once=bool(self.choice.chosen), old_gaps=self.choice.old_gaps)
+        failed = (one.test for one in found.outcomes if Verdict.FAIL in one.after)
+        moves = (unknown(test, MOVE_FAILS) for test in failed if self.choice.is_the_change(test))
+        rows = (replace(row, standing=Standing.WORSE) for row in moves)
+        return found.with_rows(rows, self.accepted)
 
     def _arguments(self, tests: Sequence[str], *, changed: bool) -> list[str]:
         ids = tests if changed else [*dict.fromkeys(map(self.choice.without_change, tests))]
@@ -53,17 +64,30 @@ class Rounds:
         self.pairs.append((runs[False], runs[True]))
 
     def _once(self, tests: Sequence[str]) -> list[str]:
-        """Return the tests that `-x` has left, at a failure that is not the change's fault."""
-        before, after = None, process.own_run(self._arguments(tests, changed=True))
-        found = compare([(None, after)], once=True).outcomes
-        unclear = [one.test for one in found if not one.comparable and {*one.after} - {"invalid"}]
-        if unclear := [*unclear, *skipped([after])]:
+        """Run the tests until one fails. Return those that are left, unless it is worse."""
+        after = process.own_run([*self._arguments(tests, changed=True), *self._first_failure])
+        found = compare([(None, after)], once=True, old_gaps=self.choice.old_gaps).outcomes
+        red = [one.test for one in found if Verdict.FAIL in one.after]
+        unclear = [one.test for one in found if not one.comparable and Verdict.PASS in one.after]
+        unclear += skipped([after])
+        groups = [own for own in ([red + unclear] if self.runs_all else [red, unclear]) if own]
+        if not groups:
+            self.pairs.append((None, after))
+        for group in groups:
             reporter.say("each test without a clean pass now runs without the change")
-            before = process.own_run(self._arguments(unclear, changed=False))
-        self.pairs.append((before, after))
-        goes_on = any(Verdict.FAIL in one.after for one in found)
-        goes_on &= not has_failed(self._compared().rows)
-        return process.not_run(tests, [after]) if goes_on else []
+            self.pairs.append((process.own_run(self._arguments(group, changed=False)), after))
+            if self._is_over:
+                return []
+        has_stopped = any({*one.after} - {Verdict.PASS} for one in found)
+        return process.not_run(tests, [after]) if has_stopped else []
+
+    @property
+    def _first_failure(self) -> list[str]:
+        return [] if self.runs_all else ["-x"]
+
+    @property
+    def _is_over(self) -> bool:
+        return not self.runs_all and has_failed(self._compared().rows)
 
     def _missing(self, found: Comparison) -> Iterator[Row]:
         """A test that does not decide may be skipped, if it is without the change too."""

@@ -1,18 +1,23 @@
 """The settings of a cluster as one flat table, so that two versions can be compared."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from quorate.site.read import sections
 from quorate.site.read.source import Source
 from quorate.site.read.xml import FROM_FILE, Element
 from quorate.site.site import Site
+from quorate.text import named
 
 OWNERS = ("primitive", "clone", "master", "group", "node", "rsc_defaults", "op_defaults", "alert")
 AREAS = {"drbd": "replica", "VirtualDomain": "vm", "ping": "ping", "pingd": "ping"}
 """By resource agent."""
 UNSAID = ("id", "description", FROM_FILE)
 """Attributes that are no setting."""
+OF_A_VM = ("vm", "replica", "drbd")
+IDENTITY = """agent config drbd_resource device disk meta-disk address node-id hosts target-role
+    cpu hv_memory host_memory"""
+"""The settings in which each VM differs from the others."""
 
 
 class Setting(NamedTuple):
@@ -34,6 +39,55 @@ Table = dict[Setting, list[str]]
 """The values of each. One may be stated in several places."""
 Changed = dict[Setting, tuple[list[str], list[str]]]
 """The old and the new values of each."""
+
+
+class Edit(NamedTuple):
+    """A part of a change."""
+
+    name: Sequence[object]
+    label: str
+    was: Sequence[str]
+    now: Sequence[str]
+    why_unknown: str = ""
+
+
+def on_nodes(
+    old: Mapping[str, Collection[str]], new: Mapping[str, Collection[str]]
+) -> Iterator[tuple[str, list[str], list[str]]]:
+    """Yield " on NODE", or "" for all nodes, with the values that went and came there."""
+    nodes: dict[tuple[tuple[str, ...], ...], list[str]] = {}
+    for node, now in new.items():
+        was = old.get(node, [value for own in old.values() for value in own])
+        went, came = (
+            [*dict.fromkeys(x for x in a if x not in b)] for a, b in ((was, now), (now, was))
+        )
+        nodes.setdefault((tuple(went), tuple(came)), []).append(node)
+    for (gone, added), own in nodes.items():
+        if gone or added:
+            yield f" on {named(own)}" if len(nodes) > 1 else "", [*gone], [*added]
+
+
+def differing_files(old: Site, new: Site) -> Changed:
+    """Return the settings that differ. Of a new VM, only those that no old one has are news."""
+    before, owners = of_files(old), names_of(old)
+    usual = {(key.area, key.name, value) for key, values in before.items() for value in values}
+
+    def is_usual(key: Setting, values: list[str]) -> bool:
+        is_known = all((key.area, key.name, value) in usual for value in values)
+        return key.area not in OF_A_VM or is_known or key.name in IDENTITY.split()
+
+    added = names_of(new) - owners
+    return {
+        key: (was, now)
+        for key, (was, now) in differing(before, of_files(new)).items()
+        if key.owner not in added or key.name == "resource" or not is_usual(key, now)
+    }
+
+
+def names_of(site: Site) -> set[str]:
+    """Return the names of the resources of Pacemaker and DRBD."""
+    ids = (one.get("id", "") for one in site.cib.root.iter("primitive", "clone", "master", "group"))
+    return {*ids, *(one.name for one in site.drbds)}
 
 
 def differing(old: Table, new: Table) -> Changed:
@@ -67,6 +121,15 @@ def of_files(site: Site) -> Table:
     files = (one for source in site.files.of("corosync", "drbd") for one in _of_sections(source))
     for setting, value in (*_of_cib(site.cib.root), *files):
         found.setdefault(setting, []).append(value)
+    return found
+
+
+def by_node(site: Site, setting: Setting) -> dict[str, list[str]]:
+    """Return the values of a setting in each node's files of Corosync or DRBD."""
+    found: dict[str, list[str]] = {}
+    for source in site.files.of(setting.area):
+        values = (value for key, value in _of_sections(source) if key == setting)
+        found.setdefault(site.owner_of(source.name), []).extend(values)
     return found
 
 

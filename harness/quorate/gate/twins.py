@@ -3,7 +3,7 @@
 import hashlib
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from quorate.build.sides import Sides
@@ -12,7 +12,7 @@ from quorate.gate import checked, parts
 from quorate.gate.concerns import Concerns, changed_settings
 from quorate.plan.load import load
 from quorate.plan.plan import Plan
-from quorate.runs.rows import Row, Standing
+from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.compare import Difference
 from quorate.site.read.files import Files
 from quorate.site.twin import folder
@@ -29,6 +29,8 @@ class Twins:
 
     versions: Sequence[Files]
     folders: Sequence[Path]
+    moved: Sequence[str] = ()
+    """The resources that the change moves by hand."""
 
     @classmethod
     def of(
@@ -84,12 +86,15 @@ def of_difference(
             Row("twin", Standing.UNKNOWN, str(error)),
             *parts.of_sites(old, new, None),
         ], None
-    sides = twins.sides
+    sides, moved = twins.sides, parts.moved(old, new)
+    twins = replace(twins, moved=[one.id for name in moved for one in new.cib.members(name)])
+    told = "when applied: moved by hand, with the outage of a move"
+    rows += (Row(row_name("moves", one), Standing.NOT_WORSE, f"{told}: {one}") for one in moved)
     found, differ = [*parts.of_sites(old, new, sides)], bool(changed_settings(sides))
     if not (found := found or [*parts.of_plans(sides)]):
         why = "both versions are the same in all that Quorate reads; name the edited files"
         found = [Row("change", Standing.UNKNOWN, why)]
-    return rows + found, twins if differ else None
+    return [*rows, *found, *checked.of_promises(sides)], twins if differ or moved else None
 
 
 def enough_vms(sides: Sides, concerns: Concerns) -> list[str]:

@@ -8,7 +8,8 @@ from quorate.errors import Exit
 from quorate.gate.choice import Choice
 from quorate.gate.concerns import Concerns
 from quorate.plan.plan import Plan
-from quorate.runs.comparison import Pair
+from quorate.runs.comparison import Comparison, Pair
+from quorate.runs.rows import has_failed
 from quorate.runs.test_file import suite_of
 from quorate.runs.versions import read_versions
 from quorate.text import named
@@ -35,8 +36,8 @@ def listed(choice: Choice, build_s: float, runs: int, default: int) -> Iterator[
         yield f"    {minutes(test.seconds)} min; {why}{'; decides' * (test in choice.deciding)}"
     count, whole_s = len(choice.chosen), build_s + runs * choice.seconds
     yield (
-        f"{count} test{'s' * (count > 1)}, about {minutes(whole_s)} minutes; "
-        f"{minutes(build_s)} of them until the changed cluster runs"
+        f"{count} test{'s' * (count > 1)}, about {minutes(whole_s)} minutes, "
+        f"of which the build takes {minutes(build_s)}"
     )
     if 0 < default < minutes(build_s + choice.seconds):
         yield f"That is more than the usual {default} minutes, because these tests must run."
@@ -62,6 +63,12 @@ def limitations(choice: Choice, concerns: Concerns, build_s: float) -> Iterator[
             f"The choice of tests is blind for {named(concerns.blind)}: Quorate cannot tell what "
             "that concerns. Tests that you name after -- replace this choice."
         )
+
+
+def ended_early(choice: Choice, found: Comparison) -> Iterator[str]:
+    """Yield how many tests a failed gate has spared."""
+    if has_failed(found.rows) and (left := len(choice.chosen) - len(found.outcomes)) > 0:
+        yield f"The gate ended at the first worse test. --test-anyway also runs the other {left}."
 
 
 def of_twin(plan: Plan) -> Iterator[str]:

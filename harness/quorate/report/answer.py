@@ -1,6 +1,7 @@
 """The last screen of a gate or a comparison: the change, the open rows, the tests, the answer."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from textwrap import shorten
 
 from quorate.errors import Exit, one_line
@@ -9,6 +10,7 @@ from quorate.runs.comparison import Comparison
 from quorate.runs.outcome import Outcome, short_name
 from quorate.runs.rows import Row, Standing
 from quorate.site.rules.rule import meant
+from quorate.text import named
 
 ANSWERS = {
     Exit.OK: "The change passes the gate.",
@@ -17,49 +19,95 @@ ANSWERS = {
 }
 MOST, WIDTH = 6, 240
 """Entries under a title, and characters of each."""
+GRAVEST = ("I5", "I1:", "I2:", "limit.lost", "unended", "I", "expected", "limit.reads", "limit", "")
+"""How the names of a test's rows begin, in the order in which they lead its line."""
 
 
 def last_screen(found: Comparison) -> Iterator[str]:
     """Yield its lines, but for the answer."""
     rows = found.rows
-    parts = (row.text.partition("; not tested")[0] for row in rows if row.name.startswith("part:"))
-    outages = (row.text for row in rows if row.name.startswith(("restarts:", "moves:")))
-    yield from _section("The change", [[text] for text in (*parts, *outages)])
+    yield from _section("The change", [[text] for text in _parts(rows)])
+    yield from _section("When it is applied", [[text] for text in _outages(rows)], len(rows))
     yield from _section("Tested", [[_tested(one)] for one in found.outcomes], 2 * MOST)
     yield from open_rows(rows)
+
+
+def _parts(rows: Iterable[Row]) -> list[str]:
+    return [row.text.partition("; not tested")[0] for row in rows if row.name.startswith("part:")]
+
+
+def _outages(rows: Iterable[Row]) -> list[str]:
+    """Return one line for all resources to which the same happens."""
+    found: dict[str, list[str]] = {}
+    for row in (row for row in rows if row.name.startswith(("restarts:", "moves:", "demoted:"))):
+        what, _, resource = row.text.removeprefix("when applied: ").rpartition(": ")
+        found.setdefault(what, []).append(resource)
+    return [f"{what}: {named(resources, 12)}" for what, resources in found.items()]
+
+
+def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
+    """Yield the rows. One that a test shows only with the change gets that as its first cause."""
+    change = f"the change ({named(_parts(rows), 2)})." if _parts(rows) else "the change."
+    for row in rows:
+        fix = f"Leave the change out, or correct it. {row.fix if row.cause else ''}".strip()
+        cause = f"{change} In the test, {row.cause}" if row.cause else change
+        yield replace(row, cause=cause, fix=fix) if row.group and not row.may_be_chance else row
 
 
 def open_rows(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the rows that are accepted, worse or unknown."""
     yield from _section("Accepted", _entries(row for row in rows if row.accepted_by))
+    rows = _typos(rows) or rows
     for standing in (Standing.WORSE, Standing.UNKNOWN):
         own = (row for row in rows if row.is_open and row.standing is standing)
         yield from _section(standing.capitalize(), _entries(own))
 
 
-def how_to_accept(rows: Iterable[Row]) -> Iterator[str]:
+def _typos(rows: Iterable[Row]) -> list[Row]:
+    """Return the open rows of a misspelt name. All others may only follow from it."""
+    unread = (row for row in rows if row.is_open and row.name == "check:not-understood")
+    return [row for row in unread if "did you mean" in row.text]
+
+
+def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the option that accepts the open rows; of many, only those that were shown."""
-    if names := [*dict.fromkeys(row.name for row in rows if row.is_open)]:
+    if (names := [*_by_line(row for row in rows if row.is_open)]) and not _typos(rows):
         yield f"To accept rows, add their names to the command: --accept {','.join(names[:MOST])}"
 
 
 def unused(rows: Sequence[Row], accepted: Iterable[str]) -> Iterator[str]:
     """Yield a line for each accepted name that no row has."""
-    names = {row.name for row in rows}
+    names = {name for row in rows for name in (row.name, row.group) if name}
     for name in (name for name in accepted if name not in names):
         yield one_line(f"--accept {name}: no row has that name{meant(name, names)}")
 
 
+def _by_line(rows: Iterable[Row]) -> dict[str, list[Row]]:
+    """Return the rows of each line by its name, the gravest first. A test has one line."""
+    groups: dict[str, list[Row]] = {}
+    for row in rows:
+        groups.setdefault(row.group or row.name, []).append(row)
+    found: dict[str, list[Row]] = {}
+    for name, own in groups.items():
+        own.sort(
+            key=lambda row: next(at for at, one in enumerate(GRAVEST) if row.name.startswith(one))
+        )
+        found.setdefault(name if own[1:] else own[0].name, []).extend(own)
+    return found
+
+
 def _entries(rows: Iterable[Row]) -> list[list[str]]:
     """Return the lines of each name. A cause and a fix stand only under their first row."""
-    found: dict[str, list[str]] = {}
+    found: list[list[str]] = []
     said: set[str] = set()
-    for row in (row for row in rows if row.name not in found):
+    for name, (row, *others) in _by_line(rows).items():
         advice = [line for line in _advice(row) if line not in said]
         doubt = "(too few runs to be sure) " if row.may_be_chance else ""
-        found[row.name] = [f"[{row.name}] {doubt}{row.text}", *advice]
+        is_mirrored = name.startswith("forecast:")  # the other node's row says the same
+        more = f"; the page has {len(others)} more" if others and not is_mirrored else ""
+        found.append([f"[{name}] {doubt}{row.text}{more}", *advice])
         said.update(advice)
-    return [*found.values()]
+    return found
 
 
 def _advice(row: Row) -> list[str]:

@@ -115,6 +115,24 @@ class Inquiry:
             return logged(f"{text}, so its OOM killer killed a VM", kill, fix)
         return Chain()
 
+    def delayed(self, broken: Finding) -> Chain:
+        """Return a start-delay that is as long as a recovery was late, or longer."""
+        guest = self.record.topology.guests.get(guest_of(broken.subject))
+        is_late = broken.is_of("limit.reads", "limit.writes", "limit.echoes", "limit.phase")
+        site, excess_s = self.evidence.inputs.present, (broken.value or 0) - (broken.limit or 0)
+        if not (site and guest and is_late and len(running(self.record, guest.name)) > 1):
+            return Chain()
+        for name in sorted(
+            {guest.resource, *needed_by(site, guest.resource)} & {*site.cib.resources}
+        ):
+            for action in ("start", "promote"):
+                delay = site.cib.resources[name].operation(action)["start-delay"]
+                if delay.seconds() >= excess_s > 0:
+                    text = f"Pacemaker delays each {action} of {name}, as its {delay} says"
+                    fix = f"Take start-delay out of the {action} operation of {name}."
+                    return configured(text, delay.place, fix)
+        return Chain()
+
     def of_stay(self, stay: Stay) -> Chain:
         """Return why a guest did not follow a move or a standby."""
         record, guest = self.record, self.record.topology.guests[stay.guest]

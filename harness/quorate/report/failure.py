@@ -99,7 +99,7 @@ def state(
         what = [_broken(judged, lead, unmet), *_suffered(judged, lead)]
         cause = inquiry.of_promise(lead)
     faults, cause = faults_behind(record, lead), inside(record, judged, lead, cause)
-    lack = inquiry.overfull(lead) or used_up(record, lead, evidence, test)
+    lack = inquiry.overfull(lead) or used_up(record, lead, evidence, test) or inquiry.delayed(lead)
     cause = beyond_faults(lack or _beyond_lead(cause, lead), faults, evidence)
     noted = "" if cause or stay else next(_noted(judged, record, lead), "")
     is_own_reason = lead.is_of("expected") and not unmet

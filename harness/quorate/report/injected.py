@@ -28,6 +28,8 @@ WORKING_SET = (
     "systemd-tmpfiles --create memory.conf"
 )
 LIMIT = "Limit what one service may take of {node}, with `{key}=` in its unit."
+OF_A_KILL = r"log of that VM|audit log and the core dumps|the log of \S+ itself on"
+"""Where `explain` sends a reader to find out why a VM has ended."""
 SEARCHES = {
     "stress pressure real_time_load": (
         (Trouble.LOAD, Trouble.MEMORY, Trouble.BLOCKED, Trouble.DAEMON),
@@ -58,6 +60,10 @@ def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evid
     named_s = {fact.at_s for fact in evidence.all(Kind.FAULT)} & {one.at_s for one in faults}
     if cause and cause.intended and cause.links[-1].at_s in named_s:
         cause = replace(cause, links=cause.links[:-1])
+    if any(one.form.get("kind") == "killed_guest" for one in faults) and re.search(
+        OF_A_KILL, f"{cause.fetch} {cause.fix}"
+    ):
+        return Chain()  # it only says that the VM has ended
     for kinds, (troubles, instead) in SEARCHES.items():
         for node in (n for f in faults if f.form.get("kind") in kinds.split() for n in f.victims):
             for search in (trouble.value.format(node=node) for trouble in troubles):

@@ -47,10 +47,13 @@ class Comparison:
         return replace(self, rows=tuple(accepting([*rows, *self.rows], accepted)))
 
 
-def compare(pairs: Sequence[Pair], *, once: bool = False) -> Comparison:
+def compare(
+    pairs: Sequence[Pair], *, once: bool = False, old_gaps: Collection[str] = ()
+) -> Comparison:
     """Compare the stored verdicts of these runs.
 
-    With `once`, tests have run before the change only to explain a result after it.
+    With `once`, tests have run before the change only to explain a result after it. A known
+    gap with a reason in `old_gaps` needs no such run.
 
     Raises:
         InputError: only one run of a pair has the timers of hardware.
@@ -62,11 +65,13 @@ def compare(pairs: Sequence[Pair], *, once: bool = False) -> Comparison:
     judged = ((own_verdicts(before) if before else {}, own_verdicts(run)) for before, run in pairs)
     sides = [(by_current_ids(before, after), after) for before, after in judged]
     names = {plain_name(test): REPEAT.sub("", test) for side in chain(*sides) for test in side}
-    old, new = by_test(before for before, _ in sides), by_test(after for _, after in sides)
+    afters = {run: after for (_, run), (_, after) in zip(pairs, sides, strict=True)}
+    old, new = by_test(before for before, _ in sides), by_test(afters.values())
     seen, outcomes = lines_of(chain(*old.values())), {}
     for test in sorted(new if once else names):
-        after = new.get(test, [])
-        outcomes[test] = outcome_of(names[test], earlier(test, after, old), after, seen, once=once)
+        before = earlier(test, after := new.get(test, []), old)
+        after = after if before else [_without_gaps(one, old_gaps) for one in after]
+        outcomes[test] = outcome_of(names[test], before, after, seen, once=once)
     shared = {test: names[test] for test, one in outcomes.items() if one.comparable and test in old}
     return Comparison(
         tuple(outcomes.values()),
@@ -80,6 +85,10 @@ def compare(pairs: Sequence[Pair], *, once: bool = False) -> Comparison:
         tuple(new_warnings(shared, [one for one, _ in pairs if one], [one for _, one in pairs])),
         tuple(one for pair in pairs[-1:] for one in packages_of(*pair)),
     ).with_rows((_with_cause(row, pairs) for one in outcomes.values() for row in one.rows), ())
+
+
+def _without_gaps(judged: Judgement, reasons: Collection[str]) -> Judgement:
+    return judged.model_copy(update={"gaps": tuple(g for g in judged.gaps if g.why not in reasons)})
 
 
 def _with_cause(row: Row, pairs: Sequence[Pair]) -> Row:

@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from math import isfinite
 from zlib import crc32
 
 from quorate.judge.judgement import Judgement, Verdict
@@ -23,6 +24,7 @@ THRASHES = (
     "the node stalls without the change too, for a random time; "
     "first apply `quorate rules node-hangs-without-memory`"
 )
+OUTAGES = ("limit.reads", "limit.writes")
 CLEAN = Judgement(verdict=Verdict.PASS)
 
 
@@ -126,6 +128,11 @@ def outcome_of(
     )
 
 
+def _grown(was_s: float, now: Finding) -> str:
+    what = f"outage of the {now.rule.partition('.')[2]} of {now.subject}"
+    return f"{what}: {was_s:.1f} -> {now.value or 0:.1f} s (limit {now.limit or 0:g} s)"
+
+
 def _is_clean(judged: Judgement) -> bool:
     return judged.verdict is Verdict.PASS and not (
         judged.gaps or judged.new_lines or judged.differing
@@ -157,7 +164,8 @@ class _Both:
         fault = short_name(for_any_guest(self.test, self.new[0].guests))
         detail = f"{crc32(about.detail.encode()):08x}" if " " in about.detail else about.detail
         name = row_name(about.rule, about.role, detail, fault)
-        return Row(name, standing, text, self.test, may_be_chance=self._runs < runs)
+        group = row_name("worse", short_name(self.test)) if standing is Standing.WORSE else ""
+        return Row(name, standing, text, self.test, may_be_chance=self._runs < runs, group=group)
 
     def evidence(self) -> Row:
         """Return the row that says whether these runs can show a change at all."""
@@ -197,7 +205,9 @@ class _Both:
         if standing is not Standing.WORSE:
             label = f"close, in {len(found)} of {runs} runs" if most else "broken as before"
         text = f"{label}: {sentence(reading.finding)}"
-        if was and reading.size != 1:
+        if was and reading.finding.is_of(*OUTAGES) and isfinite(reading.size):
+            text = f"{label}: {_grown(max(one.size for one in was), reading.finding)}"
+        elif was and reading.size != 1:
             text += f"; before: {round(max(one.size for one in was), 1):g}"
         if most and reading.finding.is_of(*STALLS) and all(map(_has_thrashed, self.before)):
             standing, needed = Standing.UNKNOWN, 0

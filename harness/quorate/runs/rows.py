@@ -34,6 +34,8 @@ class Row:
     """Whether more runs of its test, on both sides, can change it."""
     cause: str = ""
     accepted_by: str = ""
+    group: str = ""
+    """A second name, of all worse rows of its test."""
 
     @property
     def is_open(self) -> bool:
@@ -49,7 +51,10 @@ def row_name(*parts: object) -> str:
 
 def accepting(rows: Iterable[Row], names: Collection[str]) -> list[Row]:
     """Return the rows, the worst first. This user has accepted those with one of the names."""
-    marked = (replace(row, accepted_by=user()) if row.name in names else row for row in rows)
+    marked = (
+        replace(row, accepted_by=user()) if {row.name, row.group} & {*names} - {""} else row
+        for row in rows
+    )
     return sorted(
         dict.fromkeys(marked), key=lambda row: ([*Standing].index(row.standing), row.may_be_chance)
     )

@@ -1,6 +1,6 @@
 """The files of a site, each read by the reader of its kind."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
 from functools import partial
@@ -29,6 +29,9 @@ SHOWN = {"crm_config": {"properties"}, "resources": {"resources", "devices"}}
 
 class Configuration:
     """What the files say, and what could not be read."""
+
+    moves: Mapping[str, str] = {}
+    """As in `Draft`."""
 
     def __init__(self, files: Files) -> None:
         self._files, self._sources = files, [*files.sources]
@@ -116,6 +119,7 @@ class Configuration:
         before = etree.tostring(base.root) if base else b""
         drafts = join(parts, base)
         self._follow(drafts[0].membership)
+        self.moves = drafts[0].moves
         members = [name_of(node) for one in self.corosyncs[:1] for node in one.nodes]
         self.is_part, self.is_extent_guessed = extent.is_part(drafts[0]), extent.is_guess(drafts[0])
         self.has_all_resources = extent.has_all_resources(drafts[0])

@@ -55,6 +55,8 @@ class Draft:
         """The values that commands and statements have given to each property, in their order."""
         self.is_cut = False
         """Whether a file's writer has left something out."""
+        self.moves: dict[str, str] = {}
+        """Where commands have moved each resource, as "to east"."""
         self.deleted: set[str] = set()
         self.needed: set[str] = set()
         """What commands have named, and was not there."""

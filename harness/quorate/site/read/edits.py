@@ -144,6 +144,7 @@ def _family(one: Element, *, every_member: bool) -> list[Element]:
 def move(draft: Draft, name: str, node: str, *, ban: bool, role: str = "Started") -> None:
     """Add the constraint that a move or a ban leaves behind."""
     own = f"cli-ban-{name}-on-{node}" if ban else f"cli-prefer-{name}"
+    draft.moves |= {} if ban else {name: f"to {node}"}
     clear(draft, name, node)
     delete(draft, own)
     where = {"rsc": name, "role": role, "node": node, "score": "-INFINITY" if ban else "INFINITY"}

@@ -119,7 +119,7 @@ def test_a_limit_that_nobody_means_is_refused(refused, tmp_path, key, value, tex
         ("title: a\nplan: {corosync: {link_mode: ring}}\n", "corosync.link_mode: found 'ring'"),
         ("title: a\nplan: {guests: {db: {address: 10.77.2.9}}}\n", "guests.db.memory_mib: missing"),
         ("title: a\nplan: {1: 2}\n", "plan.1: found 1, write keys of the plan"),
-        ("title: a\nplan: {corosync: {token_ms: 3000}}\n", "changes nothing: the plan, or a --set"),
+        ("title: a\nplan: {corosync: {token_ms: 3000}}\n", "changes nothing: the cluster already"),
         ("title: a\nplan: {drdb: {}}\n", "drdb: unknown key, write drbd"),
     ],
 )

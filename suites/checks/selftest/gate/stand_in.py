@@ -94,11 +94,12 @@ class StandIn:
         given = dict(word.split("=", 1) for word in words if "=" in word)
         is_changed = "--quorate-change" in given or self.is_edited
         side = "changed" if is_changed and "--quorate-kept-plan" not in given else "unchanged"
-        results, has_failed = {}, False
+        results, has_failed, stops = {}, False, False
         for test in tests or ["test_named[shop]"]:
-            if not (has_failed and "-x" in words) and (result := self._result(side, test)):
+            if not stops and (result := self._result(side, test)):
                 results[test] = result
                 has_failed |= result != SKIPPED and result.verdict == "fail"
+                stops |= "-x" in words and result != SKIPPED and result.verdict != "pass"
         self.runs.append((side, [*results], words))
         run = store(results)
         if night := night_of(run.parent):

@@ -5,8 +5,6 @@ from quorate.build.sides import sides_of
 from quorate.changes.change import BROKEN, load_change
 from quorate.gate.choice import Candidate, choose
 from quorate.gate.concerns import Concern, Concerns, concerns_of
-from quorate.gate.topics import SETTINGS, TOPICS
-from quorate.paths import SUITES
 from quorate.plan.load import load
 
 from suites.checks.selftest.gate.company import company, twin_of
@@ -28,14 +26,7 @@ def concerns(change, file=None):
         ("guests.shop.memory_mib=256", {"memory": ["shop"]}),
         ("nodes.bravo.cpus=2", {"cpu": ["shop"]}),
         ("corosync.token_ms=1000", {"token": [], "rings": []}),
-        ("corosync.rings=[lan]", {"rings": [], "token": []}),
-        ("pacemaker.resource_stickiness=0", {"placement": []}),
-        ("pacemaker.no_quorum_policy=ignore", {"quorum": []}),
-        ("drbd.c_min_rate_mib=1", {"resync": []}),
-        ("drbd.ping_int_s=10", {"replication": []}),
-        ("guest_disk.cache=unsafe", {"disks": []}),
-        ("operations.guest_stop_timeout_s=5", {"stop": [], "monitors": []}),
-        ("timings.tcg.ping_dampen_s=0", {"ping": []}),
+        ("drbd.ko_count=0", {"disks.stalled": []}),
     ],
 )
 def test_a_setting_of_a_plan_has_its_topics(change, topics):
@@ -47,13 +38,6 @@ def test_each_setting_of_a_broken_cluster_has_a_topic_and_each_script_is_blind()
         assert concerns(file)[1] == (["a script"] if load_change(str(file)).acts else []), file
 
 
-def test_each_topic_has_a_setting_and_a_shipped_test():
-    assert {topic for _, topics in SETTINGS for topic in topics.split()} == {*TOPICS}
-    texts = [file.read_text() for file in SUITES.glob("*/test_*.py")]
-    marks = [line for text in texts for line in text.splitlines() if "mark.concerns(" in line]
-    assert [topic for topic in TOPICS if f'"{topic}"' not in "".join(marks)] == []
-
-
 @pytest.fixture(scope="module")
 def today(tmp_path_factory):
     return twin_of(company(tmp_path_factory.mktemp("today") / "files", VMS, node_gib=32))
@@ -63,11 +47,11 @@ def today(tmp_path_factory):
     ("edit", "topics"),
     [
         (("crm.txt", "vm-mail 50:", "vm-mail 5000:"), {"placement": ["mail"]}),
-        (("crm.txt", "dns.xml op monitor interval=30s", "dns.xml"), {"monitors": ["dns"]}),
+        (("crm.txt", "dns.xml op monitor interval=30s", "dns.xml"), {"monitors.crash": ["dns"]}),
         (("crm.txt", "list=west", "list=west pcmk_delay_base=9"), {"fencing": ["mail"]}),
         (("crm.txt", "enabled=true", "enabled=true shutdown-lock=true"), {"shutdown": []}),
-        (("drbd.res", "protocol C", "protocol A"), {"replication": ["shop"]}),
-        (("mail.xml", "'none'", "'unsafe'"), {"disks": ["mail"]}),
+        (("drbd.res", "protocol C", "protocol A"), {"replication.slow": ["shop"]}),
+        (("mail.xml", "'none'", "'unsafe'"), {"disks.cache": ["mail"]}),
         (("mail.xml", ">4<", ">6<"), {"memory": ["mail"]}),
     ],
 )
@@ -113,9 +97,14 @@ def test_one_test_runs_however_short_the_time_is():
     assert chosen([], seconds=-1)[0] == "cut[a]"
 
 
-def test_a_setting_is_unknown_only_if_none_of_its_topics_has_a_test():
-    token, rings = Concern("token", ["token_ms"]), Concern("rings", ["token_ms"])
-    assert [row.name for row in choose(TESTS, Concerns([token], []), 0).untestable] == [
-        "topic:token"
-    ]
-    assert not choose(TESTS, Concerns([token, rings], []), 0).untestable
+def test_a_setting_is_unknown_if_no_test_has_the_fault_that_uses_it():
+    rings = Concern("rings", ["ko-count"])
+    stall = Concern("disks.stalled", ["ko-count"], needed_by=["ko-count"])
+    [row] = choose(TESTS, Concerns([stall, rings], []), 0).untestable
+    assert row.name == "topic:disks"
+    assert row.text == "no test that stalls a disk fits this cluster: ko-count"
+
+
+def test_an_own_test_of_a_topic_runs_for_each_of_its_faults():
+    own = Candidate("own", 100, is_own=True, topics=("disks",))
+    assert own in choose([*CUTS, own], Concerns([Concern("disks.stalled")], []), 999).chosen

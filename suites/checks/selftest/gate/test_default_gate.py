@@ -6,9 +6,12 @@ from pathlib import Path
 
 import pytest
 from quorate.errors import Exit
+from quorate.judge.judgement import Gap
+from quorate.record.rules import promises
+from quorate.storage.drbd import STORAGE
 
 from suites.checks.selftest.gate.company import company
-from suites.checks.selftest.gate.stand_in import SKIPPED, STUCK, judged, outage
+from suites.checks.selftest.gate.stand_in import INVALID, SKIPPED, STUCK, judged, outage, resync
 
 pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
@@ -34,6 +37,7 @@ def test_a_harmless_change_runs_once_and_ends_on_one_screen(quorate, lab):
     assert (done.code, side) == (Exit.OK, "changed")
     assert [f"{CUT}[web]", f"{CUT}[shop]"] == [test for test in tests if "power_cut" in test][:2]
     assert done.out.count("a power cut of each node") == 3
+    assert re.search(r"tests, about \d+ minutes, of which the build takes \d+\n", done.out)
     assert "test_my_cluster" not in done.out
     assert "--keep-lab" in arguments
     end = done.out.split("\n\n")[-1].splitlines()
@@ -53,7 +57,7 @@ def test_an_edited_sample_test_is_the_projects_own(quorate):
 def test_only_a_failed_test_runs_without_the_change(quorate, lab, before, code):
     lab.before, lab.after = before, {r"its_node_loses_power\[shop": LATE}
     assert quorate("gate", "corosync.token_ms=2000").code == code
-    assert [run[:2] for run in lab.runs[1:]] == [("unchanged", [f"{CUT}[shop]"])]
+    assert [run[1] for run in lab.runs if run[0] == "unchanged"] == [[f"{CUT}[shop]"]]
 
 
 @pytest.mark.parametrize(
@@ -69,9 +73,9 @@ def test_a_deciding_test_that_shows_nothing_on_both_sides_gives_no_answer(
 
 
 @pytest.mark.parametrize(("before", "code"), [({".": LATE}, Exit.OK), ({}, Exit.FAILED)])
-def test_x_ends_the_gate_only_at_a_failure_by_the_change(quorate, lab, before, code):
+def test_the_gate_ends_only_at_a_failure_by_the_change(quorate, lab, before, code):
     lab.before, lab.after = before, {r"its_node_loses_power\[web": LATE}
-    assert quorate("gate", "corosync.token_ms=2000", "--", "-x").code == code
+    assert quorate("gate", "corosync.token_ms=2000").code == code
     assert lab.sides == ["changed", "unchanged", *(["changed"] if code == Exit.OK else [])]
     assert not {*lab.runs[0][1]} & {test for run in lab.runs[2:] for test in run[1]}
 
@@ -175,7 +179,9 @@ def test_a_change_that_no_twin_has_gets_no_pass(quorate):
     edits = ("crm.txt", "192.0.2.201", "192.0.2.9 password=sesame"), ("dns.xml", "br0", "br1")
     done = quorate("gate", company(Path("new"), VMS, *edits, node_gib=32), "--against", "today")
     assert "ip of fence-east: 192.0.2.201 -> 192.0.2.9; not tested" in done.out
-    assert "<interface> of dns; not tested" in done.out
+    assert re.search(
+        "<interface> of dns: source bridge=br0.* -> source bridge=br1.*; not", done.out
+    )
     assert "sesame" not in done.out + str(stored())
     assert done.code == Exit.INVALID
 
@@ -245,3 +251,53 @@ def test_pytest_repeats_a_failure_only_with_v(quorate, lab, pytester, fixture, m
     done = pytester.runpytest(*lab.runs[0][2], "--quorate-name-run=note")
     assert done.ret
     assert bool(re.search("= (FAILURES|ERRORS) =", done.stdout.str())) is is_told
+
+
+def test_a_failed_gate_has_one_line_for_its_test_and_blames_the_change(quorate, lab):
+    def outages(seconds):
+        writes = promises.writes("shop.file", None, seconds, 45, objective="power_cut.hit")
+        return [judged(outage(seconds), writes)]
+
+    lab.before, lab.after = {".": outages(13.9)}, {".": outages(64.9)}
+    done = quorate("gate", "corosync.token_ms=2000")
+    assert (done.code, [len(tests) for _, tests, _ in lab.runs]) == (Exit.FAILED, [1, 1])
+    worse, cause, _, ended = done.out.partition("Worse:\n")[2].splitlines()[:4]
+    assert worse.endswith("reads of shop: 13.9 -> 64.9 s (limit 45 s); the page has 1 more")
+    assert cause == "    Cause: the change (corosync.token_ms: 3000 -> 2000)."
+    assert ended.startswith("The gate ended at the first worse test.")
+    lab.after = {re.escape(lab.runs[0][1][0]): outages(64.9)}
+    released = ",".join(row["name"] for row in stored()["rows"] if row["standing"] == "worse")
+    for names in (re.findall(r"--accept (\S+)", done.out)[0], released):
+        assert quorate("gate", "corosync.token_ms=2000", "--accept", names).code == Exit.OK
+
+
+def test_the_tests_go_on_after_an_invalid_one(quorate, lab):
+    lab.after = {"three_seconds": [INVALID], r"its_node_loses_power\[shop": LATE}
+    assert quorate("gate", "corosync.token_ms=2000").code == Exit.FAILED
+
+
+@pytest.mark.parametrize(("change", "runs"), [("stop", 1), ("rate", 2)])
+def test_a_twins_gap_runs_without_the_change_only_if_that_touches_it(quorate, lab, change, runs):
+    gap = Gap(finding=resync(96), why=STORAGE.slow_resync.why, remedy="")
+    lab.before = lab.after = {"its_node_loses_power": [judged(gaps=(gap,))]}
+    edits = {
+        "stop": ("crm.txt", "dns.xml op", "dns.xml op stop interval=0 timeout=240s op"),
+        "rate": ("drbd.res", "net {", "disk { c-max-rate 200M; } net {"),
+    }
+    new = company(Path("new"), VMS, edits[change], node_gib=32)
+    assert (quorate("gate", new, "--against", "today").code, len(lab.runs)) == (Exit.OK, runs)
+
+
+@pytest.mark.parametrize(("results", "code"), [({}, Exit.OK), ({".": LATE}, Exit.FAILED)])
+def test_a_move_by_hand_needs_a_pass_of_its_move_test(quorate, lab, results, code):
+    lab.before = lab.after = results
+    Path("a.sh").write_text("pcs resource move vm-dns west\npcs resource clear vm-dns\n")
+    assert quorate("gate", "a.sh", "--against", "today").code == code
+    assert [test.rpartition("_by_")[2] for test in lab.runs[0][1]] == ["a_person[dns]"]
+
+
+def test_a_typo_is_told_once_and_cannot_be_accepted_by_copying(quorate):
+    Path("a.sh").write_text(STOP.replace("vm-dns", "vm-mial"))
+    done = quorate("gate", "a.sh", "--against", "today")
+    assert (done.code, done.out.count("did you mean vm-mail?")) == (Exit.INVALID, 1)
+    assert "--accept" not in done.out

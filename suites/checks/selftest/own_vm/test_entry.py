@@ -8,6 +8,7 @@ from quorate import GuestStress, PanickedGuest, SlowResync
 from quorate.build.sides import sides_of
 from quorate.changes.change import load_change
 from quorate.errors import InputError, Unsupported
+from quorate.gate.choice import Candidate, untestable
 from quorate.gate.concerns import concerns_of
 from quorate.gate.parts import of_plans
 from quorate.gate.twins import Twins
@@ -171,6 +172,15 @@ def test_a_gate_builds_another_size_or_image(twin, setting):
     assert sides.is_built
     assert not any(row.is_open for row in of_plans(sides))
     assert "own-vm" in [one.topic for one in concerns_of(sides).topics]
+
+
+def test_its_memory_is_unknown_without_a_test_inside_it(twin):
+    change = load_change("guests.mail.memory_mib=768")
+    sides = sides_of([change], lambda changes, _=None: load(twin, changes=changes))
+    [row] = untestable([Candidate("survivor", 1, topics=("memory",))], concerns_of(sides))
+    assert row.is_open
+    assert row.text.startswith("not tested inside ")
+    assert "`login` and `key`" in row.fix
 
 
 def test_a_twin_takes_the_devices_of_the_definition_unless_they_are_stated(twin):

@@ -3,11 +3,14 @@
 import os
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
-from quorate import Pressure, Stress
+from quorate import KilledGuest, Pressure, Stress
 from quorate.faults.fault import as_json
 from quorate.fixtures.stack.memory import SETTINGS
+from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.line import Line
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
 from quorate.record.events import FaultInjecting, FaultStep, JournalLine, NodeLoad, ObservationEnds
@@ -15,6 +18,8 @@ from quorate.record.finding import Finding
 from quorate.record.rules import promises
 from quorate.record.timeline import Record
 from quorate.report.failure import state
+from quorate.report.injected import beyond_faults
+from quorate.report.recorded_evidence import RECORD, evidence_of
 
 from suites.checks.selftest.doctored import at, honest, logging
 
@@ -121,3 +126,26 @@ def test_a_node_that_hangs_without_memory_gets_the_fix_without_its_journal(tmp_p
     parts = told(record, tmp_path, "", broken=broken)
     assert "alpha hung, and was not fenced, because alpha had no free memory" in parts["Cause"]
     assert pasted(parts["Fix"], tmp_path) == "--create memory.conf"
+
+
+@pytest.mark.parametrize(("delay", "is_cause"), [("30s", True), ("1s", False)])
+def test_a_start_that_pacemaker_delays_has_that_setting_as_its_cause(tmp_path, delay, is_cause):
+    (tmp_path / "bravo-cib.txt").write_text(
+        f"""<cib have-quorum="1"><configuration><resources>
+        <primitive id="{honest().topology.guests["web"].resource}" class="ocf" type="VirtualDomain">
+        <operations><op id="a" name="start" interval="0" start-delay="{delay}"/></operations>
+        </primitive></resources></configuration></cib>"""
+    )
+    late = promises.reads("web", (at(0), at(45)), 45, 34, objective="power_cut.hit")
+    parts = told(honest(), tmp_path, broken=late)
+    assert ("start-delay=" in parts.get("Cause", "")) is is_cause
+    assert parts.get("Fix", "").startswith("Take start-delay out") is is_cause
+
+
+def test_nobody_is_sent_to_find_out_why_the_killed_vm_has_ended():
+    died = logged("a VM had ended", Line(0, "alpha", "kernel", 5, "", RECORD))
+    cause = died.because(not_found("the log of that VM in /var/log/libvirt/qemu on alpha"))
+    faults = under(KilledGuest(ALPHA, load().guests["web"])).faults
+    evidence = evidence_of(honest(), Path("none"), None)
+    assert beyond_faults(cause, faults, evidence) == Chain()
+    assert beyond_faults(cause, honest().faults, evidence) == cause

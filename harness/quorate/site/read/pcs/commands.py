@@ -30,6 +30,7 @@ OF_RESOURCES: dict[str, Change] = {
     "bundle create": resources.create_bundle,
     **{kind: partial(resources.clone, kind) for kind in resources.CLONES},
     **{verb: partial(resources.move, verb) for verb in ("ban", "move-with-constraint", "clear")},
+    "move": partial(resources.move, "move"),
     **{
         verb: partial(resources.switch, verb)
         for verb in ("enable", "disable", "safe-disable", "manage", "unmanage")
@@ -94,14 +95,14 @@ NO_CHANGE = re.compile(
         (\ (location|order|colocation|ticket|level|group|device|sbd|(op\ )?defaults))?
         ($|\ (show|config(?!\ update)|list|status|describe|help|verify|ref)(\ |$))
     |(resource|stonith)\ (cleanup|refresh|restart|debug-\w+|failcount|relocate|relations|standards
-        |providers|agents|fence|confirm|history|sbd\ (device|watchdog)|move)(\ |$)
+        |providers|agents|fence|confirm|history|sbd\ (device|watchdog))(\ |$)
     |(resource|node)\ (utilization|attribute)[^=]*$
     |cluster\ (auth|start|stop|enable|disable|kill|sync|reload|destroy|corosync|report|uidgid
         |pcsd-status|cib-upgrade|authkey|quorum\ unblock)\b
     |quorum\ (unblock|expected-votes)""",
     re.VERBOSE,
 )
-"""Commands that leave what is checked as it is. Since pcs 0.11, `move` is one of them."""
+"""Commands that leave what is checked as it is."""
 KEYWORDS = {word for name in CHANGES for word in name.split()}
 
 

@@ -181,10 +181,12 @@ def switch(verb: str, draft: Draft, given: Arguments) -> None:
 
 
 def move(verb: str, draft: Draft, given: Arguments) -> None:
-    """`resource ban`, `move-with-constraint` and `clear`."""
+    """`resource move`, `ban`, `move-with-constraint` and `clear`."""
     (name, *nodes), settings = apart(given.words)
     role = "Promoted" if {"master", "promoted"} & {*given.flags} else "Started"
-    if verb == "clear":
+    if verb == "move":  # since pcs 0.11, it leaves no constraint
+        draft.moves[name] = "".join(f"to {node}" for node in nodes[:1])
+    elif verb == "clear":
         if "expired" not in given.flags:
             edits.clear(draft, name, "".join(nodes))
     elif not nodes:

@@ -1,0 +1,125 @@
+"""The rows of a change of the files, before any test is chosen."""
+
+import pytest
+from quorate.gate import checked
+from quorate.gate.concerns import concerns_of
+from quorate.gate.twins import of_difference
+from quorate.judge.limits import DEFAULT
+from quorate.plan.plan import Acceleration
+from quorate.report.answer import last_screen
+from quorate.runs.comparison import compare as table
+from quorate.site.check.check import clusters
+from quorate.site.check.compare import compare
+
+from suites.checks.selftest.gate.company import company
+
+pytestmark = pytest.mark.programs
+VMS = {"shop": 8, "mail": 4}
+MORE = VMS | {"wiki": 2}
+AGENT = "<channel type='unix'><target type='virtio' name='org.qemu.guest_agent.0'/></channel>"
+DISK = "<disk type='file' device='{}'><source file='/srv/{}'/><target dev='sdb'/></disk>"
+
+
+def device(vm, xml):
+    return f"{vm}.xml", "</devices>", f"{xml}</devices>"
+
+
+def parameter(vm, words):
+    return "crm.txt", f"{vm}.xml op", f"{vm}.xml {words} op"
+
+
+@pytest.fixture
+def gate(tmp_path):
+    def rows_of(*edits, vms=VMS, both=()):
+        old = company(tmp_path / "old", VMS, *both, node_gib=32)
+        new = company(tmp_path / "new", vms, *both, *edits, node_gib=32)
+        return of_difference(compare(*clusters([new]), *clusters([old])), (), tmp_path)
+
+    return rows_of
+
+
+def open_texts(rows):
+    return {row.name: row.text for row in rows if row.is_open}
+
+
+def test_what_needs_nothing_of_a_node_passes(gate):
+    rng = "<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>"
+    rows, _ = gate(device("shop", AGENT + rng), ("mail.xml", "cache=", "discard='unmap' cache="))
+    assert (open_texts(rows), len(rows)) == ({}, 3)
+
+
+def test_a_hint_for_windows_passes_but_not_the_loss_of_acpi(gate):
+    hints = "<hyperv><relaxed state='on'/></hyperv>"
+    acpi = [(f"{vm}.xml", "<devices>", "<features><acpi/></features><devices>") for vm in VMS]
+    rows, _ = gate(
+        ("shop.xml", "<acpi/>", f"<acpi/>{hints}"), ("mail.xml", "<acpi/>", ""), both=acpi
+    )
+    assert [*open_texts(rows)] == ["part:mail:features"]
+
+
+def test_a_row_has_the_values_and_the_node_but_no_secret(gate):
+    bond = "iface bond0 inet manual\n  bond-miimon 100\n"
+    rows, _ = gate(
+        device(
+            "shop", DISK.format("cdrom", "setup.iso") + "<graphics type='vnc' passwd='sesame'/>"
+        ),
+        ("crm.txt", "plug=1", "plug=1 method=cycle password=opensesame snmp_priv=sesame"),
+        ("west/interfaces", "100", "100\n  mtu 9000\n  wpa-psk sesame"),
+        both=[("east/interfaces", "", bond), ("west/interfaces", "", bond)],
+    )
+    texts = open_texts(rows)
+    assert "not set -> cycle" in texts["part:fence-east:method"]
+    assert "/srv/setup.iso" in texts["part:shop:disk"]
+    assert "on west: not set -> mtu 9000" in texts["part:interfaces"]
+    assert "sesame" not in str(rows)
+
+
+def test_a_new_vm_like_the_others_has_no_open_row(gate):
+    assert not open_texts(gate(vms=MORE)[0])
+
+
+def test_a_new_vm_is_read_like_an_old_one(gate):
+    rows, twins = gate(
+        device("wiki", DISK.format("disk", "data.qcow2")),
+        parameter("wiki", "force_stop=true snapshot=/srv"),
+        ("drbd.res", "resource wiki {", "resource wiki { net { ko-count 0; }"),
+        vms=MORE,
+    )
+    assert {"part:wiki:disk", "part:vm-wiki:snapshot", "promise:orderly-stop"} <= {
+        *open_texts(rows)
+    }
+    topics = {one.topic: one.guests for one in concerns_of(twins.sides).topics}
+    assert topics["disks.stalled"] == ["wiki"]
+
+
+def test_a_setting_that_no_fault_uses_is_unknown(gate):
+    rows, _ = gate(("crm.txt", "enabled=true", "enabled=true concurrent-fencing=false"))
+    assert "no test has a fault that uses it" in open_texts(rows)["part:concurrent-fencing"]
+
+
+def test_a_dropped_promise_is_worse_though_another_vm_never_had_it(gate):
+    rows, _ = gate(parameter("mail", "force_stop=1"), both=[parameter("shop", "force_stop=1")])
+    assert "switches vm-mail off" in open_texts(rows)["promise:orderly-stop"]
+
+
+@pytest.mark.parametrize(
+    ("edit", "words"),
+    [
+        (
+            ("crm.txt", "shop.xml op monitor interval=30s", "shop.xml op monitor interval=2min"),
+            "crashed VM",
+        ),
+        (("drbd.res", "protocol C;", "protocol C; ko-count 30;"), "stalled disk"),
+        (("crm.txt", "shop.xml op monitor interval=30s", "shop.xml op monitor interval=10s"), ""),
+    ],
+)
+def test_each_widened_limit_is_worse(gate, edit, words):
+    rows = checked.of_limits(gate(edit)[1].sides, Acceleration.KVM, DEFAULT)
+    assert [words in row.text for row in rows if row.is_open] == [True] * bool(words)
+
+
+def test_each_restart_is_on_the_screen(gate):
+    limits = [parameter(vm, "migration_speed=1 migration_downtime=2 a=1 b=2") for vm in VMS]
+    screen = "\n".join(last_screen(table([]).with_rows(gate(*limits)[0], ())))
+    applied = screen.partition("When it is applied:")[2]
+    assert all(f"Restarts on {line}" in applied for line in ("east: vm-shop", "west: vm-mail"))
