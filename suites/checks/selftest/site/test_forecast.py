@@ -81,7 +81,9 @@ def test_all_nodes_but_one_go_into_standby(tmp_path):
 
 def test_the_labs_own_files_with_the_state_of_pacemaker_3():
     collected = Path(__file__).parents[1] / "captured" / "collected.tar.xz"
-    assert checked(collected, forecast=False).findings == []
+    # This collection is older than the question for the VMs' kernels.
+    [finding] = checked(collected, forecast=False).findings
+    assert all("the file /srv/media/" in spot.text for spot in finding.remarks)
     assert forecast_lines(collected)["If bravo loses power now"][:4] == [
         "arbiter fences it with fence-bravo",
         "Writes wait until it is fenced: drbd-web",
