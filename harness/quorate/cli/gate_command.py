@@ -39,7 +39,7 @@ _PLAN = typer.Option(metavar="FILE", help="A plan or a twin's folder, instead of
 _GUEST = typer.Option(
     metavar="NAME",
     show_default="those that the change concerns, and one on each node",
-    help="With --against, a VM of either side that is real in the lab; can be repeated.",
+    help="With --against, a VM of either side that the twin boots; can be repeated.",
 )
 _MINUTES = typer.Option(
     min=1,

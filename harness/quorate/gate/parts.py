@@ -97,7 +97,7 @@ def _settings(old: Site, new: Site, kept: Changed, plan: Plan | None) -> Iterato
             if use == Use() or _only_notifies(setting, was + now):
                 why = ""
             elif setting.owner in not_real:
-                why = "its VM is not real in the twin"
+                why = "the twin does not boot its VM"
             each = [*on_nodes(by_node(old, setting), by_node(new, setting))] or [("", was, now)]
             for where, *sides in each:
                 then, after = ([_safe(setting, one) for one in own] for own in sides)
@@ -116,7 +116,7 @@ def moved(old: Site, new: Site) -> dict[str, str]:
 def _moves(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
     for name, how in moved(old, new).items():
         is_real = any(one.id in _real(plan) for one in new.cib.members(name))
-        why = "" if is_real else "that resource is not real in the twin"
+        why = "" if is_real else "the twin does not run that resource"
         yield Edit([name, "move"], f"{name} is moved {how}".strip(), [], [], why)
 
 

@@ -108,7 +108,7 @@ def enough_vms(sides: Sides, concerns: Concerns) -> list[str]:
 def with_one_on_each_node(vms: set[str], plan: Plan, order: Sequence[str]) -> set[str]:
     """Add the first VM of each node that has none, the user's own VM, and all services.
 
-    With three data nodes, add all: only a real VM says on which of them it needs memory.
+    With three data nodes, add all: only a booted VM says on which of them it needs memory.
     """
     real = {*vms, *(guest.name for guest in plan.guests.values() if guest.image)}
     for guest in (plan.guests[name] for name in order):

@@ -72,10 +72,10 @@ def ended_early(choice: Choice, found: Comparison) -> Iterator[str]:
 
 
 def of_twin(plan: Plan) -> Iterator[str]:
-    """Yield which VMs are real, and where to read what else a twin lacks."""
+    """Yield which VMs are booted, and where to read what else a twin lacks."""
     if plan.twin:
         real = named([*plan.guests], 16)
-        yield f"Real in the twin: {real}. {plan.twin.folder}/README says what it leaves out."
+        yield f"Booted in the twin: {real}. {plan.twin.folder}/README says what it leaves out."
 
 
 def other_versions(pairs: Sequence[Pair]) -> Iterator[str]:

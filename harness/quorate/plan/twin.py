@@ -24,7 +24,7 @@ SERVERS = "/etc/lab-servers"
 TIE = "lab-tie"
 """The id of a constraint that only places the resources at their first start."""
 FEW_GUESTS = 3
-"""The most that are real in a small twin."""
+"""The most VMs that a small twin boots."""
 IN_FILES = ("corosync", "drbd", "pacemaker", "ping", "operations", "guest_disk")
 """Sections of a plan that the files of a twin take the place of."""
 FORMER_PREFIX = re.compile(r"\btwin_(?=(membership|drbd|guests|resources)\b)")

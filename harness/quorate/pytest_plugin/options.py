@@ -154,7 +154,7 @@ OF_THE_NIGHT = {
     "quorate_ssh": "the program that logs in to those nodes, with its options",
     "quorate_sudo": "true to read their files with sudo",
     "quorate_files": "files, as for `quorate twin`: each night renews the twin from them",
-    "quorate_guests": "the VMs that are real in that twin; by default all",
+    "quorate_guests": "the VMs that this twin boots; by default all",
 }
 """Keys of pytest.ini."""
 

@@ -19,7 +19,7 @@ from quorate.site.twin.workloads import Workload
 
 
 def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) -> str:
-    """Return the CIB for the machines of a plan, in which these workloads are real."""
+    """Return the CIB for the machines of a plan, in which these workloads run."""
     root = uniform(site)
     configuration = child(root, "configuration")
     arbitrators = [node.name for node in plan.members if node not in plan.data_nodes]

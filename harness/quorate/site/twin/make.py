@@ -137,7 +137,7 @@ def _chosen(
         raise Refused(f"--guest {unknown[0]}: no such VM or service; name some of {listed}")
     chosen = [vm for vm in vms if not wanted or vm in map(known.get, wanted)]
     if len(chosen) > (most := most_vms(site)):
-        way_out = f"choose with --guest NAME which are real: {listed}"
+        way_out = f"choose with --guest NAME which to boot: {listed}"
         raise Refused(f"a lab on this machine holds {most} of the {len(chosen)} VMs; {way_out}")
     return chosen
 

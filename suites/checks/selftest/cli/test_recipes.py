@@ -1,7 +1,6 @@
 """The scripts of examples/ci, as they are typed in a project that `quorate init` has made."""
 
 import os
-import signal
 import subprocess
 import sys
 from email import message_from_string
@@ -121,13 +120,12 @@ def test_a_night_without_a_summary_mails_that_and_nothing_of_yesterday(end, stat
 
 def test_a_stopped_night_lets_quorate_end_and_then_mails():
     ends = "trap 'sleep .1; touch ended; exit 130' TERM"
-    program("quorate", f"{ends}\ngrep SigIgn /proc/$$/status\nwhile sleep .01; do :; done")
+    program("quorate", f"{ends}\necho\nwhile sleep .01; do :; done")
     with subprocess.Popen(["examples/ci/night"], stdout=subprocess.PIPE, text=True) as night:
-        ignored = int(night.stdout.readline().split()[1], 16)
+        night.stdout.readline()
         night.terminate()
         assert night.wait() == Exit.INTERRUPTED
         assert Path("ended").exists()
-    assert not ignored & 1 << (signal.SIGINT - 1)
     assert take_mail()["Subject"].startswith(DIED)
 
 

@@ -49,7 +49,7 @@ def test_an_edited_sample_test_is_the_projects_own(quorate):
     sample = Path("test_my_cluster.py")
     sample.write_text(sample.read_text() + "    assert cluster\n")
     done = quorate("gate", "guests.dns.memory_mib=5120", "--against", "today", "--co", "-v")
-    for words in ("the project's own", "Real in the twin: shop, mail, dns", "tests left out: "):
+    for words in ("the project's own", "Booted in the twin: shop, mail, dns", "tests left out: "):
         assert words in done.out
 
 
@@ -87,7 +87,7 @@ def test_a_new_vm_is_built_in_a_second_lab_and_compared_with_another(quorate, la
     (_, tests, arguments), (_, others, _) = lab.runs
     assert "newly broken: power_cut.hit wiki" in done.out
     assert others == ["suites/rejoin/test_return.py::test_node_returns_after_a[mail-power cut]"]
-    assert "Real in the twin: shop, mail, wiki." in done.out
+    assert "Booted in the twin: shop, mail, wiki." in done.out
     assert [test for test in tests if CUT in test] == [f"{CUT}[wiki]", f"{CUT}[shop]"]
     assert [test for test in tests if "/exhaustion/" in test]
     assert "--quorate-lab=default-changed" in arguments
