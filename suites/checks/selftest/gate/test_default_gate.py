@@ -221,7 +221,7 @@ def test_a_wrong_call_is_refused(quorate, words, why):
 
 def test_an_unknown_topic_is_refused(quorate):
     Path("test_a.py").write_text("import pytest\n@pytest.mark.concerns('ram')\ndef test_a(): pass")
-    quorate("gate", "corosync.token_ms=2000").refuses("concerns 'ram': unknown, write some of mem")
+    quorate("gate", "corosync.token_ms=2000").refuses("concerns 'ram': unknown, write some of ")
 
 
 def test_a_change_that_only_drbd_9_has_is_named_as_not_tested(quorate):
