@@ -6,7 +6,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from math import ceil
 from pathlib import Path
 from textwrap import shorten
@@ -30,20 +30,19 @@ def minutes(seconds: float) -> str:
 
 @dataclass(eq=False)
 class Awaited:
-    """A wait that is under way. Its times are real seconds."""
+    """A wait that is under way."""
 
     verb: str
     sentence: str
-    within_s: float
+    left_s: Callable[[], float]
+    """Returns the real seconds until its limit."""
     missing: Sequence[str] = ()
-    began_s: float = field(default_factory=time.monotonic)
 
     def __str__(self) -> str:
         first, *others = self.missing or [self.sentence]
         what = shorten(first, WIDTH, placeholder=" …") + f", and {len(others)} more" * bool(others)
-        left_s = self.began_s + self.within_s - time.monotonic()
         verb = self.verb if first == self.sentence else "still missing:"
-        return f"{verb} {what} (at most {minutes(left_s)})"
+        return f"{verb} {what} (at most {minutes(self.left_s())})"
 
 
 class _ElapsedColumn(ProgressColumn):

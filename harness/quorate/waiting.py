@@ -44,8 +44,12 @@ def observations(
 
 def awaiting(verb: str, sentence: str, within: timedelta) -> AbstractContextManager[Awaited]:
     """Name a wait in the lines of progress, while the body of the context runs."""
-    real_s = within.total_seconds() / lab_time.source().working_rate
-    return reporter.awaiting(Awaited(verb, sentence, real_s))
+    end_s = lab_time.now_s() + within.total_seconds()
+
+    def left_s() -> float:
+        return (end_s - lab_time.now_s()) / lab_time.source().working_rate
+
+    return reporter.awaiting(Awaited(verb, sentence, left_s))
 
 
 def wait_for(
