@@ -63,6 +63,7 @@ def test_all_machines_follow_the_clock_after_a_restore_and_a_move(proof):
         cluster.wait_until(runs_on(guest, peer))
         proof.trial.wait_until_served()
         assert max(map(abs, drifts(cluster).values())) <= TOLERANCE
+    proof.trial.passed()
 
 
 def test_a_stall_of_the_whole_run_changes_no_verdict(proof, objectives):
@@ -81,5 +82,5 @@ def test_a_stall_of_the_whole_run_changes_no_verdict(proof, objectives):
         assert lab_time.now_s() - before_s < 1
         cluster.wait_until(runs_on(guest, cluster.peer_of(host)))
         proof.trial.wait_until_served()
-        proof.trial.passed()
+    proof.trial.passed()
     assert proof.trial.judge().verdict is Verdict.PASS
