@@ -77,7 +77,7 @@ def pace(page: Page, threads: MachineThreads) -> None:
 
 def main() -> None:
     """Pace the page that the argument names. A late pacer holds the clock, so it goes first."""
-    with suppress(PermissionError):
+    with suppress(OSError):  # as in most containers
         os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
     pace(Page(Path(sys.argv[1])), MachineThreads(os.getppid()))
 
