@@ -121,7 +121,7 @@ def test_the_speed_is_measured_for_the_file_of_a_plan(tmp_path, monkeypatch):
     monkeypatch.setattr(doctor, "built", lambda *_: "an image")
     monkeypatch.setattr(doctor, "measure_slowness", lambda _: 2.0)
     (tmp_path / "plan.yml").write_text("version: 1\nclock_rate: 0.5\n")
-    assert doctor.speed(tmp_path / "plan.yml").detail.endswith("clock rate 0.5")
+    assert doctor.speed(tmp_path / "plan.yml").detail.endswith("fixed rate 0.5")
 
 
 def test_results_of_allure_give_the_page_of_their_run(tmp_path):

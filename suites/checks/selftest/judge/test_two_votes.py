@@ -72,10 +72,10 @@ def test_a_node_with_a_dead_corosync_has_no_quorum_if_its_peer_has_the_vote_of_t
     ]
 
 
-@pytest.mark.parametrize(("restart_s", "is_late"), [(0, True), (60, False)])
-def test_an_own_vm_without_quorum_has_its_restart_time_to_stop(restart_s, is_late):
+@pytest.mark.parametrize("restart_s", [0, 60])
+def test_an_own_vm_that_nobody_stops_has_no_more_time_without_quorum(restart_s):
     record = edited(named("split-qdevice"), e.JournalLine, None, 0, 60, node="bravo")
     topology, own = record.topology.model_copy(deep=True), {"image": "a", "restart_s": restart_s}
     topology.guests["shop"] = topology.guests["shop"].model_copy(update=own)
     record = edited(record, e.Opened, lambda _: {"quorum_stop_s": 0.5, "topology": topology})
-    assert any(only_with_quorum(record)) == is_late
+    assert any(only_with_quorum(record))

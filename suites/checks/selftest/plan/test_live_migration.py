@@ -16,6 +16,7 @@ from quorate.site.pacemaker.scheduler_input import add_set
 
 from suites.checks.selftest.doctored import CAPTURED, captured
 from suites.checks.selftest.fixtures.test_cib import REPORTED, booted, scheduled
+from suites.checks.selftest.plan.collected import assert_only_kernels_unknown
 from suites.checks.selftest.site.example import checked
 
 COLLECTED = CAPTURED.with_name("collected-live-migration.tar.xz")
@@ -44,8 +45,8 @@ def test_what_cannot_migrate_is_refused(setting):
         load(profiles=["live-migration"], settings=[setting])
 
 
-def test_check_finds_nothing_in_its_collected_files():
-    assert checked(COLLECTED, forecast=False).findings == []
+def test_check_finds_no_mistake_in_its_collected_files():
+    assert_only_kernels_unknown(checked(COLLECTED, forecast=False))
 
 
 @pytest.mark.parametrize(

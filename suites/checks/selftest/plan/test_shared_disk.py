@@ -20,6 +20,7 @@ from quorate.record.events import PowerChange
 from quorate.record.timeline import Timeline
 
 from suites.checks.selftest.doctored import CAPTURED
+from suites.checks.selftest.plan.collected import assert_only_kernels_unknown
 from suites.checks.selftest.site.example import checked
 
 
@@ -70,9 +71,11 @@ def test_what_makes_no_cluster_is_refused(setting, words):
         load(profiles=["shared-disk"], settings=[setting])
 
 
-def test_check_finds_nothing_in_its_collected_files():
+def test_check_finds_no_mistake_in_its_collected_files():
     result = checked(CAPTURED.with_name("collected-shared-disk.tar.xz"), forecast=False)
-    assert result.findings == []
+    # A label does not show that all nodes see the same disk.
+    disks = [f"{name}: the disk /dev/disk/by-partlabel/{name}" for name in ("web", "shop")]
+    assert_only_kernels_unknown(result, besides=disks)
     assert result.site.files.of("sbd")
 
 

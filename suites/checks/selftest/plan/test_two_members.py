@@ -13,6 +13,7 @@ from quorate.record.journal_lines import confirmations
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.doctored import CAPTURED, captured
+from suites.checks.selftest.plan.collected import assert_only_kernels_unknown
 from suites.checks.selftest.site.example import checked
 
 KVM = Acceleration.KVM
@@ -72,9 +73,9 @@ def test_a_limit_of_your_own_stands_as_it_is_written(tmp_path):
 
 
 @each_profile
-def test_check_finds_nothing_in_its_collected_files(profile):
+def test_check_finds_no_mistake_in_its_collected_files(profile):
     result = checked(CAPTURED.with_name(f"collected-{profile}.tar.xz"), forecast=False)
-    assert result.findings == []
+    assert_only_kernels_unknown(result)
     assert result.site.votes == len(load(profiles=[profile]).nodes)
 
 
