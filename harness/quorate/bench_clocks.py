@@ -83,6 +83,7 @@ def _measure(name: str, clock: str, arguments: Sequence[str]) -> Measured:
         sys.exit(f"bench: the {name} has no result; see {LATEST}")
     verdicts = ", ".join(result.verdict for result in results)
     idle = idle_s / real_s / (psutil.cpu_count() or 1)
+    print(f"bench: {name}, {clock}: {real_s:.0f} s, CPUs {idle:.0%} idle", flush=True)
     return Measured(name, clock, real_s, idle, verdicts, *_outage(results[-1]))
 
 
