@@ -22,8 +22,6 @@ from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 
 USUAL_SLOWNESS = 2.0
-WAITING = 0.55
-"""The share of a test's time in the lab in which an adaptive clock runs at about real time."""
 GUESSES_S = {False: (50, 14, 42), True: (12, 30, 25)}
 """In seconds of the lab, without and with the timers of hardware: a test with a fault, and what the
 marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
@@ -64,11 +62,11 @@ class Estimate:
 
     @cached_property
     def rate(self) -> float:
-        """The mean clock rate that the lab is likely to have."""
+        """The clock rate that the lab is likely to have."""
         if self._has_kvm or "clock_rate" in self.plan.model_fields_set:
             return self.plan.clock_rate
         slowness = known_slowness(self.state) or USUAL_SLOWNESS
-        return _mean_rate(setting_for(quick_rate(self.plan), slowness).working_rate)
+        return setting_for(quick_rate(self.plan), slowness).working_rate
 
     def build_s(self, sides: Sides) -> float:
         """Return the time until the first test with a change, if the images are there."""
@@ -131,9 +129,4 @@ class Estimate:
         kind = facts.get("profile") == "kvm", plan.get("hardware_timers"), plan.get("twin", {})
         is_alike = kind[:2] == (self._has_kvm, self.plan.hardware_timers)
         is_same = is_alike and kind[2].get("of", "") == self.plan.twin.of
-        rate = float(facts.get("clock_rate", 0)) if is_same else 0
-        return _mean_rate(rate) if rate and facts.get("clock") == "adaptive" else rate
-
-
-def _mean_rate(working_rate: float) -> float:
-    return 1 / (WAITING + (1 - WAITING) / working_rate)
+        return float(facts.get("clock_rate", 0)) if is_same else 0
