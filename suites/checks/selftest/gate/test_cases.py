@@ -94,7 +94,9 @@ CASES = {
         after=[SKIPPED],
         tests="qemu_is_killed",
     ),
-    "skipped tests": Case(10, "test:", after=[SKIPPED], tests="loses_power|by_a_person"),
+    "skipped tests": Case(
+        10, "test:", after=[SKIPPED], tests="loses_power|by_a_person", options=("--minutes", "60")
+    ),
     "an invalid power cut": Case(10, "test:guest_moves_when_its", after=[INVALID]),
     "an old outage that grows": both(1, "limit.reads:hit", [outage(46)], [outage(130)]),
     "an old outage that stays": both(0, "", [outage(46)], [outage(50, "dns")]),
