@@ -16,17 +16,11 @@ from quorate.errors import InputError
 from quorate.plan.elements import Guest
 from quorate.plan.lab_elements import GuestPlan
 from quorate.plan.probed import WITH_PORT, Probed
-from quorate.services import handshakes
+from quorate.progress import reporter
+from quorate.services import handshakes, port_only
 from quorate.services.catalogue import SERVICES, clients_of
 from quorate.services.client import ServiceClient
-from quorate.services.connection import (
-    ENDED,
-    WRONG,
-    RefusedError,
-    address_of,
-    raise_if_ours,
-    refused,
-)
+from quorate.services.connection import ENDED, RefusedError, address_of, raise_if_ours, refused
 from quorate.services.database import Database, password_from
 from quorate.services.http import PATIENCE
 from quorate.services.service import Readable
@@ -34,7 +28,6 @@ from quorate.waiting import wait_until
 
 PLAIN = ("http", "https", "tcp", "ping")
 UNTRUSTED = "its certificate is not trusted for that name; give its CA in SSL_CERT_FILE"
-UNSPOKEN = (ENDED, WRONG, "TimeoutError", "ConnectionResetError")
 ONLY = "write connect://HOST:PORT"
 _trusted = cache(ssl.create_default_context)
 """The certificates of this machine."""
@@ -44,7 +37,8 @@ class Probes(Readable):
     """Reads each service as the inventory says, by the guest's name. No answer has a boot id."""
 
     def __init__(self, services: Mapping[str, Probed], *, verifies: bool = True) -> None:
-        self._services = services
+        self._services = {**services}
+        self._unasked = {*services}
         # Neither a proxy nor a redirect leads to another address.
         self._http = httpx.AsyncClient(
             timeout=None, trust_env=False, verify=verifies and _trusted()
@@ -61,13 +55,10 @@ class Probes(Readable):
         """See `Readable.read`."""
         del connected
         address_of(guest)
-        try:
-            async with deadlines.timeout(PATIENCE):
-                problem = await self._ask(guest.name)
-        except (httpx.HTTPError, OSError) as error:
-            raise_if_ours(error)
-            problem = UNTRUSTED if "CERTIFICATE_VERIFY" in str(error) else type(error).__name__
-        if problem:
+        is_first = guest.name in self._unasked
+        self._unasked.discard(guest.name)
+        problem = await self._problem(guest.name)
+        if problem and not (is_first and await self._falls_back(guest.name, problem)):
             raise refused(guest, problem)
         return ""
 
@@ -77,6 +68,22 @@ class Probes(Readable):
         for client, read in self._reads.items():
             await read
             client.close()
+
+    async def _problem(self, name: str) -> str:
+        try:
+            async with deadlines.timeout(PATIENCE):
+                return await self._ask(name)
+        except (httpx.HTTPError, OSError) as error:
+            raise_if_ours(error)
+            return UNTRUSTED if "CERTIFICATE_VERIFY" in str(error) else type(error).__name__
+
+    async def _falls_back(self, name: str, problem: str) -> bool:
+        """Ask only the port from now on, if the server runs and fails each handshake."""
+        service = self._services[name]
+        if why := await port_only.reason(service, problem, PATIENCE):
+            self._services[name] = Probed(probe=f"connect://{service.url.netloc}")
+            reporter.say(f"warning: {name} {why}, so its open port counts as up; {ONLY}")
+        return bool(why)
 
     async def _ask(self, name: str) -> str:
         """Return what is wrong, or ""."""
@@ -132,7 +139,7 @@ def silent(services: Mapping[str, Probed]) -> list[str]:
 
 def _with_hint(service: Probed, problem: str) -> str:
     """Return a problem, with the way out if a sound server may have failed the handshake."""
-    if service.protocol and problem in UNSPOKEN:
+    if service.protocol and problem in port_only.UNSPOKEN:
         return f"{problem}; if it runs, but greets late or not in plain {service.protocol}, {ONLY}"
     return problem
 

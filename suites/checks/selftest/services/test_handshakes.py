@@ -104,6 +104,7 @@ def replayed(server, answers, ask, scheme):
 
     def serve():
         with server.accept()[0] as client:
+            server.shutdown(socket.SHUT_RDWR)  # a second look is refused
             heard = []
             for number, answer in enumerate(answers):
                 heard += [client.recv(999)] if number else []
@@ -141,6 +142,10 @@ def test_a_failed_handshake_names_the_probe_that_makes_none(server, monkeypatch)
     monkeypatch.setitem(USUAL_PORTS, server.getsockname()[1], "smtp")
     [line], _ = replayed(server, [b""], probes.silent, "tcp")
     assert line.endswith("write connect://HOST:PORT)")
+
+
+def test_connect_makes_no_handshake(server, monkeypatch):
+    monkeypatch.setitem(USUAL_PORTS, server.getsockname()[1], "smtp")
     assert replayed(server, [b""], probes.silent, "connect")[0] == []
 
 
