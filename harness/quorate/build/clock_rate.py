@@ -17,13 +17,14 @@ def use_with_clock(lab: Lab, plan: Plan) -> None:
         LabError: it cannot be measured.
     """
     if "clock_rate" in plan.model_fields_set or lab.accel is Acceleration.KVM:
-        lab.pace = Setting(plan.clock_rate)
+        setting = Setting(plan.clock_rate)
     else:
-        lab.pace = setting_for(quick_rate(plan), _slowness(lab))
-    rate = max(0.04, round(lab.pace.working_rate, 3))
+        setting = setting_for(quick_rate(plan), _slowness(lab))
+    lab.clock.setting = setting
+    rate = max(0.04, round(setting.working_rate, 3))
     lab.use(plan.model_copy(update={"clock_rate": rate}))
     milestones.facts["clock_rate"] = f"{rate:g}"
-    milestones.facts["clock"] = "adaptive" if lab.pace.quick_rate else "fixed"
+    milestones.facts["clock"] = "adaptive" if setting.quick_rate else "fixed"
 
 
 def _slowness(lab: Lab) -> float:

@@ -32,8 +32,8 @@ class MachineThreads:
                 if cpus := [t for t in tasks if (t / "comm").read_text().startswith("CPU ")]:
                     self._files[pid] = [(_open(t / "stat"), _open(t / "schedstat")) for t in cpus]
 
-    def look(self) -> tuple[int, int]:
-        """Return how many threads have work now, and their nanoseconds since the last look."""
+    def sample(self) -> tuple[int, int]:
+        """Return how many threads have work now, and their nanoseconds since the last call."""
         working = ran_ns = 0
         for pid, threads in [*self._files.items()]:
             try:
@@ -57,7 +57,7 @@ def _open(file: Path) -> int:
     return os.open(file, os.O_RDONLY)
 
 
-def pace(page: Page, threads: MachineThreads) -> None:
+def write_ticks(page: Page, threads: MachineThreads) -> None:
     """Write ticks until this process is killed."""
     policy, ticks = RatePolicy(len(os.sched_getaffinity(0))), 0
     looked_ns = time.monotonic_ns() - TICK_NS
@@ -67,7 +67,8 @@ def pace(page: Page, threads: MachineThreads) -> None:
         else:
             if ticks % SEARCH_TICKS == 0:
                 threads.search()
-            (wanted, ran_ns), before_ns, looked_ns = threads.look(), looked_ns, time.monotonic_ns()
+            wanted, ran_ns = threads.sample()
+            before_ns, looked_ns = looked_ns, time.monotonic_ns()
             got = ran_ns / max(TICK_NS, looked_ns - before_ns)
             rate = policy.next_rate(page.working_rate, wanted=wanted, got=got)
             begins_ns = page.extend(rate, share=policy.share, missed=policy.missed)
@@ -79,7 +80,7 @@ def main() -> None:
     """Pace the page that the argument names. A late pacer holds the clock, so it goes first."""
     with suppress(OSError):  # as in most containers
         os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
-    pace(Page(Path(sys.argv[1])), MachineThreads(os.getppid()))
+    write_ticks(Page(Path(sys.argv[1])), MachineThreads(os.getppid()))
 
 
 if __name__ == "__main__":

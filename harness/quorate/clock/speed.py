@@ -1,12 +1,12 @@
 """The working rate that fits this machine. It follows the speed that the nodes measure."""
 
 from collections import defaultdict, deque
+from functools import cache
 
 from quorate.clock.page import Page, Setting, adaptive_page
-from quorate.plan.plan import Plan
+from quorate.plan.load import load
+from quorate.plan.plan import Acceleration, Plan
 
-EXPECTED_MS = 1.3
-"""The nodes' calculation on the machine on which the limits of `tcg` were measured."""
 MARGIN = 0.8
 """Slowness that the lab should have by its own clock. Tests can be judged up to 1.8."""
 SLOWEST = 4.0
@@ -18,6 +18,12 @@ FRESH_S = 0.1
 """Age up to which a calculation has run at about the present rate."""
 SAMPLES = 16
 """Calculations of each node, one in each second of the lab, from which the speed is known."""
+
+
+@cache
+def expected_ms() -> float:
+    """Return the nodes' calculation on the machine on which the limits of `tcg` were measured."""
+    return load().timings[Acceleration.TCG].calculation_ms
 
 
 def quick_rate(plan: Plan) -> float:
@@ -36,7 +42,7 @@ class SpeedFollower:
     """Sets the working rate of a clock by the last calculations of the nodes."""
 
     def __init__(self, page: Page) -> None:
-        self._page = page
+        self._page, self._expected_ms = page, expected_ms()
         self._real_ms: dict[str, deque[tuple[float, float]]] = defaultdict(
             lambda: deque(maxlen=SAMPLES)
         )
@@ -63,5 +69,5 @@ class SpeedFollower:
             for samples in self._real_ms.values()
         )
         if usual := [took[len(took) // 4] for took in recent if len(took) >= SAMPLES // 2]:
-            page.set(setting_for(page.setting.quick_rate, min(usual) / EXPECTED_MS))
+            page.set(setting_for(page.setting.quick_rate, min(usual) / self._expected_ms))
         return at_working_rate_ms

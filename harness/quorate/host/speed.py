@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from math import inf
 from statistics import fmean, quantiles
 
-from quorate.clock.speed import EXPECTED_MS, quick_rate, setting_for
+from quorate.clock.speed import expected_ms, quick_rate, setting_for
 from quorate.errors import LabError
 from quorate.lab import choices
 from quorate.lab.images.image import Image
@@ -49,7 +49,7 @@ def measure_slowness(node: Image) -> float:
 
     with reporter.step("measuring this machine"), ThreadPoolExecutor(PROBES) as pool:
         measured_ms = fmean(pool.map(probe, range(PROBES)))
-    return measured_ms / EXPECTED_MS
+    return measured_ms / expected_ms()
 
 
 def remember_slowness(state: State, slowness: float) -> None:

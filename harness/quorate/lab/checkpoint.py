@@ -25,6 +25,7 @@ from quorate.lab.hypervisor import FORGET, Hypervisor
 from quorate.lab.images.disk import overlay
 from quorate.lab.saved_machine import files_of
 from quorate.lab.state import State
+from quorate.lab.suspension import is_emulated
 from quorate.progress import log, reporter
 
 MANIFEST = "manifest.json"
@@ -57,6 +58,11 @@ class Checkpoint:
             return str(self._manifest()["identity"])
         except (OSError, ValueError, KeyError):
             return None
+
+    @property
+    def is_emulated(self) -> bool:
+        """Whether its machines ran without KVM."""
+        return any(map(is_emulated, self._manifest()["domains"].values()))
 
     def valid_for(self, digest: str) -> bool:
         """Return whether there is a complete checkpoint, made from the inputs of this digest."""

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import IO
 
 from quorate import lab_time
-from quorate.clock.page import Page, Setting
 from quorate.errors import InputError, LabError
 from quorate.lab import (
     accel,
@@ -28,6 +27,7 @@ from quorate.lab.fence_device import start_fence_device
 from quorate.lab.hypervisor import Hypervisor
 from quorate.lab.images import firmware, image
 from quorate.lab.keys import make_keys, redact
+from quorate.lab.lab_clock import LabClock
 from quorate.lab.lab_host import Cables, LabHost
 from quorate.lab.machines import Machines, definition_digest
 from quorate.lab.power_events import yield_processors
@@ -62,8 +62,6 @@ class Lab:
     unchanged: Plan | None = None
     """The plan without a change that the lab's own plan has. A change may be bad, so it must not
     decide whether KVM works."""
-    pace: Setting | None = None
-    """How the clock of the emulated lab runs. Without it, the plan's rate is fixed."""
     _kvm_failure = ""
 
     def __init__(self, plan: Plan, state: State, *, wanted_accel: str) -> None:
@@ -71,6 +69,7 @@ class Lab:
         self.plan = plan
         self.state = state
         self.capsule = Capsule(state)
+        self.clock = LabClock(state.clock)
         self.checkpoint = Checkpoint(state.checkpoint, state.disks)
         self.shell = SshShell(state.keys / "ssh", reads_ssh_config=False)
         self._wanted_accel = wanted_accel
@@ -226,18 +225,8 @@ class Lab:
         self.capsule.enter_network()
         # A killed machine closes no connection, so each command would wait for its deadline.
         self.capsule.when_ended(self.forget_connections)
-        self._follow_clock()
+        self.clock.follow(self.capsule)
         self._hypervisor = Hypervisor(self.capsule.libvirt_uri, self._yield_processors)
-
-    def _follow_clock(self) -> None:
-        """Read the time from the lab's clock, for as long as that runs."""
-        if not self.state.clock.exists():
-            return
-        page = Page(self.state.clock)
-        if self.pace:
-            page.set(self.pace)
-        lab_time.follow(page)
-        self.capsule.when_ended(lambda: lab_time.leave(page))
 
     def save(self, stack: str) -> None:
         """Save the cluster's present state as the checkpoint, and restore it."""
@@ -311,10 +300,8 @@ class Lab:
         if not any(frozen.valid_for(base.identity or "") for base in bases):
             available = ", ".join(self.state.frozen_moments) or "nothing"
             raise LabError(f"nothing frozen as {name!r}; there is: {available}")
-        if self.state.clock.exists():
-            self.pace = Page(self.state.clock).setting
-        else:
-            self.accel = Acceleration.KVM
+        self.accel = Acceleration.TCG if frozen.is_emulated else Acceleration.KVM
+        self.clock.keep_setting()
         self._start(keep=True)
         frozen.define(self.hypervisor)
         dead_end.add(self.plan)
@@ -334,10 +321,8 @@ class Lab:
         """See `Target.run_later`. A shell in the capsule sleeps until then."""
         options = ("--lab", self.state.name, "--lab-dir", self.state.root)
         words = map(str, (sys.executable, "-m", "quorate.cli", *command, *options))
-        sleep = ["sleep"]
-        if self.state.clock.exists():
-            sleep = [sys.executable, "-m", "quorate.clock.page", str(self.state.clock)]
-        script = f"{shlex.join(sleep)} {after.total_seconds():.0f} && exec {shlex.join(words)}"
+        sleep = f"{shlex.join(self.clock.sleep)} {after.total_seconds():.0f}"
+        script = f"{sleep} && exec {shlex.join(words)}"
         return self.capsule.spawn(["sh", "-c", script], log_to=self.state.folder / "expiry.log")
 
     def forget_connections(self) -> None:
@@ -352,19 +337,15 @@ class Lab:
             self._hypervisor.close()
             self._hypervisor = None
         self.capsule.stop()
-        self._leave_clock()
+        self.clock.leave()
 
     def close(self) -> None:
         """Release the lab. It ends, because its lifeline closes, unless it was started to stay."""
         self.forget_connections()
         self.capsule.leave()
-        self._leave_clock()
+        self.clock.leave()
         if self._lock is not None:
             self._lock.close()
-
-    def _leave_clock(self) -> None:
-        if isinstance(clock := lab_time.source(), Page):
-            lab_time.leave(clock)
 
     def _yield_processors(self, name: str) -> None:
         """Give a machine that boots less of the processors (see power_events.py)."""
@@ -375,9 +356,6 @@ class Lab:
     def _start(self, *, keep: bool) -> None:
         self.down()
         self.state.last_words.unlink(missing_ok=True)
-        self.state.clock.unlink(missing_ok=True)
-        if self.accel is Acceleration.TCG:
-            pace = self.pace or Setting(self.plan.clock_rate)
-            Page.create(self.state.clock, lab_time.now_s(), pace)
+        self.clock.renew(self.plan.clock_rate, is_emulated=self.accel is Acceleration.TCG)
         self.capsule.start(keep=keep)
         self.attach()

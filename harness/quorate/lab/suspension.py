@@ -38,9 +38,7 @@ def suspend(domains: Domains, threads: Executor) -> None:
         if bounded(lambda: _suspend_asleep(domains), threads):
             return
         time.sleep(SUSPEND_PAUSE_S)
-    raise LabError(
-        "no moment at which all machines sleep: end other work on this host, or lower clock_rate"
-    )
+    raise LabError("no moment at which all machines sleep: end other work on this host")
 
 
 @contextmanager
@@ -112,8 +110,9 @@ def _resume(domain: "libvirt.virDomain") -> None:
         domain.resume()
 
 
-def _emulated(domain: "libvirt.virDomain") -> bool:
-    return bool(domain.XMLDesc().startswith("<domain type='qemu'"))
+def is_emulated(definition: str) -> bool:
+    """Return whether a machine with this XML runs without KVM."""
+    return definition.startswith("<domain type='qemu'")
 
 
 def _asleep(domain: "libvirt.virDomain") -> bool:
@@ -122,7 +121,7 @@ def _asleep(domain: "libvirt.virDomain") -> bool:
     A machine under KVM need not be asleep, so for it the result is True.
     """
     hmp = libvirt_qemu.VIR_DOMAIN_QEMU_MONITOR_COMMAND_HMP
-    return not _emulated(domain) or "HLT=0" not in libvirt_qemu.qemuMonitorCommand(
+    return not is_emulated(domain.XMLDesc()) or "HLT=0" not in libvirt_qemu.qemuMonitorCommand(
         domain, "info registers -a", hmp
     )
 

@@ -99,7 +99,7 @@ def test_an_emulated_machine_is_paused_while_its_processor_sleeps(
     registers = chain(repeat("HLT=0", busy), repeat("HLT=1"))
     monkeypatch.setattr(suspension, "SUSPEND_PAUSE_S", 0)
     monkeypatch.setattr(suspension, "SUSPEND_LIMIT_S", 60 if done else 0.1)
-    monkeypatch.setattr(suspension, "_emulated", lambda _: True)
+    monkeypatch.setattr(suspension, "is_emulated", lambda _: True)
     monkeypatch.setattr(libvirt_qemu, "qemuMonitorCommand", lambda *_: next(registers))
     hypervisor.power_on("alpha")
     if done:

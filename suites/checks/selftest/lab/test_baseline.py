@@ -82,6 +82,7 @@ def frozen(opened, done, monkeypatch):
     monkeypatch.setattr(opened.checkpoint, "identity", "base", raising=False)
     kept = parts(done, "frozen", "save restore define")
     kept.valid_for = lambda identity: identity == "base"
+    kept.is_emulated = True
     monkeypatch.setattr(module, "Checkpoint", lambda *_: kept)
     return opened
 
@@ -104,6 +105,15 @@ def test_a_thawed_lab_is_a_new_capsule_in_the_old_moment(frozen, done):
         "fence device",
         "frozen restore",
     ]
+
+
+@pytest.mark.parametrize("is_emulated", [True, False])
+def test_only_a_lab_that_was_frozen_in_emulation_gets_a_clock(frozen, state, is_emulated):
+    """One that 0.7.0 has frozen has left no page."""
+    state.clock.unlink(missing_ok=True)
+    module.Checkpoint().is_emulated = is_emulated
+    frozen.thaw("run/test")
+    assert state.clock.exists() == is_emulated
 
 
 def test_a_lab_that_was_frozen_under_a_change_is_thawed(frozen, state, monkeypatch, done):

@@ -49,7 +49,7 @@ def test_the_machine_is_measured_once_before_the_first_build(lab, plan, monkeypa
     monkeypatch.setattr(speed, "measure_slowness", lambda _: measures.pop(0))
     begin_run(lab, plan)
     begin_run(lab, plan)
-    assert (rate_of(lab), lab.pace) == (0.4, Setting(0.4, quick_rate=0.8))
+    assert (rate_of(lab), lab.clock.setting) == (0.4, Setting(0.4, quick_rate=0.8))
     assert milestones.facts["clock"] == "adaptive"
     choices.forget_unused(lab.state)
     begin_run(lab, plan)
@@ -63,14 +63,14 @@ def test_the_users_rate_is_fixed_even_if_it_is_1(lab, tmp_path, where):
     ways = {"file": file, "profiles": [str(file)], "settings": ["clock_rate=1"]}
     speed.remember_slowness(lab.state, 2.0)
     begin_run(lab, load(**{where: ways[where]}))
-    assert (rate_of(lab), lab.pace, milestones.facts["clock"]) == (1, Setting(1.0), "fixed")
+    assert (rate_of(lab), lab.clock.setting, milestones.facts["clock"]) == (1, Setting(1.0), "fixed")
 
 
 def test_a_lab_with_kvm_keeps_real_time(lab, plan):
     lab.accel = Acceleration.KVM
     speed.remember_slowness(lab.state, 2.0)
     begin_run(lab, plan)
-    assert (rate_of(lab), lab.pace) == (1, Setting(1.0))
+    assert (rate_of(lab), lab.clock.setting) == (1, Setting(1.0))
 
 
 def test_a_changed_cluster_keeps_the_rate(lab, plan, monkeypatch):
