@@ -16,7 +16,7 @@ from datetime import timedelta
 from typing import Protocol
 
 LOOK_AGAIN_S = 0.01
-"""Real time in which the rate of a clock rises by no more than a third."""
+"""Real time after which a wait looks at the rate again. It ends late by no more than that."""
 SHORTEST_S = 0.0005
 """Shortest real wait. A clock that is held must not keep its readers busy."""
 

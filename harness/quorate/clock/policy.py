@@ -10,7 +10,8 @@ takes fewer."""
 FULL = 0.75
 """Share of the ticks with work from which the clock slows down. Any machine's work counts, so that
 a chain of short steps between two nodes does too."""
-RISE, FALL = 1.15, 0.85
+RISE, FALL = 2.0, 0.85
+"""The clock rises only after a tick without work. Two waves of probes are ten such ticks apart."""
 MEMORY = 20
 """Ticks over which shares are averaged."""
 ENOUGH = 0.8
@@ -40,7 +41,8 @@ class RatePolicy:
         self._busy += (bool(wanted) - self._busy) / MEMORY
         self._wanted += (min(wanted, self.cpus) - self._wanted) / MEMORY
         self._got += (got - self._got) / MEMORY
-        factor = 0.0 if self._streak >= BURST else FALL if self._busy > FULL else RISE
+        rise = 1.0 if wanted else RISE
+        factor = 0.0 if self._streak >= BURST else FALL if self._busy > FULL else rise
         self.rate = min(1.0, max(working_rate * self.share, self.rate * factor))
         return self.rate
 

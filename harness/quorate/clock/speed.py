@@ -11,9 +11,9 @@ MARGIN = 0.8
 """Slowness that the lab should have by its own clock. Tests can be judged up to 1.8."""
 SLOWEST = 4.0
 """The highest slowness that the rate follows."""
-TWIN, SMALL_TWIN = 0.2, 0.3
+TWIN, SMALL_TWIN = 0.2, 0.25
 """A twin has the timeouts of hardware, so its rate is this share of the usual one. With six booted
-VMs, the survivor's CPU is the limit. With two, it idles two thirds of the time."""
+VMs, the survivor's CPU is the limit. With two, it is the limit of 3 s for a VM's start."""
 FRESH_S = 0.1
 """Age up to which a calculation has run at about the present rate."""
 SAMPLES = 16

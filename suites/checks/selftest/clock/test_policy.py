@@ -25,6 +25,16 @@ def test_a_burst_has_the_working_rate():
     assert after(*[IDLE] * 100, *[ONE_NODE] * BURST).rate == WORKING
 
 
+def test_a_pause_after_a_burst_soon_runs_in_real_time():
+    assert after(*[IDLE] * 100, *[ONE_NODE] * BURST, *[IDLE] * 4).rate == 1
+
+
+def test_a_step_after_a_short_pause_does_not_raise_it():
+    paused = after(*[IDLE] * 100, *[ONE_NODE] * BURST, IDLE)
+    before = paused.rate
+    assert after(*[ONE_NODE] * 3, policy=paused).rate == before
+
+
 def test_a_chain_of_short_steps_has_it_too():
     assert after(*[IDLE] * 100, *[*[ONE_NODE] * (BURST - 1), IDLE] * 30).rate < 1.2 * WORKING
 
