@@ -22,6 +22,9 @@ from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 
 USUAL_SLOWNESS = 2.0
+SPEEDUP = {False: 1.2, True: 2.0}
+"""Without and with the timers of hardware: an adaptive clock's mean rate, in working rates. On a
+twin it was 1.5 in a move, 2.0 in a power cut, and 3.7 with a flapping link."""
 GUESSES_S = {False: (50, 14, 42), True: (12, 30, 25)}
 """In seconds of the lab, without and with the timers of hardware: a test with a fault, and what the
 marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
@@ -62,11 +65,14 @@ class Estimate:
 
     @cached_property
     def rate(self) -> float:
-        """The clock rate that the lab is likely to have."""
+        """The mean clock rate that the lab is likely to have."""
         if self._has_kvm or "clock_rate" in self.plan.model_fields_set:
             return self.plan.clock_rate
         slowness = known_slowness(self.state) or USUAL_SLOWNESS
-        return setting_for(quick_rate(self.plan), slowness).working_rate
+        return self._mean_rate(setting_for(quick_rate(self.plan), slowness).working_rate)
+
+    def _mean_rate(self, working_rate: float) -> float:
+        return min(1.0, working_rate * SPEEDUP[self.plan.hardware_timers])
 
     def build_s(self, sides: Sides) -> float:
         """Return the time until the first test with a change, if the images are there."""
@@ -124,9 +130,10 @@ class Estimate:
         return found
 
     def _rate_of(self, run: Path) -> float:
-        """Return the clock rate of a run; 0 if it had other timers or another cluster."""
+        """Return the mean clock rate of a run; 0 if it had other timers or another cluster."""
         facts, plan = read_values(run / FACTS), read_values(run / PLAN)
         kind = facts.get("profile") == "kvm", plan.get("hardware_timers"), plan.get("twin", {})
         is_alike = kind[:2] == (self._has_kvm, self.plan.hardware_timers)
         is_same = is_alike and kind[2].get("of", "") == self.plan.twin.of
-        return float(facts.get("clock_rate", 0)) if is_same else 0
+        rate = float(facts.get("clock_rate", 0)) if is_same else 0
+        return self._mean_rate(rate) if facts.get("clock") == "adaptive" else rate

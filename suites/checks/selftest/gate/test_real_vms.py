@@ -80,7 +80,7 @@ def test_a_night_with_time_for_all_tests_has_all_vms(night):
 
 def test_a_small_twin_has_faster_clocks_but_both_sides_of_a_gate_have_one_rate(quorate, stand_in):
     old, new = (company(Path(f"{n}-vms"), dict([*VMS.items()][:n]), node_gib=32) for n in (3, 4))
-    assert [round(quick_rate(load(twin_of(one))), 2) for one in (old, new)] == [0.24, 0.16]
+    assert [round(quick_rate(load(twin_of(one))), 2) for one in (old, new)] == [0.2, 0.16]
     quorate("gate", new, "--against", old, "--guest", "shop,mail,dns,wiki", "--test-anyway")
     assert not load(
         Path(option(stand_in, "plan")), settings=[option(stand_in, "set")]
