@@ -4,6 +4,7 @@ from quorate.judge.judgement import Judgement
 
 REMEDIES = {
     "load.strangers": "Run nothing else on this machine, and repeat the test.",
+    "load.slow": "Repeat the test. If it stays invalid, set a fixed `clock_rate` below the run's.",
     "load": "Repeat the test with fewer other programs and labs, and without a fixed `clock_rate`.",
     "emulator": "Repeat the test. With KVM, no guest hangs like that.",
     "fault": "Repeat the test. Its evidence shows what the node answered about the fault.",
