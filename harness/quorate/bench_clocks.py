@@ -16,9 +16,10 @@ from rich.console import Console
 from rich.markup import escape
 from rich.table import Table
 
-from quorate.judge.judgement import Judgement
+from quorate.judge.judgement import Verdict
 from quorate.runs.junit import cases
 from quorate.runs.run_folder import FACTS, read_values
+from quorate.runs.store import stored
 
 TESTS = {
     "power cut": ("failover", "test_guest_moves_when_its_node_loses_power"),
@@ -78,20 +79,21 @@ def _measure(name: str, clock: str, arguments: Sequence[str]) -> Measured:
     _quorate("test", "-q", *arguments, allowed=range(11))
     after, real_s = psutil.cpu_times(), time.monotonic() - began_s
     idle_s = after.idle + after.iowait - before.idle - before.iowait
-    results = [case.result for case in cases(LATEST) if case.result]
-    if not results:
-        sys.exit(f"bench: the {name} has no result; see {LATEST}")
-    verdicts = ", ".join(result.verdict for result in results)
     idle = idle_s / real_s / (psutil.cpu_count() or 1)
     print(f"bench: {name}, {clock}: {real_s:.0f} s, CPUs {idle:.0%} idle", flush=True)
-    return Measured(name, clock, real_s, idle, verdicts, *_outage(results[-1]))
+    return Measured(name, clock, real_s, idle, *result_of(LATEST))
 
 
-def _outage(judged: Judgement) -> tuple[float, dict[str, float]]:
+def result_of(run: Path) -> tuple[str, float, dict[str, float]]:
+    """Return the verdicts of a run's only test, its longest outage, and its failover's phases."""
+    if not (judged := next(iter(stored(run).values()), None)):
+        sys.exit(f"bench: the test has no verdict; see {run}")
+    tries = [*(Verdict.INVALID for case in cases(run) if case.runs_again), judged.verdict]
     services = [*judged.reads.values(), *judged.writes.values()]
     longest_s = max((one.length_s for service in services for one in service.outages), default=0.0)
     failovers = ({one.phase: one.length_s for one in service.phases} for service in services)
-    return longest_s, max(failovers, key=lambda phases: sum(phases.values()), default={})
+    phases_s = max(failovers, key=lambda phases: sum(phases.values()), default={})
+    return ", ".join(tries), longest_s, phases_s
 
 
 def _quorate(*words: str, allowed: Sequence[int] = (0,)) -> None:
