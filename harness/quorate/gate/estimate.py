@@ -24,7 +24,7 @@ from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 USUAL_SLOWNESS = 2.0
 SPEEDUP = {False: 1.2, True: 2.0}
 """Without and with the timers of hardware: an adaptive clock's mean rate, in working rates. On a
-twin it was 1.5 in a move, 2.0 in a power cut, and 3.7 with a flapping link."""
+twin it was 1.7 in a move, 2.3 in a power cut, and 5.1 with a flapping link."""
 GUESSES_S = {False: (50, 14, 42), True: (12, 30, 25)}
 """In seconds of the lab, without and with the timers of hardware: a test with a fault, and what the
 marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
