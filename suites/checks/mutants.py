@@ -1,4 +1,4 @@
-"""`make mutants`: mutate the judge, and check that its self-tests detect the mutants.
+"""`make mutants`: mutate the judge and the gate's rows, and check that self-tests detect that.
 
 It tests one mutant in ten: those whose number ends with a digit. Each surviving mutant is printed
 with its change. `EQUIVALENT` explains those whose change no test can detect. They count as
@@ -19,9 +19,8 @@ MOST_SURVIVORS = 0.03
 DIGIT = "7"
 FOLDER = Path("mutants")
 """The checkout as mutmut expects it: it finds a package only in a folder called `src`."""
-LINKS = {"src": "harness"} | {
-    name: name for name in ("suites", "fixtures", "conftest.py", "pytest.ini", "pyproject.toml")
-}
+SAME = ("docs", "examples", "fixtures", "suites", "conftest.py", "pytest.ini", "pyproject.toml")
+LINKS = {"src": "harness"} | {name: name for name in SAME}
 KILLED = ("killed", "timeout", "segfault", "caught by type check")
 EQUIVALENT: Mapping[tuple[str, str], str] = {
     ("", 'float("INF")'): "the same number",
