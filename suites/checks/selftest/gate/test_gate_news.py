@@ -15,6 +15,7 @@ from quorate.record.finding import Finding
 from quorate.report.comparison import conclusions
 from quorate.runs import night, pytest_process
 from quorate.runs.comparison import compare
+from quorate.runs.outcome import outcome_of
 
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import verdict_of_reads
@@ -129,3 +130,9 @@ def test_a_stopped_service_lets_its_run_clean_up(tmp_path):
         pytest_process.run_module("child", [], cwd=tmp_path)
     assert (tmp_path / "cleaned").exists()
     assert signal.getsignal(signal.SIGTERM) is before
+
+
+@pytest.mark.parametrize(("why", "is_new"), [("a race", False), ("a slow disk", True)])
+def test_a_gap_is_old_if_the_first_release_has_stored_it_with_the_same_reason(why, is_new):
+    old = judged(gaps=verdict_of_reads(65, gaps=[f"65 s of 45 s ({why}; wait)"]).gaps)
+    assert outcome_of("test_cut", [old], [GAP]).worse is is_new

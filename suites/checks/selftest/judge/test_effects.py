@@ -1,11 +1,15 @@
 """What a fault can cause, and until when."""
 
+from math import inf
+
 import pytest
 from quorate.faults.fault import as_json
 from quorate.judge.measures.effects import active, intended
 from quorate.record.effects import effects_of
+from quorate.record.events import FencingAllowed
 
 from suites.checks.selftest.faults.examples import ALL, PLAN
+from suites.checks.selftest.node_events import line, power
 from suites.checks.selftest.records import fault, record, step
 
 FAULT = fault(10, "alpha")
@@ -55,3 +59,13 @@ def test_a_fault_states_no_more_effects_than_its_stored_form_of_an_earlier_relea
     assert stated.lingers == read.lingers
     assert read.power in (stated.power, "may be cut")
     assert stated.guest == read.guest or not one.disturbs_guests
+
+
+@pytest.mark.parametrize(
+    ("events", "from_s"), [([], 20), ([power(60, "bravo")], 20), ([power(15, "bravo")], inf)]
+)
+def test_a_stop_that_hangs_allows_a_fencing_whether_or_not_one_follows(events, from_s):
+    allows = FencingAllowed(at_s=1, node="bravo", why="so", when="a stop fails")
+    text = " notice: Requesting local execution of stop operation for web on bravo"
+    hung = record(allows, line(20, "bravo", "pacemaker-controld", text), events)
+    assert intended(hung, "bravo", by_journals=True) == [(from_s, inf)]

@@ -6,10 +6,15 @@ from quorate.record.finding import Doubt, Finding
 from quorate.record.status import Pacemaker
 
 from suites.checks.selftest.node_events import host_load, power, view
-from suites.checks.selftest.records import record
+from suites.checks.selftest.records import cut, record
 
 PROBE, AGENT, JOURNAL = ("http_probe web",), ("node_agent alpha",), ("journals alpha",)
 CLOCKS = ("clock alpha", "clock bravo")
+TIMED_OUT = Pacemaker(failures=("web_monitor_10000 on bravo: timed out",))
+
+
+def banned(guest):
+    return Pacemaker(bans=(f"drbd-fence-by-handler-{guest}-drbd-{guest}-clone",))
 
 
 def found(rule="I11.reads", from_s=10, until_s=20):
@@ -126,7 +131,7 @@ def test_load_delays_the_stop_without_quorum_by_no_more_than_it_lasts(until_s, e
         (power(11, "alpha"), False),
         (power(11, "bravo"), True),
         (view(11, Pacemaker()), False),
-        (view(11, Pacemaker(failures=("web_monitor_10000 on bravo: timed out",))), True),
+        (view(11, TIMED_OUT), True),
     ],
 )
 def test_load_explains_a_failback_only_by_a_failure_that_it_may_have_caused(event, excused):
@@ -146,3 +151,55 @@ def test_the_time_of_a_failover_is_granted_if_the_load_caused_one(lost_s, until_
 )
 def test_load_explains_an_alarm_only_if_it_explains_each_repeat(first_s, last_s, excused):
     assert explained(record(), found("I9.line", first_s, last_s), [load()]) is excused
+
+
+@pytest.mark.parametrize(
+    ("reason", "events", "excused"),
+    [
+        ("not in 20 s: web answers", [], True),
+        ("no fence device covers alpha", [], False),
+        ("no fence device covers alpha", [power(12, "bravo")], True),
+        ("Pacemaker's scheduler can place web nowhere", [], False),
+        ("Pacemaker's scheduler can place web nowhere", [power(12, "bravo")], True),
+        ("Pacemaker's scheduler can place web nowhere", [view(12, TIMED_OUT)], True),
+        ("Pacemaker's scheduler can place web nowhere", [view(12, banned("web"))], True),
+        ("Pacemaker's scheduler can place web nowhere", [view(12, banned("shop"))], False),
+    ],
+)
+def test_load_explains_a_dead_end_only_if_it_can_have_barred_the_guest(reason, events, excused):
+    waited = Finding(rule="expected", from_s=10, until_s=30, facts={"reason": reason})
+    assert explained(record(cut(5, "alpha"), events), waited, [load()]) is excused
+
+
+@pytest.mark.parametrize(
+    ("rule", "limit", "length_s", "excused"),
+    [
+        ("expected", None, 109, True),
+        ("expected", None, 111, False),
+        ("I4.stayed", 30, 44, True),
+        ("I4.stayed", 30, 46, False),
+    ],
+)
+def test_a_slow_machine_stretches_a_limit_or_else_one_failover(rule, limit, length_s, excused):
+    half_slower = host_load(20, strangers=1 / 3)
+    lasted = Finding(rule=rule, from_s=10, until_s=10 + length_s, limit=limit)
+    slow = Doubt(rule="load.slow", from_s=10, until_s=40, value=1.5)
+    assert explained(record(half_slower), lasted, [slow]) is excused
+
+
+@pytest.mark.parametrize(
+    ("subject", "until_s", "excused"),
+    [
+        ("web", 40, True),
+        ("web.redis", 40, True),
+        ("", 40, True),
+        ("shop", 40, False),
+        ("web", 25, False),
+    ],
+)
+def test_a_guest_that_hangs_in_the_emulator_explains_only_its_later_trouble(
+    subject, until_s, excused
+):
+    hang = Doubt(rule="emulator", subject="web", from_s=30)
+    silent = Finding(rule="I11.reads", subject=subject, from_s=10, until_s=until_s)
+    assert explained(record(), silent, [hang]) is excused

@@ -10,6 +10,8 @@ from quorate.record.timeline import read
 
 from suites.checks.selftest.broken_runs import unpacked
 from suites.checks.selftest.doctored import edited, honest
+from suites.checks.selftest.node_events import fenced, node_samples, power
+from suites.checks.selftest.records import cut, record
 from suites.checks.selftest.views import started
 
 
@@ -55,3 +57,11 @@ def test_only_after_a_shutdown_the_role_of_the_guest_decides(unlogged, power, ro
 def test_a_node_that_has_kept_its_power_need_not_be_missed(unlogged):
     record = edited(edited(unlogged, PowerChange, None), ClusterView, None)
     assert of_web(record) == Recovery("web", "promotion", "bravo")
+
+
+def test_of_two_nodes_that_were_promoted_in_turn_the_first_has_failed_to_start_it():
+    lost = [*node_samples(0, 10, "alpha", runs="web"), cut(10, "alpha"), power(10.2, "alpha")]
+    tried = node_samples(20, 30, "bravo", primary="web") + node_samples(31, 60, "bravo")
+    back = [power(25, "alpha", "started"), *node_samples(40, 60, "alpha", primary="web", boot="2")]
+    both = record(lost, fenced(15, "alpha"), tried, back)
+    assert of_web(both) == Recovery("web", "start", "bravo", "alpha")
