@@ -44,11 +44,14 @@ def opened(at_s=0.0, *, token_s=3, quorum_stop_s=30, acceleration="tcg"):
     )
 
 
-def record(*events):
-    """Return a record of these events, which is settled from its first moment and closed."""
+def record(*events, **stated):
+    """Return a record of these events, which is settled from its first moment and closed.
+
+    `stated` is what its first event says otherwise.
+    """
     flat = [e for part in events for e in ([part] if isinstance(part, Event) else part)]
     end_s = max((event.at_s for event in flat), default=1.0)
-    return Record([opened(), Settled(at_s=0), *flat, Closed(at_s=end_s)])
+    return Record([opened().model_copy(update=stated), Settled(at_s=0), *flat, Closed(at_s=end_s)])
 
 
 def cut(at_s, node):
