@@ -16,7 +16,7 @@ from suites.checks.selftest.node_events import (
     started,
     survey,
 )
-from suites.checks.selftest.records import cut, opened
+from suites.checks.selftest.records import cut, opened, record
 from suites.checks.selftest.sentences import sentences
 
 
@@ -46,6 +46,11 @@ def test_an_agent_that_was_started_again_is_named_with_its_number_of_starts():
 @pytest.mark.parametrize("stream", ["drbd", "libvirt"])
 def test_a_stream_of_events_must_not_end(stream):
     assert reasons(blind(50, stream, "alpha")) == [f"{stream}: alpha: no answer"]
+
+
+def test_a_stream_that_has_ended_leaves_its_node_unseen_from_then_on():
+    [doubt] = unreliable(record(RELIABLE, blind(50, "drbd", "alpha")))
+    assert (doubt.subject, doubt.from_s, doubt.until_s) == ("alpha", 50, None)
 
 
 def test_each_console_must_be_read():

@@ -4,6 +4,7 @@ from math import inf
 from pathlib import Path
 
 import pytest
+from quorate.judge.doubts.emulator import hung_guests
 from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge
 from quorate.observe.stuck_boot import boot_state
@@ -11,6 +12,7 @@ from quorate.record.events import ConsoleLine, DomainChange, Failure, Kept, Reco
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.doctored import at, honest, running, unacknowledged, unanswered
+from suites.checks.selftest.records import record
 
 CAPTURED = Path(__file__).parents[1] / "captured"
 
@@ -68,6 +70,22 @@ def test_a_guest_that_was_not_seen_to_spin_fails():
 def test_a_guest_that_has_panicked_fails():
     panic = ConsoleLine(at_s=at(101), machine="bravo-web", text="Kernel panic - not syncing: OOM")
     assert verdict_with(seen("spinning"), panic).verdict is Verdict.FAIL
+
+
+@pytest.mark.parametrize(
+    ("machine", "text", "count"),
+    [
+        ("bravo-web", "[ 1.9] Kernel panic - not syncing: VFS: Unable to mount root fs", 0),
+        ("bravo-web", "[ 0.0] Linux version 6.1", 1),
+        ("bravo-shop", "[ 1.9] Kernel panic - not syncing: OOM", 1),
+    ],
+)
+def test_only_its_own_panic_clears_the_emulator(machine, text, count):
+    state, said = seen("spinning"), ConsoleLine(at_s=at(99), machine=machine, text=text)
+    found = hung_guests(record(state, said))
+    assert [(d.subject, d.from_s, d.until_s, d.value, d.facts) for d in found] == count * [
+        ("web", state.started_s, at(100), state.cpu_s, {"node": "bravo"})
+    ]
 
 
 def test_a_hang_excuses_nothing_else():

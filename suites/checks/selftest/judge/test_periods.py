@@ -89,6 +89,22 @@ def test_only_a_guest_that_stops_on_that_node_counts(machine, detail):
     assert not at_guest_stop(record(change(100, machine, detail)), error_line(101))
 
 
+@pytest.mark.parametrize(
+    ("node", "result", "after_s", "stops"),
+    [
+        ("bravo", "ok", 1, True),
+        ("bravo", "ok", -1, False),
+        ("bravo", "ok", AFTER_STOP_S + 0.5, False),
+        ("bravo", "error", 1, False),
+        ("alpha", "ok", 1, False),
+    ],
+)
+def test_without_an_agent_pacemaker_reports_the_stop_afterwards(node, result, after_s, stops):
+    text = f" notice: Result of stop operation for web on {node}: {result}"
+    logged = record(line(100 + after_s, node, "pacemaker-controld", text), unoffered=["node_agent"])
+    assert at_guest_stop(logged, error_line(100)) is stops
+
+
 @pytest.mark.parametrize("moment", [in_place, in_fault])
 def test_the_end_of_a_fault_may_be_later_by_the_uncertainty_of_a_clock(moment):
     events = record(EVENTS[moment])

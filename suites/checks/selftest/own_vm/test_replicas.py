@@ -60,6 +60,13 @@ def test_what_it_wrote_without_a_peer_must_be_resynced(record, old, new):
     assert outcome(differing(reworded(record(), old, new))) == NOT_RESYNCED
 
 
+def test_a_missing_resync_names_the_node_whose_journal_lacks_it_and_the_time_alone():
+    [found] = copies_equal(differing(reworded(own(honest()), "Began resync", "")))
+    assert (found.subject, found.facts) == ("web", {"node": "bravo"})
+    assert found.witnesses == (("journals bravo",),)
+    assert at(0) < found.from_s < at(30) < found.until_s < at(70)
+
+
 def test_a_vm_that_confirmed_no_write_without_a_peer_needs_no_resync():
     record = differing(reworded(own(honest()), "Began resync", ""))
     assert not [*copies_equal(Record(map(unacknowledged("web", 0, 64), record.events)))]
