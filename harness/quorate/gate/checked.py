@@ -102,7 +102,7 @@ def _of_forecast(worse: Worse) -> Row:
 
 def _largest(forecast: Forecast) -> dict[str, tuple[int, int]]:
     sizes, most = forecast.memory_mib.items(), forecast.maximum_mib
-    return {node: (max(need, most.get(node, 0)), room) for node, (need, room) in sizes}
+    return {node: (max(need, most[node]), room) for node, (need, room) in sizes}
 
 
 def gib(mib: int) -> str:

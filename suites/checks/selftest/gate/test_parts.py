@@ -71,7 +71,26 @@ def test_a_row_has_the_values_and_the_node_but_no_secret(gate):
     assert "not set -> cycle" in texts["part:fence-east:method"]
     assert "/srv/setup.iso" in texts["part:shop:disk"]
     assert "on west: not set -> mtu 9000" in texts["part:interfaces"]
+    assert "wpa-psk ****" in texts["part:interfaces"]
     assert "sesame" not in str(rows)
+
+
+def test_a_protection_has_its_own_row_only_for_a_service_of_the_cluster(gate):
+    shown = "Id=pacemaker.service\nCPUWeight=100\n\nId=backup.service\nCPUWeight=50\n"
+    files = [f"{node}/systemctl_show.txt" for node in ("east", "west")]
+    edits = [(file, f"={old}\n", f"={old}0\n") for file in files for old in (100, 50)]
+    rows, _ = gate(*edits, both=[(file, "", shown) for file in files])
+    texts = {row.name: row.text for row in rows}
+    assert "CPUWeight of pacemaker: 100 -> 1000" in texts["part:pacemaker:CPUWeight"]
+    assert ": CPUWeight=50 -> CPUWeight=500;" in texts["part:systemctl_show.txt"]
+
+
+def test_a_larger_maximum_of_a_vm_is_unknown_on_nodes_of_unknown_size(tmp_path):
+    balloon = "shop.xml", "</memory>", "</memory><currentMemory unit='GiB'>8</currentMemory>"
+    old = company(tmp_path / "old", VMS, balloon)
+    new = company(tmp_path / "new", VMS | {"shop": 16}, balloon)
+    texts = open_texts(checked.of_check(compare(*clusters([new]), *clusters([old]))))
+    assert "a survivor needs 20 GiB, and has an unknown size" in texts["forecast:memory"]
 
 
 def test_a_new_vm_like_the_others_has_no_open_row(gate):
