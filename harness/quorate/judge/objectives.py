@@ -6,7 +6,6 @@ from quorate.judge.allowances import with_restart
 from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.slowness import AROUND_S, MOST, slowness
-from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.results import Excused, Measured, Timed, counted, result_of_losses, results_of
 from quorate.judge.untested import is_measurable
 from quorate.plan.corosync import CONSENSUS
@@ -99,15 +98,16 @@ def _timed(record: Record) -> list[Timed]:
 
 
 def _prolonged(record: Record, objective: Timed, broken: Finding) -> Timed:
-    """Return the objective with limits for the speed that the machine had in the longest outage.
+    """Return the objective with limits for the machine's speed in the outage or phase that missed.
 
-    Corosync's timeouts are part of the time until a new membership, at any speed. A phase
-    counts alone: a node that is busy in it may have been idle for most of the outage.
+    A machine that was slow only before or after it did not lengthen it. Redundancy has no period,
+    so the whole test counts. Corosync's timeouts are part of the time until a new membership, at
+    any speed.
     """
-    period = _period(record, objective)
-    if isinstance(objective, PhaseObjective) and broken.from_s and broken.until_s:
-        period = broken.from_s - AROUND_S, broken.until_s + AROUND_S
-    factor = lengthening(record, *period) if period else slowness(record)
+    if broken.from_s is None or broken.until_s is None:
+        factor = slowness(record)
+    else:
+        factor = lengthening(record, broken.from_s - AROUND_S, broken.until_s + AROUND_S)
     waits = isinstance(objective, PhaseObjective) and objective.ends_with == "membership"
     fixed_s = (1 + CONSENSUS) * record.opened.token_s if waits else 0.0
     limits = {name: value for name, value in objective if name in ("longest_s", "further_s")}
@@ -127,23 +127,3 @@ def lengthening(record: Record, from_s: float, until_s: float) -> float:
     busiest, slower = max(waits, default=0.0), slowness(record, from_s, until_s)
     slower = slower if busiest > SERVING else min(MOST, slower)
     return 1 + (slower - 1) * (min(1.0, busiest / BUSY) or 1.0)
-
-
-def _period(record: Record, objective: Timed) -> tuple[float, ...]:
-    """Return when the service's longest outage was, with a second on each side; () without one.
-
-    A machine that was slow only before or after an outage did not lengthen it. Redundancy takes
-    longer than any outage, so the whole test counts for it.
-    """
-    if isinstance(objective, RedundancyObjective):
-        return ()
-    guest = objective.guest
-    if isinstance(objective, OutageObjective) and objective.service == "writes":
-        found = [outage for store in stores_of(record, guest) for outage in writes(record, store)]
-    else:
-        found = [outage for one in read_subjects(record, guest) for outage in reads(record, one)]
-        found += echoes(record, guest)
-    if not found:
-        return ()
-    longest = max(found, key=lambda outage: outage.length)
-    return longest.began_s - AROUND_S, longest.ended_s + AROUND_S
