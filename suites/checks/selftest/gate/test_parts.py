@@ -93,6 +93,17 @@ def test_a_larger_maximum_of_a_vm_is_unknown_on_nodes_of_unknown_size(tmp_path):
     assert "a survivor needs 20 GiB, and has an unknown size" in texts["forecast:memory"]
 
 
+def test_a_worse_forecast_names_two_losses_and_counts_the_others(tmp_path):
+    bans = [("crm.txt", f"-prefers vm-{vm} 50: east", f"-ban vm-{vm} -inf: west") for vm in "ace"]
+    vms = dict.fromkeys("abcde", 1)
+    old, new = company(tmp_path / "old", vms), company(tmp_path / "new", vms, *bans)
+    texts = open_texts(checked.of_check(compare(*clusters([new]), *clusters([old]))))
+    assert texts["forecast:power"] == (
+        "If east loses power now: Down (a-ban rules out west): vm-a, "
+        "Down (c-ban rules out west): vm-c and 1 more"
+    )
+
+
 def test_a_new_vm_like_the_others_has_no_open_row(gate):
     assert not open_texts(gate(vms=MORE)[0])
 
