@@ -14,7 +14,7 @@ from quorate.text import named
 
 OWN, CORE = "the project's own", "core"
 CUT = "a power cut of each node"
-MINUTES, BLIND_MINUTES = 30, 45
+MINUTES, BLIND_MINUTES = 15, 45
 
 
 @dataclass(frozen=True)

@@ -22,15 +22,15 @@ from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 
 USUAL_SLOWNESS = 2.0
-SPEEDUP = {False: 1.2, True: 2.0}
+SPEEDUP = {False: 1.2, True: 2.5}
 """Without and with the timers of hardware: an adaptive clock's mean rate, in working rates. On a
 twin it was 1.7 in a move, 2.3 in a power cut, and 5.1 with a flapping link."""
-GUESSES_S = {False: (50, 14, 42), True: (12, 30, 25)}
+GUESSES_S = {False: (50, 14, 42), True: (6, 20, 25)}
 """In seconds of the lab, without and with the timers of hardware: a test with a fault, and what the
 marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
 EACH_START_S = 6
 """What each further VM adds to a failover with those timers. Four were back after 28 to 39 s."""
-SLOW_RESYNC_S = 45
+SLOW_RESYNC_S = 25
 """What a return after a power cut adds at DRBD's default rate, until the test raises that."""
 AROUND_S, LOOK_S = 15, 2
 """In seconds of this machine: what a test takes beside its observation, and one without a fault."""

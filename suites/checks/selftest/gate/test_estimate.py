@@ -37,3 +37,12 @@ def test_a_failure_counts_only_if_it_came_late_in_a_return(
     tmp_path, marks, seconds, failed, expected
 ):
     assert minutes(tmp_path, marks, seconds, failed=failed) == pytest.approx(expected)
+
+
+def test_a_test_is_expected_sooner_with_the_labs_clock_than_at_its_working_rate(tmp_path, state):
+    def seconds(plan):
+        return Estimate(plan, state, "tcg", tmp_path).test_s(TEST, (), has_fault=True) - AROUND_S
+
+    adaptive = load().model_copy(update={"hardware_timers": True})
+    fixed = adaptive.model_copy(update={"clock_rate": 0.4})  # the working rate of a usual machine
+    assert seconds(fixed) / seconds(adaptive) == pytest.approx(2.5)
