@@ -15,7 +15,13 @@ from quorate.runs.clock_rates import matching, with_rates
 from quorate.runs.effect import Measure, compared
 from quorate.runs.junit import cases
 from quorate.runs.margins import Margin, margins
-from quorate.runs.outcome import NewGap as NewGap, Outcome as Outcome, earlier, outcome_of
+from quorate.runs.outcome import (
+    NewGap as NewGap,
+    Outcome as Outcome,
+    earlier,
+    outcome_of,
+    pooled_rows,
+)
 from quorate.runs.repeats import REPEAT, lines_of, plain_name
 from quorate.runs.rows import Row, Standing, accepting
 from quorate.runs.run_folder import has_hardware_timers
@@ -73,6 +79,8 @@ def compare(
         after = after if before else [_without_gaps(one, old_gaps) for one in after]
         outcomes[test] = outcome_of(names[test], before, after, seen, once=once)
     shared = {test: names[test] for test, one in outcomes.items() if one.comparable and test in old}
+    without_fault = {REPEAT.sub("", test) for run in afters for test in served(run)}
+    rows = pooled_rows(outcomes.values(), without_fault)
     return Comparison(
         tuple(outcomes.values()),
         tuple(compared((by_test([before]), by_test([after])) for before, after in sides)),
@@ -84,7 +92,7 @@ def compare(
         ),
         tuple(new_warnings(shared, [one for one, _ in pairs if one], [one for _, one in pairs])),
         tuple(one for pair in pairs[-1:] for one in packages_of(*pair)),
-    ).with_rows((_with_cause(row, pairs) for one in outcomes.values() for row in one.rows), ())
+    ).with_rows((_with_cause(row, pairs) for row in rows), ())
 
 
 def _without_gaps(judged: Judgement, reasons: Collection[str]) -> Judgement:

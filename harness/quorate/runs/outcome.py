@@ -3,7 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import isfinite
 from zlib import crc32
 
@@ -25,6 +25,7 @@ THRASHES = (
     "first apply `quorate rules node-hangs-without-memory`"
 )
 OUTAGES = ("limit.reads", "limit.writes")
+NEW_LINE = "new error in the log: "
 CLEAN = Judgement(verdict=Verdict.PASS)
 
 
@@ -126,6 +127,20 @@ def outcome_of(
         new_lines=tuple(lines),
         rows=(*rows, both.evidence()),
     )
+
+
+def pooled_rows(outcomes: Collection[Outcome], served: Collection[str] = ()) -> Iterator[Row]:
+    """Yield the rows of all tests. An error that is new in several of them needs fewer repeats.
+
+    A test that another one's fault has `served` is no run of its own.
+    """
+    runs = Counter[str]()
+    for one in (one for one in outcomes if one.test not in served):
+        valid_runs = (len(side) - side.count(Verdict.INVALID) for side in (one.before, one.after))
+        runs.update(dict.fromkeys(one.new_lines, min(valid_runs)))
+    sure = {f"{NEW_LINE}{line}" for line, count in runs.items() if count >= RUNS_FOR_A_RACE}
+    for row in (row for one in outcomes for row in one.rows):
+        yield replace(row, may_be_chance=False) if row.text in sure else row
 
 
 def _grown(was_s: float, now: Finding) -> str:
@@ -255,4 +270,4 @@ class _Both:
     def line(self, text: str) -> Row:
         """Return the row of an error that all runs after the change have logged."""
         about = Promise("log", "", text)
-        return self._row(about, Standing.WORSE, f"new error in the log: {text}", RUNS_FOR_A_RACE)
+        return self._row(about, Standing.WORSE, f"{NEW_LINE}{text}", RUNS_FOR_A_RACE)

@@ -2,11 +2,13 @@
 
 from hypothesis import given, settings, strategies as st
 from quorate.errors import Exit
-from quorate.runs.outcome import outcome_of
-from quorate.runs.rows import Row, Standing, answer
+from quorate.runs.outcome import outcome_of, pooled_rows
+from quorate.runs.rows import Row, Standing, answer, to_repeat
 
 from suites.checks.selftest.gate.stand_in import (
     INVALID,
+    LOGGED,
+    PASSED,
     STUCK,
     VMS,
     gap,
@@ -69,3 +71,19 @@ def test_one_close_miss_is_unknown_and_runs_again():
 def test_a_fix_is_not_blamed_for_a_gap_that_the_broken_cluster_never_reached():
     assert not rank([STUCK], [gap(resync(96))])
     assert rank([judged()], [gap(resync(96))])
+
+
+def test_an_error_that_is_new_in_three_tests_needs_no_repeat():
+    def repeats(tests, served=""):
+        outcomes = [outcome_of(test, [PASSED], [LOGGED]) for test in tests]
+        return to_repeat([*pooled_rows(outcomes, [*served])])
+
+    assert repeats("ab") == ["a", "b"]
+    assert repeats("abc") == []
+    assert repeats("abc", served="c") == ["a", "b", "c"]
+
+
+def test_only_tests_with_a_valid_run_on_both_sides_count_for_an_error():
+    befores = {"a": [PASSED, INVALID], "b": [PASSED], "c": [INVALID]}
+    outcomes = [outcome_of(test, before, [LOGGED] * 2) for test, before in befores.items()]
+    assert to_repeat([*pooled_rows(outcomes)]) == ["a", "b"]
