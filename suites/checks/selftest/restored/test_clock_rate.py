@@ -63,7 +63,11 @@ def test_the_users_rate_is_fixed_even_if_it_is_1(lab, tmp_path, where):
     ways = {"file": file, "profiles": [str(file)], "settings": ["clock_rate=1"]}
     speed.remember_slowness(lab.state, 2.0)
     begin_run(lab, load(**{where: ways[where]}))
-    assert (rate_of(lab), lab.clock.setting, milestones.facts["clock"]) == (1, Setting(1.0), "fixed")
+    assert (rate_of(lab), lab.clock.setting, milestones.facts["clock"]) == (
+        1,
+        Setting(1.0),
+        "fixed",
+    )
 
 
 def test_a_lab_with_kvm_keeps_real_time(lab, plan):
