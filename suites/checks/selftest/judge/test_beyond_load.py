@@ -5,12 +5,10 @@ from quorate.judge.beyond_load import is_beyond_load
 from quorate.judge.measures.failed_actions import refused_starts, timeouts_s
 from quorate.record.finding import Finding
 from quorate.record.status import Pacemaker
-from quorate.record.timeline import Record
 
 from suites.checks.selftest.node_events import line, members, power, view
-from suites.checks.selftest.records import opened, record
+from suites.checks.selftest.records import record
 
-PAIR = opened().model_copy(update={"nodes": {"alpha": "data", "bravo": "data"}})
 REBOOT = [power(20, "alpha"), power(50, "alpha", "started")]
 FAILURE = "web_start_0 on bravo: error"
 BEGUN = " notice: Requesting local execution of start operation for web on bravo"
@@ -18,7 +16,7 @@ RESULT = " notice: Result of start operation for web on bravo: Error"
 
 
 def of_two(*events):
-    return Record([PAIR, *record(*events).events[1:]])
+    return record(*events, nodes={"alpha": "data", "bravo": "data"})
 
 
 def of_bravo(rule, at_s=200):
@@ -39,7 +37,7 @@ def of_bravo(rule, at_s=200):
     ],
     ids=["booted", "alone", "joined", "joined later", "still off", "its own boot", "no boot"],
 )
-def test_no_load_makes_a_peer_shoot_that_has_booted_and_not_joined(rule, events, expected):
+def test_no_load_explains_a_fencing_by_a_peer_that_has_not_joined(rule, events, expected):
     assert is_beyond_load(of_two(events), of_bravo(rule)) is expected
 
 
