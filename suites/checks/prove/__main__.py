@@ -203,6 +203,9 @@ def main(arguments: Sequence[str]) -> int:
     """Prove these broken clusters, or all. Return 1 unless all are caught and healthy is green."""
     names = [*takewhile(lambda word: not word.startswith("-"), arguments)]
     options = arguments[len(names) :]
+    if {"-h", "--help"} & {*options}:
+        print(__doc__)
+        return Exit.OK
     known = [*broken_names(), HEALTHY]
     found: list[Proof] = []
     try:

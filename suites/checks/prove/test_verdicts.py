@@ -17,7 +17,8 @@ from quorate.lab.cpu_priority import pass_to_session
 
 STALL = timedelta(seconds=60)
 BUSY = f"import os\nwhile os.getppid() == {os.getpid()}: pass"
-LOOPS_PER_CPU = 6
+LOOPS_PER_CPU = 16
+"""The clock makes up for six: it slows down to a fifth."""
 
 
 @contextmanager
@@ -83,9 +84,10 @@ def test_a_busy_machine_is_named_during_a_fault(proof):
     """
     cluster = proof.cluster
     proof.trial.begin()
-    with proof.inject(PowerOff(cluster.arbitrator)), busy_loops():
+    with proof.inject(PowerOff(cluster.arbitrator)):
+        with busy_loops():
+            proof.trial.clients[proof.guest.name].wait_while_asking(timedelta(seconds=10))
         cluster.wait_until(fenced(cluster.arbitrator))
-        proof.trial.clients[proof.guest.name].wait_while_asking(timedelta(seconds=10))
     judgement = proof.judge_recovered()
 
     assert judgement.verdict is not Verdict.FAIL, judgement.reasons
