@@ -7,7 +7,7 @@ from quorate.record.finding import Doubt
 
 from suites.checks.selftest.client_events import ping, sample, write
 from suites.checks.selftest.failover import allowed
-from suites.checks.selftest.judge.test_slowness import load, of
+from suites.checks.selftest.judge.slow_nodes import load, of
 from suites.checks.selftest.records import cut
 
 

@@ -16,7 +16,7 @@ from quorate.record.rules import promises
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.doctored import edited
-from suites.checks.selftest.judge.test_slowness import REFERENCE, load
+from suites.checks.selftest.judge.slow_nodes import REFERENCE, load
 from suites.checks.selftest.judge.test_twin_gaps import plus, twin
 from suites.checks.selftest.records import cut, recovered
 

@@ -14,22 +14,9 @@ from quorate.record.timeline import Record
 from suites.checks.selftest.client_events import write
 from suites.checks.selftest.doctored import at, boot_of, changed, running, unanswered
 from suites.checks.selftest.failover import allowed
-from suites.checks.selftest.node_events import host_load, line, node_load
-from suites.checks.selftest.records import cut, opened, record, recovered
-
-CALCULATION_MS = 2.0
-REFERENCE = {"calculation_ms": CALCULATION_MS}
-
-
-def load(at_s, factor, node="bravo"):
-    """Return the load of a node that takes so many times longer for its calculation."""
-    return node_load(at_s, node, calculation_ms=CALCULATION_MS * factor)
-
-
-def of(*events, reference=REFERENCE):
-    """Return a record whose limits were measured with nodes of that speed."""
-    rest = record(*events).events[1:]
-    return Record([opened().model_copy(update=reference), *rest])
+from suites.checks.selftest.judge.slow_nodes import REFERENCE, load, of
+from suites.checks.selftest.node_events import host_load, line
+from suites.checks.selftest.records import cut, recovered
 
 
 @pytest.mark.parametrize(
