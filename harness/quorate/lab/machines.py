@@ -154,10 +154,14 @@ class Machines:
             yield file
 
     def _remove_old_machines(self) -> None:
-        """Delete Vagrant's state and the disks. Machines of an earlier capsule ended with it."""
+        """Delete Vagrant's state, the disks and the consoles of the lab's last cluster.
+
+        Its machines have ended with their capsule. Each console would go into a test's evidence.
+        """
         shutil.rmtree(self.state.folder / "vagrant", ignore_errors=True)
-        shutil.rmtree(self.state.disks, ignore_errors=True)
-        self.state.disks.mkdir()
+        for folder in (self.state.disks, self.state.consoles):
+            shutil.rmtree(folder, ignore_errors=True)
+            folder.mkdir()
 
     def _seed_box(self, node: Image) -> None:
         """Install the box as Vagrant does, and an overlay of it under the name of its volume.

@@ -173,3 +173,9 @@ def test_an_interrupted_vagrant_is_ended_and_nothing_else(made, monkeypatch, tmp
     for process in begun:
         process.communicate()
     assert there == [False, True]
+
+
+def test_a_new_cluster_has_no_console_of_the_last_one(state, request):
+    state.console("alpha", "shop", private=False).write_text("of another plan\n")
+    request.getfixturevalue("values")
+    assert not [*state.consoles.iterdir()]
