@@ -49,6 +49,7 @@ FORKING_S = 0.1
 """Time for a new process to appear in /proc. Its id is assigned a moment before."""
 DRBD = 147
 """Major number of DRBD's devices (Documentation/admin-guide/devices.txt)."""
+MCL_CURRENT, MCL_ONFAULT = 1, 4
 CALCULATION = """
 def count(numbers, found=()):
     for number in numbers:
@@ -331,6 +332,19 @@ def calculation_ms() -> float:
     return took_ms if resource.getrusage(resource.RUSAGE_SELF).ru_nivcsw == interruptions else 0.0
 
 
+def lock_memory() -> None:
+    """Keep the code that this process uses in memory, if it may (mlockall(2)).
+
+    A node that runs out of memory first drops the code of all programs. Without the lock, the agent
+    stood still for 5.6 s until the OOM killer came.
+    """
+    try:
+        import ctypes  # here, since it would delay the first sample
+    except ImportError:  # python3-minimal
+        return
+    ctypes.CDLL(None).mlockall(MCL_CURRENT | MCL_ONFAULT)
+
+
 def process_ids() -> list[int]:
     """Return the ids of all processes."""
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
@@ -380,6 +394,8 @@ def main(host: str, port: str, names: str = ",".join(STREAMS), *wanted: str) -> 
             load = f"served={guests.served()} free={free_mib()} waited={waited()}"
             output.write(f"{seen} {load} calculation={calculation_ms():.3f}", at_s)
             due_s = looked_s + ALIVE_S
+        if not last_s:
+            lock_memory()
         last, last_s = seen, at_s
         streams.reopen(looked_s)  # after the first sample, because virsh starts slowly
         listen(streams, guests, output, time.monotonic() + PERIOD_S)

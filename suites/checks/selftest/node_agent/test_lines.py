@@ -7,6 +7,7 @@ import time
 from itertools import islice
 from pathlib import Path
 
+import psutil
 import pytest
 
 from suites.checks.selftest.node_agent.agent import at_s, processes, qemu, runs
@@ -109,3 +110,11 @@ def test_a_zombie_runs_no_guest(agent, program):
         runs(lines)
         assert not any("dead" in runs(lines) for _ in range(2))
         process.wait()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root may lock that much memory")
+def test_it_stays_in_memory_on_a_node_that_runs_out_of_it(agent):
+    looks = (line for line in agent() if " runs=" in line)
+    next(looks), next(looks)
+    (process,) = (one for one in psutil.Process().children() if "-ISc" in one.cmdline())
+    assert re.search(r"Locked: +[1-9]", Path(f"/proc/{process.pid}/smaps_rollup").read_text())
