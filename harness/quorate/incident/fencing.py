@@ -1,6 +1,7 @@
 """Why a node was fenced, why it was not, and why that took long."""
 
 import re
+from dataclasses import replace
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged, not_found
@@ -110,6 +111,18 @@ def _failure(evidence: Evidence, node: str, at_s: float, decision: Fact | None) 
 
 def why_not_fenced(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
     """Return why the fencing of a node failed or was never tried; nothing if no line says so."""
+    cause = _why_no_attempt_succeeded(evidence, node, from_s, until_s)
+    if not (last := evidence.first(Kind.FENCING_GIVEN_UP, from_s, until_s, node=node)):
+        return cause
+    text = f"Pacemaker gave up the fencing of {node} after {last.detail} attempts"
+    rule = RULES["fencing-gives-up"]
+    fix = f"{rule.instead} See `quorate rules {rule.name}`."
+    return replace(logged(text, last.line).of(node).because(cause), fix=fix).then(cause.fix)
+
+
+def _why_no_attempt_succeeded(
+    evidence: Evidence, node: str, from_s: float, until_s: float
+) -> Chain:
     refusal = evidence.first(Kind.NOT_FENCED, from_s, until_s, node=node)
     attempts = evidence.all(Kind.DEVICE_FAILED, from_s, until_s, node=node)
     if attempt := next((each for each in attempts if not _is_kdump(evidence, each)), None):

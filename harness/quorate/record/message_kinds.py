@@ -32,6 +32,7 @@ class Kind(Enum):
     FENCE_DELAYED = auto()
     FENCED = auto()
     NOT_FENCED = auto()
+    FENCING_GIVEN_UP = auto()
     DEVICE_SUCCEEDED = auto()
     DEVICE_FAILED = auto()
     NO_DEVICE = auto()

@@ -135,6 +135,10 @@ OF_FENCING: Table = {
         FENCING + r"(?:(?!: ).)*: (?!OK|Result arrived too late){detail}",
         r"Peer {node} was not terminated \({fence}\) .*?: (?P<detail>.+?)(?: \(ref=.*)?$",
     ),
+    Kind.FENCING_GIVEN_UP: (
+        r"Too many failures \((?P<detail>\d+)\) to fence {node}, giving up",
+        r"Too many failures to fence {node} \((?P<detail>\d+)\), giving up",
+    ),
     Kind.DEVICE_SUCCEEDED: (
         (
             r"Operation {fence} .*(?:targeting|for host) '?{node}'? (?:using|with device) "

@@ -13,14 +13,14 @@ from quorate.incident.copies import started_outside
 from quorate.incident.course import outcomes
 from quorate.incident.deaths import stop_timed_out
 from quorate.incident.evidence import Evidence
-from quorate.incident.fencing import fencing_is_off, why_late
+from quorate.incident.fencing import fencing_is_off, why_late, why_not_fenced
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
 from quorate.incident.mistakes import mistake
 from quorate.incident.novel import novel
 from quorate.incident.placement import why_down, why_kept
 from quorate.incident.quorum import VOTES
-from quorate.incident.spans import SLACK_S
+from quorate.incident.spans import NOTICE_S, SLACK_S
 from quorate.incident.symptoms import chains
 from quorate.judge.measures.defaults import stayed_slow
 from quorate.judge.measures.spans import running
@@ -56,6 +56,7 @@ VERIFY = (
 STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
 OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
 PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
+HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
 LOADED = {
     "split-brain-discards": "after-sb-",
     "replication-asynchronous": "with protocol [AB]",
@@ -224,6 +225,8 @@ class Inquiry:
                 yield started_outside(evidence, twice)
         if broken.is_of("limit.redundant") and stayed_slow(record, subject):
             yield configured(STAYED_SLOW.format(subject), RECORD, OTHER_BRAKES)
+        if broken.is_of("limit.writes"):
+            yield self._held_for_fencing(broken, subject)
         hosts = {span.node for span in running(record, subject)}
         went_on = self._logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
         shown = {
@@ -239,6 +242,20 @@ class Inquiry:
                 yield self._mistake(rules, subject)
                 options = LOADED[rules.split()[0]]
                 yield mistake(evidence, self.running, "drbd-not-adjusted", guest.volume, of=options)
+
+    def _held_for_fencing(self, broken: Finding, guest: str) -> Chain:
+        """Return that DRBD held a guest's writes for a fencing that was late, or has failed."""
+        evidence, from_s, until_s = self.evidence, broken.from_s or 0, broken.until_s or 0
+        holds = self._logs(HOLDS_WRITES, f"drbd {self.record.topology.guests[guest].volume}")
+        held = next((line for line in holds if from_s <= line.at_s <= until_s), None)
+        if not (held and (asked := evidence.first(Kind.FENCE_ASKED, from_s, until_s))):
+            return Chain()
+        if done := evidence.first(Kind.FENCED, from_s, until_s, node=asked.node):
+            cause = why_late(evidence, done, from_s) if until_s - done.at_s < NOTICE_S else Chain()
+        else:
+            cause = why_not_fenced(evidence, asked.node, from_s, until_s)
+        text = f"DRBD held the writes of {guest} while {asked.node} was not fenced"
+        return cause and logged(text, held).because(cause)
 
     def _early_promotion(self) -> Chain:
         """Return that DRBD refused a promotion, and took the next try."""

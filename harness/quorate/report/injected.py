@@ -9,6 +9,7 @@ from pathlib import Path
 from quorate.incident.chain import Chain, configured, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Kind
+from quorate.incident.operations import CHECK_DEVICE
 from quorate.incident.troubles import Trouble
 from quorate.record.events import FaultInjecting
 from quorate.record.expected_lines import Alarm
@@ -64,6 +65,8 @@ def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evid
         OF_A_KILL, f"{cause.fetch} {cause.fix}"
     ):
         return Chain()  # it only says that the VM has ended
+    if any(one.form.get("kind") == "faulty_fence_agent" for one in faults):
+        cause = replace(cause, fix=re.sub(CHECK_DEVICE.format(r"\S+"), "", cause.fix).strip())
     for kinds, (troubles, instead) in SEARCHES.items():
         for node in (n for f in faults if f.form.get("kind") in kinds.split() for n in f.victims):
             for search in (trouble.value.format(node=node) for trouble in troubles):

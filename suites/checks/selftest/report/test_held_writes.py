@@ -1,0 +1,60 @@
+"""Why a guest whose node has kept its power could not write: DRBD waited for a fencing."""
+
+import pytest
+from quorate import FaultyFenceAgent
+from quorate.faults.fault import as_json
+from quorate.judge.judgement import Judgement, Verdict
+from quorate.plan.load import load
+from quorate.record.events import FaultInjecting
+from quorate.record.rules import promises
+from quorate.report.failure import state
+
+from suites.checks.selftest.doctored import at, with_events
+from suites.checks.selftest.judge.variations import journal
+
+HELD = "DRBD held the writes of shop while alpha was not fenced, because "
+REFUSED = " error: Operation 'reboot' [15] targeting alpha using fence-alpha returned 1"
+GAVE_UP = " warning: Too many failures (10) to fence alpha, giving up"
+DELAYED = " notice: Delaying 'reboot' action targeting alpha using fence-alpha for 8s"
+
+
+def told(folder, *events, period=(0, 11.6)):
+    broken = promises.writes("shop.file", (*map(at, period),), 11.6, 3, objective="bystander")
+    judged = Judgement(verdict=Verdict.FAIL, broken=(broken,))
+    return state(judged, with_events(*events), folder)
+
+
+def fencer(text):
+    return journal(8.8, "bravo", "pacemaker-fenced", text)
+
+
+@pytest.mark.parametrize("until_s", [11.6, 9.0], ids=["fenced", "the handler has timed out"])
+def test_pacemaker_has_given_up_the_fencing(tmp_path, until_s):
+    gave_up = journal(8.9, "bravo", "pacemaker-controld", GAVE_UP)
+    found = told(tmp_path, fencer(REFUSED), gave_up, period=(0, until_s))
+    assert found.cause.startswith(f"{HELD}Pacemaker gave up the fencing of alpha after 10 attempts")
+    assert found.fix.startswith("Type `crm_attribute -n stonith-max-attempts -v INFINITY`")
+    assert found.fix.endswith("plug of the fence device fence-alpha.")
+
+
+def test_a_device_that_the_test_has_broken_needs_no_check(tmp_path):
+    fault = FaultyFenceAgent((load().nodes["bravo"],), "refusing")
+    injected = FaultInjecting(
+        at_s=at(0.1), fault=fault.name, victims=("bravo",), may_be_fenced=(), form=as_json(fault)
+    )
+    found = told(tmp_path, fencer(REFUSED), injected)
+    assert found.cause.startswith(f"{HELD}the fencing of alpha through fence-alpha failed")
+    assert "password" not in found.fix
+
+
+def test_the_fencing_was_delayed(tmp_path):
+    found = told(tmp_path, fencer(DELAYED))
+    assert found.cause == f"{HELD}the fencing of alpha waited 8 s for the delay of fence-alpha."
+
+
+def test_a_prompt_fencing_is_no_cause(tmp_path):
+    assert HELD not in told(tmp_path).cause
+
+
+def test_a_fencing_explains_no_later_outage(tmp_path):
+    assert HELD not in told(tmp_path, fencer(REFUSED), period=(20, 40)).cause
