@@ -254,7 +254,8 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
     for run in runs:
         results, others = verdicts(run), served(run)
         for test, judged in results.items():
-            whole, has_gap = results.get(others.get(test, test), judged), bool(judged.gaps)
+            whole = results.get(others.get(test, test), judged)
+            has_gap = bool(judged.gaps) and judged.verdict is Verdict.PASS
             new = Point(run, judged.verdict, _outages_s(judged), judged.clock_rate, has_gap, whole)
             old = found.get(test, new)
             old = new if old.verdict is Verdict.INVALID else old

@@ -186,6 +186,7 @@ def summary(
         shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)
         reds = len({*tests} & {*history.reds}) if title == NOT_RUN else 0
         yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
+    yield from _fixes(history)
     if history.waiting:
         yield _waiting(history)
     if old := [test.split("::", 1)[-1] for test in history.reds if test in history.waiting]:
@@ -193,6 +194,17 @@ def summary(
     if history.runs and (others or answer(context.table(history)) is Exit.FAILED):
         one = f"; for one row, add --accept {others[0].name} to the next run" if others else ""
         yield f"To accept all this: `quorate accept {shlex.join(map(str, history.runs))}`{one}"
+
+
+def _fixes(history: History) -> Iterator[str]:
+    """Yield each fix of tonight's red tests once, those of the new ones first."""
+    tests: dict[str, str] = {}
+    for test in (*history.newly(Verdict.FAIL), *history.having(Verdict.FAIL)):
+        statement = read_statement(history.last[test].run / folder_name(test))
+        if statement and statement.fix:
+            tests.setdefault(statement.fix, test.split("::", 1)[-1])
+    for fix, test in [*tests.items()][:NAMED]:
+        yield f"Fix for {test}: {fix}"
 
 
 def _age(length: timedelta) -> str:

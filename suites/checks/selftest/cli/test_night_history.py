@@ -10,6 +10,7 @@ from quorate.night.history import History
 from quorate.night.summary import news, summary, write_history
 from quorate.runs import night, test_file as files
 from quorate.runs.results import by_name, results, worst
+from quorate.runs.statement import Statement
 
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import verdict_of_reads as reads
@@ -70,6 +71,23 @@ def test_the_summary_stays_short(tmp_path):
     stored(tmp_path, 1, **dict.fromkeys("abcdefghijkl", FAILED))
     lines = [*summary(History(tmp_path, day(1)), ["one", "two"])]
     assert (len(lines), re.sub(r" \(.*?\)", "", lines[3])) == (9, "Red: a, b, c, and 9 more")
+
+
+def test_the_summary_has_each_fix_once(tmp_path):
+    folder = stored(tmp_path, 1, a=FAILED, b=FAILED, c=FAILED, d=FAILED)
+    for test, fix in zip("abcd", ("Remove it.", "Remove it.", "", "Wait."), strict=True):
+        Statement(what="web is down.", fix=fix).write(folder / test)
+    lines = summary(History(tmp_path, day(1)), [])
+    assert [line for line in lines if "Fix" in line] == [
+        "Fix for a: Remove it.",
+        "Fix for d: Wait.",
+    ]
+
+
+def test_only_a_test_that_has_passed_counts_as_one_with_a_known_gap(tmp_path):
+    gaps = [{"finding": {"rule": "I8"}, "why": "it hangs", "remedy": "wait"}]
+    stored(tmp_path, 1, a=reads(20, gaps=gaps), b=reads(20, verdict="invalid", gaps=gaps))
+    assert ", 1 with a known gap" in next(summary(History(tmp_path, day(1)), []))
 
 
 def test_a_night_of_many_tests_is_told_by_suite(tmp_path):
