@@ -145,7 +145,7 @@ def pooled_rows(outcomes: Collection[Outcome], served: Collection[str] = ()) -> 
 
 def _grown(was_s: float, now: Finding) -> str:
     what = f"outage of the {now.rule.partition('.')[2]} of {now.subject}"
-    return f"{what}: {was_s:.1f} -> {now.value or 0:.1f} s (limit {now.limit or 0:g} s)"
+    return f"{what}: {was_s:.1f} -> {now.value:.1f} s (limit {now.limit or 0:g} s)"
 
 
 def _is_clean(judged: Judgement) -> bool:

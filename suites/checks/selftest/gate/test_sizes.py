@@ -6,6 +6,7 @@ from quorate.build.sides import sides_of
 from quorate.changes.change import load_change
 from quorate.errors import InputError
 from quorate.fixtures.stack import guests
+from quorate.gate.parts import of_plans
 from quorate.plan.load import load
 from quorate.plan.sizes import OWN_MIB, Sizes
 from quorate.site.twin import overrides
@@ -120,6 +121,18 @@ def test_limits_grow_for_a_further_vm_and_for_nothing_else(tmp_path):
 def test_a_change_that_a_twin_would_not_show_is_refused(twin, change, why):
     with pytest.raises(InputError, match=why):
         sides(change, twin)
+
+
+@pytest.mark.parametrize(("vm", "is_unknown"), [("mail", False), ("dns", True)])
+def test_beside_an_image_only_the_memory_of_that_vm_is_tested(twin, vm, is_unknown):
+    keys = "image=/srv/mail.raw", "format=raw", "probe=ping://192.0.2.50"
+
+    def read(changes, _=None):
+        return load(twin, settings=[f"guests.mail.{key}" for key in keys], changes=changes)
+
+    [row] = of_plans(sides_of([load_change(f"guests.{vm}.memory_mib=1024")], read))
+    assert row.is_open is is_unknown
+    assert ("only the memory of mail is real" in row.text) is is_unknown
 
 
 def test_check_says_the_new_need_if_the_nodes_memory_is_unknown(tmp_path, quorate):
