@@ -203,3 +203,43 @@ def test_a_guest_that_hangs_in_the_emulator_explains_only_its_later_trouble(
     hang = Doubt(rule="emulator", subject="web", from_s=30)
     silent = Finding(rule="I11.reads", subject=subject, from_s=10, until_s=until_s)
     assert explained(record(), silent, [hang]) is excused
+
+
+@pytest.mark.parametrize("rule", ["I3.early", "I3.unconfirmed"])
+@pytest.mark.parametrize(
+    ("events", "doubt", "excused"),
+    [
+        ([power(20, "alpha")], hole(15, 25, AGENT[0]), True),
+        ([power(20, "alpha")], hole(10, 15, AGENT[0]), True),
+        ([power(20, "alpha")], hole(10, 13, AGENT[0]), False),
+        ([power(20, "alpha")], hole(21, 25, AGENT[0]), False),
+        ([power(20, "alpha")], hole(15, 25, "node_agent bravo"), False),
+        ([power(31, "alpha")], hole(15, 35, AGENT[0]), False),
+        ([cut(19, "alpha"), power(20, "alpha")], hole(15, 25, AGENT[0]), False),
+        ([cut(19, "arbiter"), power(20, "alpha")], hole(15, 25, AGENT[0]), True),
+    ],
+)
+def test_a_takeover_needs_no_fencing_if_the_old_node_may_have_shut_down_unseen(
+    rule, events, doubt, excused
+):
+    takeover = Finding(rule=rule, subject="web", from_s=30, facts={"lost": "alpha"})
+    assert explained(record(events, host_load(60)), takeover, [doubt]) is excused
+
+
+@pytest.mark.parametrize(
+    ("finding", "excused"),
+    [
+        (Finding(rule="limit.phase", subject="web"), True),
+        (Finding(rule="limit.reads", subject="web"), False),
+        (Finding(rule="I1.survey", facts={"nodes": ["alpha", "bravo"]}), True),
+        (Finding(rule="I1.survey", facts={"nodes": ["arbiter", "bravo"]}), False),
+        (Finding(rule="I12", subject="web", facts={"node": "alpha"}), True),
+        (Finding(rule="I12", subject="web", facts={"node": "bravo"}), False),
+        (Finding(rule="I11.rebooted", subject="alpha"), True),
+        (Finding(rule="I6.power", subject="alpha"), False),
+    ],
+)
+def test_a_clock_that_was_set_back_explains_what_rests_on_the_times_of_its_node(finding, excused):
+    set_back = Doubt(rule="unseen.backwards", subject="alpha")
+    assert explained(record(), finding, [set_back]) is excused
+    assert not explained(record(), finding, [])

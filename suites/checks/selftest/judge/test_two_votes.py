@@ -8,7 +8,9 @@ from quorate.record.events.effects import Effects
 from quorate.record.power import losses_of_power
 from quorate.record.timeline import Record
 
+from suites.checks.selftest import records
 from suites.checks.selftest.doctored import edited, logging, named, outcome
+from suites.checks.selftest.node_events import members, node_samples, quorum
 
 SPLITS = pytest.mark.parametrize("name", ["split-qdevice", "split-two-nodes"])
 """In both, alpha fences bravo."""
@@ -79,3 +81,13 @@ def test_an_own_vm_that_nobody_stops_has_no_more_time_without_quorum(restart_s):
     topology.guests["shop"] = topology.guests["shop"].model_copy(update=own)
     record = edited(record, e.Opened, lambda _: {"quorum_stop_s": 0.5, "topology": topology})
     assert any(only_with_quorum(record))
+
+
+@pytest.mark.parametrize(("seen_s", "since_s"), [(35, 35), (45, 45), (69, 69), (71, 40)])
+def test_a_node_that_waits_for_the_vote_of_the_device_keeps_its_quorum_for_30_s(seen_s, since_s):
+    topology = named("split-qdevice").topology
+    ids = {node: number for number, node in topology.by_id.items()}
+    split = members(40, "alpha", ids["alpha"]), members(seen_s, "bravo", ids["bravo"])
+    bravo = quorum(seen_s, "bravo", lost=True), *node_samples(0, 120, "bravo", runs="shop")
+    found = only_with_quorum(records.record(split, bravo, topology=topology))
+    assert [one.from_s for one in found if one.is_of("I4.stayed")] == [since_s]

@@ -5,7 +5,7 @@ from hypothesis import example, given, settings, strategies
 from quorate.judge.invariants.placement import only_with_quorum
 from quorate.judge.known_gaps import closed, gap_of
 from quorate.judge.limits import CLASSES
-from quorate.judge.objectives import measured, missed
+from quorate.judge.objectives import measured, met_without, missed
 from quorate.judge.verdict import judge
 from quorate.record.events import JournalRead, KnownGap, OutageObjective
 from quorate.record.timeline import Record
@@ -14,6 +14,7 @@ from quorate.report.sentences import sentence
 
 from suites.checks.selftest.doctored import at, honest, unacknowledged, unanswered
 from suites.checks.selftest.judge.doctors import HARMS, LOSSES
+from suites.checks.selftest.judge.slow_nodes import REFERENCE, load
 from suites.checks.selftest.own_vm.doctored_vm import (
     FAILED,
     SHIPPED,
@@ -52,6 +53,15 @@ def broken(record, objective=MOVE, restart_s=120):
 )
 def test_the_rest_of_a_move_meets_the_shipped_limit(stop_s, idle_s, boot_s, rules):
     assert broken(moved(stop_s, idle_s, boot_s)) == rules
+
+
+@pytest.mark.parametrize(
+    ("idle_s", "boot_s", "is_met"), [(MOVE_S, 170, True), (MOVE_S * 3 // 2 + 5, 5, False)]
+)
+def test_a_slow_machine_stretches_restart_s_but_only_for_a_stop_and_a_boot(idle_s, boot_s, is_met):
+    slow = moved(5, idle_s, boot_s, more=[load(at_s, 1.5) for at_s in range(0, 300, 5)])
+    record = requiring(own(slow, **REFERENCE), MOVE, 120)
+    assert met_without(record, missed(record)[0], lambda _: 0.0, slow=True) is is_met
 
 
 def test_a_limit_names_the_part_that_restart_s_has_added():
