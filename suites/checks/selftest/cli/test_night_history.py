@@ -6,8 +6,10 @@ from datetime import UTC, datetime
 
 import pytest
 from lxml import html
+from quorate.judge.judgement import Gap
 from quorate.night.history import History
 from quorate.night.summary import news, summary, write_history
+from quorate.record.finding import Finding
 from quorate.runs import night, test_file as files
 from quorate.runs.results import by_name, results, worst
 from quorate.runs.statement import Statement
@@ -85,8 +87,8 @@ def test_the_summary_has_each_fix_once(tmp_path):
 
 
 def test_only_a_test_that_has_passed_counts_as_one_with_a_known_gap(tmp_path):
-    gaps = [{"finding": {"rule": "I8"}, "why": "it hangs", "remedy": "wait"}]
-    stored(tmp_path, 1, a=reads(20, gaps=gaps), b=reads(20, verdict="invalid", gaps=gaps))
+    gap = {"gaps": (Gap(finding=Finding(rule="I4.late"), why="it hangs", remedy="wait"),)}
+    stored(tmp_path, 1, a=reads(20).model_copy(update=gap), b=INVALID.model_copy(update=gap))
     assert ", 1 with a known gap" in next(summary(History(tmp_path, day(1)), []))
 
 
