@@ -26,6 +26,7 @@ from quorate.lab.checkpoint import Checkpoint, derived, discard_all, prune, unre
 from quorate.lab.fence_device import start_fence_device
 from quorate.lab.hypervisor import Hypervisor
 from quorate.lab.images import firmware, image
+from quorate.lab.images.disk import rebase
 from quorate.lab.keys import make_keys, redact
 from quorate.lab.lab_clock import LabClock
 from quorate.lab.lab_host import Cables, LabHost
@@ -231,6 +232,9 @@ class Lab:
     def save(self, stack: str) -> None:
         """Save the cluster's present state as the checkpoint, and restore it."""
         self.save_as(self.checkpoint, self.digest(stack), step="saving the checkpoint")
+        # Another lab may take it over, and this lab's next build replaces Vagrant's box volume.
+        for node in self.plan.nodes:
+            rebase(self.state.checkpoint / f"{node}.img", self.node_image.disk)
         self.restore()
 
     def take_over(self, stack: str) -> bool:

@@ -13,6 +13,12 @@ def overlay(target: Path, base: Path) -> None:
     run([*create, "-b", base, target], hint=SEE_LOG)
 
 
+def rebase(target: Path, base: Path) -> None:
+    """Put an overlay on another base, which must have the same contents as its present one."""
+    unchecked: list[str | Path] = ["qemu-img", "rebase", "-u", "-f", "qcow2", "-F", "qcow2"]
+    run([*unchecked, "-b", base, target], hint=SEE_LOG)
+
+
 def to_qcow2(raw: Path, target: Path) -> None:
     """Convert a sparse raw file to a qcow2 file, and delete the raw file."""
     run(["qemu-img", "convert", "-f", "raw", "-O", "qcow2", raw, target], hint=SEE_LOG)

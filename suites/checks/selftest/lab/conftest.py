@@ -26,6 +26,7 @@ def lab(state, plan, tmp_path, done, monkeypatch):
     monkeypatch.setattr(image, "both", noting(done, "images", images))
     monkeypatch.setattr(accel, "choose", noting(done, "accel", Acceleration.TCG))
     monkeypatch.setattr(module, "start_fence_device", noting(done, "fence device"))
+    monkeypatch.setattr(module, "rebase", lambda *_: None)
     lab = Lab(plan, state, wanted_accel="auto")
     monkeypatch.setattr(module, "discard_all", noting(done, "checkpoint discard"))
     monkeypatch.setattr(lab, "checkpoint", parts(done, "checkpoint", "save restore define"))

@@ -1,10 +1,12 @@
 """A lab goes back to its checkpoint, or to the moment at which it was frozen."""
 
 import json
+import subprocess
 
 import pytest
 from quorate.errors import LabError
 from quorate.lab import lab as module, this_machine
+from quorate.lab.images import disk
 from quorate.lab.images.image import Image
 from quorate.lab.machines import definition_digest
 from quorate.lab.suspension import PAUSE, RESUME
@@ -31,6 +33,22 @@ def test_a_save_goes_on_from_what_was_saved(opened, done):
         "capsule kill_machines",
         "checkpoint restore",
     ]
+
+
+def test_a_checkpoint_needs_no_file_that_the_next_build_of_its_lab_replaces(opened, monkeypatch):
+    """Another lab may have taken it over by then."""
+    monkeypatch.setattr(module, "rebase", disk.rebase)
+    state, image = opened.state, opened.node_image.disk
+    for folder in (state.checkpoint, state.disks, image.parent):
+        folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", image, "1M"], check=True)
+    disk.overlay(box := state.disks / "box.img", image)
+    for node in opened.plan.nodes:
+        disk.overlay(state.checkpoint / f"{node}.img", box)
+    opened.save(STACK)
+    box.unlink()
+    chain = ["qemu-img", "info", "--backing-chain", state.checkpoint / "bravo.img"]
+    assert f"backing file: {image}" in subprocess.check_output(chain, text=True)
 
 
 def test_under_kvm_guests_are_paused_while_they_are_saved(opened, done, monkeypatch):
