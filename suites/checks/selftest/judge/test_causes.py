@@ -90,6 +90,20 @@ def test_a_lost_node_is_no_cause_unless_the_test_waited_for_its_return():
     assert len(known(*cut, end)) == 2
 
 
+@pytest.mark.parametrize(
+    ("events", "named"),
+    [
+        ([fault(4, "alpha")], ["bravo"]),
+        ([fault(4, "alpha"), fault(6, "bravo", name="second")], []),
+        ([fault(4, "alpha", "bravo"), fenced(9, "bravo", on="alpha")], ["alpha"]),
+    ],
+    ids=["one fault", "two faults", "a split"],
+)
+def test_a_silent_node_is_no_cause_if_any_lasting_fault_has_taken_it(events, named):
+    found = known(events, surveys=[survey(99, "arbiter")])
+    assert found == [f"{node} does not answer at the end" for node in named]
+
+
 def test_a_node_that_never_answers_is_named():
     assert known(surveys=[survey(1, "alpha"), survey(1, "bravo")]) == [
         "arbiter does not answer at the end"
