@@ -225,6 +225,8 @@ class Inquiry:
                 yield started_outside(evidence, twice)
         if broken.is_of("limit.redundant") and stayed_slow(record, subject):
             yield configured(STAYED_SLOW.format(subject), RECORD, OTHER_BRAKES)
+        if broken.is_of("I11.rebooted"):
+            yield self._panic(str(broken.facts.get("node")), subject)
         if broken.is_of("limit.writes"):
             yield self._held_for_fencing(broken, subject)
         hosts = {span.node for span in running(record, subject)}
@@ -340,6 +342,13 @@ class Inquiry:
         waits = [line for line in self._logs("entered listening state", "") if line.node == at.node]
         fix = f"Switch STP off on that bridge of {at.node}: it delays each new port."
         return words.quoted(self.evidence, waits[0], fix) if waits else Chain()
+
+    def _panic(self, node: str, guest: str) -> Chain:
+        own = (e.text for e in self.record.of(ConsoleLine) if e.machine == f"{node}-{guest}")
+        for found in filter(None, (re.search("Kernel panic - not syncing: (.*)", t) for t in own)):
+            fix = f"Read the lines before it in console-{node}-{guest}.log."
+            return configured(f'the kernel of {guest} panicked: "{found[1]}"', RECORD, fix)
+        return Chain()
 
     def _console(self, at: Recovery) -> Chain:
         own = (e for e in self.record.of(ConsoleLine) if e.machine == f"{at.node}-{at.guest}")

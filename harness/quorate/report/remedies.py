@@ -6,7 +6,7 @@ REMEDIES = {
     "load.strangers": "Run nothing else on this machine, and repeat the test.",
     "load.slow": "Repeat the test. If it stays invalid, set a fixed `clock_rate` below the run's.",
     "load": "Repeat the test with fewer other programs and labs, and without a fixed `clock_rate`.",
-    "emulator": "Repeat the test. With KVM, no guest hangs like that.",
+    "emulator": "Repeat the test. With KVM, no guest hangs or crashes like that.",
     "fault": "Repeat the test. Its evidence shows what the node answered about the fault.",
 }
 """By the rule of a doubt, or by its beginning."""

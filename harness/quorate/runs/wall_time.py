@@ -25,7 +25,7 @@ from quorate.runs.store import TIMELINE, judged_tests
 
 PARTS = {
     "restore": "the checkpoint, and pytest's setup and teardown",
-    "baseline": "observers start, the cluster is verified, the machine is free",
+    "baseline": "observers start, and the cluster is verified",
     "burst": "the writes that are at stake in the first fault",
     "injection": "faults are injected, proved and reverted",
     "recovery": "the cluster's own work",

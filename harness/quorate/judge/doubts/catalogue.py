@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from quorate.judge.doubts.contradictions import contradictions
 from quorate.judge.doubts.coverage import holes
 from quorate.judge.doubts.damage import damage
-from quorate.judge.doubts.emulator import hung_guests
+from quorate.judge.doubts.emulator import crashed_guests, hung_guests
 from quorate.judge.doubts.evidence import (
     final_state,
     lab_failures,
@@ -40,6 +40,7 @@ def doubts(record: Record) -> Iterator[Doubt]:
     yield from damage(record)
     yield from lab_failures(record)
     yield from hung_guests(record)
+    yield from crashed_guests(record)
     yield from lab_load(record)
     if record.of(Settled):
         for check in (*OBSERVED, *(ENDED_WELL if record.ended_well else ())):

@@ -1,12 +1,14 @@
-"""A guest that the emulator has hung as it booted. That says nothing about the cluster.
+"""A guest that the emulator has hung or crashed. That says nothing about the cluster.
 
 Until a guest reads its disk, it depends on nothing of the cluster but its definition. A guest that
 waits for its disk halts or takes interrupts, and one with a wrong definition panics.
 """
 
+import re
 from collections.abc import Iterator
+from itertools import product
 
-from quorate.record.events import BootState, ConsoleLine
+from quorate.record.events import BootState, ConsoleLine, DomainChange
 from quorate.record.finding import Doubt
 from quorate.record.rules import disturbed
 from quorate.record.timeline import Record
@@ -16,14 +18,29 @@ LEAST_CPU_S = 20.0
 KERNEL = 0xFFFF_8000_0000_0000
 """The lowest address of a 64-bit kernel. Firmware polls a disk with interrupts off, below it."""
 LOOP_BYTES = 4096
+AT_SYSCALL = re.compile(r"double fault: .*\n(?:.*\n){,6}.*RIP: 0010:entry_SYSCALL_64\+0x0/")
+"""Something has interrupted the kernel's first instruction, still on the program's stack. A real
+CPU does not do that: SYSCALL switches interrupts off."""
 
 
 def hung_guests(record: Record) -> Iterator[Doubt]:
     """Yield each guest whose kernel spins in one place with interrupts off, before any read."""
     for state in record.of(BootState):
-        if _spins(state) and not state.has_read and not _has_panicked(record, state):
+        has_panicked = "Kernel panic" in _console(record, state.node, state.guest)
+        if _spins(state) and not state.has_read and not has_panicked:
             when = (state.started_s, state.at_s)
             yield disturbed.hung(state.guest, when, state.cpu_s, node=state.node)
+
+
+def crashed_guests(record: Record) -> Iterator[Doubt]:
+    """Yield each emulated guest whose kernel had a double fault that no real CPU gives."""
+    if record.opened.acceleration != "tcg":
+        return
+    for node, guest in product(record.opened.data_nodes, record.opened.guests):
+        if AT_SYSCALL.search(_console(record, node, guest)):
+            own = (e for e in record.of(DomainChange) if (e.node, e.guest) == (node, guest))
+            reset_s = next((e.at_s for e in own if e.event == "reboot"), record.settled_s)
+            yield disturbed.crashed(guest, (reset_s, None), node=node)
 
 
 def _spins(state: BootState) -> bool:
@@ -33,6 +50,5 @@ def _spins(state: BootState) -> bool:
     return in_one_loop and is_busy and not state.interruptible
 
 
-def _has_panicked(record: Record, state: BootState) -> bool:
-    own = (line for line in record.of(ConsoleLine) if line.machine == f"{state.node}-{state.guest}")
-    return any("Kernel panic" in line.text for line in own)
+def _console(record: Record, node: str, guest: str) -> str:
+    return "\n".join(e.text for e in record.of(ConsoleLine) if e.machine == f"{node}-{guest}")

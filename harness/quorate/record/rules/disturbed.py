@@ -61,6 +61,12 @@ def hung(f: Finding, *, node: str) -> str:
     return f"{f.subject} hung in the emulation of {node} as it booted ({spins}): run the test again"
 
 
+@doubt("emulator.crash")
+def crashed(f: Finding, *, node: str) -> str:
+    how = "a double fault at the entry of a system call"
+    return f"{f.subject} crashed in the emulation of {node} ({how}): run the test again"
+
+
 @doubt("unsteady")
 def unsteady(f: Finding) -> str:
     before = f"{f.subject} did not answer for {f.value:.1f} s before any fault"
