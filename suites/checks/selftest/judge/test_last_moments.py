@@ -8,6 +8,7 @@ from quorate.storage import drbd
 
 from suites.checks.selftest.node_events import line, members, power, survey, view
 from suites.checks.selftest.records import NODES, record
+from suites.checks.selftest.sentences import sentences
 from suites.checks.selftest.views import IN_ORDER, started
 
 SURVEY = survey(100, "alpha")
@@ -81,3 +82,9 @@ def test_a_resource_is_stopped_if_it_ran_there_and_starts_nowhere_again(events, 
     found = resources_stopped(record(LAST, events))
     stops = [(one.subject, one.from_s, one.facts["nodes"]) for one in found]
     assert stops == [("web", 105, ["alpha"])] * is_stopped
+
+
+def test_the_report_says_what_is_offline_or_stopped():
+    ended = record(LAST, power(105, "bravo"), done(106, "stop"))
+    assert sentences(members_lost(ended)) == ["bravo is offline"]
+    assert sentences(resources_stopped(ended)) == ["web on alpha is stopped"]
