@@ -1,6 +1,7 @@
 """A migration breaks no invariant, and excuses nothing else."""
 
 import pytest
+from quorate.judge.doubts.contradictions import contradictions
 from quorate.judge.invariants.fencing import nothing_before_fencing
 from quorate.judge.invariants.placement import only_on_its_primary
 from quorate.judge.invariants.relocation import bystanders_undisturbed
@@ -77,3 +78,18 @@ def test_each_stage_is_held_to_its_own_limit():
     reads = [sample(at_s, good=at_s not in silent) for at_s in range(45)]
     results = measured(record(stages, reads))
     assert [(round(one.value), one.met) for one in results] == [(3, False), (8, True)]
+
+
+@pytest.mark.parametrize(
+    ("steps", "is_missed"),
+    [
+        ([], True),
+        ([step(2)], False),
+        ([step(2, guest="shop")], True),
+        ([step(2), step(4, None)], True),
+    ],
+    ids=["no migration", "its own", "that of another guest", "one that is over"],
+)
+def test_a_guest_may_answer_unseen_by_the_agents_only_while_it_is_migrated(steps, is_missed):
+    found = contradictions(record(steps, sample(10), node_samples(0, 20, "alpha")))
+    assert [(one.subject, one.facts["what"]) for one in found] == [("web", "it ran")] * is_missed
