@@ -1,5 +1,6 @@
 """The working rate that fits this machine. It follows the speed that the nodes measure."""
 
+import os
 from collections import defaultdict, deque
 from functools import cache
 
@@ -14,6 +15,9 @@ SLOWEST = 4.0
 TWIN, SMALL_TWIN = 0.2, 0.25
 """A twin has the timeouts of hardware, so its rate is this share of the usual one. With six booted
 VMs, the survivor's CPU is the limit. With two, it is the limit of 3 s for a VM's start."""
+DATA_NODES = 2
+"""The limits were measured with so many, on as many CPUs. Three on two CPUs each wait for 40 % of
+a failover, so their clock is slower."""
 FRESH_S = 0.1
 """Age up to which a calculation has run at about the present rate."""
 SAMPLES = 16
@@ -28,9 +32,10 @@ def expected_ms() -> float:
 
 def quick_rate(plan: Plan) -> float:
     """Return the working rate of a plan on a machine that is as quick as the limits expect."""
+    rate = MARGIN * min(1.0, max(DATA_NODES, len(os.sched_getaffinity(0))) / len(plan.data_nodes))
     if not plan.twin:
-        return MARGIN
-    return MARGIN * (SMALL_TWIN if plan.twin.is_small else TWIN)
+        return rate
+    return rate * (SMALL_TWIN if plan.twin.is_small else TWIN)
 
 
 def setting_for(quick: float, slowness: float) -> Setting:
