@@ -3,7 +3,8 @@
 import pytest
 from quorate.clock.page import Setting
 from quorate.clock.policy import BURST, RatePolicy
-from quorate.clock.speed import SAMPLES, SpeedFollower
+from quorate.clock.speed import SAMPLES, SpeedFollower, quick_rate
+from quorate.plan.load import load
 
 WORKING = 0.1
 IDLE, ONE_NODE = (0, 0.0), (1, 1.0)
@@ -87,3 +88,12 @@ def test_one_slow_node_does_not_lower_it(page, hear):
 def test_an_old_calculation_tells_nothing(page, hear):
     assert {*hear(alpha=5.2, age_s=3.0)} == {0.0}
     assert page.working_rate == 0.4
+
+
+@pytest.mark.parametrize(
+    ("profiles", "cpus", "rate"),
+    [(["three-hosts"], 2, 0.533), (["three-hosts"], 3, 0.8), ([], 2, 0.8), ([], 1, 0.8)],
+)
+def test_more_data_nodes_than_cpus_get_a_slower_clock(monkeypatch, profiles, cpus, rate):
+    monkeypatch.setattr("os.sched_getaffinity", lambda _: {*range(cpus)})
+    assert round(quick_rate(load(profiles=profiles)), 3) == rate
