@@ -134,7 +134,8 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
 
 def _hangs_in(hang: Doubt, finding: Finding) -> bool:
     """Return whether a finding is about the guest, its console, or a wait that it has spoilt."""
-    is_of_console = finding.facts.get("machines") == [f"{hang.facts.get('node')}-{hang.subject}"]
+    console = f"{hang.facts.get('node')}-{hang.subject}"
+    is_of_console = hang.is_of("emulator.crash") and finding.facts.get("machines") == [console]
     is_its = is_of_console or guest_of(finding.subject) in (hang.subject, "")
     return is_its and _period(finding).until_s >= _period(hang).from_s
 

@@ -335,8 +335,8 @@ def calculation_ms() -> float:
 def lock_memory() -> None:
     """Keep the code that this process uses in memory, if it may (mlockall(2)).
 
-    A node that runs out of memory first drops the code of all programs. Without the lock, the agent
-    stood still for 5.6 s until the OOM killer came.
+    A node that runs out of memory first drops the code of all programs. They then hang
+    until the OOM killer comes, for up to 18 s on a twin.
     """
     try:
         import ctypes  # here, since it would delay the first sample

@@ -228,7 +228,7 @@ class Inquiry:
         if broken.is_of("I11.rebooted"):
             yield self._panic(str(broken.facts.get("node")), subject)
         if broken.is_of("limit.writes"):
-            yield self._held_for_fencing(broken, subject)
+            yield self._writes_wait_for_fencing(broken, subject)
         hosts = {span.node for span in running(record, subject)}
         went_on = self._logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
         shown = {
@@ -245,10 +245,11 @@ class Inquiry:
                 options = LOADED[rules.split()[0]]
                 yield mistake(evidence, self.running, "drbd-not-adjusted", guest.volume, of=options)
 
-    def _held_for_fencing(self, broken: Finding, guest: str) -> Chain:
+    def _writes_wait_for_fencing(self, broken: Finding, guest: str) -> Chain:
         """Return that DRBD held a guest's writes for a fencing that was late, or has failed."""
         evidence, from_s, until_s = self.evidence, broken.from_s or 0, broken.until_s or 0
-        holds = self._logs(HOLDS_WRITES, f"drbd {self.record.topology.guests[guest].volume}")
+        volume = re.escape(self.record.topology.guests[guest].volume)
+        holds = self._logs(rf"drbd {volume}[:/ ].*({HOLDS_WRITES})", "")
         held = next((line for line in holds if from_s <= line.at_s <= until_s), None)
         if not (held and (asked := evidence.first(Kind.FENCE_ASKED, from_s, until_s))):
             return Chain()

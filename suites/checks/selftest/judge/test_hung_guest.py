@@ -93,3 +93,8 @@ def test_a_hang_excuses_nothing_else():
     assert verdict_with(hang, silent=("web", "shop")).verdict is Verdict.FAIL
     assert verdict_with(hang, *running("bravo", ["web", "web"], 40, 50)).verdict is Verdict.FAIL
     assert verdict_with(seen("spinning", started_s=at(95))).verdict is Verdict.FAIL
+
+
+def test_a_hang_excuses_no_alarm_on_the_guests_console():
+    oops = ConsoleLine(at_s=at(101), machine="bravo-web", text="Oops: invalid opcode: 0000 [#1]")
+    assert verdict_with(seen("spinning"), oops).verdict is Verdict.FAIL
