@@ -6,8 +6,9 @@ from quorate.files import write_text
 from quorate.lab.images import updates
 from quorate.night import clusters, files
 from quorate.night.answer import NightAnswer
+from quorate.night.history_page import write_history
 from quorate.night.plan import NightPlan
-from quorate.night.summary import summary, write_history
+from quorate.night.summary import summary
 from quorate.night.today import Today
 from quorate.report import allure
 from quorate.report.page import write_report

@@ -1,4 +1,4 @@
-"""What a night says in the morning: a summary for a mail, and the page of all nights."""
+"""What a night says in the morning: a summary for a mail."""
 
 import shlex
 import textwrap
@@ -8,13 +8,10 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
-from typing import NamedTuple
 
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.history import History
-from quorate.report.answer import cells
-from quorate.report.page import write_page
 from quorate.report.verdicts import told
 from quorate.runs.comparison import verdicts
 from quorate.runs.confirmation import how_often
@@ -30,16 +27,6 @@ NAMED = 3
 REASON = 80
 """Characters of a reason there."""
 NOT_RUN = "Not run"
-TROUBLED = "Failed or invalid at least once"
-
-
-class Trend(NamedTuple):
-    """The longest outage of a service in one test, over the nights."""
-
-    service: str
-    lengths_s: dict[int, float]
-    """By the number of the night, from 0."""
-    before_s: float | None
 
 
 @dataclass(frozen=True)
@@ -163,15 +150,15 @@ def summary(
 ) -> Iterator[str]:
     """Yield a few lines. The first one can be the subject of a mail."""
     first = f"{headline(history, problems, context)[1]} (Quorate, {history.began:%Y-%m-%d %H:%M})"
-    why = textwrap.shorten(_stale(context), 2 * REASON, placeholder=" …")
+    why = textwrap.shorten(why_stale(context), 2 * REASON, placeholder=" …")
     yield f"{first}; {why}" if why else first
     if problems:
         yield f"Problems: {'; '.join(problems)}"
-    yield f"Compared with: {_reference(history)}"
+    yield f"Compared with: {compared_with(history)}"
     if context.good:
         kinds = (f"{kind}: {', '.join(names)}" for kind, names in context.changed(NAMED).items())
         nothing = "nothing" if context.changes else "not known, its cluster is gone"
-        yield f"{_since(context.good)}: {'; '.join(kinds) or nothing}"
+        yield f"{changed_since(context.good)}: {'; '.join(kinds) or nothing}"
     if context.files_at:
         age = _age(history.began - context.files_at)
         yield f"The twin's files were read: {context.files_at:%Y-%m-%d %H:%M}, {age} ago"
@@ -188,7 +175,7 @@ def summary(
         yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
     yield from _fixes(history)
     if history.waiting:
-        yield _waiting(history)
+        yield waiting_tests(history)
     if old := [test.split("::", 1)[-1] for test in history.reds if test in history.waiting]:
         yield f"Red, accepted and waiting: {', '.join(_first(old, NAMED))}"
     if history.runs and (others or answer(context.table(history)) is Exit.FAILED):
@@ -212,15 +199,17 @@ def _age(length: timedelta) -> str:
     return f"{days} day{'s' * (days != 1)}" if days else "less than a day"
 
 
-def _stale(context: NightContext) -> str:
+def why_stale(context: NightContext) -> str:
+    """Return why the night did not test today's cluster, or an empty string."""
     return f"tested the last cluster: {'; '.join(context.stale)}" if context.stale else ""
 
 
-def _since(good: Night) -> str:
+def changed_since(good: Night) -> str:
+    """Return the title of what has changed since a good night."""
     return f"Changed since the last good night ({good.began:%Y-%m-%d %H:%M})"
 
 
-def _waiting(history: History) -> str:
+def waiting_tests(history: History) -> str:
     """Return how many tests wait their turn, and how old their results are."""
     nights = [history.judged[test][0] for test in history.waiting if test in history.judged]
     age = _age(history.began - min(nights, default=history.began))
@@ -241,65 +230,6 @@ def by_suite(tests: Sequence[str]) -> str:
     return f"{len(tests)} tests ({counts})"
 
 
-def write_history(
-    history: History, problems: Sequence[str], page: Path, context: NightContext = UNKNOWN
-) -> None:
-    """Write the page of all nights.
-
-    Raises:
-        LabError: it cannot be written.
-    """
-    write_page(
-        "history",
-        page,
-        history=history,
-        problems=problems,
-        headline=headline(history, problems, context),
-        rows=[
-            *cells(
-                r for r in context.table(history) if not r.test or r.standing != Standing.NOT_WORSE
-            )
-        ],
-        reference=_reference(history),
-        news=news(history, context),
-        stale=_stale(context),
-        since=context.good and _since(context.good),
-        changed=context.changed(),
-        is_known=bool(context.changes),
-        waiting=history.waiting and _waiting(history),
-        by_suite=by_suite,
-        suites=[*_suites(history)],
-        groups=_groups(history),
-        troubled=TROUBLED,
-        trends={test: [*_trends(history, test)] for test in history.tests},
-    )
-
-
-def _suites(history: History) -> Iterator[tuple[str, ...]]:
-    """Yield the rows of a table with the counts of each suite in the last night."""
-    columns = {
-        "Passed": history.having(Verdict.PASS),
-        "With a known gap": [test for test, point in history.last.items() if point.has_gap],
-        "Failed": history.having(Verdict.FAIL),
-        "Invalid": history.having(Verdict.INVALID),
-        NOT_RUN: history.left,
-        "Skipped": sorted(history.skipped),
-    }
-    counts = [Counter(map(suite_of, tests)) for tests in columns.values()]
-    yield "Suite", *columns
-    for suite in sorted({suite for column in counts for suite in column}):
-        yield suite, *(str(column[suite]) for column in counts)
-
-
-def _groups(history: History) -> dict[str, list[str]]:
-    """Return the tests of all nights: first those that have not always passed, then by suite."""
-    groups: dict[str, list[str]] = {TROUBLED: []}
-    for test in history.tests:
-        seen = {results[test].verdict for results in history.nights.values() if test in results}
-        groups.setdefault(suite_of(test) if seen == {Verdict.PASS} else TROUBLED, []).append(test)
-    return {title: tests for title, tests in groups.items() if tests}
-
-
 def _reason(test: Path, judged: Judgement) -> str:
     """Return the first words of why a test failed, or was invalid."""
     statement = read_statement(test)
@@ -307,17 +237,9 @@ def _reason(test: Path, judged: Judgement) -> str:
     return textwrap.shorten(whole.partition(". ")[0].rstrip("."), REASON, placeholder=" …")
 
 
-def _reference(history: History) -> str:
+def compared_with(history: History) -> str:
+    """Return what the last night was compared with."""
     if history.accepted:
         return f"the accepted results, the last of run {history.accepted[-1].name}"
     before = "the previous nightly run" if len(history.nights) > 1 else "nothing"
     return f"{before}; `quorate accept RUN` names a run for that"
-
-
-def _trends(history: History, test: str) -> Iterator[Trend]:
-    lengths: dict[str, dict[int, float]] = {}
-    for number, results in enumerate(history.nights.values()):
-        for service, length_s in results[test].outages_s.items() if test in results else ():
-            lengths.setdefault(service, {})[number] = length_s
-    before = point.outages_s if (point := history.before(test)) else {}
-    return (Trend(name, of, before.get(name)) for name, of in lengths.items() if any(of.values()))

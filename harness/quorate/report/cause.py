@@ -4,7 +4,6 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
-from itertools import islice
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, configured, logged, not_found
@@ -13,41 +12,39 @@ from quorate.incident.copies import started_outside
 from quorate.incident.course import outcomes
 from quorate.incident.deaths import stop_timed_out
 from quorate.incident.evidence import Evidence
-from quorate.incident.fencing import fencing_is_off, why_late, why_not_fenced
+from quorate.incident.fencing import fencing_is_off, why_late
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
 from quorate.incident.mistakes import mistake
 from quorate.incident.novel import novel
 from quorate.incident.placement import why_down, why_kept
 from quorate.incident.quorum import VOTES
-from quorate.incident.spans import NOTICE_S, SLACK_S
+from quorate.incident.spans import SLACK_S
 from quorate.incident.symptoms import chains
 from quorate.judge.measures.defaults import stayed_slow
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery
-from quorate.record.events import ConsoleLine, Diagnosed, JournalLine
+from quorate.record.events import Diagnosed, JournalLine
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
+from quorate.report.consoles import console_lines
+from quorate.report.drbd_causes import (
+    early_promotion,
+    early_start,
+    first_lines,
+    writes_wait_for_fencing,
+)
 from quorate.report.recorded_evidence import RECORD
 from quorate.report.unmet import Stay, injected
 from quorate.site.forecast.what_if import needed_by
 from quorate.site.site import Site
-from quorate.storage.catalogue import storage_of
 from quorate.storage.drbd import EARLY_PROMOTION
 
 OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
 """These log the test's own commands."""
 STOPS = (Kind.PLANNED, Kind.FAILED, Kind.NOT_FENCED)
 """The last of these is where a recovery has stopped."""
-UNFENCED = (
-    "Pacemaker tried to promote a replica before the fencing of its peer was confirmed, and only "
-    "DRBD refused that"
-)
-WAIT_FOR_FENCING = (
-    "Set `stonith-enabled=true`, and remove `requires=quorum` or `requires=nothing` from the "
-    "DRBD resource and from the resource defaults."
-)
 MISSED_WRITE = "DRBD calls both replicas up to date, but a write has reached only one of them"
 VERIFY = (
     "Look for what writes to the volume below DRBD, or clears its bitmap. "
@@ -55,8 +52,6 @@ VERIFY = (
 )
 STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
 OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
-PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
-HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
 LOADED = {
     "split-brain-discards": "after-sb-",
     "replication-asynchronous": "with protocol [AB]",
@@ -174,7 +169,9 @@ class Inquiry:
             return effect.because(
                 mistake(evidence, self.running, "corosync-not-reloaded", of="token|consensus")
             )
-        late = at.step == "answer" and (self._of_answer(at) or self._early_start(at))
+        late = at.step == "answer" and (
+            self._of_answer(at) or early_start(self.record, evidence, at)
+        )
         return late or self._about(at.guest)
 
     def of_promise(self, broken: Finding) -> Chain:
@@ -203,7 +200,7 @@ class Inquiry:
         if broken.is_of("I13.quorum"):
             yield self._mistake(f"{VOTES} quorum-device-silent")
         if re.search(EARLY_PROMOTION, f"{broken.subject}: {broken.facts.get('text')}"):
-            yield self._early_promotion()
+            yield early_promotion(self.record, self.evidence)
         for node in self.record.topology.nodes:
             where = self.evidence, node, self.record.settled_s, self.record.end_s
             if broken.is_of("expected", "I9"):
@@ -228,7 +225,7 @@ class Inquiry:
         if broken.is_of("I11.rebooted"):
             yield self._panic(str(broken.facts.get("node")), subject)
         if broken.is_of("limit.writes"):
-            yield self._writes_wait_for_fencing(broken, subject)
+            yield writes_wait_for_fencing(record, evidence, broken, subject)
         hosts = {span.node for span in running(record, subject)}
         went_on = self._logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
         shown = {
@@ -245,61 +242,8 @@ class Inquiry:
                 options = LOADED[rules.split()[0]]
                 yield mistake(evidence, self.running, "drbd-not-adjusted", guest.volume, of=options)
 
-    def _writes_wait_for_fencing(self, broken: Finding, guest: str) -> Chain:
-        """Return that DRBD held a guest's writes for a fencing that was late, or has failed."""
-        evidence, from_s, until_s = self.evidence, broken.from_s or 0, broken.until_s or 0
-        volume = re.escape(self.record.topology.guests[guest].volume)
-        holds = self._logs(rf"drbd {volume}[:/ ].*({HOLDS_WRITES})", "")
-        held = next((line for line in holds if from_s <= line.at_s <= until_s), None)
-        if not (held and (asked := evidence.first(Kind.FENCE_ASKED, from_s, until_s))):
-            return Chain()
-        if done := evidence.first(Kind.FENCED, from_s, until_s, node=asked.node):
-            cause = why_late(evidence, done, from_s) if until_s - done.at_s < NOTICE_S else Chain()
-        else:
-            cause = why_not_fenced(evidence, asked.node, from_s, until_s)
-        text = f"DRBD held the writes of {guest} while {asked.node} was not fenced"
-        return cause and logged(text, held).because(cause)
-
-    def _early_promotion(self) -> Chain:
-        """Return that DRBD refused a promotion, and took the next try."""
-        refused, took = self._logs("Refusing to be Primary", ""), self._logs("-> Primary", "")
-        timers = self.record.topology.timers
-        if not (refused and took and timers.late_disconnect_s):
-            return Chain()
-        if not all(one.is_fenced for one in storage_of(self.record.topology).retries(self.record)):
-            return logged(UNFENCED, refused[0], WAIT_FOR_FENCING)
-        text = (
-            "Pacemaker promoted a replica before DRBD had missed its peer. DRBD needs up to "
-            f"{timers.disconnect_s:.1f} s for that, and Corosync {timers.membership_s:.1f} s"
-        )
-        return logged(text, refused[0], PING_INT)
-
-    def _early_start(self, at: Recovery) -> Chain:
-        """Return that a VM booted while DRBD waited for its dead peer, as two primaries allow."""
-        topology = self.record.topology
-        guest, timers = topology.guests[at.guest], topology.timers
-        starts_s = [one.first_s for one in running(self.record, at.guest) if one.node == at.node]
-        lost, closed = (
-            [line for line in self._logs(text, f"drbd {guest.volume}: ") if line.node == at.node]
-            for text in ("-> NetworkFailure", "Connection closed")
-        )
-        if not (starts_s and lost and closed and timers.late_disconnect_s):
-            return Chain()
-        text = (
-            f"{guest} was started before DRBD had missed its peer (ping-int "
-            f"{timers.drbd_ping_int_s:g}), and DRBD held its writes until "
-            f"{closed[0].at_s - max(starts_s):.0f} s after that start"
-        )
-        is_early = self.record.settled_s < max(starts_s) < lost[0].at_s
-        return logged(text, closed[0], PING_INT) if is_early else Chain()
-
     def _logs(self, pattern: str, name: str) -> list[Line]:
-        """Return the first line of each node's kernel that has a pattern and a name."""
-        found = (
-            (e for e in self.evidence.lines(node) if name in e.text and re.search(pattern, e.text))
-            for node in self.record.topology.nodes
-        )
-        return [line for lines in found for line in islice(lines, 1)]
+        return first_lines(self.record, self.evidence, pattern, name)
 
     def _unfenced(self) -> Chain:
         return fencing_is_off(self.evidence, self.record.end_s)
@@ -345,15 +289,15 @@ class Inquiry:
         return words.quoted(self.evidence, waits[0], fix) if waits else Chain()
 
     def _panic(self, node: str, guest: str) -> Chain:
-        own = (e.text for e in self.record.of(ConsoleLine) if e.machine == f"{node}-{guest}")
+        own = console_lines(self.record, node, guest)
         for found in filter(None, (re.search("Kernel panic - not syncing: (.*)", t) for t in own)):
             fix = f"Read the lines before it in console-{node}-{guest}.log."
             return configured(f'the kernel of {guest} panicked: "{found[1]}"', RECORD, fix)
         return Chain()
 
     def _console(self, at: Recovery) -> Chain:
-        own = (e for e in self.record.of(ConsoleLine) if e.machine == f"{at.node}-{at.guest}")
-        last = [e.text.strip() for e in own if e.text.strip()][-1:]
+        lines = console_lines(self.record, at.node, at.guest)
+        last = [text.strip() for text in lines if text.strip()][-1:]
         ending = "".join(f'; its console ends with "{text}"' for text in last)
         return self._about(at.guest) or not_found(f"the log of {at.guest} itself{ending}")
 

@@ -15,7 +15,10 @@ def last_console_lines(record: Record) -> dict[str, list[str]]:
     """
     found: dict[str, list[str]] = {}
     for guest in _silent(record):
-        ends = {f"{guest} on {n}": _end(record, f"{n}-{guest}") for n in record.opened.nodes}
+        ends = {
+            f"{guest} on {node}": console_lines(record, node, guest)[-LAST_LINES:]
+            for node in record.opened.nodes
+        }
         found |= {name: lines for name, lines in ends.items() if lines} or {guest: []}
     return found
 
@@ -27,5 +30,6 @@ def _silent(record: Record) -> list[str]:
     return sorted({name.partition(".")[0] for name in never | {f.subject for f in unended(record)}})
 
 
-def _end(record: Record, machine: str) -> list[str]:
-    return [line.text for line in record.of(ConsoleLine) if line.machine == machine][-LAST_LINES:]
+def console_lines(record: Record, node: str | None, guest: str) -> list[str]:
+    """Return what a guest wrote to its console on a node."""
+    return [line.text for line in record.of(ConsoleLine) if line.machine == f"{node}-{guest}"]

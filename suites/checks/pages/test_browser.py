@@ -7,7 +7,7 @@ import pytest
 from quorate.incident.explain import explain
 from quorate.judge.judgement import Gap, Verdict
 from quorate.night.history import History
-from quorate.night.summary import write_history
+from quorate.night.history_page import write_history
 from quorate.report import comparison
 from quorate.report.incidents import write_incidents
 from quorate.report.page import write_report

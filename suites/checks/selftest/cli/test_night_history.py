@@ -8,7 +8,8 @@ import pytest
 from lxml import html
 from quorate.judge.judgement import Gap
 from quorate.night.history import History
-from quorate.night.summary import news, summary, write_history
+from quorate.night.history_page import write_history
+from quorate.night.summary import news, summary
 from quorate.record.finding import Finding
 from quorate.runs import night, test_file as files
 from quorate.runs.results import by_name, results, worst

@@ -1,0 +1,104 @@
+"""The page of all nights."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.judge.judgement import Verdict
+from quorate.night.history import History
+from quorate.night.summary import (
+    NOT_RUN,
+    UNKNOWN,
+    NightContext,
+    by_suite,
+    changed_since,
+    compared_with,
+    headline,
+    news,
+    waiting_tests,
+    why_stale,
+)
+from quorate.report.answer import cells
+from quorate.report.page import write_page
+from quorate.runs.rows import Standing
+from quorate.runs.test_file import suite_of
+
+TROUBLED = "Failed or invalid at least once"
+
+
+class Trend(NamedTuple):
+    """The longest outage of a service in one test, over the nights."""
+
+    service: str
+    lengths_s: dict[int, float]
+    """By the number of the night, from 0."""
+    before_s: float | None
+
+
+def write_history(
+    history: History, problems: Sequence[str], page: Path, context: NightContext = UNKNOWN
+) -> None:
+    """Write the page of all nights.
+
+    Raises:
+        LabError: it cannot be written.
+    """
+    write_page(
+        "history",
+        page,
+        history=history,
+        problems=problems,
+        headline=headline(history, problems, context),
+        rows=[
+            *cells(
+                r for r in context.table(history) if not r.test or r.standing != Standing.NOT_WORSE
+            )
+        ],
+        reference=compared_with(history),
+        news=news(history, context),
+        stale=why_stale(context),
+        since=context.good and changed_since(context.good),
+        changed=context.changed(),
+        is_known=bool(context.changes),
+        waiting=history.waiting and waiting_tests(history),
+        by_suite=by_suite,
+        suites=[*_suites(history)],
+        groups=_groups(history),
+        troubled=TROUBLED,
+        trends={test: [*_trends(history, test)] for test in history.tests},
+    )
+
+
+def _suites(history: History) -> Iterator[tuple[str, ...]]:
+    """Yield the rows of a table with the counts of each suite in the last night."""
+    columns = {
+        "Passed": history.having(Verdict.PASS),
+        "With a known gap": [test for test, point in history.last.items() if point.has_gap],
+        "Failed": history.having(Verdict.FAIL),
+        "Invalid": history.having(Verdict.INVALID),
+        NOT_RUN: history.left,
+        "Skipped": sorted(history.skipped),
+    }
+    counts = [Counter(map(suite_of, tests)) for tests in columns.values()]
+    yield "Suite", *columns
+    for suite in sorted({suite for column in counts for suite in column}):
+        yield suite, *(str(column[suite]) for column in counts)
+
+
+def _groups(history: History) -> dict[str, list[str]]:
+    """Return the tests of all nights: first those that have not always passed, then by suite."""
+    groups: dict[str, list[str]] = {TROUBLED: []}
+    for test in history.tests:
+        seen = {results[test].verdict for results in history.nights.values() if test in results}
+        groups.setdefault(suite_of(test) if seen == {Verdict.PASS} else TROUBLED, []).append(test)
+    return {title: tests for title, tests in groups.items() if tests}
+
+
+def _trends(history: History, test: str) -> Iterator[Trend]:
+    lengths: dict[str, dict[int, float]] = {}
+    for number, results in enumerate(history.nights.values()):
+        for service, length_s in results[test].outages_s.items() if test in results else ():
+            lengths.setdefault(service, {})[number] = length_s
+    before = point.outages_s if (point := history.before(test)) else {}
+    return (Trend(name, of, before.get(name)) for name, of in lengths.items() if any(of.values()))
