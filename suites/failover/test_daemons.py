@@ -72,6 +72,21 @@ def test_nothing_moves_when_a_daemon_of_the_dc_is_killed(
             client.wait_until_answered()
 
 
+def expect_failed_device(cluster, node, *, strict):
+    """State that a fence device may fail on the node for want of its fencer, and nothing else."""
+    names = "|".join(cluster.topology.fencing.devices)
+    cluster.known_gap(
+        "I8.failure I8.fail_count",
+        "Pacemaker counts the lost connection to its fencer as a failure of each fence device that "
+        "the fencer monitored",
+        "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
+        subject=rf"({names})_monitor_\d+ on {node}: Lost connection to fencer"
+        rf"|fail-count-({names})#monitor_\d+ on {node}: 1",
+        evidence=r"^pacemaker-execd: .*Connection to fencer lost",
+        strict=strict,
+    )
+
+
 @pytest.mark.parametrize("act", [KilledProcess, StoppedProcess], ids=["killed", "stopped"])
 @pytest.mark.needs("fence device")
 def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, objectives, act):
@@ -82,17 +97,11 @@ def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, 
     host = cluster.host_of(guest)
     for client in clients.values():
         client.require(objectives.unaffected)
-    cluster.known_gap(
-        "I8",
-        "Pacemaker counts the lost connection to its fencer as a failure of each fence device that "
-        "the fencer monitored",
-        "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
-        subject=rf"(fail-count-)?({'|'.join(cluster.topology.fencing.devices)}).+",
-        strict=any(
-            resource.name in cluster.topology.fencing.devices and host.name in resource.nodes
-            for resource in cluster.last_seen.view.resources
-        ),
+    has_device = any(
+        resource.name in cluster.topology.fencing.devices and host.name in resource.nodes
+        for resource in cluster.last_seen.view.resources
     )
+    expect_failed_device(cluster, host, strict=has_device)
 
     with inject(act(host, "pacemaker-fenced")):
         cluster.holds(nobody_fenced_but() & runs_on(guest, host), throughout=REPLACED)
@@ -135,7 +144,11 @@ def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, out
     then the guest keeps serving, or its node is fenced and it fails over in time, no write is lost,
     and the other guest keeps running (its writes wait for the fencing).
     """
-    outcome.verify(KilledProcess(cluster.host_of(guest), program))
+    host = cluster.host_of(guest)
+    if program == "pacemaker-based":  # the fencer ends with it
+        expect_failed_device(cluster, host, strict=False)
+
+    outcome.verify(KilledProcess(host, program))
 
 
 def expect_monitor_timeout(cluster, node):

@@ -11,6 +11,7 @@ from quorate.incident.spans import LAST_S, NOTICE_S, REPLY_S, SLACK_S, TOKEN_S
 from quorate.incident.troubles import Trouble
 
 DUMP = "Read the crash dump of {} in /var/crash."
+WHAT_ENDED = "Find out what ended {name} on {node}; look for a core dump."
 STOP_TIMEOUT = re.compile(r"pacemaker\.service:? (State 'stop-sigterm'|stop-sigterm) timed out")
 
 
@@ -32,7 +33,7 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
     if cause := stop_timed_out(evidence, node, at_s - REPLY_S, at_s + SLACK_S):
         return cause
     name = death.resource
-    fix = f"Find out what ended {name} on {node}; look for a core dump."
+    fix = WHAT_ENDED.format(name=name, node=node)
     effect = logged(f"{name} on {node} died", death.line, fix)
     if killed := evidence.before(Kind.KILLED, at_s, NOTICE_S, node=node, resource=name[:15]):
         memory = f"Give {node} more memory, and protect {name} with OOMScoreAdjust=-1000."

@@ -7,6 +7,7 @@ from math import inf
 from pathlib import Path
 
 from quorate.incident.chain import Chain, configured, logged
+from quorate.incident.deaths import WHAT_ENDED
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Kind
 from quorate.incident.operations import CHECK_DEVICE
@@ -31,6 +32,8 @@ WORKING_SET = (
 LIMIT = "Limit what one service may take of {node}, with `{key}=` in its unit."
 OF_A_KILL = r"log of that VM|audit log and the core dumps|the log of \S+ itself on"
 """Where `explain` sends a reader to find out why a VM has ended."""
+ENDS_PROCESS = ("killed_process", "stopped_process")
+"""Pacemaker kills a daemon that hangs."""
 SEARCHES = {
     "stress pressure real_time_load": (
         (Trouble.LOAD, Trouble.MEMORY, Trouble.BLOCKED, Trouble.DAEMON),
@@ -65,6 +68,9 @@ def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evid
         OF_A_KILL, f"{cause.fetch} {cause.fix}"
     ):
         return Chain()  # it only says that the VM has ended
+    ended = [one.form for one in faults if one.form.get("kind") in ENDS_PROCESS]
+    if any(cause.fix == WHAT_ENDED.format(name=f["program"], node=f["node"]) for f in ended):
+        cause = Chain(cause.links[:-1])
     if any(one.form.get("kind") == "faulty_fence_agent" for one in faults):
         cause = replace(cause, fix=re.sub(CHECK_DEVICE.format(r"\S+"), "", cause.fix).strip())
     for kinds, (troubles, instead) in SEARCHES.items():

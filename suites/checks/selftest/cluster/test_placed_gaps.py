@@ -5,14 +5,16 @@ import re
 import pytest
 from quorate.cluster.cluster import Cluster
 from quorate.cluster.held_writes import expect_failed_stop
+from quorate.judge.known_gaps import gap_of
 from quorate.judge.verdict import judge
 from quorate.record.events import KnownGap
+from quorate.record.rules import ending
 from quorate.record.timeline import Timeline
 from quorate.report.failure import state
-from quorate.suites.failover.test_daemons import expect_monitor_timeout
+from quorate.suites.failover.test_daemons import expect_failed_device, expect_monitor_timeout
 from quorate.suites.fencing.failed_fencing import expect_failed_start
 
-from suites.checks.selftest.doctored import at, with_events
+from suites.checks.selftest.doctored import at, logging, with_events
 from suites.checks.selftest.fake_lab import run_with
 from suites.checks.selftest.views import changed, healthy, seen, started
 
@@ -87,3 +89,40 @@ def test_a_hanging_attribute_daemon_excuses_only_drbds_monitors(lab, plan, failu
     [gap] = cluster.timeline.of(KnownGap)
     reason = f"not in 120 s: nothing has failed; last seen: {status}"
     assert bool(re.fullmatch(gap.subject, reason)) is is_gap
+
+
+NO_FENCER = "fence-bravo_monitor_0 on alpha: Lost connection to fencer"
+FENCER_LOST = " warning: Connection to fencer lost (any pending operations for fence devices will"
+
+
+@pytest.mark.parametrize(
+    ("left", "line", "is_gap"),
+    [
+        (ending.failure(NO_FENCER), FENCER_LOST, True),
+        (ending.failure(NO_FENCER), " notice: nothing of the fencer", False),
+        (ending.failure(NO_FENCER.replace("alpha", "arbiter")), FENCER_LOST, False),
+        (ending.failure("fence-bravo_start_0 on alpha: Timed Out"), FENCER_LOST, False),
+        (ending.failure(NO_FENCER.replace("fence-bravo", "web")), FENCER_LOST, False),
+        *(
+            (
+                ending.fail_count(f"fail-count-fence-bravo#{count}", node="alpha"),
+                FENCER_LOST,
+                is_gap,
+            )
+            for count, is_gap in (
+                ("monitor_60000 on alpha: 1", True),
+                ("monitor_60000 on alpha: 12", False),
+                ("start_0 on alpha: INFINITY", False),
+            )
+        ),
+    ],
+)
+def test_a_lost_fencer_excuses_only_one_failed_monitor_of_its_devices(
+    lab, plan, left, line, is_gap
+):
+    cluster = cluster_in(lab, healthy(plan))
+    expect_failed_device(cluster, plan.nodes["alpha"], strict=False)
+    record = logging(
+        with_events(*cluster.timeline.of(KnownGap)), "alpha", 1, "pacemaker-execd", line
+    )
+    assert bool(gap_of(record, left)) is is_gap

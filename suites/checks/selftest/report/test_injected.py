@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from quorate import KilledGuest, Pressure, Stress
+from quorate import KilledGuest, KilledProcess, Pressure, Stress
 from quorate.faults.fault import as_json
 from quorate.fixtures.stack.memory import SETTINGS
 from quorate.incident.chain import Chain, logged, not_found
@@ -15,7 +15,7 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
 from quorate.record.events import FaultInjecting, FaultStep, JournalLine, NodeLoad, ObservationEnds
 from quorate.record.finding import Finding
-from quorate.record.rules import promises
+from quorate.record.rules import ending, promises
 from quorate.record.timeline import Record
 from quorate.report.failure import state
 from quorate.report.injected import beyond_faults
@@ -149,3 +149,14 @@ def test_nobody_is_sent_to_find_out_why_the_killed_vm_has_ended():
     evidence = evidence_of(honest(), Path("none"), None)
     assert beyond_faults(cause, faults, evidence) == Chain()
     assert beyond_faults(cause, honest().faults, evidence) == cause
+
+
+@pytest.mark.parametrize("program", ["pacemaker-based", "pacemaker-execd"])
+def test_nobody_searches_for_what_ended_the_daemon_that_the_test_killed(tmp_path, program):
+    died = " error: pacemaker-based[511] terminated with signal 9 (Killed)"
+    record = logging(under(KilledProcess(ALPHA, program)), "alpha", 1, "pacemakerd", died)
+    left = ending.failure("fence-bravo_monitor_0 on alpha: Lost connection to fencer")
+
+    statement = " ".join(map(str, told(record, tmp_path, broken=left).items()))
+
+    assert ("what ended pacemaker-based" in statement) is (program != "pacemaker-based")
