@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 from quorate.judge.doubts.contradictions import contradictions
 from quorate.record.boots import Life
+from quorate.record.events import DomainChange
 from quorate.record.status import Pacemaker
 from quorate.storage import drbd
 
@@ -14,6 +15,7 @@ from suites.checks.selftest.node_events import (
     line,
     members,
     node_sample,
+    node_samples,
     power,
     quorum,
     view,
@@ -91,3 +93,29 @@ REBOOTED = node_sample(5, "alpha"), fenced(18, "alpha"), node_sample(50, "alpha"
 )
 def test_the_power_log_agrees_with_the_fault_the_journals_and_the_agent(events, missed):
     assert missed_by("power_log alpha", *events) == missed
+
+
+def libvirt(node, detail):
+    return DomainChange(at_s=20, node=node, boot="1", guest="web", event="lifecycle", detail=detail)
+
+
+def done(node, action, resource):
+    text = f" notice: Result of {action} operation for {resource} on {node}: ok"
+    return line(20, node, "pacemaker-controld", text)
+
+
+@pytest.mark.parametrize(
+    ("event", "missed"),
+    [
+        (libvirt("alpha", "Stopped Shutdown"), [("it stopped on alpha", "libvirt")]),
+        (libvirt("alpha", "Stopped From snapshot"), [("it stopped on alpha", "libvirt")]),
+        (libvirt("bravo", "Stopped Failed"), []),
+        (done("bravo", "start", "web"), [("it ran on bravo", "Pacemaker")]),
+        (done("bravo", "promote", "drbd-web"), [("it was primary on bravo", "Pacemaker")]),
+        (done("alpha", "start", "web"), []),
+    ],
+)
+def test_a_doubt_says_what_the_agents_have_missed_and_who_saw_it(event, missed):
+    seen = node_samples(0, 40, "alpha", runs="web"), node_samples(0, 40, "bravo")
+    doubts = [one.facts for one in contradictions(record(*seen, event)) if one.subject == "web"]
+    assert [(one["what"], one["seen_by"]) for one in doubts] == missed

@@ -82,6 +82,10 @@ def test_a_redundancy_that_nobody_saw_is_not_measured():
     assert sentences(unmeasured(seen)) == [expected]
 
 
+def test_redundancy_is_not_asked_of_a_cluster_without_agents():
+    assert sentences(unmeasured(record(objective(60), unoffered=("node_agent",)))) == []
+
+
 def objective(after_s):
     """Return the objective for web."""
     return RedundancyObjective(at_s=0, name="power_cut.hit", guest="web", longest_s=after_s)

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from quorate.judge.doubts.evidence import state_unasked
 from quorate.judge.invariants.by_snapshots import (
     guest_on_secondary,
     guest_twice,
@@ -10,11 +11,12 @@ from quorate.judge.invariants.by_snapshots import (
     two_primaries,
     unfenced_takeover,
 )
+from quorate.judge.invariants.partitions import one_quorum
 from quorate.plan.load import load
 from quorate.record.events import NodeSurvey
 from quorate.record.status import Fencing, Member, NodeStatus, Pacemaker, Replica, Resource
 
-from suites.checks.selftest.node_events import fenced, line, power, view
+from suites.checks.selftest.node_events import fenced, line, members, power, view
 from suites.checks.selftest.records import NODES, cut, fault, record
 from suites.checks.selftest.sentences import sentences
 
@@ -141,3 +143,22 @@ def test_with_journals_a_new_dc_or_an_orderly_restart_explains_an_offline_member
     assert found(member_lost, LEFT, cut(5, "arbiter"), unoffered=()) == []
     assert found(member_lost, LEFT, restart("bravo"), unoffered=()) == []
     assert len(found(member_lost, LEFT, restart("alpha"), unoffered=())) == 1
+
+
+def test_each_lost_member_is_reported():
+    both = record(status(1), status(10, "alpha", "bravo"), unoffered=BLIND)
+    assert [one.subject for one in member_lost(both)] == ["alpha", "bravo"]
+
+
+def test_a_fault_after_which_no_node_was_asked_is_a_doubt():
+    assert found(state_unasked, cut(5, "alpha"), status(10)) == [
+        "not observed: the state after the fault of any node"
+    ]
+    assert found(state_unasked, cut(5, "alpha"), status(10), idle("bravo", 10)) == []
+
+
+@pytest.mark.parametrize(("frozen", "is_found"), [("alpha", False), ("arbiter", True)])
+def test_a_frozen_node_is_no_second_partition_with_quorum(frozen, is_found):
+    before = members(1, "alpha", "1 2 3"), members(2, "alpha", "1 3")
+    events = before, power(5, frozen, "suspended"), members(10, "bravo", "2"), status(30)
+    assert bool(found(one_quorum, *events, unoffered=())) is is_found
