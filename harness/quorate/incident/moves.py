@@ -15,10 +15,12 @@ from quorate.incident.membership import shutdown_of
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.paths import why_cut
 from quorate.incident.placement import INPUTS
+from quorate.incident.replicas import is_same
 from quorate.incident.settings import described
 from quorate.incident.spans import SLACK_S
 from quorate.incident.troubles import Trouble
-from quorate.site.forecast.what_if import NoAnswer, Question
+from quorate.site.drbd.replica_states import degraded
+from quorate.site.forecast.what_if import NoAnswer, Question, needed_by
 from quorate.site.read.cib import INFINITY, score
 from quorate.site.read.xml import Element
 from quorate.site.secrets import shown
@@ -156,7 +158,7 @@ def _attraction(evidence: Evidence, move: Fact, site: Site | None, *, is_back: b
         if is_back and question.lacks_stickiness(move.target):
             text = f"Pacemaker spreads the resources over the nodes, and {has}"
             return configured(text, stickiness.place, _stickier(site, move.resource, 0))
-        return Chain()
+        return _promoted_in_resync(evidence, move, site)
     points = max(
         score(each.get("score")) if each.get("node") == move.target else 0 for each in found
     )
@@ -170,6 +172,26 @@ def _attraction(evidence: Evidence, move: Fact, site: Site | None, *, is_back: b
             fix = "Remove that preference, or keep a node in standby until its failover has ended."
         cause = configured(f"{link.text}, and {has}", link.place, fix)
     return replace(cause, intended=cause.intended or _is_new(evidence, move, found))
+
+
+def _promoted_in_resync(evidence: Evidence, move: Fact, site: Site) -> Chain:
+    """Return that the primary was the target of a resync, so that its peer had the higher score."""
+    needed = (site.cib.resources.get(name) for name in sorted(needed_by(site, move.resource)))
+    for replica in filter(None, needed):
+        drbd = replica.params["drbd_resource"].text
+        behind = any(copy.node == move.node for copy in degraded(site).get(drbd, ()))
+        syncs = evidence.all(
+            Kind.REPLICA, move.at_s - RETURN_S, move.at_s, node=move.node, detail="SyncTarget"
+        )
+        if behind and (own := [sync for sync in syncs if is_same(sync.resource, drbd)]):
+            text = (
+                f"{move.node} was primary as the target of a resync of {drbd}, and DRBD's agent "
+                f"gives {move.target} a promotion score that outweighs the stickiness"
+            )
+            command = f"crm_resource -r {shlex.quote(replica.id)} -p adjust_master_score"
+            fix = f"Promote no replica that lacks data: `{command} -v '0 0 1000 10000'`."
+            return logged(text, own[-1].line, fix)
+    return Chain()
 
 
 def _stickier(site: Site, name: str, points: int) -> str:

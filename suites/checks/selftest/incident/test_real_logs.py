@@ -108,6 +108,30 @@ def test_stickiness_is_no_fix_if_a_primary_moves_before_its_vm_has_started(tmp_p
     assert re.search("web-prefers.*no running resource held.*Remove that preference", told)
 
 
+@pytest.mark.parametrize("is_resync", [True, False])
+def test_a_primary_moves_if_it_is_the_target_of_a_resync(tmp_path, is_resync):
+    state = "SyncTarget" if is_resync else "SyncSource"
+    story = f"""
+0 arbiter -controld: notice: Node alpha state is now member
+15 bravo kernel: block drbd0: conn( WFSyncUUID -> {state} )
+21 arbiter -schedulerd: notice: Actions: Promote drbd-web:0 ( Unpromoted -> Promoted alpha )
+21 arbiter -schedulerd: notice: Actions: Demote drbd-web:1 ( Promoted -> Unpromoted bravo )
+21 arbiter -schedulerd: notice: Calculated transition 14, saving inputs in /pengine/pe-warn-5.bz2
+"""
+    (tmp_path / "syslog").write_text(log(story))
+    cib = bz2.decompress((HERE.parent / "captured" / "pe-warn-5.bz2").read_bytes()).decode()
+    cib = re.sub(r'(status-2-master-drbd-web.*)"10000"', r'\1"10"', cib)
+    (tmp_path / "pe-warn-5.bz2").write_bytes(bz2.compress(cib.encode()))
+
+    chains = [chain for incident in explain([tmp_path]).incidents for chain in incident.chains]
+
+    fixes = [c.fix for c in chains if "bravo was primary as the target of a resync" in c.sentence]
+    assert len(fixes) == is_resync
+    for fix in fixes:
+        fixed = after_fix(fix, cib, tmp_path / "cib.xml")
+        assert 'name="adjust_master_score" value="0 0 1000 10000"' in fixed
+
+
 def test_without_a_scheduler_it_names_the_package(real, monkeypatch):
     monkeypatch.setattr(shutil, "which", lambda *_, **__: None)
     assert "apt-get install pacemaker-cli-utils" in explained(real / "fails_back")[-1]
