@@ -5,8 +5,17 @@ from quorate.judge.doubts.clocks import stepped_clocks
 from quorate.record.events import ClockReading
 
 from suites.checks.selftest.judge.reliable_record import reasons, reasons_replacing
-from suites.checks.selftest.node_events import clock, fenced, journal, members, node_sample, power
-from suites.checks.selftest.records import record
+from suites.checks.selftest.node_events import (
+    clock,
+    fenced,
+    journal,
+    members,
+    node_sample,
+    node_samples,
+    power,
+)
+from suites.checks.selftest.records import record, recovered
+from suites.checks.selftest.sentences import sentences
 
 
 def of_clock(node):
@@ -137,3 +146,13 @@ def test_a_membership_that_is_formed_again_is_no_disagreement(bravo_s, arbiter_s
     reports = [members(at_s, "bravo") for at_s in bravo_s]
     reports += [members(at_s, "arbiter") for at_s in arbiter_s]
     assert len([*stepped_clocks(record(reports))]) == doubts
+
+
+@pytest.mark.parametrize(
+    ("end_s", "is_doubted"), [(51, False), (60, True), (67, True), (80, False)]
+)
+def test_samples_that_come_twice_and_lack_at_the_end_show_a_clock_set_back(end_s, is_doubted):
+    """Ten seconds have two samples each. About as many must lack, or the agent was only silent."""
+    seen = node_samples(0, 30, "alpha"), node_samples(20.5, 50.5, "alpha"), recovered(end_s)
+    doubts = sentences(stepped_clocks(record(*seen)))
+    assert doubts == ["the clock of alpha was set back at 20.0 s"] * is_doubted

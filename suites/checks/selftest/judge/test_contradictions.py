@@ -20,7 +20,7 @@ from suites.checks.selftest.node_events import (
     quorum,
     view,
 )
-from suites.checks.selftest.records import NODES, cut, fault, record
+from suites.checks.selftest.records import NODES, cut, fault, record, step
 from suites.checks.selftest.views import IN_ORDER
 
 
@@ -29,6 +29,13 @@ def test_a_replica_may_go_down_unlogged_only_just_before_the_power(cut_s, doubts
     down = drbd.read_change("change device name:web disk:Failed", Life("alpha", "a"), 20)
     off = power(cut_s, "alpha")
     assert len([*contradictions(record(journal("alpha", 0, 100), down, off))]) == doubts
+
+
+@pytest.mark.parametrize(("read_s", "doubts"), [(20.5, 0), (21.5, 1)])
+def test_the_last_second_of_a_journal_may_lack_its_lines(read_s, doubts):
+    down = drbd.read_change("change device name:web disk:Failed", Life("alpha", "a"), 20)
+    seen = journal("alpha", 0, read_s), down, power(40, "alpha")
+    assert len([*contradictions(record(*seen))]) == doubts
 
 
 def missed_by(witness, *events):
@@ -76,6 +83,15 @@ def test_a_node_logs_a_new_membership_if_another_is_off_for_long(back_s, logged,
     assert missed_by("journals arbiter", off, logged) == ["alpha was gone"] * is_missed
 
 
+def test_a_witness_that_has_missed_several_things_is_one_doubt():
+    missed = missed_by("journals arbiter", state(unclean=True), power(10, "alpha"))
+    assert missed == ["alpha was gone"]
+
+
+def bites(at_s):
+    return step(at_s, "bites", name="power cut of alpha")
+
+
 OFF = power(10.2, "alpha"), power(30, "alpha", "started")
 REBOOTED = node_sample(5, "alpha"), fenced(18, "alpha"), node_sample(50, "alpha", boot="2")
 
@@ -85,6 +101,8 @@ REBOOTED = node_sample(5, "alpha"), fenced(18, "alpha"), node_sample(50, "alpha"
     [
         ([cut(10, "alpha")], ["it lost its power"]),
         ([cut(10, "alpha"), OFF], []),
+        ([cut(5, "alpha"), bites(6), OFF], ["it lost its power"]),
+        ([cut(5, "alpha"), bites(11), OFF], []),
         ([REBOOTED], ["it was fenced and booted again"]),
         ([REBOOTED, OFF], []),
         ([OFF, node_sample(20, "alpha")], ["it had power"]),
@@ -119,3 +137,10 @@ def test_a_doubt_says_what_the_agents_have_missed_and_who_saw_it(event, missed):
     seen = node_samples(0, 40, "alpha", runs="web"), node_samples(0, 40, "bravo")
     doubts = [one.facts for one in contradictions(record(*seen, event)) if one.subject == "web"]
     assert [(one["what"], one["seen_by"]) for one in doubts] == missed
+
+
+@pytest.mark.parametrize(("last_s", "missed"), [(20, []), (40, ["it stopped on alpha"])])
+def test_a_guest_is_gone_soon_after_pacemaker_has_stopped_it(last_s, missed):
+    seen = node_samples(0, last_s, "alpha", runs="web"), node_samples(last_s + 1, 45, "alpha")
+    doubts = contradictions(record(*seen, done("alpha", "stop", "web")))
+    assert [one.facts["what"] for one in doubts if one.subject == "web"] == missed

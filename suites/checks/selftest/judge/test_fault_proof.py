@@ -57,6 +57,11 @@ def test_a_fault_is_proved_from_its_bite_to_its_end(steps, unfinished, finished)
     assert unproved(CUT, *steps, recovered(20)) == finished
 
 
+def test_all_that_follows_an_unproved_fault_is_in_doubt():
+    [doubt] = faults_unproved(record(CUT, recovered(20)))
+    assert (doubt.from_s, doubt.until_s) == (CUT.at_s, None)
+
+
 FREEZE = CUT.model_copy(update={"ends_with_boot": True})
 FENCED_S = CUT.at_s + 0.5
 

@@ -165,3 +165,10 @@ def test_what_was_lost_before_settled_does_not_count(at_s, counts):
 def test_a_boot_is_known_by_looks_and_surveys():
     seen = record(node_sample(1, "alpha"), survey(2, "alpha", boot="2"), survey(2, "arbiter"))
     assert boots(seen) == {Life("alpha", "1"), Life("alpha", "2"), Life("arbiter", "1")}
+
+
+def test_a_boot_is_in_doubt_from_its_first_sight_if_its_journal_begins_late():
+    boots_seen = node_sample(5, "alpha"), node_sample(20, "alpha", boot="2")
+    found = unreliable(record(*boots_seen, journal("alpha", 90, 100, boot="2")))
+    [late] = (one for one in found if one.facts.get("part") == "from its beginning")
+    assert (late.from_s, late.until_s) == (20, None)

@@ -94,9 +94,10 @@ def test_one_sample_is_no_load():
     assert loads(record(load(1, 10, 0.0)), 0, 2) == {}
 
 
-def test_an_outage_gave_way_to_the_fault_that_most_of_it_passed_under():
-    """The first request without an answer was sent just before the second fault."""
-    levels = [*IN_PLACE, fault(20.5, "alpha", name="next"), step(21, "bites", name="next")]
+@pytest.mark.parametrize("next_s", [20.5, 24])
+def test_an_outage_gave_way_to_the_fault_that_most_of_it_passed_under(next_s):
+    """The first request without an answer was sent before the second fault."""
+    levels = [*IN_PLACE, fault(next_s, "alpha", name="next"), step(24.5, "bites", name="next")]
     reads = [sample(at_s, good=not 20 < at_s < 30) for at_s in (10.0, 19.9, 20.4, 25.0, 30.0)]
     first, second = performance(record(levels, reads))
     assert (texts(first.gave), texts(second.gave)) == ((), ("web reads: out for 10.1 s",))

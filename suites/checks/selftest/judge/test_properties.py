@@ -100,6 +100,7 @@ def test_a_record_with_events_twice_is_damaged(kind):
 def test_a_takeover_that_the_clocks_cannot_place_is_no_pass():
     judged = judge(edited(taken_over_early(), ClockReading, lambda _: {"uncertainty_s": 0.49}))
     assert (judged.verdict, judged.doubts[0].rule) == ("invalid", "unseen.order")
+    assert judged.doubts[0].facts["invariant"] == "I3"
 
 
 @pytest.mark.parametrize("kind", [Read, Write])

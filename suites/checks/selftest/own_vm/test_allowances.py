@@ -136,6 +136,11 @@ def test_without_quorum_only_its_stop_may_take_longer(ran_s, lines, is_broken):
     assert bool([*only_with_quorum(own(without_quorum(ran_s, *lines)))]) == is_broken
 
 
+def test_the_time_that_its_stop_took_is_told_to_a_tenth():
+    [found] = only_with_quorum(own(without_quorum(140, pacemaker(12), pacemaker(32.4, FAILED))))
+    assert found.facts["restart_s"] == 20.4
+
+
 def gap(rule, **more):
     return KnownGap(at_s=0, rule=rule, why="why", remedy="fix", **more)
 
