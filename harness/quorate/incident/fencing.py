@@ -8,7 +8,7 @@ from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.deaths import death_of, why_died
 from quorate.incident.drbd import why_handled
 from quorate.incident.evidence import Evidence
-from quorate.incident.membership import loss_of, losses, shutdown_of, why_lost
+from quorate.incident.membership import injected, loss_of, losses, shutdown_of, why_lost
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.mistakes import mistake
 from quorate.incident.operations import CHECK_DEVICE, failures, why_failed
@@ -22,6 +22,7 @@ from quorate.incident.spans import (
     RECOVERY_S,
     REPLY_S,
     SLACK_S,
+    STEP_S,
 )
 from quorate.site.read.cib import Value
 from quorate.site.rules.catalogue import RULES
@@ -86,6 +87,8 @@ def _client(*facts: Fact) -> Fact | None:
 
 
 def _why_asked(evidence: Evidence, request: Fact) -> Chain:
+    if fault := injected(evidence, request.node, request.at_s - STEP_S, request.at_s + SLACK_S):
+        return fault
     fix = f"Find out who ran {request.detail}: the administrator, DLM or a handler of DRBD."
     effect = logged(f"{request.detail} asked for it", request.line, fix)
     handlers = evidence.all(Kind.HANDLER, request.at_s - NOTICE_S, request.at_s + 1)

@@ -53,7 +53,12 @@ def why_lost(evidence: Evidence, loss: Fact) -> Chain:
 def _fault(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
     """A fault under which the node must stay a member does not explain why it left."""
     from_s = _since_s(evidence, loss.node, loss.at_s, STANDING_S)
-    if fault := evidence.first(Kind.FAULT, from_s, loss.at_s, node=loss.node):
+    return injected(evidence, loss.node, from_s, loss.at_s)
+
+
+def injected(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
+    """Return a test's fault in this period, for which the node may be fenced."""
+    if fault := evidence.first(Kind.FAULT, from_s, until_s, node=node):
         return logged(f"the test injected a fault ({fault.detail})", fault.line, intended=True)
     return Chain()
 

@@ -172,7 +172,9 @@ class Inquiry:
         late = at.step == "answer" and (
             self._of_answer(at) or early_start(self.record, evidence, at)
         )
-        return late or self._about(at.guest)
+        is_promotion = at.step == "promotion"
+        refused = early_promotion(self.record, evidence) if is_promotion else Chain()
+        return late or self._about(at.guest) or refused
 
     def of_promise(self, broken: Finding) -> Chain:
         """Return why any other promise was broken."""

@@ -238,3 +238,11 @@ def test_a_vm_that_starts_before_drbd_has_missed_its_peer_gets_that_cause(
     limit = PhaseObjective(at_s=at(-1), name="cut", guest="web", ends_with="answer", longest_s=0.5)
     record = plus(record, limit)
     assert ("ping-int 1;" in state(judge(record), record, tmp_path).fix) == is_cause
+
+
+@pytest.mark.parametrize("is_refused", [True, False])
+def test_a_late_promotion_that_drbd_had_refused_gets_that_cause(tmp_path, is_refused):
+    limit = PhaseObjective(at_s=at(-1), name="cut", guest="web", ends_with="promoted", longest_s=1)
+    record = plus(refused(twin()) if is_refused else twin(), limit)
+    found = state(judge(record), record, tmp_path)
+    assert (found.step, "ping-int 1;" in found.fix) == ("promotion", is_refused)

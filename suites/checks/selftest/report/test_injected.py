@@ -15,13 +15,13 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
 from quorate.record.events import FaultInjecting, FaultStep, JournalLine, NodeLoad, ObservationEnds
 from quorate.record.finding import Finding
-from quorate.record.rules import ending, promises
+from quorate.record.rules import conduct, ending, promises
 from quorate.record.timeline import Record
 from quorate.report.failure import state
 from quorate.report.injected import beyond_faults
 from quorate.report.recorded_evidence import RECORD, evidence_of
 
-from suites.checks.selftest.doctored import at, honest, logging
+from suites.checks.selftest.doctored import at, edited, honest, logging
 
 ALPHA = load().nodes["alpha"]
 BARE = "CPUWeight=[not set]\n/sys/kernel/mm/lru_gen/min_ttl_ms:0\n"
@@ -160,3 +160,14 @@ def test_nobody_searches_for_what_ended_the_daemon_that_the_test_killed(tmp_path
     statement = " ".join(map(str, told(record, tmp_path, broken=left).items()))
 
     assert ("what ended pacemaker-based" in statement) is (program != "pacemaker-based")
+
+
+@pytest.mark.parametrize("may_be_fenced", [("alpha",), ()])
+def test_nobody_searches_for_who_has_asked_for_the_fencing_of_the_test(tmp_path, may_be_fenced):
+    asked = " notice: Client stonith_admin.1442 wants to fence (reboot) alpha using any device"
+    others = (e for e in honest().events if not re.search("wants to fence|Requesting", str(e)))
+    record = logging(Record(others), "bravo", 0.2, "pacemaker-fenced", asked)
+    record = edited(record, FaultInjecting, lambda _: {"may_be_fenced": may_be_fenced})
+    broken = conduct.failback("web", at(50), node="alpha", from_="bravo")
+    found = state(Judgement(verdict=Verdict.FAIL, broken=(broken,)), record, tmp_path)
+    assert ("Find out who ran stonith_admin" in found.fix) == (not may_be_fenced)
