@@ -24,7 +24,7 @@ def host(name: str) -> Host:
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "host": {"type": host, "help": "the host outside the cluster, as ssh names it"},
-    "vm": {"type": word, "help": "the VM's name in libvirt and in Pacemaker"},
+    "vm": {"type": word, "help": "the VM's name in libvirt"},
     "targets": {"nargs": "+", "help": "where the disk goes; for several, vda=PATH vdb=PATH"},
     "target": {"type": word, "help": "the device with the copy"},
     "peers": {"nargs": "+", "type": host, "help": "the other data nodes"},

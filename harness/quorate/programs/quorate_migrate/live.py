@@ -49,7 +49,7 @@ def back(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -
         make = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
         host.run("sh", "-c", make, "-", str(_size(domain, disk)), disk.target)
     try:
-        pacemaker.begin_maintenance(vm)
+        pacemaker.begin_maintenance(resource)
         _migrate(domain, disks, host, address or host.name.rpartition("@")[2])
     finally:
         if HERE.runs(vm):

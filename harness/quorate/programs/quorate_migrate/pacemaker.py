@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 from copy import deepcopy
-from xml.etree.ElementTree import Element, fromstring
+from pathlib import Path
+from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from .definition import attribute
 from .hosts import HERE, Failure, Refusal
@@ -14,16 +15,33 @@ REFERENCES = ("rsc", "with-rsc", "first", "then", "reference")
 
 
 def resource(vm: str) -> Element:
-    """Return the resource that has the VM's name."""
-    for primitive in _configuration().iter("primitive"):
-        if primitive.get("id") == vm and primitive.get("type") in ("VirtualDomain", None):
-            return primitive
-    raise Refusal(f"Pacemaker has no VM {vm}; `crm_resource --list` shows its resources")
+    """Return the resource that has the VM's name, or whose definition has it."""
+    found = [
+        primitive
+        for primitive in _configuration().iter("primitive")
+        if primitive.get("type") in ("VirtualDomain", None)
+        and vm in (primitive.get(ID), _defined_name(primitive))
+    ]
+    if not found:
+        raise Refusal(f"Pacemaker has no VM {vm}; `crm_resource --list` shows its resources")
+    if len(found) > 1:
+        ids = " and ".join(primitive.attrib[ID] for primitive in found)
+        raise Refusal(f"the resources {ids} are each a VM {vm}; delete or rename one first")
+    return found[0]
 
 
-def begin_maintenance(vm: str) -> None:
+def _defined_name(primitive: Element) -> str:
+    """Return the name in the file that `config` names; nothing if this node cannot read it."""
+    path = attribute(primitive, "instance_attributes/nvpair[@name='config']", "value")
+    try:
+        return fromstring(Path(path).read_bytes()).findtext("name", "").strip()
+    except (OSError, ParseError):
+        return ""
+
+
+def begin_maintenance(primitive: Element) -> None:
     """Keep Pacemaker from starting the VM again when it has left."""
-    _set(vm, "maintenance", "true")
+    _set(primitive.attrib[ID], "maintenance", "true")
     HERE.run("crm_resource", "--wait")
 
 
@@ -38,7 +56,7 @@ def restore_maintenance(before: Element) -> None:
 
 def remove(vm: str, dry_run: bool) -> None:
     """Stop a VM in Pacemaker and delete all that names it, if no other resource notices."""
-    resource(vm)
+    vm = resource(vm).attrib[ID]
     configuration = _configuration()
     require_harmless(vm, without(configuration, vm))
     parts = list(_parts(configuration, vm))

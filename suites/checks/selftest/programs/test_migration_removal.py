@@ -93,6 +93,30 @@ def test_all_that_names_the_vm_goes_and_the_rest_stays():
     assert ids() == "a b other three set a b vms a"
 
 
+def defined(**names):
+    """Return the CIB in which each of these resources has a definition with a name."""
+    cib = CIB
+    for resource, name in names.items():
+        file = Path(f"{resource}.xml").absolute()
+        file.write_text(f"<domain><name>{name}</name></domain>")
+        config = f'<nvpair id="{resource}-config" name="config" value="{file}"/>'
+        settings = f'><instance_attributes id="{resource}-set">{config}</instance_attributes>'
+        cib = cib.replace(VM.format(resource), f"{VM.format(resource)[:-2]}{settings}</primitive>")
+    return cib
+
+
+@pytest.mark.parametrize("name", ["www", "web"])
+def test_a_vm_is_found_by_its_name_in_libvirt_or_by_its_id(name):
+    FILE.write_text(defined(web="www", a="<"))
+    assert paste(REMOVE, name)[0] == 0
+    assert ids() == "a a-set a-config b other three set a b vms a"
+
+
+def test_a_name_that_two_resources_have_is_refused():
+    FILE.write_text(defined(a="web"))
+    assert "the resources web and a are each a VM web" in refusal(REMOVE, "web")
+
+
 @pytest.mark.parametrize(
     "setting", ["db target-role Stopped", "web target-role Stopped", "web maintenance true"]
 )
