@@ -140,9 +140,7 @@ def _safe(setting: Setting, value: str) -> str:
         return ""
     is_known = setting.name.rpartition(" ")[2] in KEPT or re.fullmatch(PLAIN, setting.name)
     is_of_stack = setting.area not in ("resource", "stonith", "node", "alert")
-    is_secret = re.search(
-        SECRET, setting.name.rpartition(".")[2].removeprefix("token"), re.IGNORECASE
-    )
+    is_secret = re.search(SECRET, setting.name.rpartition(".")[2], re.IGNORECASE)
     is_command = value.startswith(("/", "echo", "sh ")) or bool(re.search("[;|&$`]", value))
     is_plain = setting.area == "constraint" or (
         (is_known or is_of_stack) and not (is_secret or is_command)

@@ -75,6 +75,20 @@ def test_a_row_has_the_values_and_the_node_but_no_secret(gate):
     assert "sesame" not in str(rows)
 
 
+def test_a_row_shows_the_settings_of_the_stack_but_no_command_or_unknown_parameter(gate):
+    agent = "primitive job ocf:own:job params login=me host=nas op monitor interval=7s\nproperty"
+    rows, _ = gate(
+        ("crm.txt", "login=me host=nas", "login=sesame host='nas;open-sesame'"),
+        ("crm.txt", "interval=7s", "interval=7s on-fail=block"),
+        ("corosync.conf", "totem {", "totem {\n    token_warning: 55"),
+        both=[("crm.txt", "property", agent)],
+    )
+    texts = " ".join(row.text for row in rows)
+    assert "-> block" in texts
+    assert "-> 55" in texts
+    assert "sesame" not in str(rows)
+
+
 def test_a_protection_has_its_own_row_only_for_a_service_of_the_cluster(gate):
     shown = "Id=pacemaker.service\nCPUWeight=100\n\nId=backup.service\nCPUWeight=50\n"
     files = [f"{node}/systemctl_show.txt" for node in ("east", "west")]
