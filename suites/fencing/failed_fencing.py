@@ -1,6 +1,8 @@
 """What Pacemaker logs when the fence device does not do what it asks."""
 
+import re
 from collections.abc import Collection
+from functools import partial
 from datetime import timedelta
 from math import ceil
 
@@ -41,11 +43,17 @@ def expect_failed_start(cluster: Cluster, lost: NodePlan, *, cut_off: Collection
     left = {node.name for node in cluster.nodes} - {lost.name}
     moves = any(left - {*devices[name].targets} for name in moving if name in devices)
     is_certain = moves and left <= {node.name for node in cut_off}
-    cluster.known_gap(
-        "I8",
-        "Pacemaker does not start a fence device again on a node where its start has failed "
+    gap = partial(
+        cluster.known_gap,
+        why="Pacemaker does not start a fence device again on a node where its start has failed "
         "(start-failure-is-fatal)",
-        "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
+        remedy="crm_resource --cleanup; failure-timeout forgets it after ten minutes",
+    )
+    gap(
+        "I8",
         subject=rf"(fail-count-)?({'|'.join(devices)}).+",
         strict=is_certain and cluster.topology.from_templates,
     )
+    for name in map(re.escape, devices):  # it stays stopped if no other node may run it
+        failed = rf"Setting fail-count-{name}#start_0\[\S+\].*: \S+ -> INFINITY"
+        gap("I7.roles", subject=name, evidence=failed, strict=False)

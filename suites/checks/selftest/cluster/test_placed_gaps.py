@@ -27,8 +27,7 @@ def cluster_in(lab, status):
 
 
 def is_strict(cluster):
-    [gap] = cluster.timeline.of(KnownGap)
-    return gap.strict
+    return any(gap.strict for gap in cluster.timeline.of(KnownGap))
 
 
 @pytest.mark.parametrize(
@@ -126,3 +125,23 @@ def test_a_lost_fencer_excuses_only_one_failed_monitor_of_its_devices(
         with_events(*cluster.timeline.of(KnownGap)), "alpha", 1, "pacemaker-execd", line
     )
     assert bool(gap_of(record, left)) is is_gap
+
+
+@pytest.mark.parametrize(
+    ("stopped", "count", "is_gap"),
+    [
+        ("fence-bravo", "fence-bravo#start_0[alpha]: (unset) -> INFINITY", True),
+        ("fence-bravo", "fence-bravo#start_0[alpha] in instance_attributes: 1 -> INFINITY", True),
+        ("fence-bravo", "fence-bravo#monitor_60000[alpha]: (unset) -> 1", False),
+        ("fence-alpha", "fence-bravo#start_0[alpha]: (unset) -> INFINITY", False),
+        ("web", "web#start_0[alpha]: (unset) -> INFINITY", False),
+    ],
+)
+def test_only_a_fence_device_whose_start_has_failed_may_stay_stopped(
+    lab, plan, stopped, count, is_gap
+):
+    cluster = cluster_in(lab, healthy(plan))
+    expect_failed_start(cluster, plan.nodes["alpha"], cut_off=())
+    record = with_events(*cluster.timeline.of(KnownGap))
+    record = logging(record, "alpha", 1, "pacemaker-attrd", f" notice: Setting fail-count-{count}")
+    assert bool(gap_of(record, ending.roles(stopped, was={"Started": 1}, is_={}))) is is_gap
