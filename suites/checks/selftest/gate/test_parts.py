@@ -89,6 +89,19 @@ def test_a_row_shows_the_settings_of_the_stack_but_no_command_or_unknown_paramet
     assert "sesame" not in str(rows)
 
 
+@pytest.mark.parametrize(
+    ("handler", "is_open"), [("/usr/lib/drbd/notify-split-brain.sh root", False), ("/bin/x", True)]
+)
+def test_a_handler_that_only_sends_a_mail_passes(gate, handler, is_open):
+    rows, _ = gate(("drbd.res", "net {", f'handlers {{ split-brain "{handler}"; }} net {{'))
+    assert bool(open_texts(rows)) is is_open
+
+
+def test_a_row_shows_a_constraint_whole(gate):
+    rows, _ = gate(("crm.txt", "vm-shop 50: east", "vm-shop 50: west"))
+    assert "west" in next(row.text for row in rows if row.name.startswith("part:"))
+
+
 def test_a_protection_has_its_own_row_only_for_a_service_of_the_cluster(gate):
     shown = "Id=pacemaker.service\nCPUWeight=100\n\nId=backup.service\nCPUWeight=50\n"
     files = [f"{node}/systemctl_show.txt" for node in ("east", "west")]

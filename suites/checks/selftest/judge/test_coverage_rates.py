@@ -5,6 +5,7 @@ from quorate.judge.doubts.coverage import holes
 from quorate.record.events import ReadHeld, Watching
 
 from suites.checks.selftest.client_events import sample
+from suites.checks.selftest.failover import allowed
 from suites.checks.selftest.judge.covered_record import (
     OBSERVATIONS,
     http,
@@ -42,6 +43,16 @@ def test_the_lowest_rate_is_named_of_stretches_that_begin_every_five_seconds():
     assert sentences(holes(observed_between(asking(22, *slow), until_s=22))) == [
         "http_probe asked web 5.0 times a second, 10 are needed"
     ]
+
+
+def test_only_the_ten_seconds_with_too_few_questions_are_in_doubt():
+    slow = [s + part for s in range(5, 15) for part in NINE[:4]]
+    [doubt] = holes(observed_between(asking(22, *slow), until_s=22))
+    assert (doubt.from_s, doubt.until_s) == (5, 15)
+
+
+def test_a_hole_within_the_limit_of_the_test_does_not_lower_the_rate():
+    assert sentences(holes(record(without(http("web"), 5, 12), allowed(15)))) == []
 
 
 def test_the_last_ten_seconds_count_wherever_they_begin():

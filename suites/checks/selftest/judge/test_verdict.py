@@ -4,14 +4,22 @@ import pytest
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses
 from quorate.judge.verdict import judge
-from quorate.record.events import CopiesCompared, FaultStep, Read
+from quorate.record.events import CopiesCompared, FaultStep, Opened, Read
 from quorate.record.finding import Doubt, Finding
 from quorate.record.timeline import Record
 from quorate.report.sentences import limit
 
 from suites.checks.selftest.client_events import ping, sample, write
+from suites.checks.selftest.doctored import edited
 from suites.checks.selftest.failover import ANSWER_S, END_S, FAULT_S, allowed, good
-from suites.checks.selftest.judge.failovers import STORE, failure, of_fault, of_store, unread
+from suites.checks.selftest.judge.failovers import (
+    STORE,
+    failure,
+    of_fault,
+    of_store,
+    recovered,
+    unread,
+)
 from suites.checks.selftest.node_events import line
 from suites.checks.selftest.records import STORES, opened
 from suites.checks.selftest.sentences import texts
@@ -41,6 +49,21 @@ def test_outages_are_told_of_each_guest_and_store():
     for store, service in judgement.writes.items():
         expected = [12.5] if store.startswith("web") else []
         assert [outage.length_s for outage in service.outages] == expected
+
+
+def test_times_count_from_the_first_fault():
+    assert judge(good()).fault_s == FAULT_S
+
+
+def test_a_cluster_that_nobody_pings_has_no_outages_of_pings():
+    record = edited(good(), Opened, lambda _: {"unoffered": ("icmp_probe",)})
+    assert (judge(record).echoes, judge(record).connections) == ({}, {})
+
+
+def test_a_test_that_fails_half_way_is_not_doubted_for_its_unread_stores():
+    failed = failure("web did not move", "cluster")
+    judgement = judge(good(failed, drop=lambda event: of_store(event) or recovered(event)))
+    assert (judgement.verdict, texts(judgement.doubts)) == (Verdict.FAIL, ())
 
 
 def silent(at_s, *, connected):

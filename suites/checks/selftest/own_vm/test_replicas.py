@@ -21,6 +21,7 @@ from quorate.runs.outcome import outcome_of
 from quorate.runs.rows import Standing
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, outcome, unacknowledged
+from suites.checks.selftest.judge.test_twin_gaps import slow, sped_up, twin
 from suites.checks.selftest.node_events import power
 from suites.checks.selftest.own_vm.doctored_vm import SHIPPED, own, plus, requiring
 from suites.checks.selftest.report.test_page import page_of, store, text
@@ -94,6 +95,14 @@ def test_a_resync_that_an_unread_journal_may_have_blames_no_cluster():
 def test_a_tiebreaker_needs_no_resync(peer, expected):
     lost = f"drbd web {peer}: conn( Connected -> TearDown ) "
     assert outcome(logging(differing(), "bravo", 66, "kernel", lost, priority=6)) == expected
+
+
+def test_its_resync_that_was_sped_up_is_told_as_long_as_it_would_have_taken():
+    def told_s(record):
+        untested = judge(own(record.without(RedundancyObjective))).untested
+        return next(one.value for one in untested if one.value)
+
+    assert told_s(sped_up(twin())) > told_s(slow(twin(), began_s=50)) + 30
 
 
 def test_the_lines_of_a_pass_name_the_difference_the_restart_and_the_resync(tmp_path):

@@ -17,9 +17,9 @@ from quorate.services.connection import refused
 from suites.checks.selftest.doctored import edited, honest
 
 
-def own(record, **opened):
-    topology = load().topology
-    topology.guests["web"] = topology.guests["web"].model_copy(update={"image": "/srv/web.raw"})
+def own(record, firmware="bios", **opened):
+    topology, vm = load().topology, {"image": "/srv/web.raw", "firmware": firmware}
+    topology.guests["web"] = topology.guests["web"].model_copy(update=vm)
     kept = (e for e in record.events if not (isinstance(e, IcmpSample) and e.guest == "web"))
     return edited(
         Record(kept).without(ConsoleLine), Opened, lambda _: {"topology": topology, **opened}
@@ -31,6 +31,15 @@ def test_it_passes_without_pings_and_console_and_says_what_was_not_seen():
     assert (judged.verdict, judged.invariants["I5"]) == ("pass", "held")
     assert judged.invariants["I9"] == "held in part"
     assert any("console of web" in one.subject for one in judged.untested)
+
+
+@pytest.mark.parametrize(
+    ("firmware", "acceleration", "is_untested"),
+    [("uefi", "tcg", True), ("uefi", "kvm", False), ("bios", "tcg", False)],
+)
+def test_its_uefi_boot_is_not_tested_in_emulation(firmware, acceleration, is_untested):
+    judged = judge(own(honest(), firmware, acceleration=acceleration))
+    assert any("UEFI boot of web" in one.subject for one in judged.untested) is is_untested
 
 
 def test_without_write_lost_writes_are_not_tested():
