@@ -69,3 +69,15 @@ def test_a_stop_that_hangs_allows_a_fencing_whether_or_not_one_follows(events, f
     text = " notice: Requesting local execution of stop operation for web on bravo"
     hung = record(allows, line(20, "bravo", "pacemaker-controld", text), events)
     assert intended(hung, "bravo", by_journals=True) == [(from_s, inf)]
+
+
+@pytest.mark.parametrize(
+    ("victims", "may_be_lost"),
+    [(("alpha",), ["alpha"]), (("alpha", "bravo"), ["alpha", "bravo"])],
+    ids=["a split", "both are hit"],
+)
+def test_a_split_may_cost_only_the_node_that_is_lost_first(victims, may_be_lost):
+    sides = ("alpha", "bravo")
+    split = fault(10, *victims).model_copy(update={"may_be_fenced": sides})
+    both_lost = record(split, power(15, "alpha"), power(18, "bravo"))
+    assert [node for node in sides if intended(both_lost, node)] == may_be_lost

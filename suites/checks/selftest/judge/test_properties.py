@@ -91,10 +91,13 @@ def test_each_harm_fails_by_itself(name):
     assert verdict(HARMS[name](honest(), moment_s(honest(), 0.5))) == "fail"
 
 
-@pytest.mark.parametrize("kind", [Write, Read, FaultInjecting])
-def test_a_record_with_events_twice_is_damaged(kind):
+@pytest.mark.parametrize(
+    ("kind", "what"), [(Write, "a write"), (Read, "a read"), (FaultInjecting, "a fault")]
+)
+def test_a_record_with_events_twice_is_damaged(kind, what):
     judged = judge(plus(honest(), *honest().of(kind)))
     assert (judged.verdict, judged.doubts[0].rule) == ("invalid", "damaged")
+    assert judged.doubts[0].facts["reason"].endswith(f"{what} stands in it twice")
 
 
 def test_a_takeover_that_the_clocks_cannot_place_is_no_pass():
