@@ -2,8 +2,8 @@
 
 import re
 from collections.abc import Collection
-from functools import partial
 from datetime import timedelta
+from functools import partial
 from math import ceil
 
 from quorate import Cluster, FaultyFenceAgent, NodePlan

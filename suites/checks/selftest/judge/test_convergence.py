@@ -5,15 +5,18 @@ from dataclasses import replace
 import pytest
 from quorate.judge.invariants.convergence import (
     configuration_restored,
+    links_restored,
     replicas_healthy,
     view_restored,
 )
 from quorate.judge.invariants.copies import copies_equal
+from quorate.record.boots import Life
 from quorate.record.events import Configuration, NodeSurvey, TopologyChanged
 from quorate.record.status import Fencing, Member, NodeStatus, Pacemaker, Replica, Resource
+from quorate.storage import drbd
 
-from suites.checks.selftest.node_events import configuration, copies, view
-from suites.checks.selftest.records import NODES, cut, record, recovered
+from suites.checks.selftest.node_events import configuration, copies, line, view
+from suites.checks.selftest.records import NODES, cut, fault, record, recovered, step
 from suites.checks.selftest.sentences import sentences
 
 WELL = Member(online=True, unclean=False, pending=False, standby=False, maintenance=False)
@@ -237,6 +240,19 @@ def test_replicas_are_connected_and_up_to_date_in_the_last_survey():
         "alpha has no replica of shop",
         "the replica of web on bravo is SyncTarget Inconsistent/UpToDate",
     ]
+
+
+def test_what_a_replica_reported_before_the_last_survey_is_over():
+    failed = drbd.read_change("change device name:web disk:Failed", Life("alpha", "1"), 170)
+    surveys = [surveyed(at_s, "alpha", **BOTH) for at_s in (160, 201)]
+    assert sentences(replicas_healthy(record(surveys, failed, recovered(200)))) == []
+
+
+@pytest.mark.parametrize(("victim", "is_late"), [("bravo", False), ("alpha", True)])
+def test_only_a_link_of_a_victim_has_time_after_the_lift(victim, is_late):
+    down = line(50, "bravo", "corosync", "  [KNET  ] link: host: 3 link: 1 is down")
+    events = fault(10, victim), down, step(195, "lifted"), recovered(200)
+    assert bool([*links_restored(record(*events))]) is is_late
 
 
 def test_the_arbitrator_holds_no_replica():

@@ -3,13 +3,18 @@
 from dataclasses import replace
 
 import pytest
+from quorate.judge.invariants.membership import only_with_cause
+from quorate.judge.invariants.single_copy import guest_never_twice
 from quorate.judge.verdict import judge
 from quorate.record import events as e
 from quorate.record.timeline import Record
 from quorate.report.ending import brief
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, named, outcome, with_events
+from suites.checks.selftest.judge.doctors import NO_QUORUM, NO_TOKEN
 from suites.checks.selftest.judge.test_topologies import EVENTS, lacking
+from suites.checks.selftest.node_events import line, node_samples
+from suites.checks.selftest.records import record as record_of
 
 PASS = "pass", set()
 CONTRADICTED = "invalid", {"unseen.unconfirmed"}
@@ -134,3 +139,18 @@ def test_the_line_of_a_pass_says_what_was_not_tested(tmp_path):
     first, second = brief("test_cut", judged, tmp_path)
     assert first.endswith(", writes not tested")
     assert second == "  not tested: 10 of 13 invariants"
+
+
+def test_a_start_beside_a_running_copy_names_both_nodes():
+    started = " notice: Result of start operation for web on bravo: ok"
+    events = (
+        node_samples(0, 40, "alpha", runs="web"),
+        line(20, "bravo", "pacemaker-controld", started),
+    )
+    [found] = guest_never_twice(record_of(*events))
+    assert (found.rule, found.facts["nodes"]) == ("I1.reported", ["alpha", "bravo"])
+
+
+def test_a_lost_token_and_the_quorum_that_goes_with_it_are_one_incident():
+    events = line(90, "bravo", "corosync", NO_TOKEN), line(94, "bravo", "corosync", NO_QUORUM)
+    assert [one.rule for one in only_with_cause(record_of(*events))] == ["I13.quorum"]
