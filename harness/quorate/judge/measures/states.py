@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from quorate.record.events import ClusterView, Configuration
+from quorate.record.events import ClusterView, Configuration, MigrationStep
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 
@@ -17,9 +17,9 @@ def views(record: Record) -> list[ClusterView]:
 
 
 def first_view(record: Record) -> ClusterView | None:
-    """Return the first view of the settled cluster, else the last one before the first fault."""
-    fault_s = record.faults[0].at_s if record.faults else float("inf")
-    before = [event for event in views(record) if event.at_s <= fault_s]
+    """Return the first view of the settled cluster, else the last one before the test acts."""
+    acts_s = [act.at_s for act in (*record.faults, *record.of(MigrationStep))]
+    before = [event for event in views(record) if all(event.at_s <= at_s for at_s in acts_s)]
     settled = [event for event in before if event.at_s >= record.settled_s]
     return next(iter(settled or before[-1:]), None)
 

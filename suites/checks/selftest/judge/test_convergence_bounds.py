@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from quorate.judge.invariants.convergence import view_restored
 from quorate.judge.invariants.copies import copies_equal
-from quorate.record.events import CopiesCompared, Settled
+from quorate.record.events import CopiesCompared, MigrationStep, Settled
 from quorate.record.status import Member, Pacemaker, Resource
 from quorate.record.timeline import Record
 
@@ -22,6 +22,11 @@ GONE = ["arbiter is no member", "bravo is no member"]
 def seen(end, *events, settled_s=0.0):
     borders = [opened(), Settled(at_s=settled_s), recovered(200), view(201, end)]
     return sentences(view_restored(Record([*borders, *events])))
+
+
+def test_a_view_in_a_migration_is_not_that_of_the_beginning():
+    leaves = MigrationStep(at_s=3, guest="web", step="The way back", old_host="bravo")
+    assert seen(FEW, view(1, GOOD), leaves, view(20, FEW), settled_s=2) == GONE
 
 
 def test_every_member_that_is_gone_is_named():
