@@ -112,6 +112,13 @@ def test_a_node_that_stayed_a_member_without_its_links_keeps_its_power(events, e
     assert of_bravo(links, step(16, "lifted"), events) == expected
 
 
+def test_a_loss_of_power_that_nobody_asked_for_has_its_moment():
+    links = fault(10, "bravo").model_copy(update={"effects": Effects(leave=("bravo",))})
+    read = record(journal("arbiter", 0, 500), links, power(38, "bravo"))
+    [found] = only_intended_nodes_lose_power(read)
+    assert (found.rule, found.from_s) == ("I6.unasked", 38)
+
+
 @pytest.mark.parametrize(("at_s", "expected"), [(60, ["I6.power"]), (105, []), (200, ["I6.power"])])
 def test_a_fencing_may_be_allowed_only_when_the_quorum_has_just_returned(at_s, expected):
     allows = FencingAllowed(at_s=1, node="bravo", why="so", when="quorum returns")

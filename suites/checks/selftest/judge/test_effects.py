@@ -81,3 +81,10 @@ def test_a_split_may_cost_only_the_node_that_is_lost_first(victims, may_be_lost)
     split = fault(10, *victims).model_copy(update={"may_be_fenced": sides})
     both_lost = record(split, power(15, "alpha"), power(18, "bravo"))
     assert [node for node in sides if intended(both_lost, node)] == may_be_lost
+
+
+def test_a_fencing_that_the_test_allows_needs_its_occasion_only_by_the_journals():
+    allows = FencingAllowed(at_s=1, node="bravo", why="so", when="a stop fails")
+    assert intended(record(allows), "bravo") == [(1, inf)]
+    always = FencingAllowed(at_s=1, node="bravo", why="so")
+    assert intended(record(always), "bravo", by_journals=True) == [(1, inf)]

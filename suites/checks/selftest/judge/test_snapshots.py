@@ -162,3 +162,11 @@ def test_a_frozen_node_is_no_second_partition_with_quorum(frozen, is_found):
     before = members(1, "alpha", "1 2 3"), members(2, "alpha", "1 3")
     events = before, power(5, frozen, "suspended"), members(10, "bravo", "2"), status(30)
     assert bool(found(one_quorum, *events, unoffered=())) is is_found
+
+
+def test_two_partitions_are_of_the_whole_cluster_and_rest_on_journals_and_clocks():
+    before = members(1, "alpha", "1 2 3"), members(2, "alpha", "1 3")
+    events = before, members(10, "bravo", "2"), status(30)
+    [both] = one_quorum(record(*events))
+    assert both.subject == ""
+    assert {"journals alpha", "clock alpha", "clock bravo"} <= {*both.witnesses[0]}
