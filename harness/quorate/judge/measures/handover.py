@@ -1,6 +1,6 @@
 """Whether a node gave a guest up in order, so that the takeover needed no fencing."""
 
-from quorate.judge.measures.migration import arrived
+from quorate.judge.measures.migration import arrived, old_host
 from quorate.judge.measures.spans import Span, waiting
 from quorate.record.boots import lives
 from quorate.record.journal_lines import stops
@@ -10,7 +10,8 @@ from quorate.record.timeline import Record
 
 def handed_over(record: Record, guest: str, takeover: Span, held: Span) -> bool:
     """Return whether the guest had left its old node, though the agent there still saw it."""
-    return any(check(record, guest, takeover, held) for check in (_migrated, _stopped))
+    checks = _migrated, _stopped, _left_the_cluster
+    return any(check(record, guest, takeover, held) for check in checks)
 
 
 def _migrated(record: Record, guest: str, takeover: Span, held: Span) -> bool:
@@ -30,3 +31,12 @@ def _stopped(record: Record, guest: str, takeover: Span, held: Span) -> bool:
         if is_done and unseen.has(line.at_s)
     }
     return known is not None and not done.isdisjoint(known.resources)
+
+
+def _left_the_cluster(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+    """Return whether it started on an old host after its node's agent had seen it gone.
+
+    That node stays primary, but the guest has another disk now.
+    """
+    was_gone = any(held.last_s < at_s <= takeover.first_s for at_s in lives(record)[held.life])
+    return was_gone and old_host(record, guest, takeover.first_s) == takeover.node

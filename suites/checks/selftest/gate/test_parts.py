@@ -102,6 +102,21 @@ def test_a_row_shows_a_constraint_whole(gate):
     assert "west" in next(row.text for row in rows if row.name.startswith("part:"))
 
 
+def test_a_vm_that_is_removed_has_no_rows_for_its_settings(gate):
+    rows, _ = gate(vms={"shop": 8})
+    of_it = [row.text for row in rows if row.name.startswith("part:vm-mail")]
+    assert of_it == ["vm-mail is removed"]
+
+
+@pytest.mark.parametrize(("units", "is_open"), [("corosync pacemaker", False), ("drbd", True)])
+def test_a_twin_has_the_oom_score_only_of_corosync_and_pacemaker(gate, units, is_open):
+    shown = "".join(f"Id={unit}.service\nOOMScoreAdjust=-900\n\n" for unit in units.split())
+    files = [f"{node}/systemctl_show.txt" for node in ("east", "west")]
+    edits = [(file, "=-900", "=-1000") for file in files for _ in units.split()]
+    rows, _ = gate(*edits, both=[(file, "", shown) for file in files])
+    assert {row.is_open for row in rows if row.name.endswith(":OOMScoreAdjust")} == {is_open}
+
+
 def test_a_protection_has_its_own_row_only_for_a_service_of_the_cluster(gate):
     shown = "Id=pacemaker.service\nCPUWeight=100\n\nId=backup.service\nCPUWeight=50\n"
     files = [f"{node}/systemctl_show.txt" for node in ("east", "west")]

@@ -93,3 +93,10 @@ def test_each_stage_is_held_to_its_own_limit():
 def test_a_guest_may_answer_unseen_by_the_agents_only_while_it_is_migrated(steps, is_missed):
     found = contradictions(record(steps, sample(10), node_samples(0, 20, "alpha")))
     assert [(one.subject, one.facts["what"]) for one in found] == [("web", "it ran")] * is_missed
+
+
+@pytest.mark.parametrize(("steps", "is_early"), [([step(2)], False), ([], True)])
+def test_a_start_on_the_old_host_needs_no_fencing_of_the_primary(steps, is_early):
+    left = node_samples(0, 4, "alpha", runs="web"), node_samples(5, 30, "alpha", primary="web")
+    outside = node_samples(9, 30, "bravo", runs="web", primary="", born_s=8)
+    assert bool([*nothing_before_fencing(record(*left, outside, steps))]) is is_early
