@@ -64,7 +64,7 @@ def test_a_row_has_the_values_and_the_node_but_no_secret(gate):
             "shop", DISK.format("cdrom", "setup.iso") + "<graphics type='vnc' passwd='sesame'/>"
         ),
         ("crm.txt", "plug=1", "plug=1 method=cycle password=opensesame snmp_priv=sesame"),
-        ("west/interfaces", "100", "100\n  mtu 9000\n  wpa-psk sesame"),
+        ("west/interfaces", "100", "100\n  mtu 9000\n  wpa-psk sesame\n# it was sesame"),
         both=[("east/interfaces", "", bond), ("west/interfaces", "", bond)],
     )
     texts = open_texts(rows)

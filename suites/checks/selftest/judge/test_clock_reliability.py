@@ -13,6 +13,7 @@ from suites.checks.selftest.node_events import (
     node_sample,
     node_samples,
     power,
+    started,
 )
 from suites.checks.selftest.records import record, recovered
 from suites.checks.selftest.sentences import sentences
@@ -156,3 +157,9 @@ def test_samples_that_come_twice_and_lack_at_the_end_show_a_clock_set_back(end_s
     seen = node_samples(0, 30, "alpha"), node_samples(20.5, 50.5, "alpha"), recovered(end_s)
     doubts = sentences(stepped_clocks(record(*seen)))
     assert doubts == ["the clock of alpha was set back at 20.0 s"] * is_doubted
+
+
+def test_samples_before_the_start_of_their_agent_show_a_clock_set_back():
+    seen = started(20, "alpha"), node_samples(10, 50, "alpha"), recovered(60)
+    doubts = sentences(stepped_clocks(record(*seen)))
+    assert doubts == ["the clock of alpha was set back at 10.0 s"]
