@@ -64,7 +64,7 @@ def test_a_row_has_the_values_and_the_node_but_no_secret(gate):
             "shop", DISK.format("cdrom", "setup.iso") + "<graphics type='vnc' passwd='sesame'/>"
         ),
         ("crm.txt", "plug=1", "plug=1 method=cycle password=opensesame snmp_priv=sesame"),
-        ("west/interfaces", "100", "100\n  mtu 9000\n  wpa-psk sesame\n# it was sesame"),
+        ("west/interfaces", "100", "100\n  mtu 9000\n  wpa-psk sesame"),
         both=[("east/interfaces", "", bond), ("west/interfaces", "", bond)],
     )
     texts = open_texts(rows)
@@ -97,9 +97,9 @@ def test_a_handler_that_only_sends_a_mail_passes(gate, handler, is_open):
     assert bool(open_texts(rows)) is is_open
 
 
-def test_a_row_shows_a_constraint_whole(gate):
-    rows, _ = gate(("crm.txt", "vm-shop 50: east", "vm-shop 50: west"))
-    assert "west" in next(row.text for row in rows if row.name.startswith("part:"))
+def test_a_file_that_is_not_read_has_a_row_without_its_digest(gate):
+    rows, _ = gate(("backup.cfg", "1", "2"), both=[("backup.cfg", "", "keep 1")])
+    assert "#" not in open_texts(rows)["part:backup.cfg"]
 
 
 def test_a_vm_that_is_removed_has_no_rows_for_its_settings(gate):

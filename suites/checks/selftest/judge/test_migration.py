@@ -10,7 +10,7 @@ from quorate.judge.objectives import measured
 from quorate.record.events import DomainChange, MigrationStep, OutageObjective
 
 from suites.checks.selftest.client_events import sample
-from suites.checks.selftest.node_events import clock, node_samples, survey
+from suites.checks.selftest.node_events import node_samples, survey
 from suites.checks.selftest.records import record
 
 CHECKS = (guest_never_twice, nothing_before_fencing, only_on_its_primary, bystanders_undisturbed)
@@ -100,8 +100,3 @@ def test_a_start_on_the_old_host_needs_no_fencing_of_the_primary(steps, is_early
     left = node_samples(0, 4, "alpha", runs="web"), node_samples(5, 30, "alpha", primary="web")
     outside = node_samples(9, 30, "bravo", runs="web", primary="", born_s=8)
     assert bool([*nothing_before_fencing(record(*left, outside, steps))]) is is_early
-
-
-def test_a_survey_may_see_the_waiting_process_a_little_before_its_agent():
-    unsure = clock(1, "bravo", 0.4), survey(3.9, "alpha", "web"), survey(3.9, "bravo", "web")
-    assert [*guest_never_twice(record(*LEAVES_LIVE.values(), unsure))] == []

@@ -9,7 +9,7 @@ from quorate.errors import LabError
 from quorate.judge.measures.shortage import shortages
 from quorate.judge.verdict import judge
 from quorate.observe import own_vm
-from quorate.record.events import Diagnosed, DomainChange, Failure, FaultInjecting
+from quorate.record.events import Diagnosed, DomainChange, Failure, FaultInjecting, FaultStep
 from quorate.record.timeline import Record, Timeline
 from quorate.report.failure import state
 
@@ -90,3 +90,9 @@ def test_the_verdict_says_how_it_did_in_a_shortage(until_s, then):
     )
     assert shortages(own(record))["web"].endswith(f" writes; afterwards it {then} itself")
     assert shortages(record) == {}
+
+
+def test_nothing_is_said_of_the_time_after_a_shortage_that_stayed():
+    form = {"kind": "guest_stress", "guest": "web"}
+    record = edited(honest(), FaultInjecting, lambda _: {"form": form}).without(FaultStep)
+    assert shortages(own(record))["web"].endswith(" writes")

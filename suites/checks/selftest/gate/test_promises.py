@@ -1,0 +1,35 @@
+"""What the gate takes for one promise, and when two red runs cannot be compared."""
+
+from quorate.judge.judgement import Judgement, Service, Verdict
+from quorate.record.finding import Finding
+from quorate.runs.outcome import outcome_of
+from quorate.runs.promises import Promises
+
+
+def failed(*broken, guests=("web", "shop")):
+    reads = dict.fromkeys(guests, Service(outages=()))
+    return Judgement(verdict=Verdict.FAIL, broken=broken, reads=reads)
+
+
+def test_the_name_of_a_vm_may_begin_with_that_of_another():
+    assert Promises(failed(guests=("web", "web-old"))).general("web-old hangs") == "VM hangs"
+
+
+def test_an_error_line_is_one_reading_whichever_vm_it_names():
+    lines = [Finding(rule="I9.line", subject=vm, facts={"text": "oops"}) for vm in ("web", "shop")]
+    promises = Promises(failed(*lines))
+    assert len(promises.of(promises.about(lines[0]))) == 1
+
+
+def test_an_outage_that_never_ends_before_and_after_can_hide_more():
+    facts = {"resolution_s": 0.1}
+    run = failed(Finding(rule="unended.reads", subject="web", from_s=0, value=99, facts=facts))
+    texts = [row.text for row in outcome_of("test_cut", [run], [run]).rows if row.is_open]
+    assert any("does not recover without the change either" in text for text in texts)
+
+
+def test_runs_on_different_clocks_say_which_rates_differ():
+    slow, fast = (failed().model_copy(update={"clock_rate": rate}) for rate in (0.1, 0.9))
+    [row] = outcome_of("test_cut", [slow], [fast]).rows
+    assert "0.1" in row.text
+    assert "0.9" in row.text
