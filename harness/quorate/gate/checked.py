@@ -75,7 +75,7 @@ def incomplete(why: str) -> Row:
 
 def _new_spots(found: BrokenRule, old: Checked) -> list[Spot]:
     """A warning is not new where it stood before, nor for a new VM if the others have it."""
-    same = [one for one in old.of("warning") if one.rule.name == found.rule.name]
+    same = [one for one in old.of("error", "warning") if one.rule.name == found.rule.name]
     if found.rule.severity == "error" or not same:
         return [*found.remarks]
     had, names = {spot.subject for one in same for spot in one.remarks}, names_in(old.site)

@@ -1,5 +1,7 @@
 """The rows of a change of the files, before any test is chosen."""
 
+from dataclasses import replace
+
 import pytest
 from quorate.gate import checked
 from quorate.gate.concerns import concerns_of
@@ -195,3 +197,17 @@ def test_each_restart_is_on_the_screen(gate):
     screen = "\n".join(last_screen(table([]).with_rows(gate(*limits)[0], ())))
     applied = screen.partition("When it is applied:")[2]
     assert all(f"Restarts on {line}" in applied for line in ("east: vm-shop", "west: vm-mail"))
+
+
+def test_the_stop_of_a_fence_device_that_is_replaced_is_not_worse(gate):
+    rows, _ = gate(("crm.txt", "primitive fence-east", "primitive pdu-east"))
+    assert {row.name: row.is_open for row in rows}["stops:fence-east"] is False
+
+
+def test_a_warning_that_was_an_error_is_not_new(tmp_path):
+    [site] = clusters([company(tmp_path, VMS)])
+    same = compare(site, site)
+    graver = [replace(one, rule=replace(one.rule, severity="error")) for one in same.old.findings]
+    rows = [*checked.of_check(replace(same, new=same.old, old=replace(same.old, findings=graver)))]
+    warnings = [row for row in rows if row.text.startswith("new warning")]
+    assert {row.is_open for row in warnings} == {False}
