@@ -3,12 +3,15 @@
 from dataclasses import replace
 
 import pytest
+from quorate.judge.invariants.error_lines import error_lines
 from quorate.judge.invariants.membership import only_with_cause
 from quorate.judge.invariants.single_copy import guest_never_twice
 from quorate.judge.verdict import judge
 from quorate.record import events as e
+from quorate.record.boots import Life
 from quorate.record.timeline import Record
 from quorate.report.ending import brief
+from quorate.storage import drbd
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, named, outcome, with_events
 from suites.checks.selftest.judge.doctors import NO_QUORUM, NO_TOKEN
@@ -154,3 +157,9 @@ def test_a_start_beside_a_running_copy_names_both_nodes():
 def test_a_lost_token_and_the_quorum_that_goes_with_it_are_one_incident():
     events = line(90, "bravo", "corosync", NO_TOKEN), line(94, "bravo", "corosync", NO_QUORUM)
     assert [one.rule for one in only_with_cause(record_of(*events))] == ["I13.quorum"]
+
+
+def test_drbd_shows_a_split_brain_without_a_journal():
+    event = drbd.read_change("call helper name:web helper:split-brain", Life("bravo", "1"), 20)
+    [found] = error_lines(record_of(event, unoffered=("journals",)))
+    assert (found.machine, found.text) == ("bravo", "web: split brain")

@@ -8,8 +8,10 @@ import pytest
 from quorate.changes.change import BROKEN, load_change
 from quorate.judge import limits
 from quorate.judge.derived_limits import limits_of, too_low
+from quorate.judge.waits import waits
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
+from quorate.plan.timers import Timers
 
 from suites.failover.test_slow_replication import delay_ms
 from suites.fencing.test_faulty_agent import expect_held_writes
@@ -114,3 +116,16 @@ def test_a_late_confirmation_adds_to_the_usual_wait_of_a_bystander(plan):
     for confirmation_s in (30, 40):
         expect_held_writes(cluster, shipped(KVM), "alpha", confirmation_s)
     assert [(gap["most"], gap["strict"]) for gap in gaps] == [(pytest.approx(52.2), False)]
+
+
+def test_a_fencing_that_is_tried_again_waits_for_its_delay_twice():
+    timers = Timers(token_s=3, consensus_s=3.6, fence_delay_s=10)
+    seconds = {key: sum(own) for key, own in waits(timers)}
+    once, again = (seconds[f"{one}.hit.reads.longest_s"] for one in ("power_cut", "fence_retry"))
+    assert again - once == pytest.approx(10 + timers.slow_fencing_s)
+
+
+def test_the_second_loss_of_a_flapping_node_holds_the_writes_of_both_guests():
+    seconds = dict(waits(Timers(token_s=3, consensus_s=3.6)))
+    hit, other = (seconds[f"flapping_node.{one}.writes.further_s"] for one in ("hit", "bystander"))
+    assert hit == other == seconds["power_cut.bystander.writes.longest_s"]
