@@ -15,18 +15,16 @@ REFERENCES = ("rsc", "with-rsc", "first", "then", "reference")
 
 
 def resource(vm: str) -> Element:
-    """Return the resource that has the VM's name, or whose definition has it."""
-    found = [
-        primitive
-        for primitive in _configuration().iter("primitive")
-        if primitive.get("type") in ("VirtualDomain", None)
-        and vm in (primitive.get(ID), _defined_name(primitive))
+    """Return the resource that has the VM's name, or else the one whose definition has it."""
+    vms = [
+        e for e in _configuration().iter("primitive") if e.get("type") in ("VirtualDomain", None)
     ]
+    found = [e for e in vms if e.get(ID) == vm] or [e for e in vms if _defined_name(e) == vm]
     if not found:
         raise Refusal(f"Pacemaker has no VM {vm}; `crm_resource --list` shows its resources")
     if len(found) > 1:
         ids = " and ".join(primitive.attrib[ID] for primitive in found)
-        raise Refusal(f"the resources {ids} are each a VM {vm}; delete or rename one first")
+        raise Refusal(f"the resources {ids} both define {vm}; remove one by its id")
     return found[0]
 
 

@@ -100,3 +100,10 @@ def test_a_start_on_the_old_host_needs_no_fencing_of_the_primary(steps, is_early
     left = node_samples(0, 4, "alpha", runs="web"), node_samples(5, 30, "alpha", primary="web")
     outside = node_samples(9, 30, "bravo", runs="web", primary="", born_s=8)
     assert bool([*nothing_before_fencing(record(*left, outside, steps))]) is is_early
+
+
+def test_a_start_on_the_old_host_needs_the_fencing_of_a_node_that_fell_silent():
+    silent = node_samples(0, 4, "alpha", runs="web")
+    outside = node_samples(9, 30, "bravo", runs="web", primary="", born_s=8)
+    [found] = nothing_before_fencing(record(silent, outside, step(2)))
+    assert found.rule == "I3.unconfirmed"

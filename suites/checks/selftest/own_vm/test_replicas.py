@@ -98,11 +98,11 @@ def test_a_tiebreaker_needs_no_resync(peer, expected):
 
 
 def test_its_resync_that_was_sped_up_is_told_as_long_as_it_would_have_taken():
-    def told_s(record):
+    def resync_s(record):
         untested = judge(own(record.without(RedundancyObjective))).untested
         return next(one.value for one in untested if one.value)
 
-    assert told_s(sped_up(twin())) > told_s(slow(twin(), began_s=50)) + 30
+    assert resync_s(sped_up(twin())) > resync_s(slow(twin(), began_s=50)) + 30
 
 
 def test_the_lines_of_a_pass_name_the_difference_the_restart_and_the_resync(tmp_path):

@@ -112,9 +112,11 @@ def test_a_vm_is_found_by_its_name_in_libvirt_or_by_its_id(name):
     assert ids() == "a a-set a-config b other three set a b vms a"
 
 
-def test_a_name_that_two_resources_have_is_refused():
-    FILE.write_text(defined(a="web"))
-    assert "the resources web and a are each a VM web" in refusal(REMOVE, "web")
+def test_of_two_resources_with_one_definition_only_an_id_removes_one():
+    FILE.write_text(defined(web="www", a="www", b="web"))
+    assert "the resources web and a both define www" in refusal(REMOVE, "www")
+    assert paste(REMOVE, "web")[0] == 0
+    assert ids().startswith("a a-set a-config b b-set")
 
 
 @pytest.mark.parametrize(
