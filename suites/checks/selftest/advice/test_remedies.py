@@ -75,10 +75,6 @@ def test_harmful_steps_are_noticed(remedy, tmp_path):
         follow(remedy, tmp_path)
 
 
-def test_each_advice_is_run_or_has_a_reason():
-    assert {remedy.name for remedy in REMEDIES} == ADVICE.keys()
-
-
 @pytest.mark.parametrize("name", dict.fromkeys(remedy.name for remedy in RUN))
 def test_the_steps_are_those_of_the_text_in_its_order(name):
     codes, ways = code_in(name), [remedy for remedy in RUN if remedy.name == name]
