@@ -99,7 +99,7 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     """Return by number whether an invariant held. See `Judgement.invariants`."""
     offered: dict[str, list[bool]] = {one.number: [] for one in CATALOGUE}
     for one in invariants_of(record):
-        offered.setdefault(one.number, []).extend(coverage(record, one))
+        offered[one.number].extend(coverage(record, one))
     offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
     for vm in (guest for guest in record.topology.guests.values() if guest.image):
         offered["I9"].append(False)

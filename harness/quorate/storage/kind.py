@@ -9,7 +9,6 @@ from quorate.plan.elements import Volume
 from quorate.record.boots import Life
 from quorate.record.events import JournalLine, ReplicaChange
 from quorate.record.expected_lines import Alarm, Expected
-from quorate.record.invariant import Invariant
 from quorate.record.status import Replica
 from quorate.record.timeline import Record
 
@@ -70,8 +69,6 @@ class Storage:
     """Whether each data node has a copy. The copies are compared, and redundancy is measured."""
     device_of: Callable[[Volume], str] = lambda _: ""
     """Returns the block device of a volume on a data node."""
-    invariants: Sequence[Invariant] = ()
-    """Those of its own."""
 
     survey: str = ""
     """Lines of bash that print how a node sees the volumes. Each process costs 50 ms."""

@@ -200,8 +200,7 @@ def unknown_numbers(numbers: Iterable[str]) -> str | None:
 
 def invariants_of(record: Record) -> list[Invariant]:
     """Return the invariants that apply to the record's cluster."""
-    known = (*CATALOGUE, *storage_of(record.topology).invariants)
-    return [one for one in known if one.applies(record.topology)]
+    return [one for one in CATALOGUE if one.applies(record.topology)]
 
 
 def is_judged(record: Record, number: str) -> bool:

@@ -211,3 +211,36 @@ def test_a_warning_that_was_an_error_is_not_new(tmp_path):
     rows = [*checked.of_check(replace(same, new=same.old, old=replace(same.old, findings=graver)))]
     warnings = [row for row in rows if row.text.startswith("new warning")]
     assert {row.is_open for row in warnings} == {False}
+
+
+def test_a_score_that_differs_between_the_nodes_is_not_that_of_the_twin(gate):
+    shown = "Id=corosync.service\nOOMScoreAdjust=-900\n"
+    both = [(f"{node}/systemctl_show.txt", "", shown) for node in ("east", "west")]
+    tested = "crm.txt", "interval=30s", "interval=10s"
+    rows, _ = gate(("east/systemctl_show.txt", "=-900", "=-1000"), tested, both=both)
+    assert "part:corosync:OOMScoreAdjust" in open_texts(rows)
+
+
+def test_a_constraint_is_shown_whole(gate):
+    rule = "location shop-key vm-shop rule 50: site-token eq north\nproperty"
+    rows, _ = gate(("crm.txt", "eq north", "eq south"), both=[("crm.txt", "property", rule)])
+    assert "south" in " ".join(row.text for row in rows if row.name.startswith("part:"))
+
+
+def test_a_script_has_rows_for_a_move_and_for_a_command_that_is_not_followed(tmp_path):
+    old = company(tmp_path / "old", VMS)
+    (script := tmp_path / "a.sh").write_text("pcs resource move vm-shop west\nsysctl -w a.b=1\n")
+    rows, _ = of_difference(compare(*clusters([old, script]), *clusters([old])), (), tmp_path)
+    texts = {row.name: row.text for row in rows}
+    assert texts["part:vm-shop:move"] == "vm-shop is moved to west"
+    assert texts["part:a.sh:2"].endswith("(sysctl); not tested, because a twin does not run it")
+
+
+def test_a_first_ping_rule_widens_no_limit(gate):
+    ping = (
+        "primitive router ocf:pacemaker:ping params host_list=192.0.2.1 dampen=5min\n"
+        "clone routers router\n"
+        "location shop-connected vm-shop rule -inf: not_defined pingd or pingd lte 0\nproperty"
+    )
+    sides = gate(("crm.txt", "property", ping))[1].sides
+    assert not open_texts(checked.of_limits(sides, Acceleration.KVM, DEFAULT))

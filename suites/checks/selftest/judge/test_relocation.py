@@ -189,6 +189,13 @@ def test_held_writes_need_their_excuse_when_they_become_too_long(events, count):
     assert len(hurt(node_samples(0, 80, "bravo", runs="shop"), held, events)) == count
 
 
+@pytest.mark.parametrize(("lifted_s", "count"), [(15, 0), (10, 1)])
+def test_held_writes_are_excused_for_a_minute_after_the_lift_of_a_fault(lifted_s, count):
+    held = writes(140, (70, 130), store="shop.redis")
+    over = fault(5, "bravo"), step(lifted_s, "lifted")
+    assert len(hurt(node_samples(0, 140, "bravo", runs="shop"), held, over)) == count
+
+
 AGAIN = "web ran on alpha again at 59.0 s, it had gone to bravo"
 BACK = node_sample(60, "alpha", runs="web", boot="2", born_s=59)
 
