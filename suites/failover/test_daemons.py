@@ -147,6 +147,12 @@ def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, out
     host = cluster.host_of(guest)
     if program == "pacemaker-based":  # the fencer ends with it
         expect_failed_device(cluster, host, strict=False)
+    cluster.expects(
+        rf"^pacemaker-controld: .*(Node {host} did not send cancel result"
+        rf"|In-flight resource op \S+_monitor_\d+ +on {host} )",
+        "the DC asked the controller that had just ended to cancel a monitor, and waited in vain",
+        alarms="",
+    )
 
     outcome.verify(KilledProcess(host, program))
 

@@ -11,6 +11,7 @@ MTU = 1200
 """Pings, tokens and acknowledgements pass. A block of DRBD does not."""
 FULL_PACKET = "ping -c 1 -W 1 -M do -s 1472"
 """As docs/findings.md prints it."""
+NO_BLOCK = r"^kernel: (block )?drbd[^:]*: Remote failed to finish a request"
 
 
 @pytest.mark.concerns("rings", "replication")
@@ -34,7 +35,7 @@ def test_guests_stay_when_the_backplane_loses_large_packets(cluster, clients, in
         subject=r"replication_loss\.hit .+",
         lengthens="fault",
     )
-    cluster.expects("^kernel: drbd .*Remote failed to finish a request", "no block arrives")
+    cluster.expects(NO_BLOCK, "no block arrives")
     assert cluster.succeeds(node, large_ping)
 
     with inject(DroppedTraffic(node, (backplane,), larger_than=MTU)):

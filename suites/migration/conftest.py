@@ -23,6 +23,14 @@ def fail_over(migration, cluster, guest, probe, stage, inject):
     def cut(limits):
         cluster.wait_until(settled(cluster.plan))
         stage(limits)
+        cluster.expects(
+            r"^libvirtd: End of file while reading data",
+            "the old host still has the VM's definition. VirtualDomain finds it with "
+            "`virsh list | grep -q`, which ends virsh before it has said goodbye",
+            alarms="",
+            on=[migration.old_host],
+            during_faults=True,
+        )
         with inject(PowerOff(migration.node)):
             cluster.wait_until(fenced(migration.node) & runs_on(guest, migration.old_host))
             probe.wait_until_answered()
