@@ -68,7 +68,6 @@ class Reporter:
         self._lengths_file: Path | None = None
         self._lock = threading.Lock()
         self._open = 0
-        self._said: set[str] = set()
         self._live: Progress | None = None
         self._numbers: Iterator[str] = iter(())
 
@@ -81,12 +80,6 @@ class Reporter:
         log.info("%s", text)
         self.on_new_line()
         self.console.print(self.prefix + text, markup=False, soft_wrap=True)
-
-    def say_once(self, text: str) -> None:
-        """Print a notice, unless this process has printed it before."""
-        if text not in self._said:
-            self._said.add(text)
-            self.say(text)
 
     @property
     def doing(self) -> str:
