@@ -189,7 +189,10 @@ def _promoted_in_resync(evidence: Evidence, move: Fact, site: Site) -> Chain:
                 f"gives {move.target} a promotion score that outweighs the stickiness"
             )
             command = f"crm_resource -r {shlex.quote(replica.id)} -p adjust_master_score"
-            fix = f"Promote no replica that lacks data: `{command} -v '0 0 1000 10000'`."
+            fix = (
+                f"Promote no replica that lacks data: `{command} -v '0 0 1000 10000'`. "
+                "That restarts what uses the replica."
+            )
             return logged(text, own[-1].line, fix)
     return Chain()
 
