@@ -150,8 +150,9 @@ def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, out
     cluster.expects(
         rf"^pacemaker-controld: .*(Node {host} did not send cancel result"
         rf"|In-flight resource op \S+_monitor_\d+ +on {host} )",
-        "the DC asked the controller that had just ended to cancel a monitor, and waited in vain",
+        "the DC asked the controller that had just ended to cancel a monitor, and got no answer",
         alarms="",
+        during_faults=True,
     )
 
     outcome.verify(KilledProcess(host, program))

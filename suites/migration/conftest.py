@@ -26,7 +26,7 @@ def fail_over(migration, cluster, guest, probe, stage, inject):
         cluster.expects(
             r"^libvirtd: End of file while reading data",
             "the old host still has the VM's definition. VirtualDomain finds it with "
-            "`virsh list | grep -q`, which ends virsh before it has said goodbye",
+            "`virsh list | grep -q`, which ends virsh before it closes its connection",
             alarms="",
             on=[migration.old_host],
             during_faults=True,

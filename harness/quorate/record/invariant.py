@@ -1,4 +1,4 @@
-"""What an invariant is. The judge lists those of any cluster, and a storage may bring more."""
+"""What an invariant is. `judge/invariants/catalogue.py` lists them all."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
