@@ -1,16 +1,34 @@
 """Drawings for report pages, as SVG from Vega-Lite specifications. They need no script."""
 
+import json
+import subprocess
+import sys
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from vl_convert import vegalite_to_svg
-
 from quorate.judge.measures.performance import Performance
+from quorate.progress import log
 from quorate.runs.effect import Measure
 
 LEAST = 3
 """A curve needs as many levels."""
 SIDES = ("before", "after")
+RENDERER = "from vl_convert import vegalite_to_svg; print(vegalite_to_svg(input()), end='')"
+"""Runs in a process of its own: its JavaScript engine aborts the process on a rare error."""
+
+
+def _svg(specification: dict[str, Any]) -> str:
+    """Return a specification as SVG, or "" if the renderer fails. A page also has the numbers."""
+    command = sys.executable, "-P", "-X", "utf8", "-c", RENDERER
+    given = json.dumps(specification)
+    try:
+        return subprocess.check_output(
+            command, input=given, stderr=subprocess.PIPE, encoding="utf-8", timeout=120
+        )
+    except subprocess.SubprocessError as error:
+        log.debug("%s: %s", error, getattr(error, "stderr", ""))
+        log.warning("a drawing is left out: its renderer failed; `quorate report` tries again")
+        return ""
 
 
 def draw_levels(levels: Sequence[Performance]) -> str:
@@ -22,7 +40,7 @@ def draw_levels(levels: Sequence[Performance]) -> str:
         return ""
     level = {"field": "level", "type": "ordinal", "title": None, "axis": {"labelAngle": -20}}
     latency = {"field": "ms", "type": "quantitative", "title": "ms", "scale": {"type": "log"}}
-    return vegalite_to_svg(
+    return _svg(
         {
             "title": "Latency under pressure",
             "width": 600,
@@ -63,7 +81,7 @@ def draw_distributions(measures: Iterable[Measure]) -> str:
         for pair in pairs
         for side, seconds in zip(SIDES, pair, strict=True)
     ]
-    return vegalite_to_svg(_strips(dots, [*rows]))
+    return _svg(_strips(dots, [*rows]))
 
 
 def _strips(dots: Sequence[dict[str, Any]], rows: Sequence[str]) -> dict[str, Any]:

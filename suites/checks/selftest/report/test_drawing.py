@@ -33,3 +33,9 @@ def test_each_level_and_service_is_drawn():
 
 def test_two_faults_are_no_curve():
     assert draw_levels([under("one"), under("other")]) == ""
+
+
+def test_a_renderer_that_aborts_costs_only_the_drawing(monkeypatch, caplog):
+    monkeypatch.setattr("quorate.report.drawing.RENDERER", "import os; os.abort()")
+    assert draw_levels([under("one"), under("two"), under("three")]) == ""
+    assert "a drawing is left out" in caplog.text
