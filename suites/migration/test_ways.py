@@ -30,13 +30,13 @@ def test_guest_leaves_and_arrives_live(migration, stage, fail_over, cluster, gue
 
 
 @pytest.mark.parametrize("old_machine", ["volume"], indirect=True)
-def test_guest_is_copied_ahead(migration, old_machine, stage, fail_over, objectives):
+def test_guest_is_copied_ahead(migration, old_machine, probe, stage, fail_over, objectives):
     """Given a guest on another KVM host,
     when its disk is copied while it serves, and only the last difference after its shutdown,
     then its outage is about that of a planned move, its old disk is unchanged, it survives a power
     cut of its new node, and no acknowledged write is lost.
     """
-    old_machine.start()
+    old_machine.start(probe)
 
     stage(objectives.precopied_migration)
     migration.follow("Copy ahead")
@@ -53,13 +53,13 @@ def test_guest_is_copied_ahead(migration, old_machine, stage, fail_over, objecti
     ids=["image", "volume"],
     indirect=["old_machine"],
 )
-def test_stopped_guest_is_copied(migration, old_machine, copy, stage, fail_over, objectives):
+def test_stopped_guest_is_copied(migration, old_machine, copy, probe, stage, fail_over, objectives):
     """Given a guest on another KVM host, in a qcow2 image or on a logical volume,
     when it is shut down and copied onto an empty DRBD device,
     then it serves in the cluster in time, its old disk is unchanged, it survives a power cut of its
     new node, and no acknowledged write is lost.
     """
-    old_machine.start()
+    old_machine.start(probe)
 
     stage(objectives.stopped_migration)
     migration.follow("Shut down")
@@ -77,14 +77,14 @@ def test_stopped_guest_is_copied(migration, old_machine, copy, stage, fail_over,
     indirect=["old_machine"],
 )
 def test_machine_without_virtio_is_converted(
-    migration, old_machine, adapt, stage, fail_over, objectives
+    migration, old_machine, adapt, probe, stage, fail_over, objectives
 ):
     """Given a physical machine or a Xen guest, which cannot boot from a virtio disk,
     when it is shut down and copied, and the copy is adapted,
     then it serves in the cluster in time, its old disk is unchanged, it survives a power cut of its
     new node, and no acknowledged write is lost.
     """
-    old_machine.start()
+    old_machine.start(probe)
 
     stage(objectives.converted_migration)
     migration.follow("Shut down")
