@@ -14,7 +14,6 @@ from quorate import lab_time
 from quorate.judge.measures.clock import real_s
 from quorate.pytest_plugin.stash import CONFIRMS, RUN, about, folder_of
 from quorate.pytest_plugin.use import RECORDED
-from quorate.record.timeline import Record
 from quorate.report import allure as export
 from quorate.runs.test_file import suite_of
 
@@ -57,7 +56,7 @@ class _Completer:
         for parameter in result.parameters:
             parameter.value = str(getattr(values.get(parameter.name), "name", parameter.value))
         if self._folder.is_dir():
-            export.enrich(result, self._folder, _epoch_ms, _attach)
+            export.enrich(result, self._folder, _epoch_ms(), _attach)
 
     @allure_commons.hookimpl(tryfirst=True)
     def report_container(self, container: model2.TestResultContainer) -> None:
@@ -89,5 +88,7 @@ def _now_ms() -> int:
     return round(1000 * time.time())
 
 
-def _epoch_ms(record: Record, at_s: float) -> int:
-    return _now_ms() - round(1000 * real_s(record, at_s, lab_time.now_s()))
+def _epoch_ms() -> export.EpochMs:
+    """Read both clocks once, so that the steps keep their order."""
+    now_ms, now_s = _now_ms(), lab_time.now_s()
+    return lambda record, at_s: now_ms - round(1000 * real_s(record, at_s, now_s))
