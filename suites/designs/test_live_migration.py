@@ -87,6 +87,14 @@ def test_guest_restarts_when_the_source_loses_power(
         on=[destination],
         during_faults=True,
     )
+    cluster.expects(
+        r"^libvirtd: (.*QEMU unexpectedly closed the monitor.* terminating on signal 15 "
+        r"from pid \d+ \(/usr/sbin/libvirtd\)|\S+ \S+ shutting down, reason=destroyed)$",
+        "libvirt ends the process that waited for the rest of the guest's memory",
+        alarms="",
+        on=[destination],
+        during_faults=True,
+    )
     cluster.run(source, SLOWLY.format(guest=guest))
 
     with inject(Move(guest, destination, source=source)):
