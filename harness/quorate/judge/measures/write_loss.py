@@ -1,9 +1,10 @@
 """Lost writes: the writes acknowledged to the harness, compared with what each store holds.
 
 Numbers only increase, and no number is sent twice. A number that a store holds twice was therefore
-duplicated by the store. A write that was not acknowledged may be in the store or not.
+duplicated by the store. A write that was not acknowledged may be there, missing or unfinished.
 """
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
@@ -54,7 +55,9 @@ def losses(record: Record, store: str) -> Losses:
     reads = [event for event in record.of(StoreRead) if event.store == store]
     if not reads:
         return Losses()
-    found, terms = reads[-1].found, terms_of(record, store)
+    unanswered = (write for write in writes_to(record, store) if write.acknowledged_s is None)
+    unsure = {entry(record.opened.run, store, write.number) for write in unanswered}
+    found, terms = tuple(_finished(reads[-1].found, unsure)), terms_of(record, store)
     if not terms.keeps_order:  # entries of earlier trials may be anywhere
         found = tuple(sorted(found, key=lambda text: not _is_earlier(record, store, text)))
     before = _of_earlier_trials(record, store, found)
@@ -121,6 +124,30 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
         for write in writes_to(record, store)
         if write.acknowledged_s is not None and write.acknowledged_s <= until_s
     ]
+
+
+def _finished(found: Sequence[str], unanswered: set[str]) -> Iterator[str]:
+    """Yield what a store holds, without the writes that a crash of its guest left unfinished.
+
+    A file system may store the new size of a file before its data. An entry that was never
+    acknowledged then ends in zeros. In a file of lines they also cover the line's end, and the next
+    entry follows in the same line.
+    """
+    left = unanswered - {*found}
+    for text in found:
+        parts = re.fullmatch(r"(([^\0]*)\0+)([^\0]*)", text)
+        if not parts:
+            yield text
+            continue
+        zeroed, begin, following = parts.groups()
+        lengths = {len(zeroed) - 1} if following else {len(zeroed) - 1, len(zeroed)}
+        unfinished = {one for one in left if one.startswith(begin) and len(one) in lengths}
+        if not unfinished:
+            yield text
+            continue
+        left.remove(min(unfinished))
+        if following:
+            yield following
 
 
 def _compared(

@@ -78,6 +78,41 @@ def test_what_another_trial_or_store_wrote_cannot_pass_for_a_write(stranger):
     assert lost_of(WRITES, [ONE, stranger]) == Losses(lost=(3,), torn=(stranger,))
 
 
+def zeroed(text, kept=18):
+    return text[:kept].ljust(len(text), "\0")
+
+
+@pytest.mark.parametrize(
+    "found",
+    [
+        [ONE, zeroed(TWO), THREE],
+        [ONE, zeroed(TWO, kept=0), THREE],
+        [ONE, zeroed(f"{TWO}\n") + THREE],
+        [ONE, THREE, zeroed(f"{TWO}\n")],
+    ],
+    ids=["its end", "all", "with the next line", "the last line"],
+)
+def test_a_crash_may_leave_zeros_of_a_write_that_was_not_acknowledged(found):
+    assert lost_of(WRITES, found) == Losses()
+
+
+@pytest.mark.parametrize(
+    ("found", "lost", "torn"),
+    [
+        ([ONE, zeroed(THREE, kept=-1)], (3,), 1),
+        ([ONE, zeroed(THREE, kept=0)], (3,), 0),
+        ([ONE, TWO, zeroed(TWO, kept=-1), THREE], (), 1),
+        ([ONE, *[zeroed(TWO, kept=-1)] * 2, THREE], (), 1),
+        ([ONE, zeroed(f"{TWO}\n\n"), THREE], (), 1),
+        ([ONE, zeroed(TWO) + THREE], (3,), 1),
+    ],
+    ids=["acknowledged", "all of it", "is there", "twice", "too long", "no line's end"],
+)
+def test_other_zeros_are_a_loss(found, lost, torn):
+    seen = lost_of(WRITES, found)
+    assert (seen.lost, len(seen.torn)) == (lost, torn)
+
+
 def test_a_write_that_was_given_up_may_arrive_late():
     assert lost_of(WRITES, [ONE, THREE, TWO]) == Losses()
 
