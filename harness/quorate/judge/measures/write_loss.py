@@ -55,9 +55,8 @@ def losses(record: Record, store: str) -> Losses:
     reads = [event for event in record.of(StoreRead) if event.store == store]
     if not reads:
         return Losses()
-    unanswered = (write for write in writes_to(record, store) if write.acknowledged_s is None)
-    unsure = {entry(record.opened.run, store, write.number) for write in unanswered}
-    found, terms = tuple(_finished(reads[-1].found, unsure)), terms_of(record, store)
+    found = tuple(_finished(reads[-1].found, _interrupted(record, store)))
+    terms = terms_of(record, store)
     if not terms.keeps_order:  # entries of earlier trials may be anywhere
         found = tuple(sorted(found, key=lambda text: not _is_earlier(record, store, text)))
     before = _of_earlier_trials(record, store, found)
@@ -126,8 +125,18 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
     ]
 
 
+def _interrupted(record: Record, store: str) -> set[str]:
+    """Return the entries that had been sent, and were not acknowledged, when a node lost power."""
+    cuts_s = [event.at_s for event in record.of(PowerChange) if event.change in POWER_LOST]
+    return {
+        entry(record.opened.run, store, write.number)
+        for write in writes_to(record, store)
+        if write.acknowledged_s is None and any(write.at_s < cut_s for cut_s in cuts_s)
+    }
+
+
 def _finished(found: Sequence[str], unanswered: set[str]) -> Iterator[str]:
-    """Yield what a store holds, without the writes that a crash of its guest left unfinished.
+    """Yield what a store holds, without the writes that a power cut left unfinished.
 
     A file system may store the new size of a file before its data. An entry that was never
     acknowledged then ends in zeros. In a file of lines they also cover the line's end, and the next

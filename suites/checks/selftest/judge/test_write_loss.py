@@ -11,7 +11,7 @@ from quorate.judge.measures.write_loss import (
     unrecorded_writes,
     writes_to,
 )
-from quorate.record.events import StoreRead, Write
+from quorate.record.events import PowerChange, StoreRead, Write
 from quorate.record.events.client import entry
 from quorate.record.timeline import Record
 from quorate.report.sentences import losses as sentence_of
@@ -78,6 +78,10 @@ def test_what_another_trial_or_store_wrote_cannot_pass_for_a_write(stranger):
     assert lost_of(WRITES, [ONE, stranger]) == Losses(lost=(3,), torn=(stranger,))
 
 
+def cut_at(at_s):
+    return [*WRITES, PowerChange(at_s=at_s, node="alpha", change="stopped")]
+
+
 def zeroed(text, kept=18):
     return text[:kept].ljust(len(text), "\0")
 
@@ -92,8 +96,10 @@ def zeroed(text, kept=18):
     ],
     ids=["its end", "all", "with the next line", "the last line"],
 )
-def test_a_crash_may_leave_zeros_of_a_write_that_was_not_acknowledged(found):
-    assert lost_of(WRITES, found) == Losses()
+def test_only_a_later_power_cut_may_leave_zeros_of_a_write_that_was_not_acknowledged(found):
+    assert lost_of(cut_at(2.5), found) == Losses()
+    assert lost_of(cut_at(1.5), found).torn
+    assert lost_of(WRITES, found).torn
 
 
 @pytest.mark.parametrize(
@@ -109,7 +115,7 @@ def test_a_crash_may_leave_zeros_of_a_write_that_was_not_acknowledged(found):
     ids=["acknowledged", "all of it", "is there", "twice", "too long", "no line's end"],
 )
 def test_other_zeros_are_a_loss(found, lost, torn):
-    seen = lost_of(WRITES, found)
+    seen = lost_of(cut_at(3.5), found)
     assert (seen.lost, len(seen.torn)) == (lost, torn)
 
 
