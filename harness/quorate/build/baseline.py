@@ -28,11 +28,18 @@ class LabBaseline:
         self._distrusted = ""
         self._touched = False
         """Whether a test has begun since the cluster was built or restored."""
+        self._commands = lab.shell.commands
+        """How many commands the nodes had got when the last test began."""
 
     @property
     def identity(self) -> str | None:
         """See `Baseline.identity`."""
         return self._lab.checkpoint.identity if self.restores else None
+
+    @property
+    def is_unchanged(self) -> bool:
+        """See `Baseline.is_unchanged`."""
+        return self.restores and self._lab.shell.commands == self._commands
 
     @property
     def has_begun(self) -> bool:
@@ -53,6 +60,7 @@ class LabBaseline:
             self._put_in_order()
         if not (touched and self._lab.found):
             self._lab.found = read_settings(self._lab)
+        self._commands = self._lab.shell.commands
 
     def go_without(self, why: str) -> None:
         """Use no checkpoint from now on, and build the cluster anew.

@@ -36,6 +36,7 @@ class AsFound:
     broken: str | None = None
     restores = False
     identity = None
+    is_unchanged = False
 
     def begin_test(self) -> None:
         """The guard has checked the cluster."""

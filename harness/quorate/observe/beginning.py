@@ -1,6 +1,7 @@
 """The nodes' state at the beginning of a test, stored beside the checkpoint.
 
 Every test starts from the same checkpoint, so the nodes are queried once and not in each test.
+A fixture may change the nodes before the trial begins. Such a test has a beginning of its own.
 """
 
 import hashlib
@@ -25,6 +26,11 @@ class Beginning(BaseModel):
     reader: str
     """Digest of the module that queries and parses, so that changed code ignores older answers."""
     states: dict[str, NodeState]
+
+
+def is_of_checkpoint(target: Target) -> bool:
+    """Return whether the nodes are still as their checkpoint has them."""
+    return Capability.BASELINE in target.capabilities and target.baseline.is_unchanged
 
 
 def load(target: Target) -> dict[str, NodeState] | None:

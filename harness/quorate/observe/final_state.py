@@ -74,6 +74,8 @@ class FinalState(Observer):
         self._target = target
         self._timeline = timeline
         self._beginning: Mapping[str, Answer] = {}
+        self._of_checkpoint = beginning.is_of_checkpoint(target)
+        """Asked here, because the other observers give commands as soon as they start."""
 
     def start(self) -> None:
         """Note every node's state. The nodes are queried once for each checkpoint.
@@ -81,12 +83,13 @@ class FinalState(Observer):
         Raises:
             LabError: the lab has ended.
         """
-        stored = beginning.load(self._target)
+        stored = beginning.load(self._target) if self._of_checkpoint else None
         self._beginning = stored or self._ask_all(VERSIONS + QUERY)
-        if not stored and (states := _states(self._beginning)).keys() == self._beginning.keys():
+        states = _states(self._beginning)
+        if self._of_checkpoint and not stored and states.keys() == self._beginning.keys():
             beginning.store(self._target, states)
         self._note("beginning", self._beginning)
-        for node, state in _states(self._beginning).items():
+        for node, state in states.items():
             self._timeline.note(Versions(node=node, found=state.versions))
 
     def collect(self) -> None:

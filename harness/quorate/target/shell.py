@@ -131,6 +131,8 @@ class SshShell(BaseShell):
         self._connections: dict[str, Connection] = {}
         self._lock = threading.Lock()
         self._connecting: dict[str, threading.Lock] = {}
+        self.commands = 0
+        """How many commands it has been given."""
 
     def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
         """Run a command as root and return its result, whatever its exit code.
@@ -138,6 +140,7 @@ class SshShell(BaseShell):
         Raises:
             Unreachable: there was no connection, it broke, or `deadline` passed.
         """
+        self.commands += 1
         late = threading.Event()
         try:
             connection = self._connected(node)

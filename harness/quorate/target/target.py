@@ -119,6 +119,10 @@ class Baseline(Protocol):
     def identity(self) -> str | None:
         """Unique name of the saved state; None if there is none."""
 
+    @property
+    def is_unchanged(self) -> bool:
+        """Whether the nodes are as they were saved: none has got a command since `begin_test`."""
+
     def begin_test(self) -> None:
         """Return the whole target to it.
 

@@ -58,6 +58,7 @@ class FakeShell(SshShell):
         if command == HAS_PACEMAKER:
             return Result(node.name, command, int(node.name in self.without_pacemaker), "", "")
         self.asked.append((node.name, command))
+        self.commands += 1
         for pattern, on, answer in self._answers:
             if on in (None, node.name) and re.search(pattern, command):
                 return Result(node.name, command, answer.code, answer.stdout, answer.stderr)
@@ -141,6 +142,7 @@ class FakeBaseline:
     identity: str | None = "first"
     broken: str | None = None
     restores = True
+    is_unchanged = True
 
     def begin_test(self):
         pass

@@ -1,6 +1,7 @@
 """The beginning of every node is asked for once, and noted."""
 
 import pytest
+from quorate.build.baseline import LabBaseline
 from quorate.cluster.node_state import parse_node_state
 from quorate.observe.final_state import FinalState
 from quorate.record.events import Configuration, Event, Versions
@@ -41,10 +42,30 @@ def test_the_beginning_is_asked_for_once_in_the_life_of_a_checkpoint(lab, timeli
     save_checkpoint(lab, "one")
     first = Timeline()
     FinalState(lab, first).start()
+    restore(lab)
     lab.shell.silent.update(lab.plan.nodes)
     FinalState(lab, timeline).start()
     assert without_times(timeline) == without_times(first)
     assert len(configurations(timeline, "beginning")) == 3
+
+
+def restore(lab):
+    lab.baseline = LabBaseline(lab, lambda: None, restores=True)
+    lab.baseline.begin_test()
+
+
+@pytest.mark.parametrize("changing", [(True, False), (False, True, False)])
+def test_what_a_fixture_changes_before_the_trial_is_the_beginning_of_that_test_alone(lab, changing):
+    save_checkpoint(lab, "one")
+    for changes in changing:
+        restore(lab)
+        lab.shell.answer("== complete", node_answer(LEFT) if changes else node_answer())
+        if changes:
+            lab.shell.answer("touch /core")
+            lab.shell.check(lab.plan.nodes["alpha"], "touch /core")
+        timeline = Timeline()
+        FinalState(lab, timeline).start()
+        assert traces(timeline, "beginning")["alpha"] == (("file /core",) if changes else ())
 
 
 def without_times(timeline):
@@ -55,6 +76,7 @@ def test_of_another_checkpoint_it_is_asked_for_anew(lab, timeline):
     save_checkpoint(lab, "one")
     FinalState(lab, Timeline()).start()
     save_checkpoint(lab, "two")
+    restore(lab)
     lab.shell.answer(QUERY, node_answer(LEFT))
     FinalState(lab, timeline).start()
     assert set(traces(timeline, "beginning").values()) == {("file /core",)}
@@ -67,6 +89,7 @@ def test_a_beginning_of_which_a_part_was_not_seen_is_never_stored(lab, timeline)
     assert blind(timeline) == {"bravo": "bravo: does not answer (it is a fake)"}
     assert set(configurations(timeline, "beginning")) == {"alpha", "arbiter"}
     lab.shell.silent.clear()
+    restore(lab)
     again = Timeline()
     FinalState(lab, again).start()
     assert len(configurations(again, "beginning")) == 3
