@@ -126,13 +126,20 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
 
 
 def _interrupted(record: Record, store: str) -> set[str]:
-    """Return the entries that had been sent, and were not acknowledged, when a node lost power."""
-    cuts_s = [event.at_s for event in record.of(PowerChange) if event.change in POWER_LOST]
+    """Return the entries that were sent before their VM lost power, and never acknowledged."""
+    cuts = (event for event in record.of(PowerChange) if event.change in POWER_LOST)
+    cuts_s = [cut.at_s for cut in cuts if guest_of(store) in _guests_before(record, cut)]
     return {
         entry(record.opened.run, store, write.number)
         for write in writes_to(record, store)
         if write.acknowledged_s is None and any(write.at_s < cut_s for cut_s in cuts_s)
     }
+
+
+def _guests_before(record: Record, cut: PowerChange) -> frozenset[str]:
+    """Return the guests in the last sample of a node before it lost power."""
+    samples = [e for e in record.of(NodeSample) if e.node == cut.node and e.at_s < cut.at_s]
+    return samples[-1].guests if samples else frozenset()
 
 
 def _finished(found: Sequence[str], unanswered: set[str]) -> Iterator[str]:

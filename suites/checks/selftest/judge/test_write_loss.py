@@ -17,6 +17,7 @@ from quorate.record.timeline import Record
 from quorate.report.sentences import losses as sentence_of
 
 from suites.checks.selftest.client_events import holding, sample, write
+from suites.checks.selftest.node_events import node_sample
 from suites.checks.selftest.records import RUN, cut, opened, record
 from suites.checks.selftest.sentences import sentences
 
@@ -78,8 +79,16 @@ def test_what_another_trial_or_store_wrote_cannot_pass_for_a_write(stranger):
     assert lost_of(WRITES, [ONE, stranger]) == Losses(lost=(3,), torn=(stranger,))
 
 
-def cut_at(at_s):
-    return [*WRITES, PowerChange(at_s=at_s, node="alpha", change="stopped")]
+def cut_at(at_s, node="alpha"):
+    """Return the writes and a power cut. web has moved from bravo to alpha, and back afterwards."""
+    return [
+        node_sample(0.2, "bravo", runs="web shop"),
+        node_sample(0.6, "bravo", runs="shop"),
+        node_sample(0.8, "alpha", runs="web"),
+        *WRITES,
+        PowerChange(at_s=at_s, node=node, change="stopped"),
+        node_sample(10, "bravo", runs="web shop"),
+    ]
 
 
 def zeroed(text, kept=18):
@@ -96,9 +105,11 @@ def zeroed(text, kept=18):
     ],
     ids=["its end", "all", "with the next line", "the last line"],
 )
-def test_only_a_later_power_cut_may_leave_zeros_of_a_write_that_was_not_acknowledged(found):
+def test_only_a_later_power_cut_of_its_host_may_leave_zeros_of_an_unacknowledged_write(found):
     assert lost_of(cut_at(2.5), found) == Losses()
     assert lost_of(cut_at(1.5), found).torn
+    assert lost_of(cut_at(2.5, "bravo"), found).torn
+    assert lost_of(cut_at(2.5, "arbiter"), found).torn
     assert lost_of(WRITES, found).torn
 
 
