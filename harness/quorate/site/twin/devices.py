@@ -42,7 +42,7 @@ def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes:
     """Make a primitive the lab's fence device."""
     params = _timers(site, device, plan, notes)
     hosts = _hosts(site, device, notes)
-    plugs = {node: _switched(site, device, node) for node in hosts if node in site.nodes}
+    plugs = _plugs(site, device, hosts)
     if any(node != plug for node, plug in plugs.items()):
         params["pcmk_host_map"] = ";".join(f"{node}:{plug}" for node, plug in plugs.items())
         notes.replaced.add("Fence devices that fail or hit another node, as yours do", device.id)
@@ -109,6 +109,20 @@ def _hosts(site: Site, device: Resource, notes: Notes) -> list[str]:
             return [n for n in targets if n not in locations.allowed(site, device.id)] or targets
     strays = [name for name in listed if name not in map(str.lower, targets)]
     return targets + [name for name in strays if re.fullmatch(r"[a-z][\w.-]*", name)]
+
+
+def _plugs(site: Site, device: Resource, hosts: list[str]) -> dict[str, str]:
+    """Return the machine that the lab's device switches off for each node.
+
+    Pacemaker takes each plug of a map for a target too (`build_port_aliases` in its fencer).
+    The lab's plugs are names of nodes, so for such a node it must do what that node's device does.
+    """
+    plugs = {node: _switched(site, device, node) for node in hosts if node in site.nodes}
+    while node := next((one for one in plugs.values() if one not in (*plugs, NO_PLUG)), None):
+        own = (one for one in fencing.devices(site) if node in fencing.targets(site, one))
+        switched = (_switched(site, one, node) for one in own)
+        plugs[node] = next((plug for plug in switched if plug != NO_PLUG), NO_PLUG)
+    return {node: plug for node, plug in plugs.items() if node in hosts or plug != node}
 
 
 def _switched(site: Site, device: Resource, node: str) -> str:

@@ -65,6 +65,17 @@ KEPT = {
     "SBD beside DRBD": (SBD, 'name="delay" value="16"'),
     "wrong host list": (["crm.txt | list=west | list=wset"], 'pcmk_host_list" value="wset"'),
     "wrong plug": (["crm.txt | 202 plug=2 | 201 plug=1"], 'value="west:east"'),
+    "swapped plugs": (
+        [
+            "crm.txt | plug=1 | pcmk_host_map=east:west",
+            "crm.txt | plug=2 | pcmk_host_map=west:east",
+        ],
+        'value="west:east;east:west"',
+    ),
+    "plug of a node without a device": (
+        ["crm.txt | plug=1 | pcmk_host_map=east:west", "crm.txt | list=west | list=wset"],
+        'value="east:west;west:no-such-plug"',
+    ),
     "kdump": (["crm.txt | west stonith:fence_apc | west stonith:fence_kdump"], "west:no-such-plug"),
     "stopped device": (["crm.txt | list=west | list=west meta target-role=Stopped"], '"Stopped"'),
     "levels": (["crm.txt | | fencing_topology west: fence-west"], 'devices="fence-west"'),
