@@ -25,6 +25,7 @@ from quorate.judge.measures.defaults import stayed_slow
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery
+from quorate.record.effects import effects_of
 from quorate.record.events import Diagnosed, JournalLine
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
@@ -32,9 +33,13 @@ from quorate.report.consoles import console_lines
 from quorate.report.drbd_causes import (
     early_promotion,
     early_start,
+    failed_handler,
     first_lines,
+    untrue_handler,
+    waiting_handler,
     writes_wait_for_fencing,
 )
+from quorate.report.libvirt_causes import started_by_libvirt
 from quorate.report.recorded_evidence import RECORD
 from quorate.report.unmet import Stay, injected
 from quorate.site.forecast.what_if import needed_by
@@ -52,6 +57,7 @@ VERIFY = (
 )
 STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
 OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
+LOST_PING = "lost_ping_target"
 LOADED = {
     "split-brain-discards": "after-sb-",
     "replication-asynchronous": "with protocol [AB]",
@@ -94,6 +100,8 @@ class Inquiry:
         cause = why_down(self.evidence, resource, *period, partial(injected, self.record))
         if not cause and at.step == "detection":
             cause = self._mistake("monitor-missing role-not-monitored not-managed", at.guest)
+        if not cause and at.step == "promotion":
+            cause = waiting_handler(self.record, self.evidence, at) or cause
         return (
             cause or self._about(at.guest) or self._unfenced() or self.diagnosed(at.guest) or cause
         )
@@ -182,11 +190,11 @@ class Inquiry:
         subject = broken.subject if broken.subject in topology.nodes else guest_of(broken.subject)
         if cause := next(filter(None, self._at_work(broken, subject)), None):
             return cause
-        if broken.is_of("I1", "I2", "I3", "I4", "I5", "I7.copies", "I9"):
+        if broken.is_of("I1", "I2", "I3", "I4", "I5", "I9"):
             return Chain()  # nothing that Pacemaker logs as trouble explains these
         if subject in (*topology.nodes, *topology.guests):
             return self._about(subject)
-        said = f"{broken.subject} {broken.facts.get('reason', '')}".partition("seen: ")[0]
+        said = _said(broken)
         named = [name for name in (*topology.guests, *topology.nodes) if _has(said, {name})]
         return next(filter(None, map(self._about, named or [""])), Chain()) or self._unfenced()
 
@@ -195,9 +203,13 @@ class Inquiry:
         if broken.is_of("I1", "I2", "I3"):
             yield self._unfenced()
             yield self._untrue()
+        yield started_by_libvirt(broken)
+        yield self._fenced_by_minority(broken)
+        if broken.is_of("expected"):
+            yield from self._at_work_in_promise(broken)
         if broken.is_of("I4"):
             yield self._mistake("quorum-ignored quorum-freezes")
-        if broken.is_of("I7.copies.missed", "I7.copies.not_resynced"):
+        if broken.is_of("I7.copies"):
             yield configured(MISSED_WRITE, RECORD, VERIFY)
         if broken.is_of("I13.quorum"):
             yield self._mistake(f"{VOTES} quorum-device-silent")
@@ -214,6 +226,23 @@ class Inquiry:
             yield self._mistake(rules, subject)
         if subject in self.record.topology.guests:
             yield from self._at_work_in_guest(broken, subject)
+
+    def _at_work_in_promise(self, broken: Finding) -> Iterator[Chain]:
+        """Yield the mistakes that break a test's own promise about a guest that it names."""
+        record = self.record
+        hit = {node for f in record.faults if f.form.get("kind") == LOST_PING for node in f.victims}
+        needy = {f.form.get("guest") for f in record.faults if f.form.get("kind") == "memory_need"}
+        for name, guest in record.topology.guests.items():
+            if not _has(_said(broken), {name}):
+                continue
+            has_moved = len({span.node for span in running(record, name)}) > 1
+            if self._logs("Split-Brain detected.*automatically solved", f"drbd {guest.volume}/"):
+                yield self._mistake("split-brain-discards")
+            if has_moved and hit >= {*guest.nodes}:
+                yield self._mistake("ping-not-dampened")
+            if has_moved and name in needy:
+                yield self._mistake("utilization-ignored")
+            yield failed_handler(record, self.evidence, name)
 
     def _at_work_in_guest(self, broken: Finding, subject: str) -> Iterator[Chain]:
         evidence, record = self.evidence, self.record
@@ -243,12 +272,27 @@ class Inquiry:
                 yield self._mistake(rules, subject)
                 options = LOADED[rules.split()[0]]
                 yield mistake(evidence, self.running, "drbd-not-adjusted", guest.volume, of=options)
+        if broken.is_of("I2", "I5"):
+            yield untrue_handler(record, evidence, subject)
+        if broken.is_of("limit.writes", "unended.writes"):
+            yield failed_handler(record, evidence, subject)
 
     def _logs(self, pattern: str, name: str) -> list[Line]:
         return first_lines(self.record, self.evidence, pattern, name)
 
     def _unfenced(self) -> Chain:
         return fencing_is_off(self.evidence, self.record.end_s)
+
+    def _fenced_by_minority(self, broken: Finding) -> Chain:
+        """Return that a node which a fault had cut off was allowed to fence another one."""
+        record, target = self.record, broken.subject
+        cut_off = {node for fault in record.faults for node in effects_of(record, fault).leave}
+        for asked in self.evidence.all(Kind.FENCE_ASKED, node=target):
+            if broken.is_of("I6") and asked.line.node in cut_off - {target}:
+                effect = logged(f"{asked.line.node} was cut off, and fenced {target}", asked.line)
+                cause = self._mistake("quorum-ignored two-node-with-third-vote")
+                return cause and effect.because(cause)
+        return Chain()
 
     def _untrue(self) -> Chain:
         """Return a fencing that was confirmed, though its target never lost power."""
@@ -302,6 +346,11 @@ class Inquiry:
         last = [text.strip() for text in lines if text.strip()][-1:]
         ending = "".join(f'; its console ends with "{text}"' for text in last)
         return self._about(at.guest) or not_found(f"the log of {at.guest} itself{ending}")
+
+
+def _said(broken: Finding) -> str:
+    """Return what a broken promise is about, without the state of the whole cluster."""
+    return f"{broken.subject} {broken.facts.get('reason', '')}".partition("seen: ")[0]
 
 
 def _has(text: str, names: set[str]) -> bool:

@@ -8,12 +8,13 @@ from quorate.incident.evidence import Evidence
 from quorate.incident.fencing import why_late, why_not_fenced
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
-from quorate.incident.spans import NOTICE_S
+from quorate.incident.spans import NOTICE_S, SLACK_S
 from quorate.judge.measures.spans import running
 from quorate.judge.recovery import Recovery
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import storage_of
+from quorate.text import named
 
 UNFENCED = (
     "Pacemaker tried to promote a replica before the fencing of its peer was confirmed, and only "
@@ -25,6 +26,47 @@ WAIT_FOR_FENCING = (
 )
 PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
 HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
+GONE = (Kind.OFF, Kind.FENCED, Kind.SHUTDOWN)
+INSTALL_HANDLER = "Install the script of `quorate fence-peer` there, and make it executable."
+CALLED = r"helper command: \S+ fence-peer \S+$"
+
+
+def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
+    """Return that DRBD's fence-peer handler has ended with a status that DRBD does not know."""
+    name = f"drbd {record.topology.guests[guest].volume}: "
+    for line in first_lines(record, evidence, "fence-peer helper broken", name):
+        text = f"DRBD's fence-peer handler on {line.node} ended with {line.text.split()[-1]}"
+        return logged(text, line, f"{INSTALL_HANDLER} See `quorate rules fence-handler-missing`.")
+    return Chain()
+
+
+def untrue_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
+    """Return that DRBD's fence-peer handler has reported a fencing that had not happened."""
+    known = record.topology.guests[guest]
+    name = f"drbd {known.volume}: "
+    for line in first_lines(record, evidence, "fence-peer helper returned 7", name):
+        peers = sorted({*known.nodes} - {line.node})
+        until_s = line.at_s + SLACK_S
+        ends = (evidence.all(kind, until_s=until_s, node=p) for kind in GONE for p in peers)
+        if not any(ends):
+            text = (
+                f"DRBD's fence-peer handler on {line.node} reported {named(peers)} as fenced, "
+                "which it was not"
+            )
+            return logged(text, line, INSTALL_HANDLER)
+    return Chain()
+
+
+def waiting_handler(record: Record, evidence: Evidence, at: Recovery) -> Chain:
+    """Return that a promotion has waited for DRBD's fence-peer handler until the test's end."""
+    name = f"drbd {record.topology.guests[at.guest].volume}: helper command: "
+    lines = [e for e in evidence.lines(at.node, until_s=record.observed_until_s) if name in e.text]
+    if not (lines and re.search(CALLED, lines[-1].text)):
+        return Chain()
+    waited_s = record.observed_until_s - lines[-1].at_s
+    text = f"DRBD's fence-peer handler on {at.node} had not ended after {waited_s:.0f} s"
+    fix = "Give the handler a shorter `--timeout`. See `quorate rules handler-outlasts-promotion`."
+    return logged(text, lines[-1], fix) if waited_s > NOTICE_S else Chain()
 
 
 def writes_wait_for_fencing(

@@ -8,6 +8,7 @@ from quorate.incident.evidence import Evidence
 from quorate.incident.inputs import INPUT, Inputs
 from quorate.incident.line import NOTICE, Line, message
 from quorate.incident.messages import Fact, Kind
+from quorate.record.effects import effects_of
 from quorate.record.events import ConsoleLine, JournalLine
 from quorate.record.power import off
 from quorate.record.timeline import Record
@@ -41,7 +42,10 @@ def _faults(record: Record) -> Iterator[Fact]:
         return Fact(kind, Line(at_s, node, "quorate", NOTICE, text, RECORD), node, detail=text)
 
     for fault in record.faults:
-        yield from (fact(Kind.FAULT, fault.at_s, node, fault.fault) for node in fault.may_be_fenced)
+        effects = effects_of(record, fault)
+        for node in fault.may_be_fenced:
+            if effects.fencing != "none" or node in effects.leave:
+                yield fact(Kind.FAULT, fault.at_s, node, fault.fault)
     for node in record.topology.nodes:
         yield from (fact(Kind.OFF, from_s, node) for from_s, _ in off(record, node))
 
