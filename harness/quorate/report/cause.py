@@ -39,7 +39,7 @@ from quorate.report.drbd_causes import (
     waiting_handler,
     writes_wait_for_fencing,
 )
-from quorate.report.libvirt_causes import started_by_libvirt
+from quorate.report.libvirt_causes import destroyed_by_agent, started_by_libvirt
 from quorate.report.recorded_evidence import RECORD
 from quorate.report.unmet import Stay, injected
 from quorate.site.forecast.what_if import needed_by
@@ -242,6 +242,8 @@ class Inquiry:
                 yield self._mistake("ping-not-dampened")
             if has_moved and name in needy:
                 yield self._mistake("utilization-ignored")
+            if "shut down in order" in _said(broken):
+                yield destroyed_by_agent(record, self.evidence, name)
             yield failed_handler(record, self.evidence, name)
 
     def _at_work_in_guest(self, broken: Finding, subject: str) -> Iterator[Chain]:

@@ -1,10 +1,13 @@
-"""Causes of a failed test that lie in libvirt: it starts or saves a VM behind Pacemaker's back."""
+"""Causes of a failed test that lie in how libvirt has started, saved or ended a VM."""
 
 import re
 import shlex
 
-from quorate.incident.chain import Chain, configured
+from quorate.incident.chain import Chain, configured, logged
+from quorate.incident.evidence import Evidence
 from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+from quorate.report.drbd_causes import first_lines
 from quorate.report.recorded_evidence import RECORD
 
 AUTOSTART = re.compile(r"Failed to autostart VM '([^']+)'")
@@ -27,3 +30,18 @@ def started_by_libvirt(broken: Finding) -> Chain:
         )
         return configured(f"{found[1]} was saved at the shutdown of its node", RECORD, fix)
     return Chain()
+
+
+def destroyed_by_agent(record: Record, evidence: Evidence, guest: str) -> Chain:
+    """Return that VirtualDomain has switched a VM off, after it had asked for a shutdown."""
+    domain = re.escape(record.topology.guests[guest].domain)
+    asked, forced = (
+        first_lines(record, evidence, rf"Issuing {how} request for domain {domain}\.?$", "")
+        for how in ("graceful shutdown", r"forced shutdown \(destroy\)")
+    )
+    if not (asked and forced):
+        return Chain()
+    waited_s = forced[0].at_s - asked[0].at_s
+    text = f"the agent destroyed {guest} {waited_s:.1f} s after it had asked for its shutdown"
+    fix = f"Raise the timeout of `op stop`, and check that {guest} reacts to `virsh shutdown`."
+    return logged(text, forced[0], fix)

@@ -6,11 +6,13 @@ The records are cut to their faults, the nodes' samples, and what the cluster st
 import tarfile
 
 import pytest
+from quorate.changes.change import load_change
 from quorate.record.events import JournalLine, PowerChange
 from quorate.record.timeline import Record, read
 from quorate.report.failure import state
 from quorate.runs.store import read_verdict
 
+from suites.checks.prove.__main__ import wanted_of
 from suites.checks.selftest.doctored import CAPTURED
 
 WORDS = {
@@ -26,6 +28,7 @@ WORDS = {
     "quorum-ignored": ("alpha was cut off, and fenced bravo", "no-quorum-policy -v stop"),
     "replica-drops-writes": ("has reached only one of them", "`drbdadm verify`"),
     "rings-on-one-network": ("Corosync has no other", "rules rings-on-one-network"),
+    "stop-timeout-short": ("the agent destroyed web 0.3 s after", "timeout of `op stop`"),
 }
 
 
@@ -50,6 +53,12 @@ def test_the_statement_names_the_mistake_and_its_fix(runs, name):
     found, (cause, fix) = statement(runs / name), WORDS[name]
     assert cause in found.cause
     assert fix in found.fix
+
+
+@pytest.mark.parametrize("name", WORDS)
+def test_make_prove_takes_the_cluster_as_caught(runs, name):
+    broken = read_verdict(runs / name).broken
+    assert all(any(map(one.is_met_by, broken)) for one in wanted_of(load_change(name)))
 
 
 @pytest.mark.parametrize(
