@@ -32,9 +32,9 @@ CALLED = r"helper command: \S+ fence-peer \S+$"
 
 
 def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
-    """Return that DRBD's fence-peer handler has ended with a status that DRBD does not know."""
+    """Return that DRBD's fence-peer handler was not found (127), or is not executable (126)."""
     name = f"drbd {record.topology.guests[guest].volume}: "
-    for line in first_lines(record, evidence, "fence-peer helper broken", name):
+    for line in first_lines(record, evidence, "fence-peer helper broken, returned 12[67]$", name):
         text = f"DRBD's fence-peer handler on {line.node} ended with {line.text.split()[-1]}"
         return logged(text, line, f"{INSTALL_HANDLER} See `quorate rules fence-handler-missing`.")
     return Chain()

@@ -18,7 +18,7 @@ def started_by_libvirt(broken: Finding) -> Chain:
     """Return why libvirt tried to start a VM at a node's boot, if an error line shows that."""
     if not broken.is_of("I9.line"):
         return Chain()
-    text = str(broken.facts["text"])
+    text = str(broken.facts.get("text"))
     if found := AUTOSTART.search(text):
         command = shlex.join(["virsh", "autostart", "--disable", found[1]])
         fix = f"On each node, type `{command}`. See `quorate rules guest-autostarts`."

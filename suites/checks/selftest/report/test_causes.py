@@ -80,3 +80,14 @@ def test_a_handler_that_has_ended_holds_up_no_promotion(runs):
     [call] = (e for e in read(test / "timeline.jsonl").of(JournalLine) if "helper com" in e.text)
     end = {"at_s": call.at_s + 1, "text": f"{call.text} exit code 7 (0x700)"}
     assert "had not ended" not in statement(test, call.model_copy(update=end)).cause
+
+
+def test_a_handler_that_ran_and_failed_is_not_called_missing(runs):
+    test = runs / "handler-missing"
+    events = (
+        e.model_copy(update={"text": e.text.replace("127", "1")})
+        if isinstance(e, JournalLine)
+        else e
+        for e in read(test / "timeline.jsonl").events
+    )
+    assert "Install" not in state(read_verdict(test), Record(events), test).fix
