@@ -194,8 +194,8 @@ class Inquiry:
             return Chain()  # nothing that Pacemaker logs as trouble explains these
         if subject in (*topology.nodes, *topology.guests):
             return self._about(subject)
-        said = _said(broken)
-        named = [name for name in (*topology.guests, *topology.nodes) if _has(said, {name})]
+        text = _promise_text(broken)
+        named = [name for name in (*topology.guests, *topology.nodes) if _has(text, {name})]
         return next(filter(None, map(self._about, named or [""])), Chain()) or self._unfenced()
 
     def _at_work(self, broken: Finding, subject: str) -> Iterator[Chain]:
@@ -233,7 +233,7 @@ class Inquiry:
         hit = {node for f in record.faults if f.form.get("kind") == LOST_PING for node in f.victims}
         needy = {f.form.get("guest") for f in record.faults if f.form.get("kind") == "memory_need"}
         for name, guest in record.topology.guests.items():
-            if not _has(_said(broken), {name}):
+            if not _has(_promise_text(broken), {name}):
                 continue
             has_moved = len({span.node for span in running(record, name)}) > 1
             if self._logs("Split-Brain detected.*automatically solved", f"drbd {guest.volume}/"):
@@ -242,7 +242,7 @@ class Inquiry:
                 yield self._mistake("ping-not-dampened")
             if has_moved and name in needy:
                 yield self._mistake("utilization-ignored")
-            if "shut down in order" in _said(broken):
+            if "shut down in order" in _promise_text(broken):
                 yield destroyed_by_agent(record, self.evidence, name)
             yield failed_handler(record, self.evidence, name)
 
@@ -350,7 +350,7 @@ class Inquiry:
         return self._about(at.guest) or not_found(f"the log of {at.guest} itself{ending}")
 
 
-def _said(broken: Finding) -> str:
+def _promise_text(broken: Finding) -> str:
     """Return what a broken promise is about, without the state of the whole cluster."""
     return f"{broken.subject} {broken.facts.get('reason', '')}".partition("seen: ")[0]
 

@@ -130,7 +130,7 @@ def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
 
 
 def first_lines(record: Record, evidence: Evidence, pattern: str, name: str) -> list[Line]:
-    """Return the first line of each node's kernel that has a pattern and a name."""
+    """Return the first line of each node's log that has a pattern and a name."""
     found = (
         (e for e in evidence.lines(node) if name in e.text and re.search(pattern, e.text))
         for node in record.topology.nodes
