@@ -21,6 +21,10 @@ NOUNS = {
     "migrate_from": "live migration",
 }
 CHECK_DEVICE = "Check the address, user, password and plug of the fence device {}."
+DISK_BUSY = (
+    "Find the mount or the logical volume that holds that disk on {}. "
+    "See `quorate rules lvm-scans-guests`."
+)
 CLEAN_UP = "Then type `crm_resource --cleanup --resource {}`."
 
 
@@ -143,6 +147,8 @@ def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> str:
     name, node = failure.resource, failure.node
     if evidence.is_fence_device(failure):
         return CHECK_DEVICE.format(name)
+    if line and re.search(r"open\(/dev/\S+\) failed: .* busy", line.text):
+        return DISK_BUSY.format(node)
     if line and re.search(r"(?i)busy|held open|in use", line.text):
         return f"Find the program that uses it on {node} (fuser, lsof), and keep it away."
     if line and (fix := words.what_is_missing(evidence, line, name)):

@@ -24,13 +24,15 @@ LOGGED = re.compile(
 """How an agent begins a line of its log, which it may print as well."""
 NOISE = re.compile(r"^(?:[\d-]{10} [\d:,]+ )?(?:ocf-exit-reason:|(?i:error): ?(?:root:)?)*\s*")
 REASON = re.compile(
-    "|".join(re.escape(os.strerror(number)) for number in errno.errorcode)
+    "|".join(
+        re.escape(os.strerror(number)) for number in errno.errorcode.keys() - {errno.ECANCELED}
+    )
     + r"|denied|refus|busy|in use|held|syntax|not (?:found|exist)|missing|unknown|invalid|n.t find"
     r"|unauthori|signal|killed|segfault|out of memory|no space|broken|need access|unable to"
     r"|not allowed",
     re.IGNORECASE,
 )
-"""Words that say why, and not only that something has failed."""
+"""Words that say why, and not only that something has failed or was canceled."""
 MISSING = re.compile(r"(?i)no such (?:file|device)|not (?:found|exist)|n.t find")
 NAMED = re.compile(r"""(?:(?<=\W['"\[])|(?<= )(?=/)|(?<=command: ))[\w/.@+-]*\w(?=['"\]]|:? |$)""")
 """A name in quotes or brackets, a path, or a command."""

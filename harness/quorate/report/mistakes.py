@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
+from math import inf
 
 from quorate.incident.chain import Chain, configured, logged
 from quorate.incident.complaints import thin_pool_blocks_writes
@@ -41,6 +42,8 @@ VERIFY = (
 )
 STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
 OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
+DEFAULT_DROP_S = 6.6
+"""Corosync's default token of 3 s, and its consensus (corosync.conf(5))."""
 LOST_PING = "lost_ping_target"
 LOADED = {
     "split-brain-discards": "after-sb-",
@@ -71,6 +74,8 @@ class Mistakes:
         yield self._fenced_by_minority(broken)
         if broken.is_of("expected"):
             yield from self._in_promise(broken)
+        yield self._dropped_in_short_freeze(broken)
+        yield self._replica_without_disk(broken)
         if broken.is_of("I4"):
             yield self.mistake("quorum-ignored quorum-freezes")
         if broken.is_of("I7.copies"):
@@ -160,6 +165,33 @@ class Mistakes:
                 effect = logged(f"{asked.line.node} was cut off, and fenced {target}", asked.line)
                 cause = self.mistake("quorum-ignored two-node-with-third-vote")
                 return cause and effect.because(cause)
+        return Chain()
+
+    def _dropped_in_short_freeze(self, broken: Finding) -> Chain:
+        """Return that a node was lost in a freeze which Corosync's defaults would outlast."""
+        if not broken.is_of("expected", "limit", "I11"):
+            return Chain()
+        for fault in self.record.faults:
+            thawed_s = self.record.lifted_s(fault) or inf
+            if fault.form.get("kind") != "frozen_node" or thawed_s - fault.at_s >= DEFAULT_DROP_S:
+                continue
+            node = fault.victims[0]
+            if loss := self.evidence.first(Kind.LOST, fault.at_s, thawed_s, node=node):
+                text = f"Corosync dropped {node} after {loss.at_s - fault.at_s:.1f} s"
+                cause = self.mistake("token-short")
+                fix = "" if cause else "Raise `token` in corosync.conf."
+                return logged(text, loss.line, fix).because(cause)
+        return Chain()
+
+    def _replica_without_disk(self, broken: Finding) -> Chain:
+        """Return that a guest's replica was started on a node which has none."""
+        for name, guest in self.record.topology.guests.items():
+            for failed in self.evidence.all(Kind.FAILED, self.record.settled_s, action="start"):
+                is_astray = failed.resource in guest.resources and failed.node not in guest.nodes
+                if is_astray and f"{failed.resource}_start_0" in f"{broken.subject} {broken.facts}":
+                    text = f"the start of {failed.resource} on {failed.node} failed"
+                    cause = self.mistake("replica-on-node-without-disk", name)
+                    return cause and logged(text, failed.line).because(cause)
         return Chain()
 
     def _untrue(self) -> Chain:

@@ -1,10 +1,12 @@
-"""The causes of a failed test that lie inside the user's own VM."""
+"""The causes of a failed test that lie inside a VM, above all the user's own."""
+
+from math import inf
 
 from quorate.incident.chain import Chain, configured
 from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.judgement import Judgement
 from quorate.judge.measures.restart import restarts
-from quorate.judge.measures.write_loss import Losses, guest_of
+from quorate.judge.measures.write_loss import Losses, guest_of, writes_to
 from quorate.record.events import Diagnosed, DomainChange, JournalLine
 from quorate.record.finding import Finding
 from quorate.record.power import Stretch
@@ -16,6 +18,7 @@ BUTTON = (
     "In {0}, set `HandlePowerKey=poweroff` in /etc/systemd/logind.conf, or install acpid. "
     "If it only needs more time, raise the timeout of its stop operation."
 )
+CONFIRMS = "probably confirms writes before they are on its disk"
 SYNC = (
     "Let its server sync before it answers: `synchronous_commit = on` and `fsync = on` for "
     "PostgreSQL, `innodb_flush_log_at_trx_commit = 1` for MariaDB, `appendfsync always` for Redis."
@@ -27,15 +30,11 @@ SLOW_STOP_S = 60
 
 def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> Chain:
     """Return the cause, given the one that the cluster's own evidence shows."""
+    if lead.is_of("I5"):
+        return outside or _unsynced(record, judged, guest_of(lead.subject)) or outside
     vm = next((guest for guest in record.topology.guests.values() if guest.image), None)
     if vm is None or not (lead.is_of("expected") or guest_of(lead.subject) == vm.name):
         return outside
-    if lead.is_of("I5"):
-        losers = {
-            guest_of(s) for s, of in judged.losses.items() if isinstance(of, Losses) and of.lost
-        }
-        text = f"{vm} probably confirms writes before they are on its disk; the nodes show no cause"
-        return outside or (configured(text, RECORD, SYNC) if losers == {vm.name} else outside)
     if not lead.is_of("expected", "unended", "limit"):
         return outside
     if waited_s := _unheeded_s(record, vm.name, vm.domain):
@@ -51,6 +50,30 @@ def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> 
         text = seen.cause or f"{vm} runs on {seen.node}, but its service does not answer"
         return configured(text, RECORD, seen.fix) if seen.cause or not outside else outside
     return outside
+
+
+def _unsynced(record: Record, judged: Judgement, guest: str) -> Chain:
+    """Return that a server does not sync: the user's own, or one whose neighbours lost nothing."""
+    stores = {name: of for name, of in judged.losses.items() if isinstance(of, Losses)}
+    losers = [name for name, of in stores.items() if of.lost]
+    whole = [name for name, of in stores.items() if guest_of(name) == guest and not of.lost]
+    if {*map(guest_of, losers)} != {guest}:
+        return Chain()
+    if (vm := record.topology.guests[guest]).image:
+        return configured(f"{vm} {CONFIRMS}; the nodes show no cause", RECORD, SYNC)
+    if len(losers) == 1 and whole and _lost_its_last(record, losers[0], stores[losers[0]]):
+        return configured(f"{losers[0]} {CONFIRMS}; {whole[0]} lost none", RECORD, SYNC)
+    return Chain()
+
+
+def _lost_its_last(record: Record, store: str, losses: Losses) -> bool:
+    """Return whether a store lacks the last write that it had confirmed before a fault."""
+    writes = writes_to(record, store)
+    for fault in record.faults:
+        confirmed = [w.number for w in writes if (w.acknowledged_s or inf) < fault.at_s]
+        if confirmed and confirmed[-1] in losses.lost:
+            return True
+    return False
 
 
 def _unheeded_s(record: Record, guest: str, domain: str) -> float:

@@ -17,18 +17,22 @@ from suites.checks.selftest.doctored import CAPTURED
 
 WORDS = {
     "after-sb-discards": ("after-sb-0pri discard-younger-primary", "discard-zero-changes"),
+    "arbitrator-runs-guests": ("a replica on a node that has none", "arbiter -INFINITY"),
     "dampen-0": ("`dampen` is shorter", "-p dampen -v 120"),
     "guests-autostart": ("libvirt starts shop", "`virsh autostart --disable shop`"),
     "handler-missing": ("handler on alpha ended with 127", "`quorate fence-peer`"),
     "handler-says-fenced": ("on alpha reported bravo as fenced", "`quorate fence-peer`"),
     "handler-waits-a-day": ("on bravo had not ended after 138 s", "`--timeout`"),
     "libvirt-guests-on": ("web was saved", "`systemctl disable libvirt-guests`"),
+    "lvm-scans-volumes": ("web) failed: Device or resource busy", "rules lvm-scans-guests"),
     "one-ring": ("Corosync has no other", "rules one-ring"),
     "placement-default": ("placement-strategy=default", "rules utilization-ignored"),
     "quorum-ignored": ("alpha was cut off, and fenced bravo", "no-quorum-policy -v stop"),
     "replica-drops-writes": ("has reached only one of them", "`drbdadm verify`"),
     "rings-on-one-network": ("Corosync has no other", "rules rings-on-one-network"),
     "stop-timeout-short": ("the agent destroyed web 0.3 s after", "timeout of `op stop`"),
+    "store-syncs-once-a-second": ("web.redis probably confirms writes", "`appendfsync always`"),
+    "token-too-short": ("dropped alpha after 1.8 s, because the token is a", "`token: 3000`"),
 }
 
 
@@ -62,7 +66,14 @@ def test_make_prove_takes_the_cluster_as_caught(runs, name):
 
 
 @pytest.mark.parametrize(
-    "name", ["after-sb-discards", "dampen-0", "placement-default", "quorum-ignored"]
+    "name",
+    [
+        "after-sb-discards",
+        "dampen-0",
+        "placement-default",
+        "quorum-ignored",
+        "arbitrator-runs-guests",
+    ],
 )
 def test_a_sound_setting_is_not_blamed(runs, name):
     assert WORDS[name][0] not in statement(runs / name, files=runs / "handler-missing").cause
@@ -91,3 +102,19 @@ def test_a_handler_that_ran_and_failed_is_not_called_missing(runs):
         for e in read(test / "timeline.jsonl").events
     )
     assert "Install" not in state(read_verdict(test), Record(events), test).fix
+
+
+def test_a_node_that_is_dropped_in_a_short_freeze_needs_a_longer_token(runs):
+    found = statement(runs / "token-too-short", files=runs / "handler-missing")
+    assert (found.cause, found.fix) == (
+        "Corosync dropped alpha after 1.8 s.",
+        "Raise `token` in corosync.conf.",
+    )
+
+
+def test_a_server_is_not_blamed_if_its_neighbour_has_lost_writes_too(runs):
+    test = runs / "store-syncs-once-a-second"
+    judged = read_verdict(test)
+    both = {**judged.losses, "web.file": judged.losses["web.redis"]}
+    found = state(judged.model_copy(update={"losses": both}), read(test / "timeline.jsonl"), test)
+    assert "confirms writes" not in found.cause
