@@ -6,6 +6,7 @@ from quorate import PowerOff, nobody_fenced_but
 pytestmark = [pytest.mark.operations, pytest.mark.returns, pytest.mark.minutes]
 
 
+@pytest.mark.release_upgrade
 @pytest.mark.timeout(4 * 3600)
 @pytest.mark.needs("arbitrator", "two hosts")
 def test_debian_12_becomes_13(cluster, debian_13, administrator, outcome, trial):

@@ -38,6 +38,8 @@ BUILD_S, EACH_GUEST_S, APPLY_S, UPGRADE_S = 90, 60, 90, 200
 """In emulation: a build, what each guest adds, a change, and what an upgrade adds for each node."""
 STANDBY_S = 57
 """In seconds of the lab: the standby, the reboot and the return of a node that is upgraded."""
+RELEASE_S = 600
+"""In emulation: what a node takes from Debian 12 to 13. Its packages took 450 to 490 s."""
 RESTORE_S = 30
 KVM_SHARE = 0.3
 RUNS = 20
@@ -97,6 +99,8 @@ class Estimate:
             return self.start_s(builds=True)
         if stored := self._stored_s.get((self._for_any_guest(test), Verdict.PASS)):
             return AROUND_S + median(stored) / self.rate
+        if has_fault and "release_upgrade" in marks and self.plan.release == "bookworm":
+            return RELEASE_S * len(self.plan.members) * (KVM_SHARE if self._has_kvm else 1)
         is_quick, timers = self._has_kvm or self.plan.hardware_timers, self._timers
         fault_s, returns_s, minutes_s = GUESSES_S[is_quick]
         waits_s = timers.held_writes_s + EACH_START_S * (timers.starts - 1) if is_quick else 0

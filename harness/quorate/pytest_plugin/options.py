@@ -136,6 +136,7 @@ MARKS = (
     "needs(*features): is skipped on a cluster without them, as needs('arbitrator', 'drbd')",
     "returns: waits until the cluster is as before; other tests end when their promise is kept",
     "minutes: takes more than two minutes in emulation; -m 'not minutes' leaves it out",
+    "release_upgrade: takes each node from Debian 12 to 13; a night plans its time for that",
     "allowed_as(name): injects that fault into an existing cluster, if its inventory allows it",
     "lab_only: is left out with --inventory",
     "as_planned: is left out for an existing cluster that the plan does not describe",

@@ -46,3 +46,11 @@ def test_a_test_is_expected_sooner_with_the_labs_clock_than_at_its_working_rate(
     adaptive = load().model_copy(update={"hardware_timers": True})
     fixed = adaptive.model_copy(update={"clock_rate": 0.4})  # the working rate of a usual machine
     assert seconds(fixed) / seconds(adaptive) == pytest.approx(2.5)
+
+
+@pytest.mark.parametrize(("release", "is_long"), [("bookworm", True), ("trixie", False)])
+def test_the_upgrade_to_debian_13_gets_half_an_hour_where_it_runs(
+    tmp_path, state, release, is_long
+):
+    estimate = Estimate(load().model_copy(update={"release": release}), state, "tcg", tmp_path)
+    assert (estimate.test_s(TEST, {"release_upgrade"}, has_fault=True) >= 1800) is is_long
