@@ -70,6 +70,8 @@ def in_words(slowness: float, plan: Plan) -> str:
     """Return a slowness, and what it means for the clock of a plan."""
     rate = setting_for(quick_rate(plan), slowness).working_rate
     clock = f"the lab's clock runs at rate {rate:.2f} while a node works, and faster while all wait"
+    if round(rate, 2) >= 1:
+        clock = "the lab's clock runs in real time, unless this machine slows down"
     if "clock_rate" in plan.model_fields_set:
         clock = f"the lab's clock has the fixed rate {plan.clock_rate:g}"
     return f"emulation takes {slowness:.1f} times as long as its limits expect; {clock}"
