@@ -1,6 +1,7 @@
 """What Allure shows of a real power cut: passed, failed and invalid."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 from quorate.judge.verdict import judge
@@ -9,9 +10,11 @@ from quorate.report.ending import figures
 from quorate.report.overview import Overview
 from quorate.runs.test_file import Selection, write_selection
 
-from suites.checks.selftest.doctored import changed, unanswered
+from suites.checks.selftest.doctored import changed, honest, unanswered
 
 pytest_plugins = ["pytester"]
+CLOCK = SimpleNamespace(now_s=lambda: honest().events[-1].at_s)
+"""The record's times count from the boot of the machine that made it, not of this one."""
 TESTS = '''
 import pytest
 from quorate.errors import ClusterError, Invalid
@@ -47,6 +50,7 @@ def test_guest_moves(timeline, request, case):
 
 def test_a_result_has_steps_figures_cause_and_evidence(pytester, monkeypatch):
     monkeypatch.setattr("quorate.pytest_plugin.reruns.RUNS", 1)
+    monkeypatch.setattr("quorate.pytest_plugin.allure_results.lab_time", CLOCK)
     pytester.makepyfile(test_own=TESTS)
     pytester.runpytest_inprocess("-p", "quorate.pytest_plugin.plugin", "-p", "no:cacheprovider")
     folder = pytester.path / "reports/latest/allure"
