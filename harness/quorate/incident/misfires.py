@@ -1,12 +1,17 @@
 """Fencings that switched off more than their target: a wrong plug, or a fence race."""
 
+import re
+
 from quorate.incident.chain import Chain, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.mistakes import mistake
 from quorate.incident.spans import LAST_S, SLACK_S
 from quorate.site.fencing import levels as fencing
+from quorate.site.site import Site
+from quorate.survival.fence_device import host_list
 
+SWAPPED = "fence-devices-swapped"
 RACE = "quorum-ignored two-node-with-third-vote fence-race"
 
 
@@ -48,7 +53,19 @@ def _wrong_plug(evidence: Evidence, node: str, request: Fact) -> Chain:
         f"Check that the address and plug in the fence device of {target} are not those of {node}."
     )
     cause = logged(f"the fencing of {target}{through} hit {node}", request.line, fix)
-    return effect.because(cause).because(mistake(evidence, site, "fence-devices-swapped", node))
+    return effect.because(cause).because(_swapped(evidence, site, target, node))
+
+
+def _swapped(evidence: Evidence, site: Site | None, target: str, node: str) -> Chain:
+    """Return the mistake in the target's device, or else one that names the node that was hit.
+
+    In a twin, each of two swapped devices maps both nodes. Its host list says whose device it is.
+    """
+    devices = fencing.devices(site) if site else []
+    listing = [device.id for device in devices if target.lower() in host_list(device)]
+    hits = f"{re.escape(node)} instead of {re.escape(target)}$"
+    found = mistake(evidence, site, SWAPPED, *listing, of=hits)
+    return found or mistake(evidence, site, SWAPPED, node)
 
 
 def _race(evidence: Evidence, first: Fact) -> Chain:
