@@ -275,6 +275,11 @@ EXPECTED = (
         _LEAVING,
         _IN_FAULT,
     ),
+    Expected(
+        r"^kernel: drbd: module verification failed: signature and/or required key missing - taint",
+        "the lab's kernel lacks the key of a DRBD 9 module, and loads the module nevertheless",
+        (Period.AT_BOOT,),
+    ),
 )
 """Errors that it logs though all is well."""
 

@@ -77,6 +77,16 @@ BUSY = line(
 )
 """Captured from the start of a cluster after a blackout. One that only served wrote it, too."""
 BOOT_BEFORE = line(1, "alpha", "kernel", "hello")
+UNSIGNED = "module verification failed: signature and/or required key missing - tainting kernel"
+"""Captured from the boot of a node with DRBD 9.3.3."""
+
+
+@pytest.mark.parametrize(
+    ("module", "at_s", "count"), [("drbd", 89, 0), ("drbd", 131, 1), ("zfs", 89, 1)]
+)
+def test_only_drbd_may_lack_a_signature_and_only_at_a_boot(module, at_s, count):
+    loaded = line(at_s, "alpha", "kernel", f"{module}: {UNSIGNED}", boot="2", priority=3)
+    assert len(found(BOOT_BEFORE, FIRST, loaded)) == count
 
 
 def test_a_daemon_may_be_busy_for_a_moment_at_any_time():
