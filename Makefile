@@ -179,7 +179,7 @@ endif
 	@$(PIP) --no-deps --require-hashes --requirement requirements.lock
 	@touch $@
 
-.venv/.installed: .venv/.locked pyproject.toml harness/quorate.pth
+.venv/.installed: .venv/.locked pyproject.toml
 	@$(PIP) --no-deps --no-build-isolation --editable .
 	@touch $@
 

@@ -17,10 +17,6 @@ Example:
 from functools import cache
 from importlib import import_module
 
-from quorate.former import hook as _old_names
-
-_old_names.install()
-
 
 def __getattr__(name: str) -> object:
     """Import a public name from its module, on first use. `__init__.pyi` lists the names.

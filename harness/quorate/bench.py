@@ -10,7 +10,6 @@ import subprocess
 import sys
 import tempfile
 import time
-from dataclasses import asdict
 from itertools import islice
 from pathlib import Path
 from statistics import mean, median
@@ -20,7 +19,6 @@ from rich.console import Console
 from rich.markup import escape
 from rich.table import Column, Table
 
-from quorate.bench_clocks import Measured, compare_clocks, print_clocks
 from quorate.paths import CHECKOUT
 from quorate.report import costs
 from quorate.runs.junit import SLOWEST, durations
@@ -58,11 +56,8 @@ def main() -> None:
     """Measure all figures, print them, and write them to reports/bench.json.
 
     With the folders of runs as arguments, it only shows where their time went, and needs no lab.
-    With `--clocks` and options of `quorate test`, it only compares the two clocks.
     """
-    if sys.argv[1:2] == ["--clocks"]:
-        print_clocks(compare_clocks(sys.argv[2:]))
-    elif named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
+    if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
         _print_runs(named)
     else:
         _measure_all()
@@ -96,14 +91,11 @@ def _measure_all() -> None:
     measured[READING] = max(figures["reading_events_per_s"])
     measured["freeze [s]"] = max(figures["freeze_s"])
     measured["thaw to a shell [s]"] = max(figures["thaw_s"])
-    _report(measured, figures, compare_clocks(["--lab", LAB]))
+    _report(measured, figures)
 
 
-def _report(
-    measured: dict[str, float], figures: dict[str, list[float]], clocks: list[Measured]
-) -> None:
+def _report(measured: dict[str, float], figures: dict[str, list[float]]) -> None:
     _print(measured, figures)
-    print_clocks(clocks)
     parts = [*islice(of_runs([*runs(CHECKOUT / "reports")][::-1]), LATEST_TESTS)]
     _print_parts(parts)
     limits = {"at most": LIMITS, "at least": LEAST}
@@ -112,7 +104,6 @@ def _report(
         "limits": limits,
         "figures": figures,
         "parts_s": parts,
-        "clocks": [*map(asdict, clocks)],
     }
     (CHECKOUT / "reports" / "bench.json").write_text(json.dumps(content, indent=1) + "\n")
 

@@ -38,10 +38,6 @@ class Exit(IntEnum):
     """The user interrupted the run."""
 
 
-class OldName(FutureWarning):
-    """A name of an earlier release was used. It still works, and the message has the new one."""
-
-
 class InputError(Exception):
     """The user's input cannot be used. One line names the file, the key and what to write."""
 

@@ -11,13 +11,12 @@ Example of a file:
 
 import re
 import subprocess
-import warnings
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import Field, PrivateAttr, field_validator
+from pydantic import Field, PrivateAttr
 
-from quorate.errors import InputError, OldName
+from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.paths import FIXTURES
 from quorate.plan.load import merge, parse_setting, with_paths
@@ -63,20 +62,12 @@ class Change(StrictModel):
     `harness/quorate/record/rules/` lists, separated by spaces."""
     of: re.Pattern[str] | None = Field(default=None, description="a regular expression")
     """The subject of that finding, as in `Cluster.known_gap`."""
-    because: re.Pattern[str] | None = Field(default=None, description="a regular expression")
-    """Deprecated: a regular expression for the sentence of a finding, instead of `shows`."""
     test: list[str] = Field(default=[], description="arguments of pytest")
     """The tests that must find this."""
     patience_scale: Share = 1.0
     """Factor of `timings.*.patience_s`: a test that must fail need not wait for all of it."""
     rejoin_patience_scale: Share = 1.0
     """The same for `timings.*.rejoin_patience_s`."""
-
-    @field_validator("because")
-    @classmethod
-    def _renamed(cls, because: re.Pattern[str] | None) -> re.Pattern[str] | None:
-        warnings.warn("because is now shows and of", OldName, stacklevel=2)
-        return because
 
     _name: str = PrivateAttr("")
     _twin: Path | None = PrivateAttr(None)

@@ -9,7 +9,6 @@ from rich.console import Console
 from quorate.cli.options import LAB_DIR, LATEST, REPORTS, Json, LabDir, Page, Run, app
 from quorate.cli.output import print_json, write
 from quorate.errors import Exit, InputError
-from quorate.former.judge import plain
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State, labs
 from quorate.report.ending import brief, leading, new_lines
@@ -24,27 +23,23 @@ from quorate.runs.test_file import missing_shards, read_selection
 
 WIDTH = 200
 """Columns of the table of tests, whose names are long."""
-_PLAIN = typer.Option("--plain-verdicts", help="Print the JSON of version 0.1.0, with sentences.")
 _TABLE = typer.Option("--table", help="Show a wide table with durations, and all findings.")
 _RUNS = typer.Argument(metavar="RUN", help="Folders of runs.", show_default="reports/latest")
 
 
 @app.command(name="judge")
-def judge_again(
-    run: Run = LATEST, as_json: Json = False, in_words: Annotated[bool, _PLAIN] = False
-) -> None:
+def judge_again(run: Run = LATEST, as_json: Json = False) -> None:
     """Judge a stored run again, from its records.
 
     Needs no lab. Exits with 1 if a stored verdict is missing, damaged, or different from the new
     one. The verdict of a record that another version of Quorate wrote stands as it was stored.
     """
     check_run(run)
-    tests, as_json = {}, as_json or in_words
+    tests = {}
     for name, folder in judged_tests(run).items():
         verdict, other = judged_anew(folder), other_version(folder)
         lines = changes(folder, verdict)
-        key, form = (folder.name, plain) if in_words else (name, as_stored)
-        tests[key] = {"judged": form(verdict), "differences": lines}
+        tests[name] = {"judged": as_stored(verdict), "differences": lines}
         if not as_json:
             notes = [f"as stored: {other}"] if other else []
             notes += [f"DIFFERS FROM THE RUN: {line}" for line in lines]

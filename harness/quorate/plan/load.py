@@ -5,16 +5,15 @@ processes read.
 """
 
 import os
-import warnings
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
-from functools import reduce
+from functools import cache, reduce
 from pathlib import Path
 from typing import Any
 
 import psutil
 
-from quorate.errors import InputError, OldName
+from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.paths import FIXTURES
 from quorate.plan import own_vm
@@ -35,6 +34,7 @@ from quorate.plan.twin import (
     states_a_size,
     without_effect,
 )
+from quorate.progress import log
 
 DEFAULT_PLAN = FIXTURES / "lab.yml"
 PROFILES = FIXTURES / "profiles"
@@ -46,8 +46,6 @@ RELEASES = {"bookworm": "debian-12", "trixie": DEFAULT_RELEASE}
 """The profile with the packages of each release."""
 Overlay = Mapping[str, Any]
 """Some keys of a plan with their values, nested as in the plan."""
-_WARNED: dict[Any, int] = {}
-"""A run reads its plan several times, and warns once."""
 
 
 def load(
@@ -119,8 +117,13 @@ def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] =
         raise InputError(f"{source}: {first_of(findings)}")
     if plan.twin.is_former and any(map(states_a_size, parts)):
         check_memory(plan)
-        warnings.warn_explicit(plan.twin.without_sizes, OldName, file, 0, registry=_WARNED)
+        _warn_once(plan.twin.without_sizes)
     return plan
+
+
+@cache
+def _warn_once(text: str) -> None:
+    log.warning("%s", text)
 
 
 def _profile_of(parts: Iterable[Overlay]) -> str:

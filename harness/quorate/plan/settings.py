@@ -3,13 +3,11 @@
 The names are those of the tools, with the unit as a suffix.
 """
 
-import warnings
 from datetime import timedelta
 from typing import Annotated, Literal
 
-from pydantic import Field, Strict, model_validator
+from pydantic import Field, Strict
 
-from quorate.errors import OldName
 from quorate.plan.partial import Partial
 
 DAY_S = 86400
@@ -103,16 +101,6 @@ class Drbd(Partial):
     """Whether DRBD has its own quorum, with the third machine as a diskless host (DRBD 9)."""
     thin: Switch = False
     """Whether the replicas are thin volumes, for each volume that does not state it."""
-
-    @model_validator(mode="before")
-    @classmethod
-    def _renamed(cls, values: object) -> object:
-        """Take `resync_rate_mib`, which older plans have, for `c_min_rate_mib`."""
-        if not isinstance(values, dict) or "resync_rate_mib" not in values:
-            return values
-        warnings.warn("drbd: resync_rate_mib is now c_min_rate_mib", OldName, stacklevel=2)
-        others = {key: value for key, value in values.items() if key != "resync_rate_mib"}
-        return others | {"c_min_rate_mib": values["resync_rate_mib"]}
 
 
 class Pacemaker(Partial):

@@ -81,10 +81,6 @@ OPTIONS: dict[str, dict[str, str]] = {
         "action": "store_true",
         "help": "fail a test for each error in a log that is neither an alarm nor a known line",
     },
-    "plain-verdicts": {
-        "action": "store_true",
-        "help": "write verdict.json as version 0.1.0 did, with sentences instead of objects",
-    },
     "shard": {"metavar": "1/4", "help": "run one of several parts of about equal length"},
     "shard-by": {
         "action": "append",

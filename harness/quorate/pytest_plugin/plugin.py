@@ -13,12 +13,11 @@ from pathlib import Path
 
 import pytest
 
-from quorate.errors import Exit, OldName
-from quorate.former import hook as old_names
+from quorate.errors import Exit
 from quorate.paths import CHECKOUT, project_at
 from quorate.project import anchored, shipped_name
 from quorate.pytest_plugin.options import MARKS, add_options, any_given
-from quorate.pytest_plugin.short_names import add_short_names, fill_short_names
+from quorate.pytest_plugin.short_names import add_short_names
 from quorate.pytest_plugin.use import (
     COLLECTED,
     RECORDED,
@@ -35,7 +34,7 @@ if TYPE_CHECKING:
 
     from _pytest.fixtures import SubRequest
 
-pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster", "quorate.former.fixtures"]
+pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
 REST = (
     *("run", "outcome", "reruns", "last_test", "confirm", "per_node", "exit_status"),
@@ -55,7 +54,6 @@ LEFT_OUT = pytest.StashKey[list[pytest.Item]]()
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options with names that no other plugin has."""
     add_options(parser)
-    old_names.install()  # pytest's own import hook may have come before it
 
 
 @pytest.hookimpl(wrapper=True)
@@ -70,17 +68,8 @@ def pytest_load_initial_conftests(
     is_elsewhere = ini and ini.parent != early_config.invocation_params.dir
     if ini and is_elsewhere and project_at(ini.parent) and args[: len(options)] == options:
         args[: len(options)] = anchored(options, ini.parent)
-    _allow_old_names(early_config)
     yield
     add_short_names(parser, args)
-
-
-def _allow_old_names(config: pytest.Config) -> None:
-    """Keep an old name a warning under `filterwarnings = error`, unless a filter names it."""
-    filters, given = config.getini("filterwarnings"), config.known_args_namespace.pythonwarnings
-    lines = [*filters, *(given or ())]
-    if any(line.startswith("error") for line in lines) and "OldName" not in "".join(lines):
-        (given or filters).append("default::quorate.errors.OldName")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -125,20 +114,6 @@ def _add_workers(config: pytest.Config) -> None:
         from quorate.pytest_plugin.ssh_controller import SshController
 
         register(SshController(config, controller.folder))
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection(session: pytest.Session) -> None:
-    """Find a shipped test by the name that it had in an earlier release."""
-    config = session.config
-    for place, test in enumerate(config.args):
-        file = config.invocation_params.dir / test.partition("::")[0]
-        if "::" in test and (test.startswith("quorate.suites.") or shipped_name(file)):
-            from quorate.former.tests import current_id
-
-            if (renamed := current_id(test)) != test:
-                config.args[place] = renamed
-                config.issue_config_time_warning(OldName(f"{test} is now {renamed}"), stacklevel=2)
 
 
 def pytest_pycollect_makemodule(
@@ -243,7 +218,6 @@ def load_rest(
 @pytest.hookimpl(wrapper=True)
 def pytest_cmdline_main(config: pytest.Config) -> Generator[None, object, object]:
     """Exit with 2 for an unusable option (pytest's own status is 4), and 130 for an interrupt."""
-    fill_short_names(config)
     _use_workers(config)
     interrupts = _Interrupts()
     config.pluginmanager.register(interrupts)

@@ -18,7 +18,6 @@ from allure_pytest import plugin as allure_plugin
 from rich.console import Console
 
 from quorate.errors import InputError, LabError
-from quorate.former.judge import make_plain
 from quorate.judge.judgement import Judgement
 from quorate.progress import reporter
 from quorate.pytest_plugin.beat import Beat
@@ -263,8 +262,6 @@ def _finish(run: Path, config: pytest.Config) -> None:
         shutil.copy(junit, run / "junit.xml")
     if config.get_verbosity() > 0:
         _say(*summary(durations(run)))
-    if settings(config).plain_verdicts:
-        make_plain(run)
     milestones.reach("end")
     milestones.facts["ended"] = now()
     milestones.write(run / FACTS)

@@ -25,8 +25,6 @@ from quorate.pytest_plugin.use import home
 from quorate.pytest_plugin.workers import lab_of
 from quorate.target.inventory import load_inventory
 
-OLDER = "harness.pytest_plugin.plugin"
-"""The plugin of version 0.1.0, whose distribution has another name, so pip leaves it installed."""
 PLAN = pytest.StashKey[Plan]()
 SIDES = pytest.StashKey[Sides]()
 
@@ -65,7 +63,6 @@ class Settings:
     confirm: int = 0
     """Further runs of a failed test."""
     fail_on_new_lines: bool = False
-    plain_verdicts: bool = False
     priority: bool = True
     """Whether the lab gets the CPUs before other programs."""
 
@@ -121,7 +118,6 @@ def settings(config: pytest.Config) -> Settings:
         repeat=_count("repeat", value("repeat"), least=1),
         confirm=_count("confirm", value("confirm"), least=0),
         fail_on_new_lines=is_set("fail-on-new-lines"),
-        plain_verdicts=is_set("plain-verdicts"),
         until_broken=_invariants(value("until-broken")),
         freeze=is_set("freeze-on-failure"),
         returns=is_set("return"),
@@ -169,9 +165,6 @@ def check(config: pytest.Config) -> None:
     Raises:
         UsageError: names the file or the option.
     """
-    if hasattr(config.pluginmanager.get_plugin(OLDER), "__file__"):  # a former name has none
-        way_out = "`pip uninstall quorate`, then install quorate-ha again"
-        raise pytest.UsageError(f"Quorate 0.1.0 is installed, too: {way_out}")
     try:
         options = settings(config)
         plan_of(config)

@@ -1,7 +1,6 @@
 """Whether a run of pytest, or one of its tests, uses Quorate."""
 
 import re
-import sys
 from pathlib import Path
 
 import pytest
@@ -64,11 +63,8 @@ def _named(item: pytest.Item) -> set[str]:
 def _means_quorate(file: Path) -> bool:
     if file.is_relative_to(SUITES):
         return True
-    # `harness` is ours if it stands for this package, as in suites of version 0.1.0.
-    is_ours = getattr(sys.modules.get("harness"), "__wrapped__", None) is sys.modules["quorate"]
-    package = "(quorate|harness)" if is_ours else "quorate"
     text = file.read_text("utf-8", errors="replace") if file.is_file() else ""
-    return bool(re.search(rf"\b(from|import) {package}\b|{package}{PLUGIN}", text))
+    return bool(re.search(rf"\b(from|import) quorate\b|quorate{PLUGIN}", text))
 
 
 def refuse_lab(fixture: pytest.FixtureDef[object], request: SubRequest) -> None:

@@ -100,7 +100,7 @@ def plain(comparison: Comparison) -> dict[str, Any]:
 
 def _plain_outcome(outcome: Outcome) -> dict[str, Any]:
     gaps = [asdict(gap) | {"finding": sentence(gap.finding)} for gap in outcome.gaps]
-    released = {"broken": [*map(sentence, outcome.broken)], "gaps": gaps, "has_raced": False}
+    released = {"broken": [*map(sentence, outcome.broken)], "gaps": gaps}
     return asdict(outcome) | released
 
 

@@ -108,7 +108,6 @@ class UserSsh(BaseShell):
     def __init__(self, inventory: Inventory, folder: Path) -> None:
         self._inventory = inventory
         self._folder = folder
-        self._key_copy = _private_copy(inventory.key) if inventory.is_former else None
         self._connections: dict[str, _Connection] = {}
         self._without_root: set[str] = set()
         self._locks = {name: threading.Lock() for name in inventory.addresses}
@@ -214,8 +213,6 @@ class UserSsh(BaseShell):
         options = [f"-o{one}" for one in (*OPTIONS, *_timeouts(), *self._host_keys(node))]
         if self._inventory.key:  # sshd hangs up after six keys of an agent
             options.append("-oIdentitiesOnly=yes")
-        if self._key_copy:
-            options += ["-i", self._key_copy]
         master = Session([*shared, "-M", *options, *self.login(node)[1:], LOGIN])
         try:
             master.skip_greeting(2 * CONNECT_DEADLINE)
@@ -243,17 +240,6 @@ class UserSsh(BaseShell):
         self._folder.mkdir(parents=True, exist_ok=True)
         files = f'"{self._folder}/known_hosts" {config.get("userknownhostsfile", "")}'
         return ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={files}"]
-
-
-def _private_copy(key: Path | None) -> str | None:
-    """Version 0.2.0 took a key that others can read. ssh does not, so it gets a copy in memory."""
-    with suppress(OSError):
-        if key and key.stat().st_mode & 0o077:
-            content, handle = key.read_bytes(), os.memfd_create("key")
-            os.fchmod(handle, 0o600)
-            os.write(handle, content)
-            return f"/proc/{os.getpid()}/fd/{handle}"
-    return None
 
 
 def _timeouts() -> Iterator[str]:

@@ -22,8 +22,6 @@ from suites.checks.drawn.draw import STEPS, draw, kind_of_step
 from suites.checks.drawn.running import Unsettled
 
 PAGES = ("docs/runbook.md", "docs/migration.md")
-RELEASED = """git archive "$1" docs suites/operations suites/migration | tar -x -C "$2"; cd "$2"
-mkdir sbin; cp -r suites/*/quorate[-_]* sbin"""
 
 
 def arguments():
@@ -34,7 +32,6 @@ def arguments():
     parser.add_argument("--only", type=int, nargs="+", metavar="N", help="these of the seed")
     parser.add_argument("--steps", nargs="+", choices=STEPS, default=STEPS, help="only these")
     parser.add_argument("--jobs", type=int, default=4, help="clusters side by side (4)")
-    parser.add_argument("--release", metavar="COMMIT", help="ask the programs of 0.4.0 or before")
     options = parser.parse_args()
     if min(options.count, options.jobs) < 1:
         parser.error("--count and --jobs must be at least 1")
@@ -43,15 +40,10 @@ def arguments():
     return options
 
 
-def programs_and_blocks(release, folder):
+def programs_and_blocks(folder):
     """Return the folder of the programs to ask, and the blocks of the pages that go with them."""
-    if release:
-        command = ["bash", "-eo", "pipefail", "-c", RELEASED, "-", release, folder]
-        if subprocess.call(command, cwd=CHECKOUT):
-            sys.exit(f"{release} is no commit with these programs")
-    else:
-        write_programs(folder / "sbin")
-    first, second = (steps_of((folder if release else CHECKOUT) / page) for page in PAGES)
+    write_programs(folder / "sbin")
+    first, second = (steps_of(CHECKOUT / page) for page in PAGES)
     return folder / "sbin", first | second
 
 
@@ -76,7 +68,7 @@ def main():
     numbers = [number for number in numbers if kind_of_step(options.seed, number) in options.steps]
     folder = CHECKOUT / "build" / "drawn" / f"{options.seed}-{os.getpid()}"
     folder.mkdir(parents=True)
-    asked = programs_and_blocks(options.release, folder)
+    asked = programs_and_blocks(folder)
     print(f"Seed {options.seed}: {len(numbers)} clusters, {options.jobs} at a time", flush=True)
     pool = ThreadPoolExecutor(options.jobs)
     cases = [pool.submit(case, options, number, folder, *asked) for number in numbers]

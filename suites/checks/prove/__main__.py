@@ -12,7 +12,6 @@ the healthy cluster.
     python -m suites.checks.prove --stamps=DIR    # only those that have no stamp of this week there
 """
 
-import re
 import shlex
 import subprocess
 import sys
@@ -26,7 +25,6 @@ from quorate.changes.change import BROKEN, Change, load_change
 from quorate.errors import Exit, InputError
 from quorate.paths import HOME
 from quorate.record.finding import Finding
-from quorate.record.rules.first_wording import first_wording
 from quorate.report.comparison import WIDTH
 from quorate.report.sentences import sentence
 from quorate.runs.moments import from_fault
@@ -48,17 +46,13 @@ class Wanted:
 
     rule: str
     subject: str = ""
-    sentence: str = ""
-    """A regular expression, in files of earlier releases."""
 
     def is_met_by(self, finding: Finding) -> bool:
         """Return whether it is this finding."""
-        if self.sentence:
-            return re.search(self.sentence, first_wording(finding)) is not None
         return finding.is_of(*self.rule.split()) and finding.is_about(self.subject)
 
     def __str__(self) -> str:
-        return self.sentence or f"{self.rule} {self.subject}".strip()
+        return f"{self.rule} {self.subject}".strip()
 
 
 @dataclass(frozen=True)
@@ -107,8 +101,6 @@ def wanted_of(change: Change) -> tuple[Wanted, ...]:
     wanted = [Wanted(number) for number in change.breaks]
     if change.shows:
         wanted.append(Wanted(change.shows, change.of.pattern if change.of else ""))
-    if change.because:
-        wanted.append(Wanted("", sentence=change.because.pattern))
     return tuple(wanted)
 
 

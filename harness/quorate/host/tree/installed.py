@@ -54,7 +54,6 @@ def _install_package(venv: Path) -> None:
     shutil.rmtree(source, ignore_errors=True)
     shutil.copytree(PACKAGE, source / "harness/quorate", ignore=shutil.ignore_patterns("*.pyc"))
     shutil.copy(PROJECT / "project.toml", source / "pyproject.toml")
-    shutil.copy(PROJECT / "quorate.pth", source / "harness")
     (source / "README.md").touch()
     _pip(venv, "--no-compile", "--no-build-isolation", "--force-reinstall", str(source))
     shutil.rmtree(source)

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from quorate.build.sides import sides_of
 from quorate.changes.change import BROKEN, load_change
-from quorate.errors import InputError, OldName
+from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.plan.load import load
 
@@ -43,12 +43,3 @@ def test_a_change_may_be_a_file_of_ones_own(tmp_path):
     change = load_change(str(file))
     assert (change.name, change.title, change.plan) == ("slow", "slow", {})
     assert change.data_nodes.startswith("tc qdisc")
-
-
-def test_a_change_of_an_earlier_release_works_with_a_warning(tmp_path):
-    file = tmp_path / "old.yml"
-    file.write_text("title: t\nplan: {corosync: {token_ms: 800}}\nbecause: nobody is fenced\n")
-    with pytest.warns(OldName, match="now shows and of"):
-        because = load_change(str(file)).because
-    assert because
-    assert because.search("did not hold: nobody is fenced")

@@ -110,14 +110,6 @@ def test_the_checkout_collects_no_self_test_unless_it_is_named(collected):
     assert not [test for test in ids if "checks/" in test]
 
 
-@pytest.mark.usefixtures("project")
-def test_a_renamed_test_runs_by_its_old_id(collected):
-    file = "suites/smoke/test_installation.py"
-    ids, done = collected("test", "-Werror", f"{file}::test_both_rings_are_connected[alpha]")
-    assert ids == [f"{file}::test_a_node_has_the_planned_rings[alpha]"]
-    assert "OldName" in done.out
-
-
 @pytest.mark.parametrize("old", [f"../lib/quorate/{CUT}", CUT.split("/")[-1], CUT[CUT.find(":") :]])
 def test_an_accepted_run_with_installed_names_still_matches(old):
     assert by_current_ids({old: 1, OWN: 2}, [CUT]) == {CUT: 1, OWN: 2}

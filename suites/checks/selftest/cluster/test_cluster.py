@@ -7,7 +7,7 @@ from quorate import lab_time
 from quorate.cluster import snapshot
 from quorate.cluster.cluster import Broken, Cluster
 from quorate.cluster.condition import Condition
-from quorate.errors import LabError, OldName
+from quorate.errors import LabError
 from quorate.observe.clock import Clock
 from quorate.record.boots import Life
 from quorate.record.events import (
@@ -210,14 +210,6 @@ def test_a_known_gap_is_noted_with_its_reason_and_a_remedy(cluster):
         cluster.known_gap("I4", "a slip of the pen", "none", subject="(")
     with pytest.raises(ValueError, match="name a rule"):
         cluster.known_gap(subject="web", why="the rule is forgotten", remedy="none")
-
-
-@pytest.mark.parametrize("given", [{"rule": "^I4: "}, {"pattern": "^I4: "}], ids=["first", "named"])
-def test_a_pattern_for_a_known_gap_works_with_a_warning(cluster, given):
-    with pytest.warns(OldName, match="name a rule"):
-        cluster.known_gap(why="DRBD holds its writes", remedy="a shorter timeout", **given)
-    [gap] = cluster.timeline.of(KnownGap)
-    assert (gap.rule, gap.pattern) == ("", "^I4: ")
 
 
 def test_a_check_that_fails_is_noted_and_the_test_goes_on(cluster):

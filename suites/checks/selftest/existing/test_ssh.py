@@ -98,15 +98,13 @@ def test_only_an_inventory_of_0_2_0_may_name_an_unknown_host(ssh, alpha, nodes):
     assert (nodes.state / "known_hosts").read_text() == ""
 
 
-def test_only_an_inventory_of_0_2_0_may_name_a_key_that_others_can_read(alpha, nodes):
+def test_a_key_that_others_can_read_is_refused(alpha, nodes):
     nodes.edit("ssh_config", "/key\n", "/gone\n")
     (key := nodes.state / "open-key").write_bytes((nodes.top / "key").read_bytes())
     key.chmod(0o644)
     inventory = replace(load_inventory(nodes.inventory()), key=key)
     with pytest.raises(Unreachable, match="chmod it to 600"):
         UserSsh(inventory, nodes.state).run(alpha, "true")
-    with closing(UserSsh(replace(inventory, is_former=True), nodes.state)) as former:
-        assert former.run(alpha, "true").ok
 
 
 def test_a_late_command_and_a_lost_connection_do_not_end_the_shell(ssh, alpha):

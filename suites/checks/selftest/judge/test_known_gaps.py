@@ -1,6 +1,5 @@
 """A known gap does not fail a test; a closed gap does, and so do two copies and lost writes."""
 
-from quorate.former.judge import plain
 from quorate.judge.judgement import Verdict
 from quorate.judge.verdict import judge
 from quorate.record.events import KnownGap, Recovered
@@ -31,12 +30,10 @@ def test_a_known_gap_is_named_and_does_not_fail_the_test():
     assert line.endswith("(it is slow; buy a faster one)")
 
 
-def test_a_pattern_and_a_plain_verdict_have_the_first_wording():
+def test_a_stored_pattern_has_the_first_wording():
     old = "power_cut.hit web reads: longest 12.1 s of 10 s, 0 further of 0"
     found = judged(allowed(10), gap(f"^{old}$"))
     assert found.verdict is Verdict.PASS
-    assert plain(found)["limits"] == [f"{old}: missed"]
-    assert plain(found)["gaps"] == [f"{old} (it is slow; buy a faster one)"]
 
 
 def test_only_the_promise_that_it_names_is_excused():

@@ -1,11 +1,12 @@
 """A twin without the real sizes, and a change of a size."""
 
+import re
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from quorate.errors import InputError, OldName
-from quorate.plan.load import load
+from quorate.errors import InputError
+from quorate.plan.load import _warn_once, load
 
 from suites.checks.selftest.gate.company import company, twin_of
 
@@ -22,15 +23,17 @@ def test_a_real_size_needs_a_new_twin(monkeypatch):
         load(FORMER, settings=[f"nodes.{plan.data_nodes[0]}.memory_mib=65536"])
 
 
-def test_a_size_of_the_lab_still_works_with_a_warning():
+def test_a_size_of_the_lab_still_works_with_a_warning(caplog):
+    _warn_once.cache_clear()
     vm = load(FORMER).vms[0]
-    with pytest.warns(OldName, match=AGAIN):
-        assert load(FORMER, settings=[f"guests.{vm}.memory_mib=256"]).vms[0].memory_mib == 256
+    assert load(FORMER, settings=[f"guests.{vm}.memory_mib=256"]).vms[0].memory_mib == 256
+    assert re.search(AGAIN, caplog.messages[-1])
 
 
-@pytest.mark.filterwarnings("error::quorate.errors.OldName")
-def test_another_change_gets_no_warning():
+def test_another_change_gets_no_warning(caplog):
+    _warn_once.cache_clear()
     assert load(FORMER, settings=["corosync.token_ms=4000"]).corosync.token_ms == 4000
+    assert not caplog.messages
 
 
 def test_a_new_twin_without_sizes_names_what_it_lacks(tmp_path):

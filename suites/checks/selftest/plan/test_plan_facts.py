@@ -2,9 +2,8 @@
 
 import pytest
 from pydantic import ValidationError
-from quorate.errors import OldName
 from quorate.plan.load import load
-from quorate.plan.plan import NETWORKS, Plan
+from quorate.plan.plan import NETWORKS
 from quorate.plan.schema import FILE, schema
 
 
@@ -61,13 +60,6 @@ def test_a_plan_cannot_be_changed_after_reading(plan):
 def test_the_published_schema_is_that_of_the_plan():
     """Else `python -m quorate.plan.schema` writes it anew."""
     assert FILE.read_text() == schema()
-
-
-def test_an_older_plan_still_sets_the_rate_of_a_resync():
-    with pytest.warns(OldName, match="now c_min_rate_mib"):
-        plan = load(settings=["drbd.resync_rate_mib=7"])
-    assert plan.drbd.c_min_rate_mib == 7
-    assert Plan.model_validate_json(plan.model_dump_json()) == plan
 
 
 def test_speed_that_the_judge_expects_needs_no_new_cluster():

@@ -1,15 +1,12 @@
 """Quorate as `pip install .` leaves it: nothing is missing outside the checkout."""
 
 import os
-import shutil
 import subprocess
-import sys
 import tomllib
 from pathlib import Path
 
 import pytest
 from quorate.paths import CHECKOUT
-from quorate.programs import node_files
 
 from suites.checks.installed.installation import elsewhere, install, own_suite, packages
 
@@ -63,19 +60,9 @@ def test_the_programs_for_the_nodes_are_written_and_run_alone(python, tmp_path):
         assert f"usage: {name}" in run(tmp_path / "new/sbin" / name, "--help", cwd="/").stdout
 
 
-@pytest.mark.parametrize("checkout", [False, True], ids=["installed", "checkout"])
-def test_the_programs_are_also_where_earlier_releases_had_them(python, tmp_path, checkout):
-    """A copy from there has all that the command writes."""
-    suites = (CHECKOUT if checkout else packages(python) / "quorate") / "suites"
-    old = [*suites.glob("migration/quorate*"), suites / "operations/quorate-safe"]
-    subprocess.run(["cp", "-rL", *old, tmp_path], check=True)
-    for name, source in node_files().items():
-        assert (tmp_path / name).read_bytes() == source.read_bytes()
-
-
 def test_one_package_is_installed(python):
     names = {path.name for path in packages(python).iterdir()}
-    ours = {"quorate", "quorate.pth", f"quorate_ha-{PROJECT['version']}.dist-info"}
+    ours = {"quorate", f"quorate_ha-{PROJECT['version']}.dist-info"}
     assert names - {"libraries.pth", "__pycache__"} == ours
 
 
@@ -96,59 +83,6 @@ def test_an_own_and_a_shipped_suite_know_fixtures_and_options(python, tmp_path):
     assert "test_guest_moves_when_its_node_loses_power[web]" in setup.stdout
     assert "SETUP    F inject" in setup.stdout
     assert [file.name for file in suite.iterdir() if file.name != "__pycache__"] == ["test_own.py"]
-
-
-def test_a_suite_written_for_the_former_name_goes_on(python, tmp_path):
-    suite = own_suite(tmp_path / "suite")
-    test = suite / "test_own.py"
-    test.write_text(test.read_text().replace("from quorate import", "from harness import"))
-    (suite / "conftest.py").write_text('pytest_plugins = ["harness.pytest_plugin.plugin"]')
-    listed = run(python, "-m", "pytest", "--accel=tcg", "--collect-only", cwd=suite)
-    assert "test_my_guest_survives_a_power_cut[web]" in listed.stdout, listed.stderr
-    assert "OldName: the package `harness` is now `quorate`" in listed.stdout
-
-
-FORMER = """
-from importlib import import_module
-from importlib.util import find_spec
-
-assert find_spec("fixtures") is {checkout} None, "other programs ask whether PyPI's is there"
-
-from harness.faults.network import CarrierLoss
-from harness.lab.state import HOME, State
-from harness.record.events import HttpSample
-from harness.record.events.client import Read
-from fixtures.lab import verify
-from fixtures.stack.component import Component
-from suites.monitors import reacted
-from suites.refused_promotion import expect_refused_promotion
-
-import quorate.former.packages
-
-assert (CarrierLoss, HttpSample) == (quorate.CarrierLoss, Read)
-assert find_spec("harness.nothing") is None
-for name in quorate.former.packages.moved():
-    assert not hasattr(import_module(name), "nothing")  # imports each of its new modules
-"""
-
-
-@pytest.mark.parametrize("checkout", [False, True], ids=["installed", "checkout"])
-def test_modules_that_were_merged_keep_their_names(python, tmp_path, checkout):
-    python, folder = (sys.executable, CHECKOUT) if checkout else (python, tmp_path)
-    done = run(python, "-c", FORMER.format(checkout="not" * checkout), cwd=folder)
-    assert done.returncode == 0, done.stderr
-    assert "network.CarrierLoss` is now `quorate.faults.links.CarrierLoss`" in done.stderr
-
-
-def test_a_command_keeps_its_former_name(python, tmp_path):
-    done = run(python, "-m", "harness.cli", "--version", cwd=tmp_path)
-    assert PROJECT["version"] in done.stdout, done.stderr
-
-
-def test_a_folder_of_another_project_may_be_called_harness(python, tmp_path):
-    (tmp_path / "harness").mkdir()
-    (tmp_path / "harness" / "errors.py").write_text("print('theirs')")
-    assert run(python, "-c", "import harness.errors", cwd=tmp_path).stdout == "theirs\n"
 
 
 NEIGHBOUR = """
@@ -199,19 +133,3 @@ def test_the_installed_command_keeps_labs_in_the_working_folder(python, tmp_path
 
 def test_pip_keeps_no_release_that_is_too_old():
     assert [one for one in PROJECT["dependencies"] if ">=" not in one] == ["libvirt-python"]
-
-
-def test_an_older_version_beside_it_is_named(python, tmp_path):
-    """Version 0.1.0 has another name, so pip does not replace it."""
-    older = packages(python) / "harness" / "pytest_plugin"
-    older.mkdir(parents=True)
-    for folder in (older, older.parent):
-        (folder / "__init__.py").touch()
-    (older / "plugin.py").touch()
-    (tmp_path / "test_own.py").write_text("def test_own():\n    pass\n")
-    options = ("-p", "harness.pytest_plugin.plugin", "--accel", "tcg")
-
-    refused = run(python, "-m", "pytest", *options, cwd=tmp_path)
-
-    shutil.rmtree(older.parent)
-    assert "Quorate 0.1.0 is installed, too: `pip uninstall quorate`" in refused.stderr

@@ -1,14 +1,12 @@
 """`make prove`: a broken cluster is caught by its invariants, the healthy one must pass."""
 
 import subprocess
-import sys
 from functools import cache
 from subprocess import CompletedProcess
 
 import pytest
 from quorate.changes.change import BROKEN, load_change
 from quorate.errors import Exit, InputError
-from quorate.paths import CHECKOUT
 from quorate.record.finding import Finding
 from rich.console import Console
 
@@ -171,13 +169,6 @@ def test_an_invalid_run_blames_neither_the_tests_nor_the_cluster(cluster):
 def test_options_reach_each_run(runs):
     module.main(["cache-unsafe", "--set", "clock_rate=0.5"])
     assert [run[1:3] for run in runs] == [("--set", "clock_rate=0.5")] * 2
-
-
-def test_the_command_keeps_its_former_name():
-    command = [sys.executable, "-m", "suites.prove", "unknown"]
-    done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
-    assert "is now `suites.checks.prove`" in done.stderr
-    assert "no broken cluster 'unknown'" in done.stderr
 
 
 def test_two_short_nights_prove_each_cluster_once(monkeypatch, tmp_path):

@@ -1,1 +1,0 @@
-../../../harness/quorate/programs/quorate_migrate/cli.py
