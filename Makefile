@@ -126,7 +126,7 @@ mutants: ready-dev ### check that self-tests detect one in ten mutations of the 
 	$(BIN)/python -m suites.checks.mutants
 
 bench: ready ## measure the lab on this machine; ARGS='reports/RUN ...' shows where their time went
-	$(BIN)/python -m quorate.bench $(ARGS)
+	$(BIN)/python -m suites.checks.bench $(ARGS)
 
 up: ready ## build the lab and leave it running
 	$(BIN)/quorate up

@@ -100,7 +100,6 @@ from quorate.judge.limits import (
 )
 from quorate.lab_time import sleep as sleep
 from quorate.observe.guest_client import GuestClient as GuestClient
-from quorate.outcome import Outcome as Outcome
 from quorate.plan.plan import (
     GuestPlan as GuestPlan,
     NodePlan as NodePlan,
@@ -112,4 +111,5 @@ from quorate.record.events.effects import Effects as Effects
 from quorate.services.catalogue import add_service as add_service
 from quorate.services.connection import RefusedError as RefusedError
 from quorate.services.guest_service import GuestService as GuestService
+from quorate.trial.outcome import Outcome as Outcome
 from quorate.waiting import wait_until as wait_until

@@ -23,7 +23,7 @@ from quorate.lab.state import State
 from quorate.paths import SUITES
 from quorate.plan.features import has
 from quorate.plan.plan import Plan
-from quorate.project import shipped_name
+from quorate.project.folder import shipped_name
 from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.runs.pytest_process import CHOSEN

@@ -17,7 +17,7 @@ from quorate.errors import InputError, one_line
 from quorate.gate import words
 from quorate.gate.choice import BLIND_MINUTES, MINUTES, Choice, choose
 from quorate.gate.twins import Twins, of_difference
-from quorate.project import has_option
+from quorate.project.folder import has_option
 from quorate.report import comparison as page_of, site_check
 from quorate.report.answer import ANSWERS, blaming_the_change, how_to_accept, last_screen, unused
 from quorate.runs.comparison import Comparison, Pair, compare

@@ -19,7 +19,7 @@ from quorate.gate.rounds import Rounds
 from quorate.gate.twins import Twins, enough_vms
 from quorate.lab import own_image
 from quorate.paths import project_at
-from quorate.project import has_option, option_name, options_of, with_joined_values
+from quorate.project.folder import has_option, option_name, options_of, with_joined_values
 from quorate.site.twin import folder
 
 NAMES_TESTS = ("-k", "-m", "--lf", "--last-failed", "--pyargs")

@@ -11,7 +11,7 @@ from quorate.host.tree.common import VENV, TreeError
 from quorate.host.tree.installed import command_in
 from quorate.host.where import Where, where
 from quorate.paths import HOME, project_at
-from quorate.project import option_name, options_of, with_joined_values
+from quorate.project.folder import option_name, options_of, with_joined_values
 
 STARTS_LAB = ("test", "gate", "night", "explore", "up")
 """Only these build the tree."""

@@ -7,7 +7,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 from quorate.paths import INI, project_at
-from quorate.project import home_of, option_name, options_of, shipped_name, with_joined_values
+from quorate.project.folder import (
+    home_of,
+    option_name,
+    options_of,
+    shipped_name,
+    with_joined_values,
+)
 
 PLUGINS = ("-p", "quorate.pytest_plugin.plugin", "-p", "quorate.pytest_plugin.named_tests")
 """With the first one named, each test may start the lab."""

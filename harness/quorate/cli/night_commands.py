@@ -14,7 +14,7 @@ from quorate.errors import InputError
 from quorate.judge.judgement import Verdict
 from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
-from quorate.project import option_name
+from quorate.project.folder import option_name
 from quorate.runs import night as nights
 from quorate.runs.comparison import verdicts
 from quorate.runs.pytest_process import Ended, only_lists

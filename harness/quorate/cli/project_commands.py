@@ -17,8 +17,8 @@ from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.paths import IN_CHECKOUT, PACKAGE, project_at
 from quorate.plan import schema
-from quorate.project import shipped_suites
-from quorate.project_upgrade import upgrade_files
+from quorate.project.folder import shipped_suites
+from quorate.project.upgrade import upgrade_files
 
 EXAMPLES = PACKAGE / "examples"
 """In a checkout, it is a link to `examples/`."""

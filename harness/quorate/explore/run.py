@@ -18,7 +18,7 @@ from quorate.faults.inject import Injector
 from quorate.faults.trigger import Trigger
 from quorate.progress import reporter
 from quorate.record.events import JudgedInvariants
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 SAFETY_AND_RETURN = ("I1", "I2", "I3", "I4", "I5", "I6", "I7", "I10")
 """The others are about a quiet recovery from one fault: no failed action, alarm or second move."""

@@ -13,7 +13,7 @@ from quorate.lab.state import State
 from quorate.night.hours import Hours
 from quorate.paths import project_at
 from quorate.plan.plan import Plan
-from quorate.project import has_option, options_of
+from quorate.project.folder import has_option, options_of
 from quorate.runs.rows import Row
 
 PLUGIN = ("-p", "quorate.pytest_plugin.night")

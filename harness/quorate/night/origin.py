@@ -12,8 +12,8 @@ from quorate.night.inputs import Request
 from quorate.paths import INI, project_at
 from quorate.plan.twin import PLAN
 from quorate.progress import reporter
-from quorate.project import option_name, options_of
-from quorate.project_keys import keys_of
+from quorate.project.folder import option_name, options_of
+from quorate.project.keys import keys_of
 from quorate.runs import night as nights
 from quorate.runs.night import Night
 from quorate.site.check.check import clusters

@@ -17,7 +17,7 @@ from quorate.night.order import fitting
 from quorate.night.plan import NightPlan
 from quorate.paths import CHECKOUT
 from quorate.progress import reporter
-from quorate.project import option_name
+from quorate.project.folder import option_name
 from quorate.runs import night as nights
 from quorate.runs.outcome import RUNS_FOR_A_RACE
 from quorate.runs.pytest_process import ORDINARY, Ended, chosen, not_run, run_module, selects_none

@@ -14,7 +14,7 @@ from quorate.night.inputs import Project, Request
 from quorate.paths import project_at
 from quorate.plan.plan import Plan
 from quorate.plan.twin import FEW_GUESTS
-from quorate.project_keys import keys_of
+from quorate.project.keys import keys_of
 from quorate.runs.night import Night
 
 

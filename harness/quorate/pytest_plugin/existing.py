@@ -30,7 +30,7 @@ from quorate.runs.run_folder import milestones
 from quorate.services import probes
 from quorate.target.inventory import load_inventory
 from quorate.target.target import Target
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 CLUSTER = pytest.StashKey[OwnCluster]()
 GUARD = pytest.StashKey[Guard]()

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from quorate.paths import CHECKOUT, SUITES
-from quorate.project import has_option, shipped_name, shipped_suites
+from quorate.project.folder import has_option, shipped_name, shipped_suites
 from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import USED
 from quorate.runs.pytest_process import CHOSEN

@@ -15,7 +15,7 @@ import pytest
 
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT, project_at
-from quorate.project import anchored, shipped_name
+from quorate.project.folder import anchored, shipped_name
 from quorate.pytest_plugin.options import MARKS, add_options, any_given
 from quorate.pytest_plugin.short_names import add_short_names
 from quorate.pytest_plugin.use import (
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
 REST = (
-    *("run", "outcome", "reruns", "last_test", "confirm", "per_node", "exit_status"),
+    *("run", "result", "reruns", "last_test", "confirm", "per_node", "exit_status"),
     *("allure_results", "interrupt"),
 )
 """The modules that are loaded later."""

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 import pytest
 
 from quorate.paths import CHECKOUT, SUITES
-from quorate.project import shipped_name, shipped_suites
+from quorate.project.folder import shipped_name, shipped_suites
 from quorate.pytest_plugin.parameters import for_other_clusters
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.use import COLLECTED, RECORDED, our_fixtures

@@ -7,7 +7,7 @@ import pytest
 from _pytest.fixtures import SubRequest
 
 from quorate.paths import SUITES
-from quorate.project import home_of
+from quorate.project.folder import home_of
 
 PLUGIN = ".pytest_plugin.plugin"
 STARTS_LAB = {"lab", "living_cluster"}

@@ -1,4 +1,4 @@
-"""Figures of the lab, for `make bench`. Their limits are in harness/quorate/bench.py."""
+"""Figures of the lab, for `make bench`. Their limits are in harness/quorate/suites/checks/bench/__main__.py."""
 
 import time
 from datetime import timedelta
@@ -12,7 +12,7 @@ from quorate.plan.plan import GuestPlan
 from quorate.pytest_plugin.stash import folder_of
 from quorate.record.events import FaultInjecting
 from quorate.runs.run_folder import milestones
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 from suites.checks.bench.processor import cores
 

@@ -11,7 +11,7 @@ from quorate.record.events import FaultInjecting, IcmpSample, Read
 from quorate.record.timeline import read
 from quorate.runs.run_folder import milestones
 from quorate.runs.store import TIMELINE
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 from suites.checks.bench.long_record import EVENTS, lengthen
 from suites.checks.bench.processor import cores

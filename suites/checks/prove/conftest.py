@@ -5,7 +5,7 @@ from contextlib import ExitStack
 import pytest
 from quorate.faults.inject import Injector
 from quorate.pytest_plugin.stash import folder_of
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 
 class Proof:

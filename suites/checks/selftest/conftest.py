@@ -16,7 +16,7 @@ from quorate.lab.state import State
 from quorate.plan.load import load
 from quorate.progress import reporter
 from quorate.pytest_plugin import per_node, run, settings
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 from rich.console import Console
 from scipy import stats
 

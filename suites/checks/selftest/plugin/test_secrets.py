@@ -13,7 +13,7 @@ from quorate.observe.evidence import Evidence
 from quorate.record.events import EVENT, ConsoleLine, JournalLine, Watching
 from quorate.record.timeline import Timeline
 from quorate.target.target import Needs
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 from suites.checks.selftest.plugin.test_evidence import archive
 from suites.checks.selftest.views import healthy

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from quorate.project_keys import NAMES, PREFIX, Keys, keys_of
+from quorate.project.keys import NAMES, PREFIX, Keys, keys_of
 from quorate.pytest_plugin.options import OF_THE_NIGHT
 
 BOTH = Keys(nodes=["root@a", "root@b"])

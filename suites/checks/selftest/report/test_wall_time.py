@@ -3,12 +3,12 @@
 import lzma
 
 import pytest
-from quorate import bench, lab_time
+from quorate import lab_time
 from quorate.cluster.pace import Pace
 from quorate.record.events import PowerChange, Read
-from quorate.report import costs
-from quorate.runs.wall_time import of_record
 
+from suites.checks.bench import __main__ as bench, costs
+from suites.checks.bench.wall_time import of_record
 from suites.checks.selftest.doctored import CAPTURED, edited, honest
 from suites.checks.selftest.verdicts import store_run
 

@@ -1,7 +1,7 @@
 """Fixtures for a trial with fake lab, observers and clock."""
 
 import pytest
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 
 from suites.checks.selftest.trial.passage import run_through
 from suites.checks.selftest.trials import Stage, fake_observers

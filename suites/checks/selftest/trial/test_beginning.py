@@ -8,7 +8,7 @@ from quorate.observe.observation import Observation
 from quorate.record.events import Opened, Settled
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability
-from quorate.trial import Trial
+from quorate.trial.trial import Trial
 from quorate.waiting import Timeout
 
 from suites.checks.selftest.records import OBSERVERS, STORES

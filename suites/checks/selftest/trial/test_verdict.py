@@ -10,7 +10,7 @@ from quorate.record.events import Closed, Failure, Kept, KnownGap, ObservationEn
 from quorate.record.timeline import read
 from quorate.report.story import story
 from quorate.runs.store import VERDICT
-from quorate.trial import blame
+from quorate.trial.trial import blame
 from quorate.waiting import Impossible, Timeout
 
 from suites.checks.selftest.sentences import texts

@@ -7,7 +7,7 @@ import pytest
 from quorate.errors import ClusterError
 from quorate.judge.invariants.catalogue import violations
 from quorate.record.timeline import Timeline
-from quorate.violation_watch import ViolationWatch
+from quorate.trial.violation_watch import ViolationWatch
 
 from suites.checks.selftest.failover import good
 from suites.checks.selftest.judge.test_broken_promises import TWICE

@@ -31,7 +31,7 @@ from quorate.report.verdicts import describe, why
 from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
 from quorate.target.target import Capability
-from quorate.violation_watch import ViolationWatch
+from quorate.trial.violation_watch import ViolationWatch
 
 CHECK_PERIOD = timedelta(seconds=1)
 

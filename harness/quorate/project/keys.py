@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.errors import InputError
 from quorate.paths import INI
-from quorate.project import ini_of
+from quorate.project.folder import ini_of
 
 PREFIX = "quorate_"
 QUOTED_OR_COMMENT = re.compile(r"""('[^']*'|"(?:\\.|[^"\\])*"|\\.)|(?<!\S)[#;].*""")

@@ -15,15 +15,15 @@ from pathlib import Path
 from statistics import mean, median
 from typing import Any
 
+from quorate.paths import CHECKOUT
+from quorate.runs.junit import SLOWEST, durations
+from quorate.runs.run_folder import runs
 from rich.console import Console
 from rich.markup import escape
 from rich.table import Column, Table
 
-from quorate.paths import CHECKOUT
-from quorate.report import costs
-from quorate.runs.junit import SLOWEST, durations
-from quorate.runs.run_folder import runs
-from quorate.runs.wall_time import PARTS, of_runs
+from suites.checks.bench import costs
+from suites.checks.bench.wall_time import PARTS, of_runs
 
 LAB = "bench"
 LATEST_TESTS = 12

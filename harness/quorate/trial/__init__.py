@@ -1,0 +1,1 @@
+"""One test from its first observation to its verdict, without pytest."""
