@@ -7,7 +7,7 @@ from quorate.incident.chain import Link
 from quorate.incident.course import Step
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Kind
-from quorate.incident.moves import changed_attribute, reported, why_planned
+from quorate.incident.pacemaker.moves import changed_attribute, reported, why_planned
 from quorate.incident.spans import OPERATION_S
 
 

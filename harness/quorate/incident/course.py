@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
+from quorate.incident.corosync.membership import losses
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
-from quorate.incident.membership import losses
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.operations import NOUNS
 from quorate.incident.replicas import CONNECTED, PEER_IS_OUT
+from quorate.incident.resources.operations import NOUNS
 from quorate.incident.spans import DETECTION_S, LAST_S, NOTICE_S, SLACK_S
 from quorate.site.pacemaker import cib_status
 from quorate.site.read.source import Place

@@ -5,12 +5,12 @@ from collections.abc import Iterator
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, logged
-from quorate.incident.complaints import OF_MACHINE, complaint, is_of_boot, why_denied
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.operations import NOUNS, why_barred
+from quorate.incident.node.complaints import OF_MACHINE, complaint, is_of_boot, why_denied
 from quorate.incident.replicas import PREFIX
+from quorate.incident.resources.operations import NOUNS, why_barred
 from quorate.incident.spans import LAST_S, NOTICE_S, OPERATION_S, REPLY_S, SLACK_S
 from quorate.incident.troubles import Trouble, advice, is_denial, is_noise, trouble_of
 

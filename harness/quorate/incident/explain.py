@@ -16,13 +16,13 @@ from quorate.incident.incidents import Incident, incidents
 from quorate.incident.inputs import Inputs
 from quorate.incident.line import Line
 from quorate.incident.messages import understood
-from quorate.incident.novel import MOST, in_order, novel, outstanding
+from quorate.incident.ranking.novel import MOST, in_order, novel, outstanding
+from quorate.incident.ranking.weights import is_weighty
 from quorate.incident.read.periods import BEFORE_S, MOST_LINES, Periods
 from quorate.incident.read.times import DATED_S, moment
 from quorate.incident.read.unpack import Unpacked
 from quorate.incident.spans import SLACK_S
 from quorate.incident.unseen import unseen, unseen_orders, unseen_shutdowns
-from quorate.incident.weights import is_weighty
 from quorate.site.read.source import Place
 from quorate.site.site import short
 from quorate.text import named

@@ -3,24 +3,24 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from quorate.incident.boots import unannounced_boots
 from quorate.incident.chain import Chain, Link, logged
-from quorate.incident.copies import two_copies, unequal_replicas
-from quorate.incident.deaths import death_of, pause_s, why_died, why_paused
-from quorate.incident.drbd import lost_redundancy, read_only
+from quorate.incident.corosync.membership import losses, shutdown_of, why_lost
+from quorate.incident.corosync.misfires import misfire
+from quorate.incident.corosync.quorum import lasting_losses_of_quorum, why_no_quorum
+from quorate.incident.corosync.rings import dropped_members, lost_rings
+from quorate.incident.drbd.losses import lost_redundancy, read_only
+from quorate.incident.drbd.promotion import lone_replicas
 from quorate.incident.errors import errors_without_result, unexplained_errors
 from quorate.incident.evidence import Evidence
-from quorate.incident.fencing import fencing_is_off, why_fenced, why_not_fenced
-from quorate.incident.guests import lost_vms
-from quorate.incident.membership import losses, shutdown_of, why_lost
+from quorate.incident.fencing.causes import fencing_is_off, why_fenced, why_not_fenced
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.misfires import misfire
-from quorate.incident.moves import moves, why_moved
-from quorate.incident.operations import failures, why_barred, why_failed
-from quorate.incident.outages import interruptions, outages
-from quorate.incident.promotion import lone_replicas
-from quorate.incident.quorum import lasting_losses_of_quorum, why_no_quorum
-from quorate.incident.rings import dropped_members, lost_rings
+from quorate.incident.node.boots import unannounced_boots
+from quorate.incident.node.deaths import death_of, pause_s, why_died, why_paused
+from quorate.incident.pacemaker.copies import two_copies, unequal_replicas
+from quorate.incident.pacemaker.moves import moves, why_moved
+from quorate.incident.pacemaker.outages import interruptions, outages
+from quorate.incident.resources.guests import lost_vms
+from quorate.incident.resources.operations import failures, why_barred, why_failed
 from quorate.incident.spans import REPLY_S, SLACK_S
 
 LONG_PAUSE_S = 2.0

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from quorate.incident.boots import is_announced
 from quorate.incident.course import steps
 from quorate.incident.evidence import Evidence
 from quorate.incident.incidents import Incident
 from quorate.incident.line import STACK
 from quorate.incident.messages import Kind
-from quorate.incident.moves import moves, why_planned
+from quorate.incident.node.boots import is_announced
+from quorate.incident.pacemaker.moves import moves, why_planned
 from quorate.incident.read.periods import Periods
 from quorate.incident.read.times import moment
 from quorate.site.site import short

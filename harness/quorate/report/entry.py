@@ -9,6 +9,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.incident.trial.consoles import last_console_lines
 from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
@@ -19,7 +20,6 @@ from quorate.record.finding import Finding
 from quorate.record.rules.promises import beside
 from quorate.record.timeline import Damaged, read
 from quorate.report.bars import Lanes
-from quorate.report.consoles import last_console_lines
 from quorate.report.failure import statement_of
 from quorate.report.lanes import lanes
 from quorate.report.limits import Row, missed as missed_limit, row

@@ -7,6 +7,12 @@ from pathlib import Path
 
 from quorate.errors import Unmet, one_line
 from quorate.incident.chain import Chain
+from quorate.incident.trial.cause import Inquiry
+from quorate.incident.trial.injected import beyond_faults, faults_behind, used_up
+from quorate.incident.trial.own_vm import inside
+from quorate.incident.trial.recorded_evidence import evidence_of
+from quorate.incident.trial.running_state import broken_rules, differences, running_site
+from quorate.incident.trial.unmet import stays, unmet_of
 from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.known_gaps import only_closed
@@ -17,13 +23,7 @@ from quorate.record.finding import Finding
 from quorate.record.journal_lines import confirmations
 from quorate.record.overload import hangs
 from quorate.record.timeline import Damaged, Record, read
-from quorate.report.cause import Inquiry
-from quorate.report.injected import beyond_faults, faults_behind, used_up
 from quorate.report.limits import STEPS, missed
-from quorate.report.own_vm import inside
-from quorate.report.recorded_evidence import evidence_of
-from quorate.report.running_state import broken_rules, differences, running_site
-from quorate.report.unmet import stays, unmet_of
 from quorate.report.verdicts import told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import TIMELINE

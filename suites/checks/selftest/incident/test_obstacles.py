@@ -9,7 +9,7 @@ import pytest
 from quorate.incident.evidence import Evidence
 from quorate.incident.inputs import Inputs
 from quorate.incident.line import WARNING, Line
-from quorate.incident.placement import why_down
+from quorate.incident.pacemaker.placement import why_down
 from quorate.site import tools
 from quorate.site.pacemaker.scheduler_input import prepared
 from quorate.site.read.files import Files

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 from lxml import etree
-from quorate.incident.settings import described
+from quorate.incident.pacemaker.settings import described
 from quorate.site.twin.make import read_back
 
 HERE = os.uname().nodename

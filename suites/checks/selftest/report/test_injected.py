@@ -11,6 +11,8 @@ from quorate.faults.fault import as_json
 from quorate.fixtures.stack.memory import SETTINGS
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.line import Line
+from quorate.incident.trial.injected import beyond_faults
+from quorate.incident.trial.recorded_evidence import RECORD, evidence_of
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
 from quorate.record.events import FaultInjecting, FaultStep, JournalLine, NodeLoad, ObservationEnds
@@ -18,8 +20,6 @@ from quorate.record.finding import Finding
 from quorate.record.rules import conduct, ending, promises
 from quorate.record.timeline import Record
 from quorate.report.failure import state
-from quorate.report.injected import beyond_faults
-from quorate.report.recorded_evidence import RECORD, evidence_of
 
 from suites.checks.selftest.doctored import at, edited, honest, logging
 

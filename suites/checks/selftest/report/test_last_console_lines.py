@@ -1,8 +1,8 @@
 """The report has the end of the console of each guest that did not answer."""
 
 import pytest
+from quorate.incident.trial.consoles import LAST_LINES, last_console_lines
 from quorate.record.events import ConsoleLine
-from quorate.report.consoles import LAST_LINES, last_console_lines
 
 from suites.checks.selftest.client_events import sample
 from suites.checks.selftest.records import record

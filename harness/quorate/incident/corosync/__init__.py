@@ -1,0 +1,1 @@
+"""Why a link, a member or the quorum was lost."""

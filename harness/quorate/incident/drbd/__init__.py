@@ -1,0 +1,1 @@
+"""Why DRBD lost a disk or its peer, or was not promoted."""

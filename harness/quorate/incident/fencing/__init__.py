@@ -1,0 +1,1 @@
+"""Why a node was fenced, or was not."""

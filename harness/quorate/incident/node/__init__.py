@@ -1,0 +1,1 @@
+"""What happened to a node itself: its boots, its daemons and their complaints."""

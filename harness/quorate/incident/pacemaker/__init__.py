@@ -1,0 +1,1 @@
+"""Why Pacemaker moved a resource, left it down, or ran it twice."""

@@ -1,0 +1,198 @@
+"""Why a resource stayed down."""
+
+import re
+from collections.abc import Callable, Collection, Sequence
+from contextlib import suppress
+
+from quorate.incident import words
+from quorate.incident.chain import Chain, configured, logged, not_found
+from quorate.incident.corosync.quorum import why_no_quorum
+from quorate.incident.drbd.promotion import why_outvoted
+from quorate.incident.evidence import Evidence
+from quorate.incident.fencing.causes import why_not_fenced
+from quorate.incident.line import WARNING
+from quorate.incident.messages import Fact, Kind
+from quorate.incident.mistakes import mistake
+from quorate.incident.pacemaker.settings import described
+from quorate.incident.resources.operations import CLEAN_UP, failures, why_barred, why_failed
+from quorate.incident.spans import SLACK_S
+from quorate.site import tools
+from quorate.site.forecast.what_if import NoAnswer, Question, needed_by
+from quorate.site.pacemaker import cib_status, locations
+from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.read.xml import Element
+from quorate.site.site import Site
+
+INPUTS = "the scheduler's inputs from /var/lib/pacemaker/pengine of the DC"
+SCORES = "the scores of {}: `crm_simulate -Ls`"
+Period = tuple[float, float]
+Injected = Callable[[Site], Collection[Element]]
+"""Returns the settings that the faults of a test have made. They are no cause."""
+
+
+def why_down(
+    evidence: Evidence, name: str, from_s: float, until_s: float, injected: Injected = lambda _: ()
+) -> Chain:
+    """Return what keeps a resource from running at the end of a period."""
+    site = evidence.site_at(until_s)
+    names = needed_by(site, name)
+    for plan in evidence.all(Kind.PLANNED, from_s, until_s)[::-1]:
+        if plan.resource in names:
+            names.update(re.findall(r"(?:required|unrunnable|with) ([^\s:]+)", plan.detail))
+    if cause := _blocked(evidence, from_s, until_s) or _failed(evidence, names, from_s, until_s):
+        return cause
+    found = _asked(evidence, site, name, injected, Question.obstacles)
+    setting = described(site, found, "forbids it") if site and found else Chain()
+    if not all(element.get("name") == "standby" for element in found):
+        return setting
+    return (  # a standby says why it left its node, but not why no other one took it
+        _not_installed(site, names)
+        or _barred(evidence, site, names, from_s, until_s)
+        or _unpromoted(evidence, site, names, until_s)
+        or setting
+        or not_found(SCORES.format(name) if site else INPUTS)
+    )
+
+
+def why_kept(
+    evidence: Evidence, name: str, nodes: Sequence[str], period: Period, injected: Injected
+) -> Chain:
+    """Return what keeps a resource that runs from the first of some other nodes."""
+    site = evidence.site_at(period[1])
+    companions = site.constraints.companions.leaders(name) if site else {}
+    names = needed_by(site, name) | {end.id for end in companions}
+    found = _asked(evidence, site, name, injected, lambda one: one.hindrances(nodes[0]))
+    return (
+        _blocked(evidence, *period)
+        or _failed(evidence, names, *period)
+        or (described(site, found, f"keeps {name} from {nodes[0]}") if site and found else Chain())
+        or _not_installed(site, names)
+        or _barred(evidence, site, names, *period)
+        or _unpromoted(evidence, site, names, period[1], nodes)
+        or not_found(SCORES.format(name) if site else INPUTS)
+    )
+
+
+def _blocked(evidence: Evidence, from_s: float, until_s: float) -> Chain:
+    """Return what holds all resources: no quorum, or a node that is not fenced."""
+    last = evidence.before(Kind.TRANSITION, until_s) or evidence.before(Kind.NO_QUORUM, until_s)
+    is_gone = last and evidence.first(Kind.FENCED, last.at_s, until_s, node=last.node)
+    site = evidence.site_at(until_s)
+    matters = not (is_gone or (site and site.options["no-quorum-policy"].is_("ignore")))
+    if last and matters and (cause := why_no_quorum(evidence, until_s, last.node)):
+        return cause
+    for kind in (Kind.NOT_FENCED, Kind.UNCLEAN):
+        for fact in {each.node: each for each in evidence.all(kind, from_s, until_s)}.values():
+            fenced = {each.node for each in evidence.all(Kind.FENCED, fact.at_s - 1, until_s)}
+            if fenced.isdisjoint((fact.node, fact.line.node)) and (
+                cause := why_not_fenced(evidence, fact.node, from_s, until_s)
+            ):
+                return cause
+    if refusal := evidence.first(Kind.NO_DEVICE, last.at_s - SLACK_S if last else from_s, until_s):
+        text = "fencing is on, and there is no fence device"
+        return logged(text, refusal.line, "Add a fence device for each node.")
+    return Chain()
+
+
+def _failed(evidence: Evidence, names: set[str], from_s: float, until_s: float) -> Chain:
+    """Return the first failure that no success and no fencing has made good."""
+    for failure in failures(evidence, from_s, until_s):
+        name, at_s = failure.resource, failure.at_s
+        if name not in names or failure.action == "monitor":
+            continue
+        if evidence.first(Kind.SUCCEEDED, at_s, until_s, resource=name, action=failure.action):
+            continue
+        if failure.action in ("start", "promote") or not evidence.first(
+            Kind.FENCED, at_s, until_s, node=failure.node
+        ):
+            return _with_blockade(evidence, failure).then(CLEAN_UP.format(name))
+    return Chain()
+
+
+def _with_blockade(evidence: Evidence, failure: Fact) -> Chain:
+    cause, site = why_failed(evidence, failure), evidence.site_at(failure.at_s)
+    if failure.action != "stop":
+        return cause
+    blockade = mistake(evidence, site, "failed-stop-not-fenced", failure.resource)
+    return cause.then((blockade or mistake(evidence, site, "fencing-off")).fix)
+
+
+def _asked(
+    evidence: Evidence,
+    site: Site | None,
+    name: str,
+    injected: Injected,
+    ask: Callable[[Question], list[Element]],
+) -> list[Element]:
+    if site and name in site.cib.resources and has_state(site):
+        with suppress(NoAnswer):
+            return ask(Question(site, name, evidence.inputs.schedule, injected(site)))
+    return []
+
+
+def _barred(
+    evidence: Evidence, site: Site | None, names: set[str], from_s: float, until_s: float
+) -> Chain:
+    """Return a failure that still counts. It may be far older than the logs."""
+    for bar in evidence.all(Kind.BARRED, from_s, until_s)[::-1]:
+        members = {each.id for each in site.cib.members(bar.resource)} if site else set()
+        for name in names & {bar.resource, *members}:
+            return why_barred(evidence, bar, name, until_s)
+    return Chain()
+
+
+def _not_installed(site: Site | None, names: set[str]) -> Chain:
+    """Return a probe that keeps a resource from a node. Pacemaker counts it as no failure."""
+    for result in site.cib.root.iterfind("status//lrm_rsc_op[@rc-code='5']") if site else ():
+        name, node = next(result.iterancestors()).get("id", ""), result.get("on_node", "")
+        if site and name in names and _is_usable(site, name, node):
+            text = f"the agent of {name}, or a program that it needs, is not installed on {node}"
+            fix = f"Install it on {node}. {CLEAN_UP.format(name)}"
+            return configured(text, site.cib.at(result), fix)
+    return Chain()
+
+
+def _is_usable(site: Site, name: str, node: str) -> bool:
+    """An arbitrator has no agents, and is not meant to run anything."""
+    try:
+        resource = site.cib.resources.get(name)
+        return bool(resource and locations.may_be_chosen(site, resource, node))
+    except tools.Failed:
+        return False
+
+
+def _unpromoted(
+    evidence: Evidence,
+    site: Site | None,
+    names: set[str],
+    until_s: float,
+    among: Collection[str] = (),
+) -> Chain:
+    """Return a replica of which no copy on a usable node has a score to be promoted."""
+    if not site:
+        return Chain()
+    copies = sorted(copy for copy in cib_status.running(site.cib.root) if copy[1] in site.cib.nodes)
+    for resource in (each for each in site.resources if each.id in names and each.is_promotable):
+        name = resource.id
+        nodes = (node for each, node in copies if each == name and node in (among or [node]))
+        scores = {
+            node: site.cib.nodes[node].attributes[f"master-{name}"]
+            for node in nodes
+            if _is_usable(site, name, node)
+        }
+        if scores and all(score.number <= 0 for score in scores.values()):
+            node, score = next(iter(scores.items()))
+            has = f"the promotion score {score.text}" if score else "no promotion score"
+            fix = f"Check whether the data of {name} on {node} is up to date."
+            link = configured(f"the agent of {name} gives {node} {has}", resource.place, fix)
+            cause = why_outvoted(evidence, node, until_s, [name])
+            return link.because(cause or _complaint(evidence, site, name, node, until_s))
+    return Chain()
+
+
+def _complaint(evidence: Evidence, site: Site, name: str, node: str, until_s: float) -> Chain:
+    """Return the last warning of a resource's agent about a node. Its peer may set the score."""
+    lines = (line for each in site.nodes for line in evidence.lines(each, until_s=until_s))
+    own = (line for line in lines if line.agent_of == name and line.level <= WARNING)
+    about = [line for line in own if line.node == node or node in line.text]
+    return words.quoted(evidence, max(about)) if about else Chain()

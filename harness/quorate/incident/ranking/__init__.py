@@ -1,0 +1,1 @@
+"""The ranking of log lines that no rule explains."""

@@ -1,0 +1,92 @@
+"""What a line counts in a ranking, by who has logged it and in which words."""
+
+import re
+from collections.abc import Callable, Iterable
+
+from quorate.incident.line import ERROR, INFO, STACK, WARNING, Line
+from quorate.incident.messages import Kind, facts_of
+from quorate.incident.node.complaints import BOOT_S
+from quorate.incident.replicas import is_bad
+from quorate.incident.troubles import BELOW, DISK, OF_DATA, is_error, is_noise, trouble_of
+from quorate.incident.words import REASON, printed
+
+PASSING = (Kind.PAUSED, Kind.LINK_DOWN, Kind.KILLED, Kind.VM_DIED, Kind.VM_PAUSED)
+TELLING = (
+    *(*PASSING, Kind.DIED, Kind.CRASHED, Kind.HALTED, Kind.STOPPED, Kind.LIBVIRT_STOPPED),
+    *(Kind.FAILED, Kind.BARRED, Kind.DISABLED, Kind.NO_DEVICE, Kind.SPLIT_BRAIN, Kind.READ_ONLY),
+)
+"""Known messages that may be a cause. The others only tell how the cluster reacted."""
+REACTION = re.compile(r"is unrunnable|is unclean$|^Transition \d+ aborted|last-failure|^DRBD_CONF=")
+VISITS = ("sshd", "sudo", "login", "systemd-logind", "CRON", "cron", "anacron", "audit")
+"""Logins and jobs. Their complaints are about their users."""
+OF_STORAGE = ("lvm", "dmeventd", "mdadm", "zed")
+OF_DEVICE = re.compile(
+    rf"\S+ [\da-f]+:[\da-f:.]+[: ]|.*(?:{DISK.pattern}|\b(?:ata|bond|en[ops])\d)"
+)
+"""A driver with the address of its device, or the name of a disk or a network card."""
+LOUD = re.compile(r"(?i)\b(?:error|fail(?:ed|ure)?|warning|crit(?:ical)?|fatal|fault|panic)\b")
+GRAVE = re.compile(r"\b(?:ERROR|CRIT|FATAL|PANIC|EMERG)")
+
+
+def is_weighty(line: Line) -> bool:
+    """Return whether a line is more than routine."""
+    return weight(line) >= 0.3
+
+
+def weight(line: Line) -> float:
+    """Return what a line counts, by who speaks and how. The stack replies much to any trouble."""
+    if facts := [*facts_of(line)]:
+        return any(f.kind in TELLING or (f.kind is Kind.REPLICA and is_bad(f)) for f in facts) / 4
+    if REACTION.search(line.text):
+        return 0
+    is_of_stack = line.program.startswith(STACK) and not line.text.endswith("]")
+    is_report = line.program == "kernel" and line.level <= ERROR and "+0x" in line.text
+    is_usual = is_noise(line) and not (is_error(line) or is_report)
+    if is_usual or (is_of_stack and line.level >= INFO) or line.program.startswith(VISITS):
+        return 0.02 if complains(line) else 0.005 * (not is_usual)
+    is_below = line.program.startswith((*BELOW, *OF_STORAGE))
+    depth = 2 if is_below and OF_DEVICE.match(line.text) and not OF_DATA.match(line.text) else 1
+    if is_notable(line):
+        return 1 if is_of_stack else 2
+    if complains(line):
+        signs = bool(REASON.search(line.text)) + bool(
+            line.level <= ERROR or GRAVE.search(line.text)
+        )
+        return depth if is_below or _is_ours(line) else 0.3 * 1.5**signs
+    if is_of_stack or (line.level >= INFO and line.agent_of) or OF_DATA.match(line.text):
+        return 0.03
+    if line.program == "kernel":
+        return 0.15 * depth**2
+    return 0.07 * depth**2 if is_below or _is_ours(line) else 0.02
+
+
+def complains(line: Line) -> bool:
+    """Return whether a line has the level or the words of a warning, or of worse."""
+    is_loud = line.level <= WARNING or LOUD.search(line.text)
+    return bool(is_loud or line.is_complaint or is_notable(line))
+
+
+def _is_ours(line: Line) -> bool:
+    return bool(line.program.startswith(STACK) or line.agent_of or line.is_of_vm)
+
+
+def is_notable(line: Line) -> bool:
+    """Return whether a line is an error or a warning of the stack, or of what is below it."""
+    is_warning = _is_ours(line) and (line.level <= WARNING or printed(line) is not line)
+    is_alarm = line.text.endswith("!") and OF_DATA.match(line.text)
+    is_passing = any(fact.kind in PASSING for fact in facts_of(line))
+    return bool(is_warning or is_alarm or is_passing or is_error(line) or trouble_of(line))
+
+
+def of_boot(lines: Iterable[Line]) -> Callable[[Line], bool]:
+    """Return a test for what a starting system says of itself, in words that only sound bad."""
+    boots = (e for e in lines if any(fact.kind is Kind.BOOTED for fact in facts_of(e)))
+    seconds = {(e.node, int(e.at_s) + after) for e in boots for after in range(int(BOOT_S))}
+    return lambda line: (
+        (line.node, int(line.at_s)) in seconds
+        and not (
+            _is_ours(line)
+            or line.level <= ERROR
+            or (line.program.startswith(BELOW) and LOUD.search(line.text))
+        )
+    )

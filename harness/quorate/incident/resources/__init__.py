@@ -1,0 +1,1 @@
+"""Why an operation of a resource failed, or a VM ended."""

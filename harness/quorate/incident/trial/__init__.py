@@ -1,0 +1,1 @@
+"""The cause of a failed test, from its record and its folder."""

@@ -1,0 +1,215 @@
+"""The cause of a failed test: which question its broken promise puts to the evidence."""
+
+from dataclasses import dataclass, replace
+from functools import cached_property, partial
+
+from quorate.incident import words
+from quorate.incident.chain import Chain, configured, logged, not_found
+from quorate.incident.course import outcomes
+from quorate.incident.evidence import Evidence
+from quorate.incident.fencing.causes import why_late
+from quorate.incident.messages import Kind
+from quorate.incident.mistakes import mistake
+from quorate.incident.pacemaker.placement import why_down, why_kept
+from quorate.incident.ranking.novel import novel
+from quorate.incident.symptoms import chains
+from quorate.incident.trial.consoles import console_lines
+from quorate.incident.trial.drbd_causes import (
+    early_promotion,
+    early_start,
+    waiting_handler,
+)
+from quorate.incident.trial.mistakes import Mistakes, has_name, promise_text
+from quorate.incident.trial.recorded_evidence import RECORD
+from quorate.incident.trial.unmet import Stay, injected
+from quorate.judge.measures.spans import running
+from quorate.judge.measures.write_loss import guest_of
+from quorate.judge.recovery import Recovery
+from quorate.record.events import Diagnosed, JournalLine
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+from quorate.site.forecast.what_if import needed_by
+from quorate.site.site import Site
+
+OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
+"""These log the test's own commands."""
+STOPS = (Kind.PLANNED, Kind.FAILED, Kind.NOT_FENCED)
+"""The last of these is where a recovery has stopped."""
+
+
+@dataclass(frozen=True)
+class Inquiry:
+    """About the time from a test's beginning to its end."""
+
+    record: Record
+    evidence: Evidence
+    running: Site
+    """The nodes with what they had loaded."""
+
+    def corrected(self, at: Recovery) -> Recovery:
+        """Return the step by Pacemaker's word: a group may be up only in part."""
+        resource = self.record.topology.guests[at.guest].resource
+        found = outcomes(self.evidence, self.record.settled_s, self.record.end_s)
+        is_down = any(outcome.is_down and outcome.resource == resource for outcome in found)
+        return replace(at, step="start") if at.step == "answer" and is_down else at
+
+    def shows(self, at: Recovery) -> bool:
+        """Return False for "not detected" if the scheduler did react, or no journal was read."""
+        resource = self.record.topology.guests[at.guest].resource
+        plans = self.evidence.all(Kind.PLANNED, self.record.settled_s, resource=resource)
+        return at.step != "detection" or bool(self.record.of(JournalLine) and not plans)
+
+    def of_outage(self, at: Recovery) -> Chain:
+        """Return why a guest never came back."""
+        if at.step == "answer":
+            return self.diagnosed(at.guest, at.node) or self._of_answer(at) or self._console(at)
+        resource = self.record.topology.guests[at.guest].resource
+        period = self.record.settled_s, self.record.end_s
+        cause = why_down(self.evidence, resource, *period, partial(injected, self.record))
+        if not cause and at.step == "detection":
+            cause = self._mistakes.mistake(
+                "monitor-missing role-not-monitored not-managed", at.guest
+            )
+        if not cause and at.step == "promotion":
+            cause = waiting_handler(self.record, self.evidence, at) or cause
+        return (
+            cause
+            or self._about(at.guest)
+            or self._mistakes.unfenced()
+            or self.diagnosed(at.guest)
+            or cause
+        )
+
+    def overfull(self, broken: Finding) -> Chain:
+        """Return that a node's VMs did not fit into its memory, unless a fault has taken that."""
+        record, may_follow = self.record, broken.is_of("unended", "limit", "expected", "I9", "I11")
+        if not may_follow or any("memory" in str(fault.form) for fault in record.faults):
+            return Chain()
+        for kill in self._mistakes.logs(r"ut of memory: Killed process \d+ \(qemu", "")[:1]:
+            spans = {name: running(record, name) for name in record.topology.guests}
+            there = [name for name in spans if any(one.node == kill.node for one in spans[name])]
+            text = f"{kill.node} has too little memory for {', '.join(there)}"
+            fix = f"Give {kill.node} more memory, or these VMs less. `quorate check` has the sums."
+            return logged(f"{text}, so its OOM killer killed a VM", kill, fix)
+        return Chain()
+
+    def delayed(self, broken: Finding) -> Chain:
+        """Return a start-delay that is as long as a recovery was late, or longer."""
+        guest = self.record.topology.guests.get(guest_of(broken.subject))
+        is_late = broken.is_of("limit.reads", "limit.writes", "limit.echoes", "limit.phase")
+        site, excess_s = self.evidence.inputs.present, (broken.value or 0) - (broken.limit or 0)
+        if not (site and guest and is_late and len(running(self.record, guest.name)) > 1):
+            return Chain()
+        for name in sorted(
+            {guest.resource, *needed_by(site, guest.resource)} & {*site.cib.resources}
+        ):
+            for action in ("start", "promote"):
+                delay = site.cib.resources[name].operation(action)["start-delay"]
+                if delay.seconds() >= excess_s > 0:
+                    text = f"Pacemaker delays each {action} of {name}, as its {delay} says"
+                    fix = f"Take start-delay out of the {action} operation of {name}."
+                    return configured(text, delay.place, fix)
+        return Chain()
+
+    def of_stay(self, stay: Stay) -> Chain:
+        """Return why a guest did not follow a move or a standby."""
+        record, guest = self.record, self.record.topology.guests[stay.guest]
+        nodes = [stay.destination] if stay.destination else [*{*guest.nodes} - {stay.node}]
+        period, ours = (record.settled_s, record.end_s), partial(injected, record)
+        return why_kept(self.evidence, guest.resource, sorted(nodes) or guest.nodes, period, ours)
+
+    def new_before(self, cause: Chain, broken: Finding) -> list[str]:
+        """Return the rare lines before a cause, or else before the promise was broken."""
+        evidence, record = self.evidence, self.record
+        zero_s = record.faults[0].at_s if record.faults else record.settled_s
+        kinds = STOPS if broken.is_of("unended", "expected") else ()
+        stops_s = (fact.at_s for kind in kinds for fact in evidence.all(kind, zero_s))
+        broken_s = broken.until_s or broken.from_s or record.end_s
+        at_s = cause.begin_s or max(stops_s, default=broken_s)
+        lines = [line for node in record.topology.nodes for line in evidence.lines(node)]
+        own = [line for line in lines if not line.program.startswith(OF_HARNESS)]
+        return [
+            f"{line.at_s - zero_s:+.1f} s {line.node} {line.program}: {words.safe(evidence, line)}"
+            for line in novel(own, (), replace(cause, silent_s=at_s), cause.links)
+        ]
+
+    def diagnosed(self, subject: str, node: str | None = None) -> Chain:
+        """Return what was found on the nodes about a guest or a node, while the failure lasted."""
+        for one in self.record.of(Diagnosed):
+            if one.cause and one.subject == subject and node in (None, one.node):
+                return configured(one.cause, RECORD, one.fix)
+        return Chain()
+
+    def of_delay(self, at: Recovery) -> Chain:
+        """Return why a step took too long."""
+        evidence, from_s = self.evidence, self.record.settled_s
+        if at.step == "fencing" and (done := evidence.first(Kind.FENCED, from_s, node=at.node)):
+            return why_late(evidence, done, from_s)
+        token = evidence.first(Kind.TOKEN_LOST, from_s)
+        if at.step == "detection" and token and "timed out" in token.line.text:
+            effect = words.quoted(evidence, token.line, "Lower `token` in corosync.conf.")
+            return effect.because(
+                mistake(evidence, self.running, "corosync-not-reloaded", of="token|consensus")
+            )
+        late = at.step == "answer" and (
+            self._of_answer(at) or early_start(self.record, evidence, at)
+        )
+        is_promotion = at.step == "promotion"
+        refused = early_promotion(self.record, evidence) if is_promotion else Chain()
+        return late or self._about(at.guest) or refused
+
+    def of_promise(self, broken: Finding) -> Chain:
+        """Return why any other promise was broken."""
+        topology = self.record.topology
+        subject = broken.subject if broken.subject in topology.nodes else guest_of(broken.subject)
+        if cause := next(filter(None, self._mistakes.causes(broken, subject)), None):
+            return cause
+        if broken.is_of("I1", "I2", "I3", "I4", "I5", "I9"):
+            return Chain()  # nothing that Pacemaker logs as trouble explains these
+        if subject in (*topology.nodes, *topology.guests):
+            return self._about(subject)
+        text = promise_text(broken)
+        named = [name for name in (*topology.guests, *topology.nodes) if has_name(text, {name})]
+        return (
+            next(filter(None, map(self._about, named or [""])), Chain())
+            or self._mistakes.unfenced()
+        )
+
+    @cached_property
+    def _mistakes(self) -> Mistakes:
+        return Mistakes(self.record, self.evidence, self.running)
+
+    def _about(self, subject: str) -> Chain:
+        """Return the gravest chain that begins with a node, or with what a guest needs."""
+        nodes, resources = {subject}, set[str]()
+        if guest := self.record.topology.guests.get(subject):
+            needed = needed_by(self.evidence.inputs.present, guest.resource)
+            resources = {subject, *guest.resources, *needed}
+            nodes = {span.node for span in running(self.record, subject)} or {*guest.nodes}
+        for chain in self._chains:
+            if not subject or (nodes if chain.of_node else resources) & {*chain.links[0].about}:
+                return chain
+        return Chain()
+
+    @cached_property
+    def _chains(self) -> list[Chain]:
+        """What went wrong until each fault was reverted, and until the end; not what it intends."""
+        record = self.record
+        ends_s = [*filter(None, map(record.lifted_s, record.faults[-1:])), record.end_s]
+        found = (c for end_s in ends_s for c in chains(self.evidence, record.settled_s, end_s))
+        return [chain for chain in found if not chain.intended and (chain.cause or chain.fix)]
+
+    def _of_answer(self, at: Recovery) -> Chain:
+        waits = [
+            line
+            for line in self._mistakes.logs("entered listening state", "")
+            if line.node == at.node
+        ]
+        fix = f"Switch STP off on that bridge of {at.node}: it delays each new port."
+        return words.quoted(self.evidence, waits[0], fix) if waits else Chain()
+
+    def _console(self, at: Recovery) -> Chain:
+        lines = console_lines(self.record, at.node, at.guest)
+        last = [text.strip() for text in lines if text.strip()][-1:]
+        ending = "".join(f'; its console ends with "{text}"' for text in last)
+        return self._about(at.guest) or not_found(f"the log of {at.guest} itself{ending}")

@@ -1,0 +1,138 @@
+"""Causes of a failed test that lie in how long DRBD waits for its peer, or for a fencing."""
+
+import re
+from itertools import islice
+
+from quorate.incident.chain import Chain, logged
+from quorate.incident.evidence import Evidence
+from quorate.incident.fencing.causes import why_late, why_not_fenced
+from quorate.incident.line import Line
+from quorate.incident.messages import Kind
+from quorate.incident.spans import NOTICE_S, SLACK_S
+from quorate.judge.measures.spans import running
+from quorate.judge.recovery import Recovery
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+from quorate.storage.catalogue import storage_of
+from quorate.text import named
+
+UNFENCED = (
+    "Pacemaker tried to promote a replica before the fencing of its peer was confirmed, and only "
+    "DRBD refused that"
+)
+WAIT_FOR_FENCING = (
+    "Set `stonith-enabled=true`, and remove `requires=quorum` or `requires=nothing` from the "
+    "DRBD resource and from the resource defaults."
+)
+PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
+HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
+GONE = (Kind.OFF, Kind.FENCED, Kind.SHUTDOWN)
+INSTALL_HANDLER = "Install the script of `quorate fence-peer` there, and make it executable."
+CALLED = r"helper command: \S+ fence-peer \S+$"
+
+
+def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
+    """Return that DRBD's fence-peer handler was not found (127), or is not executable (126)."""
+    name = f"drbd {record.topology.guests[guest].volume}: "
+    for line in first_lines(record, evidence, "fence-peer helper broken, returned 12[67]$", name):
+        text = f"DRBD's fence-peer handler on {line.node} ended with {line.text.split()[-1]}"
+        return logged(text, line, f"{INSTALL_HANDLER} See `quorate rules fence-handler-missing`.")
+    return Chain()
+
+
+def untrue_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
+    """Return that DRBD's fence-peer handler has reported a fencing that had not happened."""
+    known = record.topology.guests[guest]
+    name = f"drbd {known.volume}: "
+    for line in first_lines(record, evidence, "fence-peer helper returned 7", name):
+        peers = sorted({*known.nodes} - {line.node})
+        until_s = line.at_s + SLACK_S
+        ends = (evidence.all(kind, until_s=until_s, node=p) for kind in GONE for p in peers)
+        if not any(ends):
+            text = (
+                f"DRBD's fence-peer handler on {line.node} reported {named(peers)} as fenced, "
+                "which it was not"
+            )
+            return logged(text, line, INSTALL_HANDLER)
+    return Chain()
+
+
+def waiting_handler(record: Record, evidence: Evidence, at: Recovery) -> Chain:
+    """Return that a promotion has waited for DRBD's fence-peer handler until the test's end."""
+    name = f"drbd {record.topology.guests[at.guest].volume}: helper command: "
+    lines = [e for e in evidence.lines(at.node, until_s=record.observed_until_s) if name in e.text]
+    if not (lines and re.search(CALLED, lines[-1].text)):
+        return Chain()
+    waited_s = record.observed_until_s - lines[-1].at_s
+    text = f"DRBD's fence-peer handler on {at.node} had not ended after {waited_s:.0f} s"
+    fix = "Give the handler a shorter `--timeout`. See `quorate rules handler-outlasts-promotion`."
+    return logged(text, lines[-1], fix) if waited_s > NOTICE_S else Chain()
+
+
+def writes_wait_for_fencing(
+    record: Record, evidence: Evidence, broken: Finding, guest: str
+) -> Chain:
+    """Return that DRBD held a guest's writes for a fencing that was late, or has failed."""
+    from_s, until_s = broken.from_s or 0, broken.until_s or 0
+    volume = re.escape(record.topology.guests[guest].volume)
+    holds = first_lines(record, evidence, rf"drbd {volume}[:/ ].*({HOLDS_WRITES})", "")
+    held = next((line for line in holds if from_s <= line.at_s <= until_s), None)
+    if not (held and (asked := evidence.first(Kind.FENCE_ASKED, from_s, until_s))):
+        return Chain()
+    if done := evidence.first(Kind.FENCED, from_s, until_s, node=asked.node):
+        cause = why_late(evidence, done, from_s) if until_s - done.at_s < NOTICE_S else Chain()
+    else:
+        cause = why_not_fenced(evidence, asked.node, from_s, until_s)
+    text = f"DRBD held the writes of {guest} while {asked.node} was not fenced"
+    return cause and logged(text, held).because(cause)
+
+
+def early_promotion(record: Record, evidence: Evidence) -> Chain:
+    """Return that DRBD refused a promotion, and took the next try."""
+    refused, took = (
+        first_lines(record, evidence, "Refusing to be Primary", ""),
+        first_lines(record, evidence, "-> Primary", ""),
+    )
+    timers = record.topology.timers
+    if not (refused and took and timers.late_disconnect_s):
+        return Chain()
+    if not all(one.is_fenced for one in storage_of(record.topology).retries(record)):
+        return logged(UNFENCED, refused[0], WAIT_FOR_FENCING)
+    text = (
+        "Pacemaker promoted a replica before DRBD had missed its peer. DRBD needs up to "
+        f"{timers.disconnect_s:.1f} s for that, and Corosync {timers.membership_s:.1f} s"
+    )
+    return logged(text, refused[0], PING_INT)
+
+
+def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
+    """Return that a VM booted while DRBD waited for its dead peer, as two primaries allow."""
+    topology = record.topology
+    guest, timers = topology.guests[at.guest], topology.timers
+    starts_s = [one.first_s for one in running(record, at.guest) if one.node == at.node]
+    lost, closed = (
+        [
+            line
+            for line in first_lines(record, evidence, text, f"drbd {guest.volume}: ")
+            if line.node == at.node
+        ]
+        for text in ("-> NetworkFailure", "Connection closed")
+    )
+    if not (starts_s and lost and closed and timers.late_disconnect_s):
+        return Chain()
+    text = (
+        f"{guest} was started before DRBD had missed its peer (ping-int "
+        f"{timers.drbd_ping_int_s:g}), and DRBD held its writes until "
+        f"{closed[0].at_s - max(starts_s):.0f} s after that start"
+    )
+    is_early = record.settled_s < max(starts_s) < lost[0].at_s
+    return logged(text, closed[0], PING_INT) if is_early else Chain()
+
+
+def first_lines(record: Record, evidence: Evidence, pattern: str, name: str) -> list[Line]:
+    """Return the first line of each node's log that has a pattern and a name."""
+    found = (
+        (e for e in evidence.lines(node) if name in e.text and re.search(pattern, e.text))
+        for node in record.topology.nodes
+    )
+    return [line for lines in found for line in islice(lines, 1)]

@@ -1,0 +1,142 @@
+"""The part of a test's own faults in a failure. Nobody has to search for what the test has done."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from math import inf
+from pathlib import Path
+
+from quorate.incident.chain import Chain, configured, logged
+from quorate.incident.evidence import Evidence
+from quorate.incident.messages import Kind
+from quorate.incident.node.deaths import WHAT_ENDED
+from quorate.incident.resources.operations import CHECK_DEVICE
+from quorate.incident.trial.recorded_evidence import RECORD
+from quorate.incident.troubles import Trouble
+from quorate.record.events import FaultInjecting
+from quorate.record.expected_lines import Alarm
+from quorate.record.finding import Finding
+from quorate.record.overload import hangs, is_load
+from quorate.record.timeline import Record
+
+BY_LACK = ("limit.reads", "limit.writes", "limit.echoes", "unended", "expected", "I8", "I9", "I11")
+"""What a lack of CPU or memory can break by itself."""
+ALARMS = (Alarm.FAILED_AGENT.value, Alarm.HUNG_TASK.value)
+WEIGHT = "systemctl set-property pacemaker.service CPUWeight=100"
+VMS_FIRST = "systemctl set-property system.slice CPUWeight=50"
+WORKING_SET = (
+    "printf 'w /sys/kernel/mm/%s - - - - %s\\n' lru_gen/enabled 1 lru_gen/min_ttl_ms 1000 "
+    "transparent_hugepage/enabled madvise > /etc/tmpfiles.d/memory.conf && "
+    "systemd-tmpfiles --create memory.conf"
+)
+LIMIT = "Limit what one service may take of {node}, with `{key}=` in its unit."
+OF_A_KILL = r"log of that VM|audit log and the core dumps|the log of \S+ itself on"
+"""Where `explain` sends a reader to find out why a VM has ended."""
+ENDS_PROCESS = ("killed_process", "stopped_process")
+"""Pacemaker kills a daemon that hangs."""
+SEARCHES = {
+    "stress pressure real_time_load": (
+        (Trouble.LOAD, Trouble.MEMORY, Trouble.BLOCKED, Trouble.DAEMON),
+        "Limit what one service may take of {node}: see systemd.resource-control(5).",
+    ),
+    "full_connection_table": ((Trouble.TABLE,), "Give pings a `notrack` rule on {node}."),
+    "frozen_node kernel_crash": ((Trouble.LOAD, Trouble.KERNEL), ""),
+    "killed_process stopped_process": ((Trouble.DAEMON, Trouble.LOAD), ""),
+    "carrier_loss dropped_traffic slow_traffic": ((Trouble.INTERFACE, Trouble.NETWORK), ""),
+    "stalled_replica failed_replica bad_replica lost_shared_disk failed_system_disk "
+    "full_filesystem exhausted_inodes full_thin_pool": (
+        (Trouble.STORAGE, Trouble.FILES, Trouble.BLOCKED),
+        "",
+    ),
+}
+"""By kinds of fault: the advice that would only lead to the fault, and what takes its place."""
+
+
+def faults_behind(record: Record, broken: Finding) -> list[FaultInjecting]:
+    """Return the faults that were in place when a promise was broken, or else the last before."""
+    before = [one for one in record.faults if one.at_s <= (broken.until_s or inf)]
+    in_place = [one for one in before if (record.lifted_s(one) or inf) >= (broken.from_s or 0)]
+    return in_place or before[-1:]
+
+
+def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evidence) -> Chain:
+    """Return a cause without the faults themselves, and without the advice to search for them."""
+    named_s = {fact.at_s for fact in evidence.all(Kind.FAULT)} & {one.at_s for one in faults}
+    if cause and cause.intended and cause.links[-1].at_s in named_s:
+        cause = replace(cause, links=cause.links[:-1])
+    if any(one.form.get("kind") == "killed_guest" for one in faults) and re.search(
+        OF_A_KILL, f"{cause.fetch} {cause.fix}"
+    ):
+        return Chain()  # it only says that the VM has ended
+    ended = [one.form for one in faults if one.form.get("kind") in ENDS_PROCESS]
+    if any(cause.fix == WHAT_ENDED.format(name=f["program"], node=f["node"]) for f in ended):
+        cause = Chain(cause.links[:-1])
+    if any(one.form.get("kind") == "faulty_fence_agent" for one in faults):
+        cause = replace(cause, fix=re.sub(CHECK_DEVICE.format(r"\S+"), "", cause.fix).strip())
+    for kinds, (troubles, instead) in SEARCHES.items():
+        for node in (n for f in faults if f.form.get("kind") in kinds.split() for n in f.victims):
+            for search in (trouble.value.format(node=node) for trouble in troubles):
+                if search in cause.fix:
+                    fix = cause.fix.replace(search, instead.format(node=node)).strip()
+                    cause = replace(cause, fix=fix, fetch="")
+    return cause
+
+
+def used_up(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:
+    """Return what gave up on a node whose CPUs or memory the test has taken."""
+    loads = [*filter(is_load, faults_behind(record, broken))]
+    is_other_alarm = broken.is_of("I9") and broken.facts.get("alarm") not in ALARMS
+    if not loads or not broken.is_of(*BY_LACK) or is_other_alarm:
+        return Chain()
+    fault, node = loads[-1], loads[-1].victims[0]
+    file = test / f"{node}-protection.txt"
+    settings = file.read_text(errors="replace") if file.is_file() else ""
+    late = _timed_out(evidence, node, fault.at_s)
+    if not late and hangs(record, node):
+        late = configured(f"{node} hung, and was not fenced", RECORD)
+    if not late and not broken.is_of("limit", "unended"):
+        return Chain()
+    match fault.form.get("resource"):
+        case "processors":
+            return late.because(_of_cpu(node, settings) if late else _of_slow_vms(node))
+        case "memory" if not _others_killed(evidence, node, fault.at_s):
+            return late.because(_of_memory(node, settings))
+    return Chain()
+
+
+def _timed_out(evidence: Evidence, node: str, from_s: float) -> Chain:
+    for failed in evidence.all(Kind.FAILED, from_s, node=node):
+        if re.search("(?i)timed out", failed.line.text):
+            text = f"the {failed.action} of {failed.resource} on {node} timed out"
+            return logged(text, failed.line)
+    return Chain()
+
+
+def _others_killed(evidence: Evidence, node: str, from_s: float) -> bool:
+    kill = re.compile(r"Killed process \d+ \((?!stress-ng)")
+    return any(kill.search(line.text) for line in evidence.lines(node, from_s))
+
+
+def _of_cpu(node: str, settings: str) -> Chain:
+    if weight := re.search(r"(?m)^CPUWeight=\d{1,5}$", settings):
+        text = f"Pacemaker got too little CPU there, despite {weight[0]}"
+        return configured(text, RECORD, LIMIT.format(node=node, key="CPUQuota"))
+    lack = "has no CPU share of its own" if "CPUWeight=" in settings else "got too little CPU"
+    fix = f"On each node, type `{WEIGHT}`. See `quorate rules cpu-weight-missing`."
+    return configured(f"Pacemaker {lack} there", RECORD, fix)
+
+
+def _of_slow_vms(node: str) -> Chain:
+    fix = f"Let VMs come before services: on each node, type `{VMS_FIRST}`, or a lower weight."
+    return configured(f"the VMs and their storage shared the CPUs of {node} with it", RECORD, fix)
+
+
+def _of_memory(node: str, settings: str) -> Chain:
+    text, ttl = f"{node} had no free memory", re.search(r"min_ttl_ms:(\d+)", settings)
+    if ttl and int(ttl[1]):
+        text += f", and min_ttl_ms {ttl[1]} did not protect its programs"
+        return configured(text, RECORD, LIMIT.format(node=node, key="MemoryMax"))
+    if ttl:
+        text += ", and its kernel does not protect the pages that are in use (min_ttl_ms is 0)"
+    fix = f"On each node, type `{WORKING_SET}`. See `quorate rules node-hangs-without-memory`."
+    return configured(text, RECORD, fix)

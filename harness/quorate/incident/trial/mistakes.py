@@ -1,0 +1,228 @@
+"""The mistakes of a cluster whose consequence a failed test shows."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from math import inf
+
+from quorate.incident.chain import Chain, configured, logged
+from quorate.incident.corosync.quorum import VOTES
+from quorate.incident.evidence import Evidence
+from quorate.incident.fencing.causes import fencing_is_off
+from quorate.incident.line import Line
+from quorate.incident.messages import Kind
+from quorate.incident.mistakes import mistake
+from quorate.incident.node.complaints import thin_pool_blocks_writes
+from quorate.incident.node.deaths import stop_timed_out
+from quorate.incident.pacemaker.copies import started_outside
+from quorate.incident.spans import SLACK_S
+from quorate.incident.trial.consoles import console_lines
+from quorate.incident.trial.drbd_causes import (
+    early_promotion,
+    failed_handler,
+    first_lines,
+    untrue_handler,
+    writes_wait_for_fencing,
+)
+from quorate.incident.trial.libvirt_causes import destroyed_by_agent, started_by_libvirt
+from quorate.incident.trial.recorded_evidence import RECORD
+from quorate.judge.measures.defaults import stayed_slow
+from quorate.judge.measures.spans import running
+from quorate.record.effects import effects_of
+from quorate.record.finding import Finding
+from quorate.record.timeline import Record
+from quorate.site.forecast.what_if import needed_by
+from quorate.site.site import Site
+from quorate.storage.drbd import EARLY_PROMOTION
+
+MISSED_WRITE = "DRBD calls both replicas up to date, but a write has reached only one of them"
+VERIFY = (
+    "Look for what writes to the volume below DRBD, or clears its bitmap. "
+    "On a real cluster, `drbdadm verify` finds such blocks."
+)
+STAYED_SLOW = "the resync of {} stayed slow after the test had raised `c-min-rate`"
+OTHER_BRAKES = "Check the replication link, the disk of the returning node, and `c-max-rate`."
+DEFAULT_DROP_S = 6.6
+"""Corosync's default token of 3 s, and its consensus (corosync.conf(5))."""
+LOST_PING = "lost_ping_target"
+LOADED = {
+    "split-brain-discards": "after-sb-",
+    "replication-asynchronous": "with protocol [AB]",
+    "drbd-does-not-fence": "with (fencing dont-care|quorum off)",
+    "flushes-off": "flushes no",
+    "slow-peer-holds-writes": "with (ko-count|timeout)",
+    "resync-slow": r"with (resync|c-\w+)-rate",
+}
+"""The options with which a running DRBD makes the same mistake, though its files are right."""
+
+
+@dataclass(frozen=True)
+class Mistakes:
+    """Asks the rules of `check`, but only for what the record shows at work."""
+
+    record: Record
+    evidence: Evidence
+    running: Site
+    """The nodes with what they had loaded."""
+
+    def causes(self, broken: Finding, subject: str) -> Iterator[Chain]:
+        """Yield the findings of `check` whose consequence the record shows, for this subject."""
+        if broken.is_of("I1", "I2", "I3"):
+            yield self.unfenced()
+            yield self._untrue()
+        yield started_by_libvirt(broken)
+        yield self._fenced_by_minority(broken)
+        if broken.is_of("expected"):
+            yield from self._in_promise(broken)
+        yield self._dropped_in_short_freeze(broken)
+        yield self._replica_without_disk(broken)
+        if broken.is_of("I4"):
+            yield self.mistake("quorum-ignored quorum-freezes")
+        if broken.is_of("I7.copies"):
+            yield configured(MISSED_WRITE, RECORD, VERIFY)
+        if broken.is_of("I13.quorum"):
+            yield self.mistake(f"{VOTES} quorum-device-silent")
+        if re.search(EARLY_PROMOTION, f"{broken.subject}: {broken.facts.get('text')}"):
+            yield early_promotion(self.record, self.evidence)
+        for node in self.record.topology.nodes:
+            where = self.evidence, node, self.record.settled_s, self.record.end_s
+            if broken.is_of("expected", "I9"):
+                yield stop_timed_out(*where)
+            if broken.is_of("expected", "limit.writes", "unended.writes"):
+                yield thin_pool_blocks_writes(*where)
+        if broken.is_of("I10"):
+            rules = "order-missing order-after-start colocation-missing dependency-optional"
+            yield self.mistake(rules, subject)
+        if subject in self.record.topology.guests:
+            yield from self._in_guest(broken, subject)
+
+    def _in_promise(self, broken: Finding) -> Iterator[Chain]:
+        """Yield the mistakes that break a test's own promise about a guest that it names."""
+        record = self.record
+        hit = {node for f in record.faults if f.form.get("kind") == LOST_PING for node in f.victims}
+        needy = {f.form.get("guest") for f in record.faults if f.form.get("kind") == "memory_need"}
+        for name, guest in record.topology.guests.items():
+            if not has_name(promise_text(broken), {name}):
+                continue
+            has_moved = len({span.node for span in running(record, name)}) > 1
+            if self.logs("Split-Brain detected.*automatically solved", f"drbd {guest.volume}/"):
+                yield self.mistake("split-brain-discards")
+            if has_moved and hit >= {*guest.nodes}:
+                yield self.mistake("ping-not-dampened")
+            if has_moved and name in needy:
+                yield self.mistake("utilization-ignored")
+            if "shut down in order" in promise_text(broken):
+                yield destroyed_by_agent(record, self.evidence, name)
+            yield failed_handler(record, self.evidence, name)
+
+    def _in_guest(self, broken: Finding, subject: str) -> Iterator[Chain]:
+        evidence, record = self.evidence, self.record
+        off = {fact.node for fact in evidence.all(Kind.OFF)}
+        guest = record.topology.guests[subject]
+        for twice in evidence.all(Kind.ACTIVE_TWICE) if broken.is_of("I1") else ():
+            if twice.resource in needed_by(evidence.inputs.present, guest.resource):
+                yield started_outside(evidence, twice)
+        if broken.is_of("limit.redundant") and stayed_slow(record, subject):
+            yield configured(STAYED_SLOW.format(subject), RECORD, OTHER_BRAKES)
+        if broken.is_of("I11.rebooted"):
+            yield self._panic(str(broken.facts.get("node")), subject)
+        if broken.is_of("limit.writes"):
+            yield writes_wait_for_fencing(record, evidence, broken, subject)
+        hosts = {span.node for span in running(record, subject)}
+        went_on = self.logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)
+        shown = {
+            ("I5", "split-brain-discards"): evidence.all(Kind.SPLIT_BRAIN),
+            ("I5", "replication-asynchronous cache-unsafe"): off & hosts,
+            ("I5 I2", "drbd-does-not-fence"): len(went_on) > 1,
+            ("I5", "flushes-off"): off >= {*guest.nodes},
+            ("limit.writes", "slow-peer-holds-writes"): self.logs("ko-count", guest.volume),
+            ("limit.redundant", "resync-slow"): self.logs("Began resync", ""),
+        }
+        for (promises, rules), is_at_work in shown.items():
+            if is_at_work and broken.is_of(*promises.split()):
+                yield self.mistake(rules, subject)
+                options = LOADED[rules.split()[0]]
+                yield mistake(evidence, self.running, "drbd-not-adjusted", guest.volume, of=options)
+        if broken.is_of("I2", "I5"):
+            yield untrue_handler(record, evidence, subject)
+        if broken.is_of("limit.writes", "unended.writes"):
+            yield failed_handler(record, evidence, subject)
+
+    def logs(self, pattern: str, name: str) -> list[Line]:
+        """Return the first log lines that match the pattern, and have the name."""
+        return first_lines(self.record, self.evidence, pattern, name)
+
+    def unfenced(self) -> Chain:
+        """Return that fencing is switched off, if it is."""
+        return fencing_is_off(self.evidence, self.record.end_s)
+
+    def _fenced_by_minority(self, broken: Finding) -> Chain:
+        """Return that a node which a fault had cut off was allowed to fence another one."""
+        record, target = self.record, broken.subject
+        cut_off = {node for fault in record.faults for node in effects_of(record, fault).leave}
+        for asked in self.evidence.all(Kind.FENCE_ASKED, node=target):
+            if broken.is_of("I6") and asked.line.node in cut_off - {target}:
+                effect = logged(f"{asked.line.node} was cut off, and fenced {target}", asked.line)
+                cause = self.mistake("quorum-ignored two-node-with-third-vote")
+                return cause and effect.because(cause)
+        return Chain()
+
+    def _dropped_in_short_freeze(self, broken: Finding) -> Chain:
+        """Return that a node was lost in a freeze which Corosync's defaults would outlast."""
+        if not broken.is_of("expected", "limit", "I11"):
+            return Chain()
+        for fault in self.record.faults:
+            thawed_s = self.record.lifted_s(fault) or inf
+            if fault.form.get("kind") != "frozen_node" or thawed_s - fault.at_s >= DEFAULT_DROP_S:
+                continue
+            node = fault.victims[0]
+            if loss := self.evidence.first(Kind.LOST, fault.at_s, thawed_s, node=node):
+                text = f"Corosync dropped {node} after {loss.at_s - fault.at_s:.1f} s"
+                cause = self.mistake("token-short")
+                fix = "" if cause else "Raise `token` in corosync.conf."
+                return logged(text, loss.line, fix).because(cause)
+        return Chain()
+
+    def _replica_without_disk(self, broken: Finding) -> Chain:
+        """Return that a guest's replica was started on a node which has none."""
+        for name, guest in self.record.topology.guests.items():
+            for failed in self.evidence.all(Kind.FAILED, self.record.settled_s, action="start"):
+                is_astray = failed.resource in guest.resources and failed.node not in guest.nodes
+                if is_astray and f"{failed.resource}_start_0" in f"{broken.subject} {broken.facts}":
+                    text = f"the start of {failed.resource} on {failed.node} failed"
+                    cause = self.mistake("replica-on-node-without-disk", name)
+                    return cause and logged(text, failed.line).because(cause)
+        return Chain()
+
+    def _untrue(self) -> Chain:
+        """Return a fencing that was confirmed, though its target never lost power."""
+        for done in self.evidence.all(Kind.FENCED):
+            goes_on = self.evidence.lines(done.node, done.at_s + SLACK_S)
+            ends = (self.evidence.all(kind, node=done.node) for kind in (Kind.OFF, Kind.BOOTED))
+            if goes_on and not any(ends):
+                text = f"the fence device confirmed the fencing of {done.node}, which kept running"
+                return logged(text, done.line, f"Check its agent, and the plug of {done.node}.")
+        return Chain()
+
+    def mistake(self, rules: str, guest: str = "") -> Chain:
+        """Return the first of these rules that is broken, for a guest or for anything."""
+        known = self.record.topology.guests.get(guest)
+        names = (*known.resources, known.volume, known.domain) if known else ()
+        return mistake(self.evidence, self.evidence.inputs.present, rules, *names)
+
+    def _panic(self, node: str, guest: str) -> Chain:
+        own = console_lines(self.record, node, guest)
+        for found in filter(None, (re.search("Kernel panic - not syncing: (.*)", t) for t in own)):
+            fix = f"Read the lines before it in console-{node}-{guest}.log."
+            return configured(f'the kernel of {guest} panicked: "{found[1]}"', RECORD, fix)
+        return Chain()
+
+
+def promise_text(broken: Finding) -> str:
+    """Return what a broken promise is about, without the state of the whole cluster."""
+    return f"{broken.subject} {broken.facts.get('reason', '')}".partition("seen: ")[0]
+
+
+def has_name(text: str, names: set[str]) -> bool:
+    """Return whether one of the names is a word of the text."""
+    return not names.isdisjoint(re.findall(r"[\w-]+(?:\.[\w-]+)*", text))

@@ -1,0 +1,63 @@
+"""The record and the folder of a test, as the evidence from which causes are found."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from quorate.incident.evidence import Evidence
+from quorate.incident.inputs import INPUT, Inputs
+from quorate.incident.line import NOTICE, Line, message
+from quorate.incident.messages import Fact, Kind
+from quorate.incident.trial.running_state import votes
+from quorate.record.effects import effects_of
+from quorate.record.events import ConsoleLine, JournalLine
+from quorate.record.power import off
+from quorate.record.timeline import Record
+from quorate.runs.store import TIMELINE
+from quorate.site.forecast.what_if import Scheduler
+from quorate.site.read.files import Files, find
+from quorate.site.read.source import Place
+
+RECORD = Place(TIMELINE)
+OF_KERNEL = re.compile(r"\[ *\d+\.\d+\] (.*)")
+
+
+def evidence_of(record: Record, test: Path, schedule: Scheduler | None) -> Evidence:
+    """Return it on the clock of the record."""
+    saved = {file.name: file for file in test.glob("*-pe-*.xml") if INPUT.search(file.name)}
+    return Evidence(_lines(record), Inputs(_configuration(test), saved, schedule), _faults(record))
+
+
+def _lines(record: Record) -> Iterator[Line]:
+    for entry in record.of(JournalLine):
+        level, text = message(entry.who, entry.text, min(entry.priority, NOTICE))
+        yield Line(entry.at_s, entry.node, entry.who, level, text, RECORD)
+    for shown in record.of(ConsoleLine):  # a panic reaches no journal
+        if shown.machine in record.topology.nodes and (found := OF_KERNEL.search(shown.text)):
+            yield Line(shown.at_s, shown.machine, "kernel", NOTICE, found[1], RECORD)
+
+
+def _faults(record: Record) -> Iterator[Fact]:
+    def fact(kind: Kind, at_s: float, node: str, text: str = "") -> Fact:
+        return Fact(kind, Line(at_s, node, "quorate", NOTICE, text, RECORD), node, detail=text)
+
+    for fault in record.faults:
+        effects = effects_of(record, fault)
+        for node in fault.may_be_fenced:
+            if effects.fencing != "none" or node in effects.leave:
+                yield fact(Kind.FAULT, fault.at_s, node, fault.fault)
+    for node in record.topology.nodes:
+        yield from (fact(Kind.OFF, from_s, node) for from_s, _ in off(record, node))
+
+
+def _configuration(test: Path) -> Files:
+    """Return the files at the end of the test, with the CIB of a node that has the quorum."""
+    heads = {file: re.match(rb"<cib [^>]*", file.read_bytes()) for file in test.glob("*-cib.txt")}
+    cibs = sorted((not re.search(rb'quorum="(1|true)', h[0]), f) for f, h in heads.items() if h)
+    paths = [*(file for _, file in cibs[:1]), *sorted(test.glob("domain-*.xml"))]
+    for kind in ("drbd", "corosync"):
+        paths += sorted(test.glob(f"*-{kind}-conf.txt"), key=lambda file: file.stat().st_size)[-1:]
+    files = Files(test.name, states=[*votes(test)])
+    for path in paths:
+        files.join(find(path))
+    return files
