@@ -4,10 +4,11 @@ import typer
 
 from quorate.cli.options import Accept, After, Before, Json, Page, app, listed
 from quorate.cli.output import print_json, write
+from quorate.compare import page as page_of
+from quorate.compare.answer import how_to_accept, open_rows
+from quorate.compare.comparison import compare
 from quorate.errors import InputError
-from quorate.report import comparison as page_of
-from quorate.report.answer import how_to_accept, open_rows
-from quorate.runs.comparison import compare, verdicts
+from quorate.runs.results import verdicts
 from quorate.runs.rows import answer
 from quorate.runs.run_folder import advice, check_run
 

@@ -13,14 +13,15 @@ from quorate.cli.launch import launch
 from quorate.cli.options import Accept, Selection, app, listed
 from quorate.cli.output import write
 from quorate.cli.site_commands import compared, one_cluster
+from quorate.compare import page as page_of
+from quorate.compare.answer import ANSWERS, blaming_the_change, how_to_accept, last_screen, unused
+from quorate.compare.comparison import Comparison, Pair, compare
 from quorate.errors import InputError, one_line
 from quorate.gate import words
 from quorate.gate.choice import BLIND_MINUTES, MINUTES, Choice, choose
 from quorate.gate.twins import Twins, of_difference
 from quorate.project.folder import has_option
-from quorate.report import comparison as page_of, site_check
-from quorate.report.answer import ANSWERS, blaming_the_change, how_to_accept, last_screen, unused
-from quorate.runs.comparison import Comparison, Pair, compare
+from quorate.report import site_check
 from quorate.runs.pytest_process import Ended, only_lists, run_pytest
 from quorate.runs.rows import Row, answer, has_failed
 from quorate.runs.run_folder import make_run, point_latest

@@ -16,8 +16,8 @@ from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
 from quorate.project.folder import option_name
 from quorate.runs import night as nights
-from quorate.runs.comparison import verdicts
 from quorate.runs.pytest_process import Ended, only_lists
+from quorate.runs.results import verdicts
 from quorate.runs.run_folder import advice, check_run
 
 _TESTS = typer.Option(

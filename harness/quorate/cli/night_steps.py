@@ -15,6 +15,7 @@ from quorate.cli.explore_command import new_seed
 from quorate.cli.exploring import Exploration
 from quorate.cli.launch import Launch
 from quorate.cli.output import write
+from quorate.compare.answer import open_rows
 from quorate.errors import Exit, InputError, LabError
 from quorate.judge.derived_limits import DEFAULT
 from quorate.night.answer import answer_night
@@ -26,7 +27,6 @@ from quorate.night.origin import Origin, begin_night
 from quorate.night.plan import NightPlan, ordered, plan_night
 from quorate.night.running import prove_night, run, run_night
 from quorate.progress import reporter
-from quorate.report.answer import open_rows
 from quorate.runs.night import Night
 from quorate.runs.pytest_process import LISTS, ORDINARY, Ended, chosen
 

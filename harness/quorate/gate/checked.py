@@ -5,12 +5,12 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.build.sides import Sides
+from quorate.compare.promises import NOISE
 from quorate.judge.derived_limits import limit_at
 from quorate.judge.limits import in_force
 from quorate.judge.waits import waits
 from quorate.plan.plan import Acceleration
 from quorate.report import site_words
-from quorate.runs.promises import NOISE
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import NO_TRANSITION, Difference, Worse, worse_forecasts

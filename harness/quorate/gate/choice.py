@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from itertools import chain, zip_longest
 from math import ceil
 
+from quorate.compare.one_test import for_any_guest, unknown
 from quorate.gate.concerns import Concern, Concerns
 from quorate.gate.topics import FAULTS, INSIDE, MOVE, TOPICS
-from quorate.runs.outcome import for_any_guest, unknown
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.text import named
 

@@ -9,6 +9,7 @@ from statistics import median
 
 from quorate.build.sides import Sides
 from quorate.clock.speed import quick_rate, setting_for
+from quorate.compare.one_test import for_any_guest
 from quorate.errors import InputError
 from quorate.host.speed import known_slowness
 from quorate.judge.judgement import Verdict
@@ -18,7 +19,6 @@ from quorate.lab.state import State
 from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.timers import Timers
 from quorate.runs.junit import durations
-from quorate.runs.outcome import for_any_guest
 from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
 
 USUAL_SLOWNESS = 2.0

@@ -3,13 +3,14 @@
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.compare.comparison import Comparison, Pair, compare
+from quorate.compare.one_test import RUNS_FOR_A_RACE, unknown
 from quorate.gate.choice import Choice
 from quorate.judge.judgement import Verdict
 from quorate.progress import reporter
 from quorate.runs import pytest_process as process
-from quorate.runs.comparison import Comparison, Pair, compare, skipped
-from quorate.runs.outcome import RUNS_FOR_A_RACE, unknown
 from quorate.runs.repeats import plain_name
+from quorate.runs.results import skipped
 from quorate.runs.rows import Row, Standing, has_failed, to_repeat
 
 MOVE_FAILS = "this move fails on the twin; the report of its test says why"

@@ -4,11 +4,11 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import ceil
 
+from quorate.compare.comparison import Comparison, Pair
 from quorate.errors import Exit
 from quorate.gate.choice import Choice
 from quorate.gate.concerns import Concerns
 from quorate.plan.plan import Plan
-from quorate.runs.comparison import Comparison, Pair
 from quorate.runs.rows import has_failed
 from quorate.runs.test_file import suite_of
 from quorate.runs.versions import read_versions

@@ -7,6 +7,7 @@ from math import inf
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.compare.one_test import unknown
 from quorate.errors import Exit
 from quorate.judge.judgement import Verdict
 from quorate.lab.images import updates
@@ -18,7 +19,6 @@ from quorate.night.summary import NightContext
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB
 from quorate.runs import night as nights
-from quorate.runs.outcome import unknown
 from quorate.runs.pytest_process import NO_TESTS
 from quorate.runs.repeats import REPEAT
 from quorate.runs.rows import Row, Standing, accepting, answer

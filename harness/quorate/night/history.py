@@ -7,13 +7,13 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.compare.clock_rates import same
+from quorate.compare.comparison import by_test, served
+from quorate.compare.one_test import CLEAN, earlier, outcome_of, unknown
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.runs.clock_rates import same
-from quorate.runs.comparison import by_test, served, skipped, verdicts
 from quorate.runs.night import accepted, all_runs, begun, nights, runs_on
-from quorate.runs.outcome import CLEAN, earlier, outcome_of, unknown
 from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
-from quorate.runs.results import WORST
+from quorate.runs.results import WORST, skipped, verdicts
 from quorate.runs.rows import Row, Standing
 from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.test_file import by_current_ids, folder_name, read_selection

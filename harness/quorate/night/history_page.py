@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.compare.answer import cells
 from quorate.judge.judgement import Verdict
 from quorate.night.history import History
 from quorate.night.summary import (
@@ -19,7 +20,6 @@ from quorate.night.summary import (
     waiting_tests,
     why_stale,
 )
-from quorate.report.answer import cells
 from quorate.report.page import write_page
 from quorate.runs.rows import Standing
 from quorate.runs.test_file import suite_of

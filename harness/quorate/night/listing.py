@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 from itertools import count
 from math import inf
 
+from quorate.compare.one_test import short_name
 from quorate.gate.choice import OWN, Candidate
 from quorate.gate.words import minutes
 from quorate.night.order import FIRST_SHARE, SKIPPED, SMOKE, fitting
 from quorate.night.plan import NightPlan
-from quorate.runs.outcome import short_name
 from quorate.text import counted
 
 LISTED, WEEK = 16, 7

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from pathlib import Path
 
+from quorate.compare.one_test import RUNS_FOR_A_RACE
 from quorate.errors import Exit
 from quorate.gate.choice import Candidate
 from quorate.gate.estimate import LOOK_S
@@ -19,7 +20,6 @@ from quorate.paths import CHECKOUT
 from quorate.progress import reporter
 from quorate.project.folder import option_name
 from quorate.runs import night as nights
-from quorate.runs.outcome import RUNS_FOR_A_RACE
 from quorate.runs.pytest_process import ORDINARY, Ended, chosen, not_run, run_module, selects_none
 from quorate.runs.rows import accepting, to_repeat
 from quorate.runs.run_folder import point_latest

@@ -13,10 +13,10 @@ from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.history import History
 from quorate.report.verdicts import told
-from quorate.runs.comparison import verdicts
 from quorate.runs.confirmation import how_often
 from quorate.runs.night import Changes, Night
 from quorate.runs.repeats import REPEAT
+from quorate.runs.results import verdicts
 from quorate.runs.rows import Row, Standing, accepting, answer
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import folder_name, suite_of

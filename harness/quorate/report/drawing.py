@@ -3,21 +3,19 @@
 import json
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from quorate.judge.measures.performance import Performance
 from quorate.progress import log
-from quorate.runs.effect import Measure
 
 LEAST = 3
 """A curve needs as many levels."""
-SIDES = ("before", "after")
 RENDERER = "from vl_convert import vegalite_to_svg; print(vegalite_to_svg(input()), end='')"
 """Runs in a process of its own: its JavaScript engine aborts the process on a rare error."""
 
 
-def _svg(specification: dict[str, Any]) -> str:
+def render_svg(specification: dict[str, Any]) -> str:
     """Return a specification as SVG, or "" if the renderer fails. A page also has the numbers."""
     command = sys.executable, "-P", "-X", "utf8", "-c", RENDERER
     given = json.dumps(specification)
@@ -40,7 +38,7 @@ def draw_levels(levels: Sequence[Performance]) -> str:
         return ""
     level = {"field": "level", "type": "ordinal", "title": None, "axis": {"labelAngle": -20}}
     latency = {"field": "ms", "type": "quantitative", "title": "ms", "scale": {"type": "log"}}
-    return _svg(
+    return render_svg(
         {
             "title": "Latency under pressure",
             "width": 600,
@@ -64,41 +62,3 @@ def _points(levels: Sequence[Performance]) -> Iterator[dict[str, Any]]:
             point = {"level": level.fault, "service": service}
             yield point | {"value": "median", "ms": latency.median_ms}
             yield point | {"value": "longest", "ms": latency.longest_ms}
-
-
-def draw_distributions(measures: Iterable[Measure]) -> str:
-    """Return a dot for each repeat of a comparison's measures, and a line at each median.
-
-    The measures that differ come first and are marked.
-    """
-    rows = {
-        f"differs: {one.name}" if one.real else one.name: one.pairs_s
-        for one in sorted(measures, key=lambda one: not one.real)
-    }
-    dots = [
-        {"measure": row, "side": side, "seconds": seconds}
-        for row, pairs in rows.items()
-        for pair in pairs
-        for side, seconds in zip(SIDES, pair, strict=True)
-    ]
-    return _svg(_strips(dots, [*rows]))
-
-
-def _strips(dots: Sequence[dict[str, Any]], rows: Sequence[str]) -> dict[str, Any]:
-    """Return the specification of a strip plot: a row for each measure, with its own scale."""
-    seconds = {"field": "seconds", "type": "quantitative", "title": None, "axis": {"tickCount": 8}}
-    side = {"field": "side", "title": None, "sort": SIDES}
-    head = {"title": None, "labelAngle": 0, "labelAlign": "left", "labelLimit": 0}
-    dot = {"mark": "circle", "encoding": {"x": seconds}}
-    median = {"mark": {"type": "tick", "thickness": 3}}
-    return {
-        "title": "Seconds in each repeat, and their median",
-        "data": {"values": dots},
-        "facet": {"row": {"field": "measure", "sort": rows, "header": head}},
-        "spec": {
-            "width": 600,
-            "encoding": {"y": side, "color": {**side, "legend": None}},
-            "layer": [dot, {**median, "encoding": {"x": {**seconds, "aggregate": "median"}}}],
-        },
-        "resolve": {"scale": {"x": "independent"}},
-    }

@@ -13,8 +13,8 @@ from tempfile import NamedTemporaryFile
 import psutil
 
 from quorate.errors import Exit, InputError
-from quorate.runs.comparison import skipped, verdicts
 from quorate.runs.repeats import plain_name
+from quorate.runs.results import skipped, verdicts
 from quorate.signals import raise_if_received, received, signals_interrupt
 
 PYTEST = (sys.executable, "-m", "pytest")

@@ -4,13 +4,14 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
+from math import nan
 from pathlib import Path
 
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.runs.comparison import verdicts
 from quorate.runs.junit import Case, cases
 from quorate.runs.night import night_of
-from quorate.runs.store import NoVerdict, judged_tests, read_verdict
+from quorate.runs.run_folder import FACTS, read_values
+from quorate.runs.store import NoVerdict, judged_tests, read_verdict, stored
 from quorate.runs.test_file import folder_name
 
 WORST = (Verdict.FAIL, Verdict.INVALID, Verdict.PASS)
@@ -92,3 +93,27 @@ def _attempt(folder: Path, case: Case) -> Judgement:
         return read_verdict(folder)
     except NoVerdict:
         return case.result or Judgement(verdict=Verdict.INVALID)
+
+
+def verdicts(run: Path) -> dict[str, Judgement]:
+    """Return the verdicts of a run by test. A test that injects no fault has pytest's result."""
+    results = {case.test: case.result for case in cases(run) if case.cluster_s is None}
+    plain = {test: result for test, result in results.items() if result}
+    return plain | _with_rates(run, stored(run))
+
+
+def skipped(runs: Iterable[Path]) -> dict[str, str]:
+    """Return why each test was skipped. An invalid one that was to run again is none of them."""
+    found = (case for run in runs for case in cases(run))
+    return {case.test: case.skipped for case in found if case.skipped and not case.runs_again}
+
+
+def _with_rates(run: Path, verdicts: Mapping[str, Judgement]) -> dict[str, Judgement]:
+    """Give the verdicts of an earlier release the rate of their run; NaN if it had several."""
+    unstated = [test for test, one in verdicts.items() if one.clock_rate is None]
+    text = read_values(run / FACTS).get("clock_rate") if unstated else None
+    try:
+        update = {"clock_rate": None if text is None else float(str(text))}
+    except ValueError:
+        update = {"clock_rate": nan}
+    return {**verdicts, **{test: verdicts[test].model_copy(update=update) for test in unstated}}

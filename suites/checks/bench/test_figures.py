@@ -1,4 +1,4 @@
-"""Figures of the lab, for `make bench`. Their limits are in harness/quorate/suites/checks/bench/__main__.py."""
+"""Figures of the lab, for `make bench`. Their limits are in `__main__.py`."""
 
 import time
 from datetime import timedelta

@@ -4,15 +4,15 @@ import lzma
 import shutil
 
 import pytest
+from quorate.compare import page as comparison
+from quorate.compare.comparison import compare
 from quorate.incident.explain import explain
 from quorate.judge.judgement import Gap, Verdict
 from quorate.night.history import History
 from quorate.night.history_page import write_history
-from quorate.report import comparison
 from quorate.report.incidents import write_incidents
 from quorate.report.page import write_report
 from quorate.report.site_check import write_check
-from quorate.runs.comparison import compare
 from quorate.runs.night import Night
 from quorate.runs.results import by_name
 from quorate.runs.test_file import About

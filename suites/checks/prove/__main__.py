@@ -22,10 +22,10 @@ from itertools import takewhile
 from pathlib import Path
 
 from quorate.changes.change import BROKEN, Change, load_change
+from quorate.compare.page import WIDTH
 from quorate.errors import Exit, InputError
 from quorate.paths import HOME
 from quorate.record.finding import Finding
-from quorate.report.comparison import WIDTH
 from quorate.report.sentences import sentence
 from quorate.runs.moments import from_fault
 from quorate.runs.night import is_of_this_week

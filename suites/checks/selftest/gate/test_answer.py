@@ -2,11 +2,11 @@
 
 import pytest
 from hypothesis import given, settings, strategies as st
+from quorate.compare.one_test import outcome_of, pooled_rows
 from quorate.errors import Exit
 from quorate.judge.judgement import Outage, Service
 from quorate.record.finding import Finding
 from quorate.record.rules import promises, safety
-from quorate.runs.outcome import outcome_of, pooled_rows
 from quorate.runs.rows import Row, Standing, accepting, answer, to_repeat
 
 from suites.checks.selftest.gate.stand_in import (

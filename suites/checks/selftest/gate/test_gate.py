@@ -6,12 +6,12 @@ from pathlib import Path
 from unittest.mock import MagicMock
 
 import pytest
+from quorate.compare.comparison import Pair
 from quorate.errors import Exit
 from quorate.gate.choice import Choice
 from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Verdict
 from quorate.runs import pytest_process
-from quorate.runs.comparison import Pair
 from quorate.runs.pytest_process import run_pytest
 
 from suites.checks.selftest.stored_runs import TOKEN, rounds

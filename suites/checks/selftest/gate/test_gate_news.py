@@ -5,6 +5,9 @@ import signal
 from datetime import UTC, datetime
 
 import pytest
+from quorate.compare.comparison import compare
+from quorate.compare.one_test import outcome_of
+from quorate.compare.page import conclusions
 from quorate.errors import Exit, InputError
 from quorate.gate.choice import Choice
 from quorate.gate.rounds import Rounds
@@ -12,10 +15,7 @@ from quorate.judge.judgement import Gap, Verdict
 from quorate.night.history import History
 from quorate.night.summary import summary
 from quorate.record.finding import Finding
-from quorate.report.comparison import conclusions
 from quorate.runs import night, pytest_process
-from quorate.runs.comparison import compare
-from quorate.runs.outcome import outcome_of
 
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import verdict_of_reads

@@ -3,13 +3,13 @@
 from dataclasses import replace
 
 import pytest
+from quorate.compare.answer import last_screen
+from quorate.compare.comparison import compare as table
 from quorate.gate import checked
 from quorate.gate.concerns import concerns_of
 from quorate.gate.twins import of_difference
 from quorate.judge.limits import DEFAULT
 from quorate.plan.plan import Acceleration
-from quorate.report.answer import last_screen
-from quorate.runs.comparison import compare as table
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
 

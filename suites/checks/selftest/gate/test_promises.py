@@ -1,9 +1,9 @@
 """What the gate takes for one promise, and when two red runs cannot be compared."""
 
+from quorate.compare.one_test import outcome_of
+from quorate.compare.promises import Promises
 from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.record.finding import Finding
-from quorate.runs.outcome import outcome_of
-from quorate.runs.promises import Promises
 
 
 def failed(*broken, guests=("web", "shop")):

@@ -1,6 +1,7 @@
 """What verdict, line, page and gate make of an own VM's replicas. The record is real."""
 
 import pytest
+from quorate.compare.one_test import outcome_of
 from quorate.judge.invariants.copies import copies_equal
 from quorate.judge.judgement import Gap
 from quorate.judge.verdict import judge
@@ -17,7 +18,6 @@ from quorate.record.finding import Doubt, Finding
 from quorate.record.timeline import Record
 from quorate.report.ending import brief
 from quorate.report.failure import state
-from quorate.runs.outcome import outcome_of
 from quorate.runs.rows import Standing
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, outcome, unacknowledged

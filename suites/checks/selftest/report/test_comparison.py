@@ -6,14 +6,14 @@ from itertools import pairwise
 from random import Random
 
 import pytest
+from quorate.compare.comparison import compare
+from quorate.compare.effect import effect
+from quorate.compare.page import conclusions
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.results import Measured
 from quorate.record.finding import Finding
 from quorate.record.timeline import Timeline
-from quorate.report.comparison import conclusions
 from quorate.runs import test_file
-from quorate.runs.comparison import compare
-from quorate.runs.effect import effect
 
 from suites.checks.selftest.node_events import line
 from suites.checks.selftest.records import opened

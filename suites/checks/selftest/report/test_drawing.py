@@ -1,9 +1,10 @@
 """The drawings of report pages."""
 
 from lxml import etree
+from quorate.compare.drawing import draw_distributions
+from quorate.compare.effect import Measure, effect
 from quorate.judge.measures.performance import Latency, Performance
-from quorate.report.drawing import draw_distributions, draw_levels
-from quorate.runs.effect import Measure, effect
+from quorate.report.drawing import draw_levels
 
 
 def measure(name, *pairs_s, real):

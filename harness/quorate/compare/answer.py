@@ -4,10 +4,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from textwrap import shorten
 
+from quorate.compare.comparison import Comparison
+from quorate.compare.one_test import Outcome, short_name
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
-from quorate.runs.comparison import Comparison
-from quorate.runs.outcome import Outcome, short_name
 from quorate.runs.rows import Row, Standing
 from quorate.site.rules.rule import meant
 from quorate.text import named

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from math import isnan
 from statistics import median
 
+from quorate.compare.clock_rates import paired
 from quorate.judge.judgement import Judgement
-from quorate.runs.clock_rates import paired
 from quorate.runs.repeats import measures
 
 COMPARED = re.compile(r" detection$| reads: (?!fault → membership)| (reads|writes), longest$")

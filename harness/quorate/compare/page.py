@@ -11,17 +11,17 @@ from typing import Any
 from pydantic import TypeAdapter, ValidationError
 from rich.console import Console
 
+from quorate.compare.answer import ANSWERS, cells, counts
+from quorate.compare.comparison import Comparison, Outcome, Pair
+from quorate.compare.drawing import draw_distributions
+from quorate.compare.effect import LEVEL, Measure
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
-from quorate.report.answer import ANSWERS, cells, counts
-from quorate.report.drawing import draw_distributions
 from quorate.report.overview import Run
 from quorate.report.page import write_page
 from quorate.report.sentences import sentence
 from quorate.report.verdicts import Rows, table
-from quorate.runs.comparison import Comparison, Outcome, Pair
-from quorate.runs.effect import LEVEL, Measure
 from quorate.runs.rows import Row, Standing, answer
 from quorate.runs.run_folder import read_values
 

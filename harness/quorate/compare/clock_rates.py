@@ -1,12 +1,10 @@
 """Tests are compared only at one clock rate: slower clocks make the same cluster look quicker."""
 
-from collections.abc import Mapping, Sequence
-from math import isnan, nan
-from pathlib import Path
+from collections.abc import Sequence
+from math import isnan
 
 from quorate.judge.judgement import Judgement
 from quorate.runs.repeats import valid
-from quorate.runs.run_folder import FACTS, read_values
 
 ADAPTIVE = 0.0
 """Stands for the rate of a clock that follows the work. It keeps the nodes' speed the same."""
@@ -15,17 +13,6 @@ ADAPTIVE = 0.0
 def rate_of(judged: Judgement) -> float | None:
     """Return the rate by which a test is compared with others."""
     return ADAPTIVE if judged.mean_clock_rate else judged.clock_rate
-
-
-def with_rates(run: Path, verdicts: Mapping[str, Judgement]) -> dict[str, Judgement]:
-    """Give the verdicts of an earlier release the rate of their run; NaN if it had several."""
-    unstated = [test for test, one in verdicts.items() if one.clock_rate is None]
-    text = read_values(run / FACTS).get("clock_rate") if unstated else None
-    try:
-        update = {"clock_rate": None if text is None else float(str(text))}
-    except ValueError:
-        update = {"clock_rate": nan}
-    return {**verdicts, **{test: verdicts[test].model_copy(update=update) for test in unstated}}
 
 
 def same(one: float | None, other: float | None) -> bool:

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 from math import isfinite
 from zlib import crc32
 
+from quorate.compare.clock_rates import matching, mismatch
+from quorate.compare.promises import Growth, Promise, Promises, Reading, growth, guests_of
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.record.finding import Finding
 from quorate.record.rules.catalogue import sentence
-from quorate.runs.clock_rates import matching, mismatch
-from quorate.runs.promises import Growth, Promise, Promises, Reading, growth, guests_of
 from quorate.runs.repeats import lines_of_all, plain_name, valid
 from quorate.runs.rows import Row, Standing, row_name
 

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from quorate.compare.effect import cut_short
 from quorate.judge.judgement import Judgement
-from quorate.runs.effect import cut_short
 from quorate.runs.repeats import valid
 
 

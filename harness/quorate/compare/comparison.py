@@ -9,27 +9,27 @@ from dataclasses import dataclass, replace
 from itertools import chain
 from pathlib import Path
 
-from quorate.errors import InputError
-from quorate.judge.judgement import Judgement
-from quorate.runs.clock_rates import matching, with_rates
-from quorate.runs.effect import Measure, compared
-from quorate.runs.junit import cases
-from quorate.runs.margins import Margin, margins
-from quorate.runs.outcome import (
+from quorate.compare.clock_rates import matching
+from quorate.compare.effect import Measure, compared
+from quorate.compare.margins import Margin, margins
+from quorate.compare.one_test import (
     NewGap as NewGap,
     Outcome as Outcome,
     earlier,
     outcome_of,
     pooled_rows,
 )
+from quorate.compare.warnings import new_warnings
+from quorate.errors import InputError
+from quorate.judge.judgement import Judgement
+from quorate.runs.junit import cases
 from quorate.runs.repeats import REPEAT, lines_of, plain_name
+from quorate.runs.results import verdicts
 from quorate.runs.rows import Row, Standing, accepting
 from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.statement import read_statement
-from quorate.runs.store import stored
 from quorate.runs.test_file import by_current_ids, folder_name
 from quorate.runs.versions import Package, packages_of
-from quorate.runs.warnings import new_warnings
 
 Pair = tuple[Path | None, Path]
 """The folders of a run before the change, if there was one, and of one after it."""
@@ -109,13 +109,6 @@ def _with_cause(row: Row, pairs: Sequence[Pair]) -> Row:
     return row
 
 
-def verdicts(run: Path) -> dict[str, Judgement]:
-    """Return the verdicts of a run by test. A test that injects no fault has pytest's result."""
-    results = {case.test: case.result for case in cases(run) if case.cluster_s is None}
-    plain = {test: result for test, result in results.items() if result}
-    return plain | with_rates(run, stored(run))
-
-
 def own_verdicts(run: Path) -> dict[str, Judgement]:
     """Return the verdicts of a run. A test that another one's fault has served gets all of that."""
     found = verdicts(run)
@@ -126,12 +119,6 @@ def served(run: Path) -> dict[str, str]:
     """Return, for a test that had no fault of its own, the one in which it was judged."""
     found = (case for case in cases(run) if case.judged_in)
     return {case.test: f"{case.test.rpartition('::')[0]}::{case.judged_in}" for case in found}
-
-
-def skipped(runs: Iterable[Path]) -> dict[str, str]:
-    """Return why each test was skipped. An invalid one that was to run again is none of them."""
-    found = (case for run in runs for case in cases(run))
-    return {case.test: case.skipped for case in found if case.skipped and not case.runs_again}
 
 
 def by_test(runs: Iterable[dict[str, Judgement]]) -> dict[str, list[Judgement]]:
