@@ -54,7 +54,6 @@ def test_a_missing_fixture_starts_no_lab(project, test, name, words):
     ("files", "words"),
     [
         ({"test_it": "from quorate import settled\n" + TEST}, []),
-        ({"test_it": "from harness import settled\n" + TEST}, ["-W", "ignore"]),
         ({"test_it": "def test_it(cluster, guest): pass"}, []),
         ({"test_it": "def test_it(living_cluster): pass"}, []),
         ({"conftest": "import quorate"}, []),

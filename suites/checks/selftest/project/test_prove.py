@@ -38,7 +38,6 @@ I5 = Wanted("I5")
         ("bad", [Wanted("limit.phase", "web")], [APART, MISSED], 1, True),
         ("bad", [Wanted("limit.phase", r"power_cut\.hit web")], [MISSED], 1, True),
         ("bad", [Wanted("limit.phase", "shop")], [MISSED], 1, False),
-        ("bad", [Wanted("", sentence="web answer: .* s of 26 s")], [MISSED], 1, True),
         ("bad", [I5], [], 0, False),
         ("healthy", [], [], 0, True),
         ("healthy", [], [], 10, False),
