@@ -101,6 +101,7 @@ def _is_harmless(
         return False
     there = {part.need[1:3] for part in vm_parts.every(old) if part.is_usual}
     there |= {p.need[1:3] for p in vm_parts.every(new) if p.answer in ("moves", "on each node")}
+    there -= {part.need[1:3] for part in vm_parts.every(new) if part.answer == "taken"}
     return all(need[1:3] in there for one in devices[len(left) :] for need in needs_of_device(one))
 
 

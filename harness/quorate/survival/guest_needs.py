@@ -6,10 +6,15 @@ import re
 from collections.abc import Iterator
 from typing import Any, Literal, NamedTuple
 
-NeedKind = Literal["data", "state", "file", "package", "device", "network", "setup", "other"]
+NeedKind = Literal[
+    "data", "state", "file", "package", "device", "network", "setup", "exclusive", "other"
+]
 """`data`: the VM writes to it. `state`: its firmware or TPM does. `file`: it is only read.
 `package`: a package installs it. `device`: hardware or an address of the node. `setup`: a property
-that nodes usually share. `other`: anything else, also an element that is not known here."""
+that nodes usually share. `exclusive`: only one VM of a node can have it. `other`: anything else,
+also an element that is not known here."""
+PORT = "TCP port"
+CONSOLE_PORTS = ("port", "tlsPort", "websocket")
 FILES_OF_GUEST = "os/loader os/kernel os/initrd os/dtb os/shim os/acpi/table"
 SETUP_OF_GUEST = {
     "memoryBacking/hugepages": "the huge pages",
@@ -76,10 +81,31 @@ def needs_of_device(device: Any) -> Iterator[GuestNeed]:
         yield from _guest_backend(device)
     else:
         yield GuestNeed("other", "device", f"<{device.tag}>", device)
+    yield from _guest_claims(device)
     for rom in device.iterfind("rom[@file]"):
         yield from _guest_file("ROM", rom.get("file"), rom)
     for secret in device.iterfind(".//secret"):
         yield GuestNeed("other", "libvirt secret", secret.get("uuid", ""), secret)
+
+
+def _guest_claims(device: Any) -> Iterator[GuestNeed]:
+    """Yield the fixed ports and names of `device`, which must be free on the node."""
+    claims = []
+    if device.tag == "graphics":
+        keys = ("websocket",) if device.get("autoport") == "yes" else CONSOLE_PORTS
+        claims += [(PORT, device.get(key), device) for key in keys]
+    elif device.get("type") == "server":
+        claims += [(PORT, one.get("port"), one) for one in device.iterfind("source")]
+    elif device.get("type") == "tcp":
+        claims += [(PORT, e.get("service"), e) for e in device.iterfind("source[@mode='bind']")]
+    for one in device.iterfind("cid") if device.tag == "vsock" else ():
+        claims += [("vsock address", one.get("address"), one)] * (one.get("auto") != "yes")
+    for noun, number, element in claims:
+        if re.fullmatch(r"[1-9]\d{0,9}", number or ""):
+            yield GuestNeed("exclusive", noun, number, element)
+    for one in device.iterfind("target[@dev]") if device.tag == "interface" else ():
+        if not re.match(r"vnet|macvtap|macvlan", one.get("dev")):  # libvirt renames these
+            yield GuestNeed("exclusive", "tap device", one.get("dev"), one)
 
 
 def _guest_file(noun: str, text: str | None, element: Any) -> Iterator[GuestNeed]:
@@ -111,7 +137,7 @@ def _guest_disk(disk: Any, layer: Any) -> Iterator[GuestNeed]:
     kind: NeedKind = "file" if is_read else "data"
     for source in layer.iterfind("source"):
         path = source.get("dev") or source.get("file") or source.get("dir") or ""
-        is_optional = source.get("startupPolicy") in ("optional", "requisite")
+        is_optional = source.get("startupPolicy") == "optional"  # a boot needs a `requisite` one
         if is_optional and is_read:
             continue
         if source.get("protocol"):

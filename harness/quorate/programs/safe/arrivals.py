@@ -11,7 +11,7 @@ from quorate.programs.safe.aftermath import Harm
 from quorate.programs.safe.members import Members
 from quorate.programs.safe.outputs import pairs, placement
 from quorate.programs.safe.scheduler import Simulation
-from quorate.survival.guest_needs import needs_of_guest
+from quorate.survival.guest_needs import PORT, needs_of_guest
 
 TOLD = ("drbd", "Filesystem", "symlink", "IPaddr", "IPaddr2", "VirtualDomain", "ping", "Dummy")
 """Agents of which the parameters tell all that they bring to a node."""
@@ -69,6 +69,9 @@ class Arrival:
         except ParseError:
             yield f"{path} on {self._node} is no definition of a VM"
             return
+        for port in (one.name for one in needs_of_guest(definition) if one.noun == PORT):
+            if self._run(f"ss -Hltn sport = :{port}").strip():
+                yield f"the {PORT} {port} is in use on {self._node}"
         for _, noun, name, _, kind in (one for one in needs_of_guest(definition) if one.probe):
             if kind == "path":
                 is_missing = self._lacks_path(name)

@@ -9,6 +9,7 @@ from quorate.site.takeover import vm_parts
 CAVEATS: tuple[tuple[vm_parts.Answer, tuple[str, ...], str], ...] = (
     ("stays", ("data", "file"), "fails to start, or starts with old data: no resource moves {}"),
     ("stays", ("device",), "may fail to start: it leaves {} behind"),
+    ("taken", (), "fails to start if another VM has {} there"),
     ("unknown", (), "starts only if its new node has {}"),
     ("stays", ("state",), "starts without {}"),
 )
@@ -22,11 +23,11 @@ def left_behind(site: Site) -> Iterator[Drift]:
     for answer, kinds, caveat in CAVEATS:
         for part in vm_parts.at_risk(site, answer, *kinds):
             if part.need.kind != "state" or part.need.element.tag == "tpm":
-                yield Drift(
-                    part.place,
-                    "",
-                    part.label,
-                    caveat=f"{part.guest.id} {caveat.format(part.label)}",
-                    resource=part.guest.id,
-                    fails="maybe",
-                )
+                yield _drift(part, caveat)
+    for part in vm_parts.deleted_tpms(site):
+        yield _drift(part, "loses {} at each stop")
+
+
+def _drift(part: vm_parts.Part, caveat: str) -> Drift:
+    text = f"{part.guest.id} {caveat.format(part.label)}"
+    return Drift(part.place, "", part.label, caveat=text, resource=part.guest.id, fails="maybe")

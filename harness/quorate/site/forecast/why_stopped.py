@@ -6,11 +6,10 @@ from typing import NamedTuple
 
 from quorate.site.fencing import levels as fencing
 from quorate.site.forecast.simulation import State
-from quorate.site.once import once
 from quorate.site.pacemaker import locations
 from quorate.site.pacemaker.node_attributes import has_state
-from quorate.site.read.cib import INFINITY, Resource, score
-from quorate.site.read.constraints import End, references
+from quorate.site.read.cib import Resource
+from quorate.site.read.constraints import End
 from quorate.site.site import Site
 
 LEFT_BEHIND = ("cli-", "drbd-fence-by-handler")
@@ -98,22 +97,9 @@ def _bars(site: Site, ends: list[End], node: str, state: State) -> Iterator[Why]
             yield Why(obstacle.why, (obstacle.kind,))
         if (end.id, node) in site.cib.failed:
             yield Why(f"{end.id} has failed too often on {node}", ("failures",))
-        for other, constraint in _apart(site).get(end.id, {}).items():
+        for other, constraint in site.constraints.apart.get(end.id, {}).items():
             if node in state.running.get(other, ()):
                 yield Why(f"{constraint} keeps it away from {other} on {node}")
-
-
-@once
-def _apart(site: Site) -> dict[str, dict[str, str]]:
-    """Return for each resource those that it never runs with, and the constraint that says so."""
-    found: dict[str, dict[str, str]] = {}
-    for one in site.cib.find("constraints/rsc_colocation"):
-        if score(one.get("score")) <= -INFINITY:
-            names = [member.id for name in references(one) for member in site.cib.members(name)]
-            for name in names:
-                others = (other for other in names if other != name)
-                found.setdefault(name, {}).update(dict.fromkeys(others, one.get("id", "")))
-    return found
 
 
 def _fits(site: Site, one: Resource, node: str, state: State) -> bool:

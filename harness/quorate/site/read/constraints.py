@@ -74,6 +74,18 @@ class Constraints:
         )
         return Links([*links, *back])
 
+    @cached_property
+    def apart(self) -> dict[str, dict[str, str]]:
+        """For each resource: those that it never runs with, and the constraint that says so."""
+        found: dict[str, dict[str, str]] = {}
+        for one in self._cib.find("constraints/rsc_colocation"):
+            if score(one.get("score")) <= -INFINITY:
+                names = [each.id for name in references(one) for each in self._cib.members(name)]
+                for name in names:
+                    others = (other for other in names if other != name)
+                    found.setdefault(name, {}).update(dict.fromkeys(others, one.get("id", "")))
+        return found
+
     def _is_single(self, end: End) -> bool:
         one = self._cib.resources[end.id]
         return not one.is_clone or (end.promoted and one.meta["promoted-max"].number < 2)

@@ -41,6 +41,32 @@ def device_stays_behind(site: Site) -> Hits:
     yield from _hits(vm_parts.at_risk(site, "stays", "device"))
 
 
+@rule("error")
+def port_taken(site: Site) -> Hits:
+    """A VM has a fixed port or device name that another VM can hold on the same node.
+
+    After a failover the VM that comes second does not start ("Failed to reserve port"). A console
+    with `autoport='yes'` takes the lowest free port from 5900.
+
+    In FILE, write `autoport='yes'` in <graphics>, or give each VM its own port above 6000. Each
+    serial port, vsock address and tap device needs its own number or name, too.
+    """
+    yield from _hits(part for part in vm_parts.every(site) if part.answer == "taken")
+
+
+@rule("error")
+def tpm_state_deleted(site: Site) -> Hits:
+    """Each stop or move of a VM deletes the keys of its TPM.
+
+    Pacemaker starts the VM as a transient one, and libvirt deletes the TPM state of such a VM when
+    it ends. BitLocker then asks for its recovery key.
+
+    Write `persistent_state='yes'` in the <backend> of the TPM in FILE, on each node. A VM that runs
+    now still loses its keys at its next stop, so first suspend BitLocker or save its recovery key.
+    """
+    yield from _hits(vm_parts.deleted_tpms(site))
+
+
 def _loses_keys(site: Site) -> Severity:
     parts = vm_parts.at_risk(site, "stays", "state")
     return "warning" if any(part.need.element.tag == "tpm" for part in parts) else "note"
@@ -53,8 +79,8 @@ def firmware_state_stays_behind(site: Site) -> Hits:
     After a failover the VM starts with new or old ones. BitLocker then asks for its recovery key,
     and a boot entry can be missing.
 
-    Put that path on a file system of the cluster. UEFI variables that no longer change can be
-    copied to each node while the VM is off.
+    Put that path on a file system of the cluster. A TPM also needs `persistent_state='yes'` in its
+    <backend>. UEFI variables that no longer change can be copied to each node while the VM is off.
     """
     yield from _hits(vm_parts.at_risk(site, "stays", "state"))
 

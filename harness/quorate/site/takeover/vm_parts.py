@@ -15,17 +15,22 @@ from quorate.site.pacemaker import locations, storage_dependencies, storage_laye
 from quorate.site.read.cib import Resource
 from quorate.site.read.constraints import End
 from quorate.site.read.source import Place
+from quorate.site.read.xml import Element
 from quorate.site.site import Site
-from quorate.site.takeover import moved_paths, start_requirements, unmet_requirements
+from quorate.site.takeover import moved_paths, rivals, start_requirements, unmet_requirements
 from quorate.survival.guest_needs import GuestNeed, needs_of_guest
 
-Answer = Literal["moves", "on each node", "stays", "missing", "unknown"]
+Answer = Literal["moves", "on each node", "stays", "missing", "taken", "unknown"]
 """`moves`: a resource or DRBD brings it along. `stays`: another node has at most an old copy, or
-another device. `missing`: a node that was read lacks it, which is an obstacle there."""
+another device. `missing`: a node that was read lacks it, which is an obstacle there.
+`taken`: another VM can hold it on a node where both may run."""
 SAN = re.compile(r"/dev/disk/by-path/.*(iscsi|-fc-)|/dev/mapper/(mpath|3[\da-f]{16})|/dev/rbd")
 BY_SERIAL = re.compile(
-    r"/dev/disk/by-id/(wwn|scsi|dm-uuid-mpath|nvme-eui)|/dev/mapper/3[\da-f]{16}"
+    r"/dev/disk/by-id/(wwn-|(scsi|dm-uuid-mpath)-[23]|nvme-eui)|/dev/mapper/3[\da-f]{16}"
 )
+"""Names that only one disk in the world has. Other names of SCSI hold a vendor's own text."""
+BY_LABEL = re.compile(r"/dev/disk/by-(id/(scsi|dm-uuid-mpath)-|(part)?(uuid|label)/)")
+"""Names that a shared disk can have, but also two local ones."""
 SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.glusterfs", "gfs2", "ocfs2")
 
 
@@ -71,6 +76,17 @@ def maybe_shared(site: Site) -> list[Part]:
     return [part for part in usual if part.need.kind in ("data", "state")]
 
 
+def deleted_tpms(site: Site) -> Iterator[Part]:
+    """Yield the TPMs whose state libvirt deletes when Pacemaker stops or moves their VM.
+
+    VirtualDomain starts a transient VM. Wherever its state lies, only `persistent_state` keeps it.
+    """
+    for part in every(site):
+        backend = part.need.element.find("backend[@type='emulator']")
+        if backend is not None and backend.get("persistent_state") != "yes":
+            yield part
+
+
 def at_risk(site: Site, answer: Answer, *kinds: str) -> Iterator[Part]:
     """Yield the unusual parts with an answer, of the VMs that may change their node."""
     for part in every(site):
@@ -97,6 +113,8 @@ def _may_move(site: Site, guest: Resource) -> bool:
 
 
 def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
+    if need.kind == "exclusive":
+        return "taken" if _is_taken(site, guest, need) else "on each node", False
     if need.noun == "network disk on":
         hosts = need.name.split()
         is_local = len(hosts) == 1 and member_at(site, hosts[0])
@@ -119,6 +137,29 @@ def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]
     return "unknown", need.kind in ("package", "network", "setup")
 
 
+def _is_taken(site: Site, guest: Resource, need: GuestNeed) -> bool:
+    """Return whether a VM that can meet `guest` on a node may hold `need` there."""
+    apart, nodes = site.constraints.apart.get(guest.id, {}), {*_nodes(site, guest)}
+    neighbours = [
+        (root, claims)
+        for other, (root, claims, places) in _claims(site).items()
+        if other is not guest and other.id not in apart and (nodes & places or not site.nodes)
+    ]
+    others = (claim for _, claims in neighbours for claim in claims)
+    return rivals.is_taken(need, others, (root for root, _ in neighbours))
+
+
+@once
+def _claims(site: Site) -> dict[Resource, tuple[Element, list[GuestNeed], set[str]]]:
+    """Return for each VM its definition, its exclusive needs, and the nodes where it may run."""
+    found = {}
+    for guest in site.cib.of_type("VirtualDomain"):
+        if own := site.definition_of(guest):
+            claims = [need for need in needs_of_guest(own.root) if need.kind == "exclusive"]
+            found[guest] = own.root, claims, {*_nodes(site, guest)}
+    return found
+
+
 def _is_cluster_address(site: Site, address: str) -> bool:
     return any(one.params["ip"].text == address for one in site.cib.of_type("IPaddr", "IPaddr2"))
 
@@ -134,7 +175,7 @@ def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
         return "unknown", True
     if not site.cib.whole:  # files that show some of a VM's storage usually show all of it
         return "unknown", not storage_layers.below(site, guest)
-    is_open = BY_SERIAL.match(path) or re.match(r"/dev/disk/by-(part)?(uuid|label)/", path)
+    is_open = BY_SERIAL.match(path) or BY_LABEL.match(path)
     return "unknown" if is_open else "stays", False
 
 

@@ -50,6 +50,15 @@ def test_what_needs_nothing_of_a_node_passes(gate):
     assert (open_texts(rows), len(rows)) == ({}, 3)
 
 
+@pytest.mark.parametrize(("port", "rows"), [(6001, ["part:shop:graphics"]), (6002, [])])
+def test_a_fixed_port_passes_only_if_no_other_vm_has_it(gate, port, rows):
+    console = "<graphics type='vnc' port='{}' autoport='no' listen='127.0.0.1'/>"
+    found, _ = gate(
+        device("shop", console.format(port)), both=[device("mail", console.format(6001))]
+    )
+    assert [name for name in open_texts(found) if name.startswith("part:")] == rows
+
+
 def test_a_hint_for_windows_passes_but_not_the_loss_of_acpi(gate):
     hints = "<hyperv><relaxed state='on'/></hyperv>"
     acpi = [(f"{vm}.xml", "<devices>", "<features><acpi/></features><devices>") for vm in VMS]

@@ -105,6 +105,14 @@ def test_no_node_is_taken_out_if_its_vm_cannot_start_on_the_other(two, devices, 
     assert (status, bool(two.changes), why in output) == (bool(why), not why, True)
 
 
+@pytest.mark.parametrize("listening", ["LISTEN 0 1 127.0.0.1:5901 0.0.0.0:*\n", ""])
+def test_no_node_is_taken_out_if_the_port_of_its_vm_is_in_use_on_the_other(two, listening):
+    two.start(VM, location("web", "alpha", 50)).prints("bravo", "ss", listening)
+    two.write("bravo", "/etc/web.xml", DOMAIN.format("<graphics type='vnc' port='5901'/>"))
+    status, output = paste(two, "Take out")
+    assert (status, "port 5901 is in use on bravo" in output) == (bool(listening),) * 2
+
+
 def test_what_moves_with_a_vm_is_not_missed_on_its_new_node(two):
     mount = pairs("instance_attributes", "fs", directory="/etc/")
     files = primitive("fs", mount, "ocf:heartbeat:Filesystem")

@@ -20,11 +20,18 @@ def disk(source, more="", device="disk"):
     return f"<disk device='{device}'><source {source}/>{more}</disk>"
 
 
+def tpm(keeps="", folder=""):
+    source = f"<source type='dir' path='{folder}'/>" if folder else ""
+    return f"<tpm><backend type='emulator' {keeps}>{source}</backend></tpm>"
+
+
+KEEPS = "persistent_state='yes'"
+NFS = (f"{MOUNT} device=nas:/images fstype=nfs",)
 IMAGE = disk("file='/srv/images/b.qcow2'")
 PARTS = [
     (disk("dev='/dev/guests/spool'"), (), "stays", DISK),
     (IMAGE, (), "stays", DISK),
-    (IMAGE, (f"{MOUNT} device=nas:/images fstype=nfs",), "moves", ""),
+    (IMAGE, NFS, "moves", ""),
     (IMAGE, (f"{MOUNT} device=/dev/guests/images fstype=xfs",), "stays", DISK),
     (IMAGE, (f"{MOUNT} device=/dev/sdb fstype=xfs\\nclone all images",), "stays", DISK),
     (IMAGE, ("crm.txt | | location never mail -inf: west",), "stays", ""),
@@ -53,7 +60,12 @@ PARTS = [
     ("<serial type='dev'><source path='/dev/ttyS0'/></serial>", (), "stays", DEVICE),
     ("<graphics type='vnc' listen='192.0.2.11'/>", (), "stays", DEVICE),
     ("<tpm><backend type='passthrough'/></tpm>", (), "stays", DEVICE),
-    ("<tpm><backend type='emulator'/></tpm>", (), "stays", STATE),
+    (tpm(KEEPS), (), "stays", STATE),
+    (tpm(KEEPS, "/srv/images/tpm"), NFS, "moves", ""),
+    (tpm(folder="/srv/images/tpm"), NFS, "moves", "tpm-state-deleted"),
+    (tpm("persistent_state='no'", "/srv/images/tpm"), NFS, "moves", "tpm-state-deleted"),
+    (tpm(), ("crm.txt | | location never mail -inf: west",), "stays", "tpm-state-deleted"),
+    (disk("file='/srv/a.iso' startupPolicy='requisite'", device="cdrom"), (), "unknown", UNKNOWN),
     ("<interface type='vhostuser'/>", (), "unknown", UNKNOWN),
     ("<teleporter/>", (), "unknown", UNKNOWN),
 ]
@@ -94,6 +106,52 @@ def test_the_forecast_names_the_disk_that_stays_behind(tmp_path):
     cut = checked(with_devices(tmp_path, IMAGE)).forecasts[0]
     [alarm] = filter(site_words.is_alarm, site_words.outcome(cut))
     assert alarm.endswith("old data: no resource moves the disk /srv/images/b.qcow2")
+
+
+def console(keys, kind="vnc"):
+    return f"<graphics type='{kind}' {keys}/>"
+
+
+def serial(host):
+    return f"<serial type='tcp'><source mode='bind' host='{host}' service='4555'/></serial>"
+
+
+FIXED = console("port='5901' autoport='no' listen='127.0.0.1'")
+VSOCK = "<vsock><cid auto='{}' address='3'/></vsock>"
+TAP = "<interface type='user'><target dev='{}'/></interface>"
+PINNED = "crm.txt | | location a mail -inf: west\\nlocation b shop -inf: east"
+
+
+@pytest.mark.parametrize(
+    ("mail", "shop", "edits", "refused"),
+    [
+        (FIXED, FIXED, (), ["mail", "shop"]),
+        (FIXED, console("tlsPort='5901' port='5910'", "spice"), (), ["mail", "shop"]),
+        (console("port='5900'"), console("autoport='yes'"), (), ["mail"]),
+        (serial("127.0.0.1"), serial("0.0.0.0"), (), ["mail", "shop"]),
+        (VSOCK.format("no"), VSOCK.format("no"), (), ["mail", "shop"]),
+        (TAP.format("tap0"), TAP.format("tap0"), (), ["mail", "shop"]),
+        (FIXED, console("port='5902'"), (), []),
+        (FIXED, console("port='5901' autoport='yes'"), (), []),
+        (FIXED, FIXED, ("crm.txt | | colocation apart -inf: mail shop",), []),
+        (FIXED, FIXED, (PINNED,), []),
+        (serial("127.0.0.1"), serial("127.0.0.2"), (), []),
+        (VSOCK.format("yes"), VSOCK.format("yes"), (), []),
+        (TAP.format("vnet0"), TAP.format("vnet0"), (), []),
+    ],
+)
+def test_vms_that_can_meet_need_their_own_ports(tmp_path, mail, shop, edits, refused):
+    second = (
+        "crm.txt | | primitive shop VirtualDomain config=/etc/guests/shop.xml",
+        f"shop.xml | | <domain type='kvm'><name>shop</name><devices>{shop}</devices></domain>",
+    )
+    site = Site(find(with_devices(tmp_path, mail, *second, *edits)))
+    assert [hit.text.partition(":")[0] for hit in RULES["port-taken"].hits(site)] == refused
+
+
+def test_the_forecast_names_the_keys_that_a_stop_deletes(tmp_path):
+    cut = checked(with_devices(tmp_path, tpm(folder="/srv/images/tpm"), *NFS)).forecasts[0]
+    assert "mail loses the TPM state in /srv/images/tpm" in " ".join(site_words.outcome(cut))
 
 
 def test_the_comment_that_libvirt_writes_is_no_unread_line(tmp_path):
