@@ -5,11 +5,11 @@ from typing import Annotated
 
 import typer
 
-from quorate.cli.launch import launch
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.project.folder import option_name, with_joined_values
+from quorate.project.launch import launch
 
 _MINUTES = typer.Option(min=1, max=7 * 24 * 60, help="Begin no schedule after this time.")
 _SEED = typer.Option(min=0, show_default="a new one", help="Makes the same choices again.")

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 import typer
 
-from quorate.cli.launch import PLUGINS, Launch
 from quorate.cli.output import write
 from quorate.errors import Exit, LabError
 from quorate.explore.coverage import coverage
@@ -18,6 +17,7 @@ from quorate.explore.search import Search
 from quorate.explore.store import Result, Store
 from quorate.judge.judgement import Verdict
 from quorate.lab.capsule import Capsule
+from quorate.project.launch import PLUGINS, Launch
 from quorate.pytest_plugin.options import OPTIONS, destination
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.record.events import FaultStep

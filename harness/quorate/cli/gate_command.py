@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Annotated, NoReturn
 import typer
 
 from quorate.changes.change import load_change
-from quorate.cli.launch import launch
 from quorate.cli.options import Accept, Selection, app, listed
 from quorate.cli.output import write
 from quorate.cli.site_commands import compared, one_cluster
@@ -21,13 +20,14 @@ from quorate.gate import words
 from quorate.gate.choice import BLIND_MINUTES, MINUTES, Choice, choose
 from quorate.gate.twins import Twins, of_difference
 from quorate.project.folder import has_option
+from quorate.project.launch import launch
 from quorate.report import site_check
 from quorate.runs.pytest_process import Ended, only_lists, run_pytest
 from quorate.runs.rows import Row, answer, has_failed
 from quorate.runs.run_folder import make_run, point_latest
 
 if TYPE_CHECKING:
-    from quorate.cli.gating import Gating
+    from quorate.gate.gating import Gating
 
 ROUNDS = 3
 _CHANGE = typer.Argument(
@@ -75,7 +75,7 @@ def gate(
     choice, and run on both sides in turn. -v prints the whole check and all tables. Exits with 1 if
     something is worse, and otherwise with 10 if something is unknown.
     """
-    from quorate.cli.gating import Gating, given_file  # pytest is slow to import
+    from quorate.gate.gating import Gating, given_file  # pytest is slow to import
 
     given = [*[f"--quorate-plan={plan}"] * bool(plan), *(selection or ())]
     screen, real = _Screen(given, listed(accept), anyway), listed(guest)

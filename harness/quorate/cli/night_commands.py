@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 
-from quorate.cli.launch import Launch, launch
 from quorate.cli.options import Accept, Runs, app, listed
 from quorate.cli.output import write
 from quorate.errors import InputError
@@ -15,6 +14,7 @@ from quorate.judge.judgement import Verdict
 from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
 from quorate.project.folder import option_name
+from quorate.project.launch import Launch, launch
 from quorate.runs import night as nights
 from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.results import verdicts

@@ -10,13 +10,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Self
 
-from quorate.cli.collecting import Collecting, take_down
 from quorate.cli.explore_command import new_seed
 from quorate.cli.exploring import Exploration
-from quorate.cli.launch import Launch
 from quorate.cli.output import write
 from quorate.compare.answer import open_rows
 from quorate.errors import Exit, InputError, LabError
+from quorate.gate.collecting import Collecting, take_down
 from quorate.judge.derived_limits import DEFAULT
 from quorate.night.answer import answer_night
 from quorate.night.hours import ENDING_S, LAST_TEST_S
@@ -27,6 +26,7 @@ from quorate.night.origin import Origin, begin_night
 from quorate.night.plan import NightPlan, ordered, plan_night
 from quorate.night.running import prove_night, run, run_night
 from quorate.progress import reporter
+from quorate.project.launch import Launch
 from quorate.runs.night import Night
 from quorate.runs.pytest_process import LISTS, ORDINARY, Ended, chosen
 

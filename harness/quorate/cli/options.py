@@ -8,9 +8,9 @@ from typing import Annotated, Literal
 import typer
 
 from quorate.cli.help import BY_HAND, GROUPS, App, Group
-from quorate.cli.launch import lab_defaults
 from quorate.errors import Exit, InputError
 from quorate.paths import HOME, given_path, reports_of
+from quorate.project.launch import lab_defaults
 
 LAB_DIR = HOME / ".lab"
 REPORTS = Path(os.path.relpath(reports_of(Path.cwd())))

@@ -10,7 +10,6 @@ from typing import Annotated
 import typer
 
 from quorate.cli.in_tree import lacks_lab
-from quorate.cli.launch import launch
 from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
@@ -18,6 +17,7 @@ from quorate.files import write_text
 from quorate.paths import IN_CHECKOUT, PACKAGE, project_at
 from quorate.plan import schema
 from quorate.project.folder import shipped_suites
+from quorate.project.launch import launch
 from quorate.project.upgrade import upgrade_files
 
 EXAMPLES = PACKAGE / "examples"

@@ -6,9 +6,9 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Protocol, Self
 
+from quorate.build.estimate import Estimate
 from quorate.build.sides import Sides
 from quorate.gate.choice import Candidate
-from quorate.gate.estimate import Estimate
 from quorate.lab.state import State
 from quorate.night.hours import Hours
 from quorate.paths import project_at
@@ -16,7 +16,7 @@ from quorate.plan.plan import Plan
 from quorate.project.folder import has_option, options_of
 from quorate.runs.rows import Row
 
-PLUGIN = ("-p", "quorate.pytest_plugin.night")
+PLUGIN = ("-p", "quorate.night.plugin")
 
 
 @dataclass(frozen=True)

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from pathlib import Path
 
+from quorate.build.estimate import LOOK_S
 from quorate.compare.one_test import RUNS_FOR_A_RACE
 from quorate.errors import Exit
 from quorate.gate.choice import Candidate
-from quorate.gate.estimate import LOOK_S
 from quorate.night import clusters
 from quorate.night.answer import Blame, blames
 from quorate.night.history import History

@@ -8,7 +8,7 @@ from contextlib import suppress
 import pytest
 
 from quorate import progress
-from quorate.gate.estimate import Estimate
+from quorate.build.estimate import Estimate
 from quorate.plan.features import FEATURES, has
 from quorate.progress import minutes, reporter
 from quorate.pytest_plugin.settings import settings, sides

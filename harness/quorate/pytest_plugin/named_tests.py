@@ -17,7 +17,7 @@ from quorate.pytest_plugin.use import USED
 from quorate.runs.pytest_process import CHOSEN
 
 ALL = "suites"
-NIGHT = "quorate.pytest_plugin.night"
+NIGHT = "quorate.night.plugin"
 """With this plugin or with `CHOSEN`, a command that names no test means all."""
 OWN_FIRST = pytest.StashKey[bool]()
 """Set if `-m` or `-k` chooses among Quorate's tests only where none of the project's fits."""

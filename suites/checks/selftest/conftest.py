@@ -8,9 +8,10 @@ from importlib import metadata
 import pytest
 from jinja2 import Environment, FileSystemBytecodeCache
 from quorate.build import living
-from quorate.cli import gate_command, gating, lab_commands, night_steps, status_command
+from quorate.cli import gate_command, lab_commands, night_steps, status_command
 from quorate.cli.run import load as load_commands
 from quorate.faults import inject
+from quorate.gate import gating
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.plan.load import load

@@ -61,7 +61,7 @@ def own_process():
 def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here, pytester, capsys):
     Path("interrupt-b").touch()
     assert quorate(*OWN).code == Exit.INTERRUPTED
-    listed = pytester.runpytest("-p", "quorate.pytest_plugin.night", "--co", "test_own.py")
+    listed = pytester.runpytest("-p", "quorate.night.plugin", "--co", "test_own.py")
     assert "the night continues: 1 judged, 2 left" in listed.outlines
     capsys.readouterr()
     Path("interrupt-b").unlink()

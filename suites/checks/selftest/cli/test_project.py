@@ -4,10 +4,10 @@ import os
 from pathlib import Path
 
 import pytest
-from quorate.cli.launch import lab_defaults, launch
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
 from quorate.plan.schema import schema
+from quorate.project.launch import lab_defaults, launch
 from quorate.runs.test_file import by_current_ids
 
 pytest_plugins = ["pytester"]

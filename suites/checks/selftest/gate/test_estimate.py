@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from quorate.gate.estimate import AROUND_S, Estimate
+from quorate.build.estimate import AROUND_S, Estimate
 from quorate.plan.load import load
 
 TEST = "test_own.py::test_cut[web]"

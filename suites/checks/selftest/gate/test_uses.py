@@ -4,10 +4,10 @@ import re
 from pathlib import Path
 
 import pytest
-from quorate.cli.gating import Gating
 from quorate.compare.one_test import short_name
 from quorate.gate.choice import deciding
 from quorate.gate.concerns import NO_SETTING, Concern, Concerns, is_blind
+from quorate.gate.gating import Gating
 from quorate.gate.settings import AREAS, Setting, of_plan
 from quorate.gate.topics import FAULTS, INSIDE, NO_FAULT, QUICKER, SETTINGS, TOPICS, Use, use_of
 from quorate.plan.load import load

@@ -5,11 +5,11 @@ import time
 from pathlib import Path
 
 import pytest
+from quorate.build.estimate import Estimate
 from quorate.build.sides import Sides
 from quorate.errors import Exit
 from quorate.gate import parts
 from quorate.gate.choice import Candidate
-from quorate.gate.estimate import Estimate
 from quorate.lab.state import State
 from quorate.night.answer import Blame, answer_night
 from quorate.night.hours import Hours

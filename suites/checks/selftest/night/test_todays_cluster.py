@@ -92,7 +92,7 @@ def test_the_last_good_cluster_stays_while_a_test_is_red(night):
 
 
 def test_an_existing_cluster_gets_no_second_run_and_no_word_on_changes(night, monkeypatch):
-    monkeypatch.setattr("quorate.cli.collecting.Collecting.is_here", False)
+    monkeypatch.setattr("quorate.gate.collecting.Collecting.is_here", False)
     night()
     done = night("--set=pacemaker.resource_stickiness=0")
     assert "last good" not in done.out
@@ -132,7 +132,7 @@ def test_a_wrong_project_is_refused(night, plan, more, why):
 
 
 def test_tests_that_wait_their_turn_do_not_spoil_a_night_but_a_red_one_does(night, monkeypatch):
-    monkeypatch.setattr("quorate.gate.estimate.LOOK_S", 40)
+    monkeypatch.setattr("quorate.build.estimate.LOOK_S", 40)
     first, _, third = (night("--minutes=1") for _ in range(3))
     assert (first.code, third.code) == (Exit.OK, Exit.OK)
     assert first.out.startswith("Passed: 1 passed, 0 failed, 0 invalid, 0 not run, 2 waiting")
@@ -147,7 +147,7 @@ def test_tests_that_wait_their_turn_do_not_spoil_a_night_but_a_red_one_does(nigh
 
 
 def test_a_night_that_is_quicker_than_its_estimate_takes_further_tests(night, monkeypatch):
-    monkeypatch.setattr("quorate.gate.estimate.LOOK_S", 200)
+    monkeypatch.setattr("quorate.build.estimate.LOOK_S", 200)
     assert night("--minutes=6").out.startswith("Passed: 3 passed")
     assert len(all_runs(Path("reports"))) == 3
 

@@ -43,7 +43,7 @@ def test_a_short_line_has_the_number_the_minutes_and_what_is_awaited(suite):
 
 
 def test_a_test_that_outlasts_its_estimate_is_called_late(suite, monkeypatch):
-    monkeypatch.setattr("quorate.gate.estimate.Estimate.test_s", lambda *_, **__: 0.0)
+    monkeypatch.setattr("quorate.build.estimate.Estimate.test_s", lambda *_, **__: 0.0)
     run(suite, CODE).stdout.fnmatch_lines(
         ["test 1 of 2, 1 min late, then about 1 min left: *", "test 2 of 2, 1 min late: *"]
     )

@@ -91,6 +91,6 @@ def test_a_failure_begins_with_its_statement(suite, verbose):
 
 
 def test_a_nightly_run_can_spare_a_test_its_repeats(suite):
-    once = ["-p", "quorate.pytest_plugin.night", "--quorate-once=selftest/test_one.py::test_it"]
+    once = ["-p", "quorate.night.plugin", "--quorate-once=selftest/test_one.py::test_it"]
     run(suite, "fail pass", "--confirm=1", *once).assert_outcomes(failed=1)
     assert not [*suite.path.glob("run/*/confirm-*")]

@@ -7,14 +7,13 @@ from contextlib import redirect_stdout
 
 import pytest
 
+from quorate.build.estimate import Estimate
 from quorate.build.sides import Sides
-from quorate.cli.launch import Launch
 from quorate.errors import InputError
 from quorate.fixtures.stack.configuration import configuration_of
 from quorate.fixtures.stack.templating import Unbuilt
 from quorate.gate import checked
 from quorate.gate.choice import Candidate
-from quorate.gate.estimate import Estimate
 from quorate.gate.parts import of_plans
 from quorate.gate.plan_files import files_of
 from quorate.gate.topics import FAULTS, INSIDE, TOPICS
@@ -24,6 +23,7 @@ from quorate.paths import SUITES
 from quorate.plan.features import has
 from quorate.plan.plan import Plan
 from quorate.project.folder import shipped_name
+from quorate.project.launch import Launch
 from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.runs.pytest_process import CHOSEN

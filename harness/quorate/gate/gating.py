@@ -9,17 +9,17 @@ from pathlib import Path
 import pytest
 import typer
 
-from quorate.cli.collecting import Collecting, take_down
-from quorate.cli.launch import launch
 from quorate.errors import InputError, LabError
 from quorate.gate.checked import LIMITS
 from quorate.gate.choice import Choice
+from quorate.gate.collecting import Collecting, take_down
 from quorate.gate.concerns import SCRIPT, concerns_of
 from quorate.gate.rounds import Rounds
 from quorate.gate.twins import Twins, enough_vms
 from quorate.lab import own_image
 from quorate.paths import project_at
 from quorate.project.folder import has_option, option_name, options_of, with_joined_values
+from quorate.project.launch import launch
 from quorate.site.twin import folder
 
 NAMES_TESTS = ("-k", "-m", "--lf", "--last-failed", "--pyargs")
