@@ -38,15 +38,20 @@ FAILURES = (Exception, pytest.fail.Exception, pytest.skip.Exception)
 """Exceptions that end a test. Those of pytest.fail and pytest.skip do not derive from Exception."""
 
 
-@pytest.hookimpl(wrapper=True)
-def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
-    """Collect evidence if the setup fails, and skip a test that the target does not support."""
+@pytest.hookimpl(specname="pytest_runtest_setup", tryfirst=True)
+def pytest_store_test(item: pytest.Item) -> None:
+    """Begin the test's folder. This is no wrapper, because it fails on a full disk."""
     if RUN in item.config.stash:
         if BEGAN not in item.config.stash:
             item.config.stash[BEGAN] = True
             point_latest(item.config.stash[RUN])
         if RECORDED & {*getattr(item, "fixturenames", ())}:
             test_file.write(folder_of(item), about(item))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
+    """Collect evidence if the setup fails, and skip a test that the target does not support."""
     _prepare_evidence(item)
     try:
         yield

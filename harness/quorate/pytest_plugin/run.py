@@ -18,12 +18,14 @@ from allure_pytest import plugin as allure_plugin
 from rich.console import Console
 
 from quorate.errors import InputError, LabError
+from quorate.files import write_bytes
 from quorate.judge.judgement import Judgement
 from quorate.progress import reporter
 from quorate.pytest_plugin.beat import Beat
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about, is_lab_failure
+from quorate.pytest_plugin.storing import Storing
 from quorate.pytest_plugin.unnamed import unnamed
 from quorate.pytest_plugin.use import home
 from quorate.report.allure import complete
@@ -71,6 +73,7 @@ def open_run(
     if not config.option.xmlpath and not hasattr(config, "workerinput"):
         config.option.xmlpath = str(run / "junit.xml")
         junitxml.pytest_configure(config)
+        config.stash[junitxml.xml_key].logfile = config.option.xmlpath  # pytest expands a `$`
         config.stash[junitxml.xml_key].pytest_sessionstart()
     milestones.facts.setdefault("began", now())
     if not hasattr(config, "workerinput"):
@@ -78,9 +81,7 @@ def open_run(
     if selected:
         config.pluginmanager.register(Beat())
         write_selection(run, _selection(config, selected, left_out))
-    handler = logging.FileHandler(run / "log.txt")
-    handler.setFormatter(logging.Formatter("%(asctime)s %(levelname)s %(message)s"))
-    logging.getLogger("quorate").addHandler(handler)
+    logging.getLogger("quorate").addHandler(Storing(config, run))
     logging.getLogger("quorate").setLevel(logging.DEBUG)
     reporter.remember_in(settings(config).state.root / "steps.json")
 
@@ -198,9 +199,9 @@ def pytest_terminal_summary(
     run = config.stash.get(RUN, None)
     judged, folders = (stored(run), judged_tests(run)) if run else ({}, {})
     if (junit := config.getoption("xmlpath", None)) and Path(junit).exists():
-        correct(
-            Path(junit), {test: "\n".join(leading(judged[test], folders[test])) for test in judged}
-        )
+        statements = {test: "\n".join(leading(judged[test], folders[test])) for test in judged}
+        with suppress(LabError):  # the file then keeps pytest's own messages
+            correct(Path(junit), statements)
     if judged:
         _count_gaps(terminalreporter, judged)
     if judged and not _is_brief(config):
@@ -259,7 +260,7 @@ def _finish(run: Path, config: pytest.Config) -> None:
     here, given = config.invocation_params.dir, config.option
     junit, allure = here / given.xmlpath, here / given.allure_report_dir
     if junit.is_file() and not (run / "junit.xml").exists():
-        shutil.copy(junit, run / "junit.xml")
+        write_bytes(run / "junit.xml", junit.read_bytes())
     if config.get_verbosity() > 0:
         _say(*summary(durations(run)))
     milestones.reach("end")

@@ -2,15 +2,16 @@
 
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import cached_property, wraps
 from operator import attrgetter
 from pathlib import Path
-from typing import Any, Concatenate, ParamSpec, TypeVar, cast
+from typing import Any, BinaryIO, Concatenate, ParamSpec, TypeVar, cast
 
 from pydantic import ValidationError
 
-from quorate.errors import Invalid, one_line
+from quorate.errors import Invalid, LabError, one_line
+from quorate.files import write_bytes
 from quorate.plan.topology import Topology
 from quorate.record.earlier_topology import earlier_topology
 from quorate.record.events import (
@@ -182,7 +183,7 @@ class Timeline:
         self._hearers: list[Callable[[Event], None]] = []
         self._lock = threading.Lock()
         self._path = file
-        self._file = file.open("wb") if file else None
+        self._file: BinaryIO | None = file.open("wb") if file else None
 
     def note(self, event: E) -> E:
         """Add an event and return it. Thread-safe."""
@@ -191,12 +192,22 @@ class Timeline:
             self._events.append(event)
             self._by_type.setdefault(type(event), []).append(event)
             if self._file:
-                self._file.write(line)
-                self._file.flush()
+                self._append(self._file, line)
             hearers = tuple(self._hearers)
         for hear in hearers:
             hear(event)
         return event
+
+    def _append(self, file: BinaryIO, line: bytes) -> None:
+        """After an error, nothing more is written: the record is then cut off, and has no hole."""
+        try:
+            file.write(line)
+            file.flush()
+        except OSError as error:
+            self._file = None
+            with suppress(OSError):
+                file.close()
+            raise LabError(f"{self._path}: cannot be written ({error.strerror})") from None
 
     @contextmanager
     def subscribed(self, hear: Callable[[Event], None]) -> Iterator[None]:
@@ -241,8 +252,8 @@ class Timeline:
             self._events = [e for e in self._events if not isinstance(e, Closed)]
             del self._by_type[Closed]
             if self._path:
-                self._file = self._path.open("wb")
-                self._file.writelines(map(line_of, self._events))
+                write_bytes(self._path, b"".join(map(line_of, self._events)))
+                self._file = self._path.open("ab")
         self.note(event)
         self.close()
 

@@ -7,6 +7,7 @@ from pathlib import Path
 from lxml import etree
 
 from quorate.errors import InputError
+from quorate.files import write_bytes
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import unjudged
 from quorate.record.finding import Finding
@@ -57,7 +58,7 @@ def cases(run: Path) -> list[Case]:
     file = run / "junit.xml"
     try:
         return _joined(_read(file, _ids(run))) if file.exists() else []
-    except (etree.XMLSyntaxError, ValueError) as error:
+    except (etree.XMLSyntaxError, ValueError, OSError) as error:
         raise InputError(f"{file}: damaged: {error}; delete it to see the verdicts") from None
 
 
@@ -90,7 +91,7 @@ def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
 
     pytest puts `failed on setup with "…"` around the reason of an invalid test.
     """
-    tree = etree.parse(file)
+    tree = etree.fromstring(file.read_bytes())  # lxml would take a path for a URL
     by_name = {_junit_name(test): text for test, text in (statements or {}).items()}
     for case in tree.iterfind(".//testcase[failure]"):
         name, failure = f"{case.get('classname')}.{case.get('name')}", case.findall("failure")[0]
@@ -99,7 +100,7 @@ def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
     for error in tree.iterfind(".//error"):
         if (reason := error.text or "").startswith(PREFIX):
             error.set("message", reason.splitlines()[0])
-    tree.write(file, encoding="utf-8", xml_declaration=True)
+    write_bytes(file, etree.tostring(tree, encoding="utf-8", xml_declaration=True))
 
 
 def _joined(found: Iterable[Case]) -> list[Case]:
@@ -116,7 +117,7 @@ def _joined(found: Iterable[Case]) -> list[Case]:
 
 def _read(file: Path, ids: Mapping[str, str]) -> Iterator[Case]:
     # For a test that was interrupted, pytest writes a case without a name and without a failure.
-    for case in etree.parse(file).iterfind(".//testcase[@name]"):
+    for case in etree.fromstring(file.read_bytes()).iterfind(".//testcase[@name]"):
         name = f"{case.get('classname')}.{case.get('name')}"
         unknown = folder_name(f"{case.get('classname')}.py.{case.get('name')}")
         properties = {one.get("name"): one.get("value") for one in case.iterfind(".//property")}

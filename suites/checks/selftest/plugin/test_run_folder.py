@@ -4,6 +4,7 @@ import logging
 
 import pytest
 from quorate.pytest_plugin import run as plugin, stash
+from quorate.runs.junit import cases
 from quorate.runs.run_folder import make_run, point_latest, runs
 
 pytest_plugins = ["pytester"]
@@ -111,3 +112,12 @@ def test_every_test_has_a_folder_of_its_own(pytester, tmp_path):
     assert folder == stash.folder_of(item)
     assert folder.name == "suites.failover.test_power.py.test_it[web]"
     assert folder.is_dir()
+
+
+@pytest.mark.parametrize("name", ["pct 100%", "Büro%", "$HOME"])
+def test_any_name_of_a_project_gets_its_junit(pytester, monkeypatch, name):
+    (project := pytester.mkdir(name)).joinpath("pytest.ini").touch()
+    (project / "test_it.py").write_text("def test_it(timeline): ...")
+    monkeypatch.chdir(project)
+    assert pytester.runpytest_inprocess("-p", "quorate.pytest_plugin.plugin").ret == 0
+    assert [case.test for case in cases(project / "reports/latest")] == ["test_it.py::test_it"]

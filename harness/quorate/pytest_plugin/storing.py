@@ -1,0 +1,67 @@
+"""What pytest, Allure and the log store in a run. A full disk gives one line, and status 11."""
+
+import logging
+import os
+from collections.abc import Generator
+from pathlib import Path
+
+import allure_commons
+import pytest
+from _pytest.junitxml import xml_key
+
+from quorate.errors import Exit, LabError
+from quorate.files import write_bytes
+from quorate.progress import reporter
+
+
+class Storing(logging.FileHandler):
+    """The log of `run`, and a plugin of pytest and of Allure for their files."""
+
+    def __init__(self, config: pytest.Config, run: Path) -> None:
+        super().__init__(run / "log.txt", encoding="utf-8", errors="backslashreplace")
+        self.setFormatter(logging.Formatter("%(asctime)s %(levelname)s %(message)s"))
+        self._error = ""
+        config.pluginmanager.register(self)
+        allure_commons.plugin_manager.register(self)
+        config.add_cleanup(lambda: allure_commons.plugin_manager.unregister(self))
+
+    def handleError(self, record: logging.LogRecord) -> None:  # noqa: N802  # of logging
+        """Print no traceback for each line that is lost."""
+
+    def _allure_writes(self) -> Generator[None, object, object]:
+        try:
+            return (yield)
+        except OSError as error:
+            self._error = f"the results for Allure cannot be written ({error.strerror})"
+            return []
+
+    @allure_commons.hookimpl(wrapper=True)
+    def report_result(self) -> Generator[None, object, object]:
+        """Let an error of the disk not end pytest before it has taken the lab down."""
+        return (yield from self._allure_writes())
+
+    report_container = report_attached_data = report_attached_file = report_result
+
+    @pytest.hookimpl(wrapper=True, trylast=True)
+    def pytest_sessionfinish(self, session: pytest.Session) -> Generator[None, None, None]:
+        """Let pytest write junit.xml to memory, and store it whole or not at all."""
+        if (junit := session.config.stash.get(xml_key, None)) is None:
+            yield
+        else:
+            file = Path(junit.logfile)
+            with os.fdopen(os.memfd_create("junit.xml"), "rb") as memory:
+                junit.logfile = f"/proc/self/fd/{memory.fileno()}"
+                yield
+                junit.logfile = str(file)
+                self._store(file, memory.read())
+        if self._error:
+            reporter.say(f"{self._error}; make room there, and run the tests again")
+            if session.exitstatus not in (Exit.FAILED, pytest.ExitCode.INTERRUPTED):
+                session.exitstatus = Exit.LAB
+
+    def _store(self, file: Path, content: bytes) -> None:
+        try:
+            file.parent.mkdir(parents=True, exist_ok=True)
+            write_bytes(file, content)
+        except (LabError, OSError) as error:
+            self._error = str(error)
