@@ -15,6 +15,7 @@ from quorate.night import clusters
 from quorate.night.history import History, valid_results
 from quorate.night.origin import COLLECTED
 from quorate.night.plan import NightPlan
+from quorate.night.stored import damaged_files
 from quorate.night.summary import NightContext
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB
@@ -115,6 +116,10 @@ def _left_out(plan: NightPlan, night: nights.Night, history: History) -> list[st
 
 
 def _notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
+    reports = plan.request.reports
+    kept = (str(one.file) for one in clusters.all_kept(reports) if not one.is_whole)
+    for file in (*damaged_files(reports), *kept):
+        yield f"Damaged, and left out of the history: {file}. Restore it, or delete its folder."
     if left_out:
         why = f"its selection leaves out {counted(len(left_out), 'test')} of earlier nights"
         yield f"This is not the last good night: {why}. Run those too, or accept this run."

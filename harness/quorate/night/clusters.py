@@ -9,7 +9,8 @@ from functools import cached_property
 from pathlib import Path
 
 from quorate.build.sides import Sides
-from quorate.files import write_text
+from quorate.errors import InputError
+from quorate.files import write_bytes, write_text
 from quorate.gate.concerns import Concerns, changed_settings, concerns_of
 from quorate.plan.load import load
 from quorate.plan.plan import Plan
@@ -37,6 +38,14 @@ class Kept:
         """The folder of the nodes' image in the lab; "" if no test needed one."""
         return str(read_values(self.file).get("node_image", ""))
 
+    @property
+    def is_whole(self) -> bool:
+        """Whether its file is there, and can be read."""
+        try:
+            return bool(read_values(self.file))
+        except InputError:
+            return False
+
     @cached_property
     def plan(self) -> Plan:
         """The plan that its file has."""
@@ -49,9 +58,9 @@ class Kept:
 
 
 def by_name(reports: Path, name: str) -> Kept | None:
-    """Return a cluster by its name, if it is still there."""
+    """Return a cluster by its name, if it is still there and whole."""
     found = Kept(reports / FOLDER / name)
-    return found if name and found.file.is_file() else None
+    return found if name and found.is_whole else None
 
 
 def before(reports: Path, night: Night) -> Kept | None:
@@ -72,7 +81,7 @@ def keep(reports: Path, plan: Plan, image: str, versions: Mapping[str, str]) -> 
     (folder := reports / FOLDER / name).mkdir(parents=True, exist_ok=True)
     for file in (*plan.twin.files, OBJECTIVES) if plan.twin else ():
         if Path(plan.twin.folder, file).is_file():
-            shutil.copyfile(Path(plan.twin.folder, file), folder / file)
+            write_bytes(folder / file, Path(plan.twin.folder, file).read_bytes())
     if versions:
         write_versions(folder, Versions(tested=dict(versions), unchanged={}))
     unstated = {"clock_rate"} - plan.model_fields_set

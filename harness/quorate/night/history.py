@@ -8,12 +8,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 from quorate.compare.clock_rates import same
-from quorate.compare.comparison import by_test, served
+from quorate.compare.comparison import by_test
 from quorate.compare.one_test import CLEAN, earlier, outcome_of, unknown
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.night.stored import read_run
 from quorate.runs.night import accepted, all_runs, begun, nights, runs_on
 from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
-from quorate.runs.results import WORST, skipped, verdicts
+from quorate.runs.results import WORST
 from quorate.runs.rows import Row, Standing
 from quorate.runs.run_folder import has_hardware_timers
 from quorate.runs.test_file import by_current_ids, folder_name, read_selection
@@ -49,9 +50,6 @@ class History:
     """All nights up to the one that began at `last`.
 
     With `in_turn`, that one had these tests, and not the time for all of them.
-
-    Raises:
-        InputError: a file of a run is damaged.
     """
 
     def __init__(self, reports: Path, last: datetime, in_turn: Sequence[str] = ()) -> None:
@@ -85,7 +83,7 @@ class History:
                     old = self._good.get(name, [])
                     replaces = is_accepted and valid(new)
                     self._good[name] = _passes(old) + valid(new) if replaces else old + _passes(new)
-                for test in skipped(own):
+                for test in _skipped(own):
                     self._good.pop(plain_name(test), None)
 
     def _still_accepted(self, run: Path) -> dict[str, Point]:
@@ -158,7 +156,7 @@ class History:
         new = by_test({test: point.judged} for test, point in self.last.items())
         for run in (run for run in self.further if self._of_run[run].cluster):
             is_new = self._of_run[run].cluster in tonight
-            for name, own in by_test([verdicts(run)]).items():
+            for name, own in by_test([dict(read_run(run).verdicts)]).items():
                 (new if is_new else old).get(name, []).extend(own if is_new else _passes(own))
         good = {n.cluster for r, n in self._of_run.items() if n.is_good or r in self.accepted}
         is_same = bool(tonight & good - {""})  # then a gap can only be chance
@@ -200,7 +198,7 @@ class History:
     @cached_property
     def turns(self) -> dict[str, datetime]:
         """The last night in which each test had a valid result, or was skipped."""
-        skips = [(began, test) for began, runs in self._runs.items() for test in skipped(runs)]
+        skips = [(began, test) for began, runs in self._runs.items() for test in _skipped(runs)]
         results = [(began, test) for test, (began, _) in self.judged.items()]
         return {test: began for began, test in sorted(skips + results)}
 
@@ -221,12 +219,16 @@ class History:
     @cached_property
     def served(self) -> dict[str, str]:
         """For a test that had no fault of its own, the one in which it was judged."""
-        return {test: other for run in self.runs for test, other in served(run).items()}
+        return {test: other for run in self.runs for test, other in read_run(run).served.items()}
 
     @cached_property
     def skipped(self) -> set[str]:
         """The tests that the last night skipped, as those of another design."""
-        return skipped(self.runs).keys() - self.last.keys()
+        return _skipped(self.runs) - self.last.keys()
+
+
+def _skipped(runs: Iterable[Path]) -> set[str]:
+    return {test for run in runs for test in read_run(run).skipped}
 
 
 def _passes(runs: Iterable[Judgement]) -> list[Judgement]:
@@ -252,7 +254,7 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
     """Return the worst result of each test in these runs. A later one replaces an invalid one."""
     found: dict[str, Point] = {}
     for run in runs:
-        results, others = verdicts(run), served(run)
+        results, others = (stored := read_run(run)).verdicts, stored.served
         for test, judged in results.items():
             whole = results.get(others.get(test, test), judged)
             has_gap = bool(judged.gaps) and judged.verdict is Verdict.PASS
@@ -269,13 +271,14 @@ def valid_results(reports: Path, cluster: str) -> dict[str, Point]:
     return {test: point for test, point in found if point.verdict is not Verdict.INVALID}
 
 
-def last_judged(reports: Path) -> dict[str, datetime]:
-    """Return the last night in which each test passed or failed."""
+def last_judged(reports: Path, since: datetime | None = None) -> dict[str, datetime]:
+    """Return the last night in which each test was judged, of those from `since` on."""
     return {
         test: began
         for began, runs in nights(reports).items()
+        if not since or began >= since
         for run in runs
-        for test, judged in verdicts(run).items()
+        for test, judged in read_run(run).verdicts.items()
         if judged.verdict is not Verdict.INVALID
     }
 

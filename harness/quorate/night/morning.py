@@ -8,6 +8,7 @@ from quorate.night import clusters, files
 from quorate.night.answer import NightAnswer
 from quorate.night.history_page import write_history
 from quorate.night.plan import NightPlan
+from quorate.night.stored import read_run
 from quorate.night.summary import summary
 from quorate.night.today import Today
 from quorate.report import allure
@@ -30,11 +31,12 @@ def end_night(plan: NightPlan, answer: NightAnswer, keep: int, more: Sequence[st
     lines = [*summary(history, answer.problems, answer.context), *answer.notes, *more]
     lines.append(f"History: {reports / 'history.html'}")
     write_history(history, answer.problems, reports / "history.html", answer.context)
-    for killed in (run for run in history.runs if not (run / PAGE).exists()):
+    runs = [run for run in history.runs if not read_run(run).damaged]
+    for killed in (run for run in runs if not (run / PAGE).exists()):
         write_report(by_name([killed]), killed / PAGE)
-    if history.runs:
-        write_report(by_name(history.runs), reports / "night.html")
-        allure.join((run / "allure" for run in history.runs), reports / "night-allure")
+    if runs:
+        write_report(by_name(runs), reports / "night.html")
+        allure.join((run / "allure" for run in runs), reports / "night-allure")
         lines.append(f"Report: {reports / 'night.html'}")
     write_text(reports / "night.txt", "\n".join(lines) + "\n")
     if plan.today:
@@ -49,7 +51,7 @@ def _remove_old(today: Today) -> None:
     runs, good = nights.all_runs(reports), nights.last_good(reports)
     kept = [*filter(None, [today.keep(), clusters.by_name(reports, good.cluster if good else "")])]
     if today.image:
-        images = [one.image for one in clusters.all_kept(reports)]
+        images = [one.image for one in clusters.all_kept(reports) if one.is_whole]
         updates.remove(today.state, images, but=[one.image for one in kept])
     files.remove_others(reports, {night.files for night in runs.values()})
     names = {name for night in runs.values() for name in (night.cluster, night.limits)}

@@ -6,17 +6,16 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from functools import cache
 from pathlib import Path
 
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.history import History
+from quorate.night.stored import read_run
 from quorate.report.verdicts import told
 from quorate.runs.confirmation import how_often
 from quorate.runs.night import Changes, Night
 from quorate.runs.repeats import REPEAT
-from quorate.runs.results import verdicts
 from quorate.runs.rows import Row, Standing, accepting, answer
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import folder_name, suite_of
@@ -121,12 +120,12 @@ def news(history: History, context: NightContext = UNKNOWN) -> dict[str, list[st
     new = [test for test in new if REPEAT.sub("", history.served.get(test, test)) in tests]
     reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
     red = [test for test in reds if test in new]
-    of_run = cache(verdicts)
 
     def with_reason(test: str) -> str:
         folder = (run := history.last[test].run) / folder_name(test)
         other = history.served.get(test, "").rpartition("::")[2]
-        reason = f"the same fault as {other}" if other else _reason(folder, of_run(run)[test])
+        judged = read_run(run).verdicts[test]
+        reason = f"the same fault as {other}" if other else _reason(folder, judged)
         parts = reason, how_often(folder), context.blames.get(test)
         notes = "; ".join(filter(None, parts))
         return f"{test} ({notes})" if notes else test

@@ -1,16 +1,17 @@
 """Which runs belong to a night, which a person has accepted, and which are removed.
 
 Each run states that in a file of its own folder, so a run can be copied or deleted by hand.
+A damaged file counts as a missing one.
 """
 
 import shutil
+from collections.abc import Iterator
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple, Self, TypeVar
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
-from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.runs.rows import Row
 from quorate.runs.run_folder import user
@@ -81,7 +82,7 @@ class Accepted(BaseModel):
 
 def night_of(folder: Path) -> Night | None:
     """Return the night of a run, or the one under way in reports/."""
-    return _read(Night, folder / NIGHT) if (folder / NIGHT).exists() else None
+    return _read(Night, folder / NIGHT)
 
 
 def begin(reports: Path, arguments: list[str]) -> Night:
@@ -95,13 +96,13 @@ def begin(reports: Path, arguments: list[str]) -> Night:
 
 def _cluster_of(reports: Path, night: Night) -> str:
     """Return the cluster on which a night has begun its tests; "" if it has begun none."""
-    runs = nights(reports).get(night.began, [])
-    return "".join(_read(Night, run / NIGHT).cluster for run in runs[-1:])
+    own = [one for one in all_runs(reports).values() if one.began == night.began and not one.proves]
+    return own[-1].cluster if own else ""
 
 
 def all_runs(reports: Path) -> dict[Path, Night]:
     """Return the night of each run that has one, the oldest first."""
-    found = {run: _read(Night, run / NIGHT) for run in _with_file(reports, NIGHT)}
+    found = {run: night for run in _with_file(reports, NIGHT) if (night := night_of(run))}
     return dict(sorted(found.items(), key=lambda one: one[1].began))
 
 
@@ -115,30 +116,29 @@ def last_good(reports: Path, before: datetime | None = None) -> Night | None:
     good = [
         night
         for run, night in all_runs(reports).items()
-        if (night.is_good or (run / ACCEPTED).exists()) and night.cluster and not night.proves
+        if (night.is_good or _acceptance(run)) and night.cluster and not night.proves
     ]
     return next((one for one in reversed(good) if before is None or one.began < before), None)
 
 
 def limits_after(reports: Path, good: Night) -> str:
     """Return the cluster whose limits hold after a good night. Only a person widens them."""
-    is_accepted = any((run / ACCEPTED).exists() for run in nights(reports)[good.began])
+    is_accepted = any(_acceptance(run) for run in nights(reports)[good.began])
     return good.cluster if is_accepted else good.limits or good.cluster
 
 
 def begun(run: Path) -> datetime:
     """Return when the night of an accepted run began, or else when the run was accepted."""
-    return night.began if (night := night_of(run)) else _read(Accepted, run / ACCEPTED).at
+    return night.began if (night := night_of(run)) else _accepted_at(run)
 
 
 def nights(reports: Path, *, proves: bool = False) -> dict[datetime, list[Path]]:
     """Return the runs of each night, by its beginning, the oldest first."""
     found: dict[datetime, list[Path]] = {}
-    for run in _with_file(reports, NIGHT):
-        night = _read(Night, run / NIGHT)
+    for run, night in all_runs(reports).items():
         if night.proves is proves:
             found.setdefault(night.began, []).append(run)
-    return dict(sorted(found.items()))
+    return found
 
 
 def is_of_this_week(stamp: Path) -> bool:
@@ -153,12 +153,26 @@ def accept(run: Path) -> None:
 
 def accepted(reports: Path) -> list[Path]:
     """Return the accepted runs, in the order in which they were accepted."""
-    return sorted(_with_file(reports, ACCEPTED), key=lambda run: _read(Accepted, run / ACCEPTED).at)
+    return sorted(filter(_acceptance, _with_file(reports, ACCEPTED)), key=_accepted_at)
+
+
+def _acceptance(run: Path) -> Accepted | None:
+    return _read(Accepted, run / ACCEPTED)
+
+
+def _accepted_at(run: Path) -> datetime:
+    return (_acceptance(run) or Accepted(by="")).at
+
+
+def damaged(reports: Path) -> Iterator[Path]:
+    """Yield each night.json and accepted.json of a run that cannot be read."""
+    for name, read in ((NIGHT, night_of), (ACCEPTED, _acceptance)):
+        yield from (run / name for run in _with_file(reports, name) if not read(run))
 
 
 def remove_old(reports: Path, keep: int) -> None:
     """Remove the runs of all nights but the last `keep`, the accepted and the last good one."""
-    tested, spared = nights(reports), accepted(reports)
+    tested, spared = nights(reports), _with_file(reports, ACCEPTED)
     spared += tested[good.began] if (good := last_good(reports)) else []
     for oldest in [*tested][-keep:][:1]:
         for began, runs in (*tested.items(), *nights(reports, proves=True).items()):
@@ -172,8 +186,8 @@ def _with_file(reports: Path, name: str) -> list[Path]:
     return sorted(file.parent for file in reports.glob(f"*/{name}") if not file.parent.is_symlink())
 
 
-def _read(model: type[Model], file: Path) -> Model:
+def _read(model: type[Model], file: Path) -> Model | None:
     try:
         return model.model_validate_json(file.read_bytes())
-    except ValidationError:
-        raise InputError(f"{file}: damaged; delete it") from None
+    except (OSError, ValidationError):
+        return None

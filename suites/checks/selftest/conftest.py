@@ -2,33 +2,26 @@
 
 import gc
 import io
+import sys
 from functools import partial
 from importlib import metadata
 
 import pytest
+from _pytest import pytester
 from jinja2 import Environment, FileSystemBytecodeCache
-from quorate.build import living
-from quorate.cli import gate_command, lab_commands, night_steps, status_command
+from quorate.cli import lab_commands, status_command
 from quorate.cli.run import load as load_commands
-from quorate.faults import inject
-from quorate.gate import gating
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.plan.load import load
 from quorate.progress import reporter
-from quorate.pytest_plugin import per_node, run, settings
-from quorate.trial.trial import Trial
 from rich.console import Console
-from scipy import stats
 
 from suites.checks.selftest.command_line import Command
 from suites.checks.selftest.fake_lab import FakeHypervisor, FakeLab
 from suites.checks.selftest.fakes import FakeClock, FakeShell, FakeTarget
 from suites.checks.selftest.remembered import remembered
 
-LOADED = (gate_command, gating, inject, living, night_steps, per_node, run, settings, stats, Trial)
-"""An inner run of pytest forgets the modules that it was the first to import. Another would then
-import them again, without what a test has replaced in them. numpy refuses a second import."""
 load_commands()  # each further import would add them to the app again
 
 # Records have thousands of live events. With Python's default thresholds the garbage collector
@@ -51,6 +44,23 @@ def _few_plugins(request, monkeypatch):
         request.getfixturevalue("pytester")  # it clears the variable
         monkeypatch.setattr(metadata, "distributions", lambda **_: PLUGINS)
     monkeypatch.setenv("PYTEST_ADDOPTS", " ".join(f"-p no:{name}" for name in UNUSED))
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _one_import_of_each_module(tmp_path_factory):
+    """Let an inner run of pytest forget only the modules that a test has written.
+
+    A forgotten module stays an attribute of its package. A later test would replace something in
+    that one, and its inner run would import another.
+    """
+    written, snapshot = str(tmp_path_factory.getbasetemp()), pytester.SysModulesSnapshot
+
+    def is_installed(name):
+        return written not in repr(getattr(sys.modules[name], "__spec__", None))
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(pytester, "SysModulesSnapshot", lambda **_: snapshot(is_installed))
+        yield
 
 
 @pytest.fixture(autouse=True, scope="session")
