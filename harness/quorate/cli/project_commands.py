@@ -13,7 +13,7 @@ from quorate.cli.in_tree import lacks_lab
 from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.files import write_text
+from quorate.files import write_bytes, write_text
 from quorate.paths import IN_CHECKOUT, PACKAGE, project_at
 from quorate.plan import schema
 from quorate.project.folder import shipped_suites
@@ -45,7 +45,6 @@ def init(
     if upgrade:
         _upgrade(folder)
         return
-    ignore = shutil.ignore_patterns(*NO_EXAMPLES)
     files = sorted(one for one in (EXAMPLES / "project").iterdir() if one.is_file())
     names = [*(file.name for file in files), "examples"]
     if taken := [name for name in names if os.path.lexists(folder / name)]:
@@ -54,14 +53,31 @@ def init(
             command = shlex.join(("quorate", "init", "--upgrade", str(folder)))
             way_out += f", or renew this project's examples and schema with `{command}`"
         raise InputError(f"{folder / taken[0]}: is there already; {way_out}")
-    shutil.copytree(EXAMPLES, folder / "examples", ignore=ignore)
-    for file in files:
-        shutil.copy(file, folder)
+    try:
+        _copy(_examples() | {file.name: file for file in files}, folder)
+    except BaseException:  # half a project would be in the way of the next call
+        shutil.rmtree(folder / "examples", ignore_errors=True)
+        for copied in filter(os.path.lexists, (folder / file.name for file in files)):
+            copied.unlink()
+        raise
+    write(f"A new project is in {folder}:", *names)
+    _advise(f"cd {shlex.quote(str(folder))}")
+
+
+def _examples() -> dict[str, Path]:
+    """Return the shipped examples, by their names in a project."""
+    names = sorted(one.relative_to(EXAMPLES) for one in EXAMPLES.rglob("*") if one.is_file())
+    return {f"examples/{n}": EXAMPLES / n for n in names if NO_EXAMPLES.isdisjoint(n.parts)}
+
+
+def _copy(files: dict[str, Path], folder: Path) -> None:
+    for name, file in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        write_bytes(folder / name, file.read_bytes())
+        shutil.copymode(file, folder / name)
     for name, text in {".gitignore": IGNORED, SCHEMA: schema.FILE.read_text()}.items():
         if not os.path.lexists(folder / name):
             write_text(folder / name, text)
-    write(f"A new project is in {folder}:", *names)
-    _advise(f"cd {shlex.quote(str(folder))}")
 
 
 def _is_project(folder: Path) -> bool:
@@ -72,9 +88,7 @@ def _upgrade(folder: Path) -> None:
     if not _is_project(folder):
         way_out = "name the folder with its pytest.ini, or leave out --upgrade for a new one"
         raise InputError(f"{folder}: is no project of Quorate; {way_out}")
-    names = sorted(one.relative_to(EXAMPLES) for one in EXAMPLES.rglob("*") if one.is_file())
-    shipped = {f"examples/{n}": EXAMPLES / n for n in names if NO_EXAMPLES.isdisjoint(n.parts)}
-    done = upgrade_files(folder, shipped | {SCHEMA: schema.FILE})
+    done = upgrade_files(folder, _examples() | {SCHEMA: schema.FILE})
     if done.added:
         write("Added:", *done.added)
     if done.replaced:

@@ -61,8 +61,8 @@ def answer_night(plan: NightPlan, statuses: Mapping[str, int]) -> NightAnswer:
     history = History(request.reports, night.began, ids)
     context = _context(plan, night, history)
     rows = context.table(history)
-    status = _status(history, statuses, rows) or (Exit.INVALID if night.untested else Exit.OK)
-    is_decided = not (night.untested or answer(accepting(context.rows, request.accepted)))
+    status = _status(history, statuses, rows) or (Exit.INVALID if context.stale else Exit.OK)
+    is_decided = not (context.stale or answer(accepting(context.rows, request.accepted)))
     is_sound = status in (Exit.OK, Exit.OUT_OF_TIME) and is_decided and bool(history.last)
     left_out = _left_out(plan, night, history) if is_sound else []
     night = night.but(

@@ -98,7 +98,7 @@ def headline(
     counts += f"; {count} NEW" if count else "; nothing new"
     if answer(rows) is Exit.FAILED:
         return Verdict.FAIL, f"Failed: {counts}"
-    if answer(rows) or problems or not (passed or failed):
+    if answer(rows) or problems or context.stale or not (passed or failed):
         return Verdict.INVALID, f"Incomplete: {counts}"
     return Verdict.PASS, f"Passed: {counts}{', the failures are accepted' * bool(failed)}"
 

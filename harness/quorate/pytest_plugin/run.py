@@ -159,6 +159,7 @@ def show_progress(config: pytest.Config) -> None:
     terminal = config.get_terminal_writer()
     original = terminal._file
     with suppress(OSError, ValueError):  # a text buffer has no file descriptor
+        original.flush()  # or pytest's header would come last in a log file
         screen = lasting_screen(os.dup(original.fileno()))
         terminal._file = screen
 

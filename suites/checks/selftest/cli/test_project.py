@@ -1,6 +1,7 @@
 """`test`, `gate` and `night` find project, plan and suites alike, outside the checkout."""
 
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -132,3 +133,25 @@ def test_without_a_test_the_suites_are_named(collected, words):
     _, done = collected("test", *words)
     assert (done.code, done.err.count("\n")) == (Exit.USAGE, 1)
     assert "failover, fencing" in done.err
+
+
+@pytest.mark.parametrize("room", [0, 20, -1])
+def test_init_can_be_repeated_after_a_full_disk(quorate, tmp_path, monkeypatch, room):
+    quorate("init", str(tmp_path / "whole"))
+    whole = {file.relative_to(tmp_path / "whole") for file in (tmp_path / "whole").rglob("*")}
+    left = [*range(sum((tmp_path / "whole" / file).is_file() for file in whole))][:room]
+    write = Path.write_bytes
+
+    def fills(file, content):
+        if not left:
+            raise OSError(28, "No space left on device")
+        left.pop()
+        return write(file, content)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Path, "write_bytes", fills)
+        done = quorate("init", str(project := tmp_path / "p"))
+    assert done.code == Exit.LAB
+    assert re.fullmatch(r"quorate: \S+: cannot be written \(No space left on device\)\n", done.err)
+    assert quorate("init", str(project)).code == Exit.OK
+    assert {file.relative_to(project) for file in project.rglob("*")} == whole

@@ -1,5 +1,6 @@
 """Nights as values: from a cluster's files and stored runs, without `cli/`, pytest or a lab."""
 
+import re
 import shutil
 import time
 from pathlib import Path
@@ -19,6 +20,7 @@ from quorate.night.origin import Origin, begin_night
 from quorate.night.plan import plan_night
 from quorate.plan.load import load
 from quorate.runs.night import accept
+from quorate.runs.store import read_verdict
 
 from suites.checks.selftest.gate.company import company
 from suites.checks.selftest.gate.stand_in import PASSED, SKIPPED, STUCK, store
@@ -164,3 +166,41 @@ def test_a_test_that_skips_itself_has_had_its_turn():
     assert night({CUT: PASSED, MOVE: SKIPPED})[0].order[TESTS[0]] == "never run"
     plan, _, mail = night({CUT: PASSED}, waits=[MOVE])
     assert (plan.order[TESTS[0]], "never run" in mail) == ("in turn", False)
+
+
+@pytest.mark.parametrize("content", ["", '{"began": "20'])
+@pytest.mark.parametrize(
+    "name", ["junit.xml", "night.json", "accepted.json", "run.json", "plan.json", "cluster"]
+)
+def test_a_damaged_file_of_an_earlier_night_is_named_and_tonight_runs(name, content):
+    _, first, mail = night(BOTH)
+    assert "Damaged" not in mail
+    accept(run := first.history.runs[0])
+    kept = run.parent / "clusters/0123456789ab/plan.json"
+    kept.parent.mkdir()
+    (file := kept if name == "cluster" else run / name).write_text(content)
+    (run.parent / "night.json").write_text(content)
+    _, second, mail = night(BOTH)
+    assert second.status == Exit.OK
+    assert mail.count("Damaged") == 1
+    assert f"Damaged, and left out of the history: {file}." in mail
+    assert night({CUT: STUCK, MOVE: PASSED})[1].status == Exit.FAILED
+
+
+def test_a_night_reads_each_stored_verdict_once(monkeypatch):
+    read = []
+    monkeypatch.setattr(
+        "quorate.runs.store.read_verdict", lambda test: read.append(test) or read_verdict(test)
+    )
+    for _ in range(3):
+        night(BOTH)
+    assert len(read) == len({*read}) == 6
+
+
+def test_a_night_whose_nodes_do_not_answer_is_incomplete():
+    assert night(BOTH)[1].status == Exit.OK
+    keys = "quorate_nodes = east west\nquorate_ssh = false"
+    Path("pytest.ini").write_text(f"[pytest]\naddopts = --quorate-plan=twin\n{keys}")
+    _, answer, mail = night(BOTH)
+    assert (answer.status, answer.night.is_good) == (Exit.INVALID, False)
+    assert re.match(r"Incomplete: 2 passed.*; tested the last cluster: east", mail)
