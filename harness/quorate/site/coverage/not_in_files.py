@@ -70,7 +70,7 @@ def _of_nodes(site: Site) -> Iterator[str]:
         for link in links
     ):
         path = installed_wrappers.PATH
-        yield f"Whether {path} is a faulty wrapper, of Quorate 0.3.0 or older: add it"
+        yield f"Whether {path} is a faulty wrapper, of Quorate 0.8.0 or older: add it"
     domains = site.cib.of_type("VirtualDomain")
     if guests := [one.id for one in domains if not site.definition_of(one)]:
         yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"

@@ -9,6 +9,8 @@ from quorate.site.site import Site
 
 PATH, TIMEOUT_S = "/usr/local/sbin/fence-peer", 80
 """Where the manual installs it, and how long a promotion waits for it by default."""
+FIRST_SOUND = 5
+"""The first revision without a known fault."""
 
 
 def copies(site: Site, link: Options, hook: str = "fence-peer") -> list[Source]:
@@ -23,19 +25,28 @@ def is_called(site: Site, link: Options, hook: str = "fence-peer") -> bool:
 
 
 def faulty_release(copy: Source) -> str:
-    """Return the release that a faulty copy is from, or "". Those have no line with a revision."""
-    if re.search(r"^# .*, revision \d+\.$", copy.text, re.MULTILINE):
-        return ""
+    """Return the releases that a faulty copy can be from, or "" for a sound copy."""
+    if revision := _revision(copy):
+        return "" if revision >= FIRST_SOUND else "0.4.0 to 0.8.0"
     if "lift_stale_ban" in copy.text:
         return "0.3.0"
     return "0.2.0" if "exec timeout" in copy.text else "0.1.0"
 
 
-def is_faulty_on(site: Site, link: Options, host: str) -> bool:
-    """Return whether a host calls a faulty copy. One outside a node's folder counts for all."""
+def _revision(copy: Source) -> int:
+    """Return the revision that a copy states. Up to 0.3.0 none did: return 0."""
+    found = re.search(r"^# .*, revision (\d{1,9})\.$", copy.text, re.MULTILINE)
+    return int(found[1]) if found else 0
+
+
+def needs_quorum_on(site: Site, link: Options, host: str) -> bool:
+    """Return whether `host` calls a copy that waits for quorum whatever no-quorum-policy says.
+
+    A copy outside a node's folder counts for all hosts.
+    """
     called = copies(site, link)
     on_host = [copy for copy in site.files.on_node(host) or () if copy in called]
-    return any(map(faulty_release, on_host or called))
+    return not all(map(_revision, on_host or called))
 
 
 def promotion_wait_s(site: Site, link: Options) -> float:

@@ -47,10 +47,10 @@ def unfence_handler_missing(site: Site) -> Hits:
 
 @rule("error", explains=["promotion"])
 def wrapper_outdated(site: Site) -> Hits:
-    """The fence-peer wrapper is a faulty one, of Quorate 0.3.0 or older.
+    """The fence-peer wrapper is a faulty one, of Quorate 0.8.0 or older.
 
-    Two primaries can both write: it trusts a ban that it placed without quorum, and that of 0.3.0
-    can remove the peer's ban. With no-quorum-policy=ignore, a survivor without quorum hangs.
+    If a fenced node returns within seconds, the VMs of the healthy node can stay frozen. With that
+    of 0.3.0 or older, two primaries can both write, and a survivor without quorum hangs.
 
     Type `quorate fence-peer > fence-peer`, and on each node `install fence-peer /usr/local/sbin/`.
     Nothing needs a restart.

@@ -186,7 +186,7 @@ def _unfenced(
             handler = handler if _has_handler(site, link, host) else handler._replace(command="")
             if fault := handler.fault(user.timeout_s("promote")):
                 yield fault
-            if in_minority and installed_wrappers.is_faulty_on(site, link, host):
+            if in_minority and installed_wrappers.needs_quorum_on(site, link, host):
                 yield "calls an old fence-peer wrapper, which waits for a quorum"
 
 

@@ -26,10 +26,12 @@ renice() { :; }
 find() { . ./state; [ "$has_guest" = False ] || echo /proc/1/fd/1; }
 corosync-quorumtool() { . ./state; echo "Quorate: $quorate"; }
 crm_resource() { . ./state; echo "resource disk is running on: $DRBD_PEER $peer_role"; }
-crmadmin() { [ "$3" = --version ] || { pause answer; echo "S_IDLE (ok)"; }; }
+crmadmin() { [ "$3" = --version ] || { pause answer; [ ! -e silent ] && echo "S_IDLE (ok)"; }; }
+stonith_admin() { cat "../history-of-$2"; }
 """
 CIBADMIN = """#!/bin/bash
 [ "$1" != -C ] || pause ban
+[ ! -e no-cib ] || exit 102
 . ./state
 [ "$1" != -Ql ] || cib=$local_cib
 CIB_file=$cib exec {} "$@"

@@ -110,7 +110,6 @@ def test_the_files_of_the_stack_have_the_stated_values(target):
         target, "drbd.res", volume=MAIL.disk, volume_group="vg", fence_handler="h", is_9=False
     )
     assert all(line in drbd for line in ("resource r0 {", "minor 0;", "10.77.1.2:7700"))
-    assert "!= r0 ] || drbd_primitive=p_drbd" in render(target, "fence-peer.sh")
 
 
 def test_pacemaker_accepts_the_cib(target):

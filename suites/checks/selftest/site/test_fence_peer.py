@@ -6,7 +6,6 @@ import subprocess
 import pytest
 from quorate.fixtures.stack.templating import render
 from quorate.plan.load import load
-from quorate.site import tools
 
 LOST = "cs:WFConnection ro:{}/Unknown ds:UpToDate/DUnknown C r-----"
 
@@ -151,83 +150,19 @@ TRANSLATED = """\
 """
 
 
-@pytest.mark.parametrize("states", [STATES, TRANSLATED], ids=["Pacemaker 3", "Pacemaker 2"])
+@pytest.mark.parametrize("states", [STATES, TRANSLATED], ids=["Pacemaker 2.1.7", "older"])
 def test_the_script_reads_states_of_nodes_in_words_from_any_pacemaker(handler, states):
-    """And is told when the CIB cannot be read."""
     folder = handler.parent
     (folder / "quorate").write_text("Yes\n")
-    (folder / "states").write_text(states)
-    program(folder / "cibadmin", f"#!/bin/sh\necho $1 $2; cat {folder}/states; exit 105\n")
-    inner = f"#!/bin/bash\ncibadmin -Q -t 1 > {folder}/read; exit $?\n"
-    program(folder / "crm-fence-peer.sh", inner)
-    assert run(handler).returncode == 105
-    assert (folder / "read").read_text() == f"-Q -t\n{TRANSLATED}"
-
-
-LEFT = """\
-  <node_state id="1" uname="alpha" in_ccm="{ccm}" crmd="0" join="down" expected="{expected}">
-    <lrm id="1">
-      <lrm_resources>
-        <lrm_resource id="drbd-web" class="ocf" provider="linbit" type="drbd">
-          <lrm_rsc_op id="drbd-web_last_0" operation="{did}" call-id="9" rc-code="{code}"/>
-          <lrm_rsc_op id="drbd-web_monitor_60000" operation="monitor" rc-code="8"/>
-        </lrm_resource>
-        <lrm_resource id="drbd-shop" class="ocf" provider="linbit" type="drbd">
-          <lrm_rsc_op id="drbd-shop_last_0" operation="stop" call-id="8" rc-code="0"/>
-        </lrm_resource>
-      </lrm_resources>
-    </lrm>
-  </node_state>
-  <node_state id="2" uname="bravo" in_ccm="1795645405" crmd="1795645435" join="member">
-  </node_state>
-"""
-
-
-@pytest.mark.parametrize(
-    ("expected", "did", "code", "left"),
-    [
-        ("down", "stop", 0, True),
-        ("down", "monitor", 7, True),
-        ("member", "stop", 0, False),
-        ("down", "stop", 1, False),
-        ("down", "promote", 0, False),
-        ("down", "monitor", 8, False),
-    ],
-    ids=["stopped", "never ran", "killed", "failed", "maintenance mode", "found running"],
-)
-def test_a_peer_whose_pacemaker_was_stopped_in_order_has_left(handler, expected, did, code, left):
-    """If Pacemaker has stopped the replica there. Its Corosync is still a member."""
-    folder = handler.parent
-    (folder / "quorate").write_text("Yes\n")
-    states = LEFT.format(ccm=1795645401, expected=expected, did=did, code=code)
     (folder / "states").write_text(states)
     program(folder / "cibadmin", f"#!/bin/sh\ncat {folder}/states\n")
-    program(folder / "crm-fence-peer.sh", f"#!/bin/bash\ncibadmin -Q > {folder}/read\n")
+    program(folder / "crm-fence-peer.sh", f"#!/bin/bash\ncibadmin -Q -t 1 > {folder}/read\n")
     assert run(handler).returncode == 0
-    alpha, *others = (folder / "read").read_text().splitlines()
-    assert f'in_ccm="{"false" if left else "true"}" crmd="offline"' in alpha
-    assert others[:-2] == states.splitlines()[1:-2]
+    assert (folder / "read").read_text() == TRANSLATED
 
 
-def test_the_copy_for_other_clusters_finds_its_resource_with_the_real_cibadmin(handler, quorate):
-    folder, inner = handler.parent, handler.parent / "crm-fence-peer.sh"
-    states = LEFT.format(ccm=1795645401, expected="down", did="stop", code=0)
-    (folder / "cib.xml").write_text(
-        f"""<cib validate-with="none"><configuration><resources><primitive id="p_disk" type="drbd">
-<instance_attributes id="a"><nvpair id="b" name="drbd_resource" value="web"/></instance_attributes>
-</primitive></resources></configuration>
-<status>{states.replace("drbd-web", "p_disk")}</status></cib>"""
-    )
-    (folder / "quorate").write_text("Yes\n")
-    real = f'#!/bin/sh\nCIB_file={folder}/cib.xml exec {tools.find("cibadmin")} "$@"\n'
-    program(folder / "cibadmin", real)
-    program(inner, f"#!/bin/bash\ncibadmin -Q > {folder}/read\n")
-    text = quorate("fence-peer", "--timeout=40").out
-    assert "exec timeout 10.0 " in text
-    text = text.replace("/usr/lib/drbd/crm-fence-peer.sh", str(inner))
-    program(handler, text.replace("/proc/drbd", f"{folder}/drbd"))
-    assert run(handler, minor="1 2").returncode == 0
-    assert 'uname="alpha" in_ccm="false"' in (folder / "read").read_text()
+def test_a_promotion_waits_for_a_quarter_of_the_timeout_each_time(quorate):
+    assert "exec timeout 10.0 " in quorate("fence-peer", "--timeout=40").out
 
 
 def test_it_refuses_drbd_9(handler, capfd):

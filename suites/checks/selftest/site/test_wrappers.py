@@ -35,6 +35,14 @@ def test_a_faulty_one_is_an_error_and_prevents_a_failover_without_quorum(tmp_pat
     assert "waits for a quorum" in after_power_cut(result).why
 
 
+def test_one_that_misses_a_quick_return_is_an_error_and_fails_over_without_quorum(tmp_path):
+    edited(tmp_path, "WRAPPER", *NO_QUORUM)
+    (tmp_path / "fence-peer").write_text((RELEASED / "0.8.0.txt").read_text())
+    result = checked(tmp_path)
+    assert remarks(result, "error") == {("wrapper-outdated", "from Quorate 0.4.0 to 0.8.0")}
+    assert after_power_cut(result).nodes == ("west",)
+
+
 def test_that_of_today_fails_over_without_quorum(tmp_path):
     (edited(tmp_path, "WRAPPER", *NO_QUORUM) / "fence-peer").write_text(wrapper(80))
     result = checked(tmp_path)
