@@ -27,6 +27,7 @@ PATTERNS = [
         r"^[ \t#]*key *: *(?P<secret>.+)",  # Corosync's
         rf"(?!token\w*=\d{{1,6}}\b){SECRET}=(?![\"']\s*/?>){VALUE}",
         rf"(?:--[\w-]{{0,20}}{SECRET}|\s-p|\s-u|--user|\bbearer|authorization: basic) +{VALUE}",
+        rf"{SECRET}[\"']? [^\n]{{0,200}}?(?<!\S)(?:-v|--parameter-value|--update)[ =]*{VALUE}",
         r"://[^\s/:@\"']*:(?P<secret>[^\s\"']{1,200})@",
         r"://(?P<secret>[^\s/:@\"']+)@",
         # The address of a webhook is its key.
@@ -47,6 +48,8 @@ STATED = re.compile(
     re.IGNORECASE,
 )
 """How programs log a secret, beside the forms of `PATTERNS`."""
+NAMES_PARAMETER = re.compile(r"(\bcrm_resource(?: [^\n]{0,300}?)?) -p ")
+"""There, `-p` is no option for a password."""
 SUSPECT = re.compile(r"pass|pw|secret|commu|token|cred|psk|hook|key|://| -[pu-]|bearer|basic|<")
 HARMLESS = re.compile(
     r"[+-]?(\d{1,6}(\.\d+)?(m?s|min|[hkmg])?|inf(inity)?)|true|false|yes|no|on|off"
@@ -136,6 +139,7 @@ def _words(text: str) -> frozenset[str]:
 
 def _values(text: str) -> Iterator[str]:
     text = re.sub(r"<lrm_rsc_op [^<>]*>", "", text)  # most of a CIB, and no message quotes it
+    text = NAMES_PARAMETER.sub(r"\1 --set ", text)
     pairs = filter(None, map(_secret_of_pair, PAIR.findall(text)))
     matches = (found for pattern in PATTERNS for found in pattern.finditer(text))
     values = [found["secret"] for found in (*pairs, *matches)]

@@ -156,7 +156,7 @@ def _left_out(file: str, numbers: list[int]) -> str:
     lines = [*map(str, sorted({*numbers}))]
     more = f" and {len(lines) - 12} more" if lines[12:] else ""
     which = f"{'Lines' if lines[1:] else 'Line'} {', '.join(lines[:12])}{more}"
-    return f"{which} of {file}: neither configuration nor a command of pcs or crmsh"
+    return f"{which} of {file}: neither configuration nor a command for Pacemaker"
 
 
 def _insert(element: xml.Element, draft: Draft) -> None:

@@ -145,15 +145,16 @@ def move(draft: Draft, name: str, node: str, *, ban: bool, role: str = "Started"
     """Add the constraint that a move or a ban leaves behind."""
     own = f"cli-ban-{name}-on-{node}" if ban else f"cli-prefer-{name}"
     draft.moves |= {} if ban else {name: f"to {node}"}
-    clear(draft, name, node)
+    if not ban:
+        clear(draft, name, node)
     delete(draft, own)
     where = {"rsc": name, "role": role, "node": node, "score": "-INFINITY" if ban else "INFINITY"}
     draft.add(draft.section("constraints"), "rsc_location", {"id": own, **where})
 
 
 def clear(draft: Draft, name: str, node: str = "") -> None:
-    """Remove the constraints of moves and bans."""
+    """Remove the constraints of moves and bans. Pacemaker knows them by their ids alone."""
     for one in [*draft.section("constraints")]:
-        is_own = one.get("id", "").startswith("cli-") and one.get("rsc") == name
-        if is_own and node in ("", one.get("node")):
+        own, nodes = one.get("id", ""), {"", one.get("node"), *(e.get("value") for e in one.iter())}
+        if node in nodes and (own == f"cli-prefer-{name}" or own.startswith(f"cli-ban-{name}-on-")):
             draft.remove(one)

@@ -19,6 +19,13 @@ PCS = (
     r"pcs\ +(?:[-\\]|(?:resource|stonith|constraint|property|cluster|quorum|node|tag|alert"
     r"|host|config|status)\b)"
 )
+ARGUMENTS = r"(?:\ (?:[^\n|;&]|(?<=\\)\n){0,999}?)?\ "
+CHANGING_TOOL = (
+    rf"(?:crm_(?:attribute|standby){ARGUMENTS}(?:-[qQVz]*[vD]|--(?:up|del|attr-v))"
+    rf"|crm_resource{ARGUMENTS}(?:-[QVmzf]*[pdMBUDS]|--(?:set-p|del|move|migrate|ban|clear|un-))"
+    rf"|cibadmin{ARGUMENTS}(?:-[Vfcsl]*[CMRDdPE]|--(?:cre|mod|rep|del|pat|era)))"
+)
+"""A call of one of Pacemaker's tools that changes the configuration."""
 DRBD_OPTION = (
     r"(?:protocol\s+[ABC]\b|(?:fencing|(?:un)?fence-peer|(?:after|before)-resync-target|quorum"
     r"|after-sb-\dpri|allow-two-primaries|on-no-[\w-]+|on-io-error|split-brain|become-primary-on"
@@ -64,7 +71,7 @@ BY_CONTENT = {
         |(?:ms|clone|group)\ +[\w.-]+(?:\ +[\w.-]+)+[\s\\]+meta\s|fencing_topology\s
         |modgroup\ \S+\ (?:add|remove)\ |node\ +(?:\d+:\ +[\w.-]+\ *(?:$|\\|attr|util)|\$id=))
         |(?:sudo\ +)?crm\ +(?:-\w+\ +)*(?:configure|resource|node)\ +(?!show|status|list)\w""",
-    "script": rf"(?:sudo\ +(?:-\w\ +)*)?(?:/\S*/)?{PCS}",
+    "script": rf"(?:sudo\ +(?:-\w\ +)*)?(?:/\S*/)?(?:{PCS}|{CHANGING_TOOL})",
 }
 """How a line begins that tells the kind of the lines from there on."""
 BEGIN = re.compile(
@@ -76,7 +83,7 @@ PROMPT = re.compile(
     r"|[\w.@-]{1,80}: ?[~/][^\s#$]* ?[#$>]|[\w.-]{1,40}@[\w.-]{1,80}(?: \S{1,80} ?)?[#$%]|\$ "
     r"|\w{1,40} at [\w.-]{1,80}: ?[~/][^\s#$]* ?[#$]"
     r"|(?:[-*]|\d+[.)]) +(?=(?:sudo )?pcs )"
-    r"|[\w.~-]{1,80} ?[#$%>] ?(?=(?:sudo )?(?:pcs|crm|cat) )(?<! # )) ?(?:sudo )?"
+    r"|[\w.~-]{1,80} ?[#$%>] ?(?=(?:sudo )?(?:pcs|crm\w*|cibadmin|cat) )(?<! # )) ?(?:sudo )?"
 )
 DOTS = r"(?:\.{3,}|\u2026|\. \. \.)"
 SNIP = r"(?i:snip+(?:ped)?|cut|omitted|skipped|truncated|trimmed|etc\.?|and so on|8<)"

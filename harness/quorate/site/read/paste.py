@@ -10,15 +10,19 @@ from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from quorate.site.read import prose
-from quorate.site.read.kinds import BEGIN, PCS, PROMPT
+from quorate.site.read.kinds import BEGIN, CHANGING_TOOL, PCS, PROMPT
 from quorate.site.read.source import Source, is_run
 
-ROOT_PROMPT = re.compile(rf"[ \t]*+[#%>] ?(?:sudo )?(?={PCS}|crm conf|cat /|[A-Z_\d]+=)")
+ROOT_PROMPT = re.compile(
+    rf"[ \t]*+[#%>] ?(?:sudo )?(?={PCS}|{CHANGING_TOOL}|crm conf|cat /|[A-Z_\d]+=)"
+)
 SHELL = re.compile(
     r"\A#!.*\b(?:ba|da|k|z)?sh\b|^(?:export +)?[A-Z_\d]+=|^for \w+ in |^set -", re.MULTILINE
 )
 CALL = re.compile(
-    rf"^[^#\n]{{0,200}}?(?:\b{PCS}|\bcrm +(?:-|<|conf|res|node)|=\S{{0,40}}\bpcs\b)", re.MULTILINE
+    rf"^[^#\n]{{0,200}}?(?:\b{PCS}|\b{CHANGING_TOOL}|\bcrm +(?:-|<|conf|res|node)"
+    r"|=\S{0,40}\b(?:pcs|crm_attribute|crm_resource|cibadmin)\b)",
+    re.MULTILINE,
 )
 PROSE = re.compile(r"[A-Z][^\s=:{};]*(?: [^\s=:{};]+)*:?|[A-Z][\w-]+: [^={};]*")
 SENTENCE = re.compile(r"[A-Z][\w']*,? [a-z][^=:{};]*[:.?!] *")
@@ -133,7 +137,7 @@ def _find_beginnings(lines: list[_Line]) -> None:
     for line in lines:
         found = BEGIN.match(text, at) if line.text.strip() else None
         line.begins = found.lastgroup or "" if found else ""
-        if line.typed and not found and re.search(rf"\b{PCS}", line.text):
+        if line.typed and not found and re.search(rf"\b(?:{PCS}|{CHANGING_TOOL})", line.text):
             line.begins = "script"
         at += len(line.text) + 1
 

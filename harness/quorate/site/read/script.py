@@ -1,4 +1,4 @@
-"""A script of pcs or crmsh commands, or a terminal's log of them, as steps."""
+"""A script for pcs, crmsh or Pacemaker's tools, or a terminal's log of one, as steps."""
 
 import re
 from dataclasses import replace
@@ -7,6 +7,8 @@ from itertools import zip_longest
 
 from quorate.site.read import crm_text, paste, shell
 from quorate.site.read.draft import Draft, NotUnderstood, Step
+from quorate.site.read.kinds import CHANGING_TOOL
+from quorate.site.read.pacemaker_tools import calls as tool_calls, options
 from quorate.site.read.pcs import commands
 from quorate.site.read.pcs.arguments import Arguments
 from quorate.site.read.pcs.pushes import Pushes
@@ -17,17 +19,17 @@ from quorate.site.secrets import SECRET
 REST = re.compile(r"(op|meta|clone|promotable|master|setoptions|rule|monitor)(\s|$)|--[a-z]")
 """How the rest of a command begins whose backslash was lost."""
 CHANGES = re.compile(
-    r"cibadmin .*(-[CMRDPE]\b|--(create|modify|replace|delete|patch|erase))"
-    r"|crm_(attribute|resource|standby) .*(-[vDdMBUp]\b|--(update|delete|set|move|ban|clear))"
+    rf"(?!echo|printf|logger|[A-Z]).*\b{CHANGING_TOOL}"
+    r"|crm_shadow .*(-C|--commit)|crm_node .*(-R|--remove)"
     r"|(?!echo|printf|[A-Z])(\S+ ){0,6}(resource (create|update|meta|group|clone)|property set"
     r"|stonith (create|update|level)|constraint (location|order|colocation)|cluster setup) "
     r"|(?!echo|printf).*\bpcs (-f \S+ )?[a-z]+ (.*=|(disable|delete|remove|ban|standby|master) \S)"
 )
-"""Other commands that change the configuration, and those of pcs behind an unknown word."""
+"""Other commands that change the configuration, and known ones behind an unknown word."""
 QUIET = ("set", "echo", "printf", "sleep", "exit", "true", "cd", "[", "[[", "test", "grep", ":")
 ONLY_LOOKS = re.compile(
     r"(crm_mon|crm_verify|crm_simulate|date|hostname|cat|ls|less|head|tail|logger|read|export)\b"
-    r"|(drbdadm|drbdsetup|systemctl|virsh) (status|show|dump|list|dumpxml|dominfo)\b|cibadmin -Q"
+    r"|(drbdadm|drbdsetup|systemctl|virsh) (status|show|dump|list|dumpxml|dominfo)\b"
 )
 ACTS = re.compile(
     r"(pcs|crm) (-\S+ )*(cluster (stop|disable|kill|destroy)|quorum expected-votes|acl|booth"
@@ -56,6 +58,7 @@ class Script:
         """The files that it writes from here-documents."""
         self.unchecked: list[str] = []
         self._is_old = bool(BEFORE_0_11.search(source.text))
+        self._has_copy = bool(re.search(r"^[^#\n]*\bCIB_(file|shadow)=", source.text, re.MULTILINE))
         calls = shell.calls(_continued(source.text))
         for call, after in zip_longest(calls, calls[1:]):
             if after and after.command.words[0] == "Error:" and "pcs" in call.command.words:
@@ -68,13 +71,16 @@ class Script:
         command, before = call.command, self._last_change
         place, program = Place(self._file, command.line), command.words[0].rpartition("/")[2]
         self._last_change, text = None, " ".join([program, *command.words[1:]])
-        is_known = program in ("pcs", "crm", *QUIET) or ONLY_LOOKS.match(text)
-        writes = command.output not in ("", "1", "2", "/dev/null") and "cibadmin" not in text
-        if not is_known or ACTS.match(text) or (writes and program not in ("pcs", "crm")):
+        readers = {"pcs": self._pcs, "crm": self._crm} | dict.fromkeys(
+            options.SPELLINGS, self._tool
+        )
+        only_looks = program in QUIET or ONLY_LOOKS.match(text)
+        writes = command.output not in ("", "1", "2", "/dev/null")
+        if ACTS.match(text) or (program not in readers and (writes or not only_looks)):
             self.unfollowed.append(Remark(place, f"{text} {command.output}"))
-        if program in ("pcs", "crm"):
+        if program in readers:
             if not (before and command.after == "||"):  # the first one is taken to succeed
-                (self._pcs if program == "pcs" else self._crm)(place, call)
+                readers[program](place, call)
         elif before and command.after == ";" and re.match(r"[\w.-]+:\S", command.words[0]):
             self._refuse(place, "the command", "ends at a `;` in a value; put the value in quotes")
         elif REST.match(program) or "=" in command.words[0]:
@@ -129,6 +135,33 @@ class Script:
                     self._refuse(step.place, "this command of crmsh", UNSET)
                 elif self._is_taken(step.place, step.label, call):
                     self._pushes.add(step)
+
+    def _tool(self, place: Place, call: shell.Call) -> None:
+        path, *words = call.command.words
+        name = path.rpartition("/")[2]
+        try:
+            given = options.parse(name, words)
+            if "xml-pipe" in given:
+                given["xml-text"] = call.command.document
+            if tool_calls.is_harmless(given) and UNKNOWN not in given["stray"]:
+                return
+            name = f"{name} --{given['command']}".removesuffix(" --")
+            if tool_calls.ACTS.fullmatch(given["command"]):
+                self.unfollowed.append(Remark(place, " ".join([name, *words])))
+                self.unchecked.append(f"{place}: what `{name}` does to the running cluster")
+            elif self._is_taken(place, f"`{name}`", call):
+                self._require_known(given)
+                self._pushes.add(Step(place, f"`{name}`", tool_calls.change_of(name, given)))
+        except NotUnderstood as error:
+            self._refuse(place, f"`{name}`", str(error))
+
+    def _require_known(self, given: options.Options) -> None:
+        parameter = f"{given.get('set-parameter')}="
+        texts = (parameter * (key == "parameter-value") + text for key, text in given.items())
+        if any(map(_is_unknown, texts)):
+            raise NotUnderstood(UNSET)
+        if self._has_copy:
+            raise NotUnderstood("may change only a copy of the CIB; check that copy instead")
 
     def _is_taken(self, place: Place, label: str, call: shell.Call) -> bool:
         self._last_change = call.command

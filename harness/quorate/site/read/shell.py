@@ -34,6 +34,10 @@ WRAPPERS = (
     "sh",
 )
 PROGRAM = re.compile(r"(sudo )?(\S*/)?(pcs|crm|crm_\w+|cibadmin)(\s|$)")
+SUBSTITUTED = re.compile(
+    r"\$\(((?:sudo )?(?:pcs|crm_(?:attribute|resource|standby)|cibadmin) [^()]*)\)"
+)
+"""A call whose output the script keeps. It may change something all the same."""
 
 
 class Block(NamedTuple):
@@ -133,6 +137,9 @@ class _Script:
             yield from self.follow([one], branch or outer, depth)
 
     def _simple(self, command: Command, branch: Branch, depth: int) -> Iterator[Call]:
+        for own in SUBSTITUTED.findall(" ".join(w for w in command.words if w[0] != "'")):
+            first = _parsed(own, command.line)[:1]  # what follows it only reads its output
+            yield from self.follow(first, branch, depth)
         words = self.variables.words(self._assign(command.words, sure=not branch))
         if words and words[0] in self.functions:
             yield from self._call(words, branch, depth)

@@ -78,7 +78,7 @@ def test_a_script_with_some_constraints_of_its_resources_needs_all(tmp_path, lin
         ("pcs resource update b fake=hunter2", "needs b"),
         (f"pcs {A}", "second time"),
         ("   op monitor interval=5", "no command"),
-        ("crm_attribute -n stonith-enabled -v false", "not read"),
+        ("cibadmin --patch -x change.xml", "not read"),
         ("if x; then pcs resource enable a; else pcs resource disable a; fi", "condition"),
         ("while read x; do pcs resource disable $x; done", "does not give"),
     ],

@@ -1,0 +1,1 @@
+"""Calls of `crm_attribute`, `crm_standby`, `crm_resource` and `cibadmin` in a script."""
