@@ -6,6 +6,8 @@ export PYTHON
 ARGS ?=
 FILES ?=
 BIN := .venv/bin
+OPTIONS :=
+BELOW :=
 # What `check`, `explain` and `collect` import, and what installs Quorate. All of it comes as wheels.
 LIGHT := jinja2 lxml markdown-it-py pydantic ruamel-yaml typer editables hatchling
 # Python compiles a module at its first import, and keeps the result. Compiling all of them takes a
@@ -50,12 +52,10 @@ tools: ready ## install all of Quorate: the lab, and the programs that `quorate 
 
 SELFTEST := $(BIN)/pytest suites/checks/selftest --numprocesses=auto --timeout=90
 
-test: lint tools ### lint, then the quick self-tests (no lab needed)
-	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
+test: lint test-packages ### lint, then the quick self-tests (no lab needed)
 	$(SELFTEST) -m 'not slow and not programs' $(ARGS)
 
-test-programs: ready-dev tools ### the other self-tests, which start many programs (no lab needed)
-	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
+test-programs: ready-dev test-packages ### the other self-tests, which start many programs (no lab needed)
 	$(SELFTEST) -m 'programs and not slow' $(ARGS)
 
 lint: ready-dev ### style, types, the direction of imports, and shell scripts
@@ -77,47 +77,47 @@ night: ready ## run all suites (hours), and show what is new; continues after an
 kills: ready ### kill runs and labs at 40 random moments, and look for what is left (25 minutes)
 	$(BIN)/python -m suites.checks.kills $(ARGS)
 
-forecast: tools ### hold the forecast of `quorate check` against ten faults on the real lab
-	$(BIN)/pytest suites/checks/forecast -m slow $(ARGS)
-
 blind: ready ### score `quorate explain` on the journals of stored tests; ARGS='reports/RUN ...'
 	$(BIN)/python -m suites.checks.blind $(ARGS)
-
-existing: ready ### accept a lab with two nodes through SSH and its fence devices alone
-	$(BIN)/pytest suites/checks/existing -m slow -s --plan=suites/checks/existing/plan.yml $(ARGS)
-
-testbed: tools ### accept sound and broken clusters that pcs has set up in containers (root, no lab)
-	@flock --close Makefile $(INSTALL) suites/checks/testbed/packages.txt
-	$(BIN)/pytest suites/checks/testbed -m slow -v $(ARGS)
 
 drawn: ready ### hold `check` and "safe" against 100 drawn clusters on real Corosync and Pacemaker (root, no lab)
 	@flock --close Makefile $(INSTALL) suites/checks/drawn/packages.txt
 	$(BIN)/python -m suites.checks.drawn $(ARGS)
-
-advice: tools ### each remedy, also with pcs and crmsh, and more orders of two fence-peer handlers
-	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
-	$(BIN)/pytest suites/checks/selftest/advice -m 'slow or not slow' $(ARGS)
-
-servers: ready ### each service's client against its real server on loopback (root, no lab)
-	$(BIN)/pytest suites/checks/servers -m slow $(ARGS)
-
-migration: tools ### each way of migration between two real libvirtd (root, no lab)
-	$(BIN)/pytest suites/checks/migration -m slow $(ARGS)
 
 docs: ready ## build the manual as a site with search, in build/docs; a dead link fails
 	@$(PIP) --no-build-isolation --editable '.[docs]'
 	$(BIN)/mkdocs build
 	@echo "To read it, type: $(BIN)/mkdocs serve"
 
-pages: tools ### open each kind of page in Chromium, which must be installed
-	@$(PIP) --no-build-isolation --editable '.[pages]'
-	$(BIN)/pytest suites/checks/pages -m slow $(ARGS)
-
+forecast: tools ### hold the forecast of `quorate check` against ten faults on the real lab
+existing: ready ### accept a lab with two nodes through SSH and its fence devices alone
+testbed: testbed-packages ### accept sound and broken clusters that pcs has set up in containers (root, no lab)
+advice: test-packages ### each remedy, also with pcs and crmsh, and more orders of two fence-peer handlers
+servers: ready ### each service's client against its real server on loopback (root, no lab)
+migration: tools ### each way of migration between two real libvirtd (root, no lab)
+pages: page-libraries ### open each kind of page in Chromium, which must be installed
 installed: ready ### install Quorate with pip, and run a suite outside this checkout
-	$(BIN)/pytest suites/checks/installed -m slow -s $(ARGS)
-
 foreign: ready ### install and use Quorate on a Linux without apt and compiler (root, 10 minutes, no lab)
-	$(BIN)/pytest suites/checks/foreign -m slow -v $(ARGS)
+
+# Each of these runs the slow tests in its folder of suites/checks.
+FOLDERS := forecast existing testbed advice servers migration pages installed foreign
+existing: OPTIONS := -s --plan=suites/checks/existing/plan.yml
+testbed foreign: OPTIONS := -v
+installed: OPTIONS := -s
+advice: OPTIONS := -m 'slow or not slow'
+advice: BELOW := selftest/
+
+$(FOLDERS): %:
+	$(BIN)/pytest suites/checks/$(BELOW)$* -m slow $(OPTIONS) $(ARGS)
+
+test-packages: tools
+	@flock --close Makefile $(INSTALL) suites/checks/packages.txt
+
+testbed-packages: tools
+	@flock --close Makefile $(INSTALL) suites/checks/testbed/packages.txt
+
+page-libraries: tools
+	@$(PIP) --no-build-isolation --editable '.[pages]'
 
 kvm-proof: ready ### check the lab on an emulated host with KVM and AppArmor (minutes; ARGS=--whole-lab)
 	$(BIN)/python -m suites.checks.kvm_proof $(ARGS)
@@ -125,7 +125,7 @@ kvm-proof: ready ### check the lab on an emulated host with KVM and AppArmor (mi
 mutants: ready-dev ### check that self-tests detect one in ten mutations of the judge (an hour)
 	$(BIN)/python -m suites.checks.mutants
 
-bench: ready ## measure the lab on this machine; ARGS='reports/RUN ...' shows where their time went
+bench: ready ## time each command and the lab; ARGS=--no-lab leaves the lab out
 	$(BIN)/python -m suites.checks.bench $(ARGS)
 
 up: ready ## build the lab and leave it running
@@ -188,4 +188,4 @@ endif
 	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
 	@touch $@
 
-.PHONY: help advice blind check check-host servers migration docs drawn failover tools test test-programs lint prove night kills existing testbed forecast pages installed foreign kvm-proof mutants bench up down clean ready ready-dev .tools host anew
+.PHONY: $(FOLDERS) help blind check check-host docs drawn failover tools test test-programs lint prove night kills kvm-proof mutants bench up down clean ready ready-dev .tools host anew test-packages testbed-packages page-libraries

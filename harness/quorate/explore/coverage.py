@@ -1,7 +1,11 @@
 """Which pairs of fault and cluster state the schedules have met."""
 
+import io
 from collections import Counter
 from collections.abc import Iterator
+
+from rich.console import Console
+from rich.table import Table
 
 from quorate.explore.choices import Pair, choices
 from quorate.explore.state import State
@@ -23,10 +27,12 @@ def coverage(topology: Topology, covered: Counter[Pair]) -> Iterator[str]:
     """Yield a table of how often each fault has met each state."""
     possible = possible_pairs(topology) | {*covered}
     faults, states = (sorted({*names}) for names in zip(*possible, strict=True))
-    width = max(map(len, faults))
-    yield f"Covered so far: {len(covered)} of {len(possible)} pairs of fault and state (.: not yet)"
-    yield " ".join(["".ljust(width), *(state.replace(" ", "-") for state in states)])
+    table = Table(
+        "", *(state.replace(" ", "-") for state in states), box=None, padding=(0, 1, 0, 0)
+    )
     for fault in faults:
         pairs = (Pair(fault, state) for state in states)
-        cells = (str(covered[p] or "." * (p in possible)).center(len(p.state)) for p in pairs)
-        yield " ".join([fault.ljust(width), *cells]).rstrip()
+        table.add_row(fault, *(str(covered[pair] or "." * (pair in possible)) for pair in pairs))
+    Console(file=(text := io.StringIO()), width=1000, color_system=None).print(table)
+    yield f"Covered so far: {len(covered)} of {len(possible)} pairs of fault and state (.: not yet)"
+    yield from map(str.rstrip, text.getvalue().splitlines())

@@ -81,13 +81,13 @@ def options_of(project: Path | None) -> list[str]:
     return [*anchored(words, project)]
 
 
-def ini_of(project: Path) -> configparser.ConfigParser:
-    """Return the content of a project's pytest.ini.
+def ini_of(project: Path, comments: str = "") -> configparser.ConfigParser:
+    """Return a project's pytest.ini. After a blank, each of `comments` ends a value's line.
 
     Raises:
         InputError: the file has a mistake.
     """
-    parser = configparser.ConfigParser(interpolation=None)
+    parser = configparser.ConfigParser(interpolation=None, inline_comment_prefixes=[*comments])
     try:
         parser.read(project / INI, encoding="utf-8-sig")
     except (configparser.Error, ValueError) as error:

@@ -12,7 +12,6 @@ from quorate.paths import INI
 from quorate.project.folder import ini_of
 
 PREFIX = "quorate_"
-QUOTED_OR_COMMENT = re.compile(r"""('[^']*'|"(?:\\.|[^"\\])*"|\\.)|(?<!\S)[#;].*""")
 HOST = re.compile(r"(?!-)(?:[\w.@:%/+\\-]|\[[\w.%]*:[\w:.%]*\])+")
 
 
@@ -38,7 +37,7 @@ def keys_of(project: Path | None) -> Keys:
     """
     if project is None:
         return Keys()
-    ini = ini_of(project)
+    ini = ini_of(project, comments="#;")
     try:
         for section in ini.sections():
             for key in ini[section]:
@@ -72,7 +71,7 @@ def _check_key(section: str, key: str) -> None:
 
 def _words(ini: ConfigParser, key: str) -> list[str]:
     try:
-        return shlex.split(QUOTED_OR_COMMENT.sub(r"\1", ini.get("pytest", key, fallback="")))
+        return shlex.split(ini.get("pytest", key, fallback=""))
     except ValueError as error:
         raise ValueError(f"{key}: {error}; write it as for a shell") from None
 

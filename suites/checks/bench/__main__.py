@@ -1,9 +1,10 @@
-"""`make bench`: measure the lab on this machine, as a table and as JSON.
+"""`make bench`: time each command that needs no lab, and then measure the lab on this machine.
 
 It runs the real commands, and reads the figures that they stored. The figure for a bare machine is
 measured in a fresh clone with its own state folder. Debian's packages are installed already.
 """
 
+import argparse
 import json
 import os
 import subprocess
@@ -22,7 +23,7 @@ from rich.console import Console
 from rich.markup import escape
 from rich.table import Column, Table
 
-from suites.checks.bench import costs
+from suites.checks.bench import commands, costs
 from suites.checks.bench.wall_time import PARTS, of_runs
 
 LAB = "bench"
@@ -53,19 +54,28 @@ LEAST = {REBOOT_RATIO: 15.0, READING: 100_000.0}
 
 
 def main() -> None:
-    """Measure all figures, print them, and write them to reports/bench.json.
+    """Measure all figures and print them. Those of the lab go to reports/bench.json too."""
+    parser = argparse.ArgumentParser(prog="make bench ARGS=", description=main.__doc__)
+    parser.add_argument("runs", nargs="*", type=Path, help="only show where their time went")
+    parser.add_argument("--no-lab", action="store_true", help="only time the commands")
+    parser.add_argument("--no-bare", action="store_true", help="leave out the fresh clone")
+    parser.add_argument("--beside", type=Path, help="the `quorate` of a second installation")
+    parser.add_argument("--times", type=int, nargs="+", default=[1, 10], help="the usual sizes")
+    parser.add_argument("--only", default="", help="the beginning of the commands to time")
+    given = parser.parse_args()
+    if given.beside and not given.beside.with_name("python").exists():
+        parser.error(f"{given.beside}: name bin/quorate of a virtual environment")
+    if given.runs:
+        _print_runs(given.runs)
+        return
+    commands.print_times(given.beside, given.times, given.only)
+    if not (given.no_lab or given.only):
+        _measure_all(bare=not given.no_bare)
 
-    With the folders of runs as arguments, it only shows where their time went, and needs no lab.
-    """
-    if named := [Path(word) for word in sys.argv[1:] if word != "--no-bare"]:
-        _print_runs(named)
-    else:
-        _measure_all()
 
-
-def _measure_all() -> None:
+def _measure_all(*, bare: bool) -> None:
     measured: dict[str, float] = {}
-    if "--no-bare" not in sys.argv:
+    if bare:
         measured["bare machine to first verdict [s]"] = _bare()
     cold = _run("suites/smoke", "-k", "settled", discard=True)
     measured["no checkpoint, to a settled cluster [s]"] = cold["reached_s"]["settled"]

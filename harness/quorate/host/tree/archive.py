@@ -18,7 +18,7 @@ from .signature import signed_text
 DEFAULT_MIRROR = "http://deb.debian.org/debian"
 INDEX = "main/binary-amd64/Packages.xz"
 OTHER_WAY = "name another mirror in QUORATE_MIRROR, or a proxy in http_proxy"
-TIMEOUT_S, TRIES = 30, 3
+TIMEOUT_S = 30
 LONGEST_RELEASE = 2**22
 
 
@@ -106,17 +106,16 @@ def _verified(path: str, digest: str, size: int, file: Path) -> Path:
 
 def _download(path: str, longest: int) -> bytes:
     url, meter = f"{mirror()}/{path}", Meter()
-    for _ in range(TRIES):
-        try:
-            with urllib.request.build_opener().open(url, timeout=TIMEOUT_S) as answer:
-                content = bytearray()
-                while len(content) <= longest and (part := answer.read(2**18)):
-                    content += part
-                    if len(content) >= 2**21:
-                        meter.show(f"fetching {Path(path).name}: {len(content) >> 20} MiB")
-                return bytes(content)
-        except (OSError, http.client.HTTPException) as error:  # noqa: PERF203
-            why = "the proxy's URL is wrong" if isinstance(error, http.client.InvalidURL) else error
-            reason = getattr(why, "reason", why)
-            getattr(error, "close", lambda: None)()
-    raise TreeError(f"{url} cannot be fetched ({reason}); {OTHER_WAY}")
+    try:
+        with urllib.request.build_opener().open(url, timeout=TIMEOUT_S) as answer:
+            content = bytearray()
+            while len(content) <= longest and (part := answer.read(2**18)):
+                content += part
+                if len(content) >= 2**21:
+                    meter.show(f"fetching {Path(path).name}: {len(content) >> 20} MiB")
+            return bytes(content)
+    except (OSError, http.client.HTTPException) as error:
+        why = "the proxy's URL is wrong" if isinstance(error, http.client.InvalidURL) else error
+        reason = getattr(why, "reason", why)
+        getattr(error, "close", lambda: None)()
+        raise TreeError(f"{url} cannot be fetched ({reason}); {OTHER_WAY}, or try again") from None

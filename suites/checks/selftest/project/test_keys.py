@@ -22,7 +22,7 @@ BOTH = Keys(nodes=["root@a", "root@b"])
         ("quorate_sudo = No\nlog_file = log", Keys()),
         ("quorate_guests = shop,db", Keys(guests=["shop", "db"])),
         ("quorate_files = 'my files', b#1 x,y", Keys(files=["my files", "b#1", "x,y"])),
-        ("quorate_ssh = ssh -Ja,b 'c #d' # jump", Keys(ssh=["ssh", "-Ja,b", "c #d"])),
+        ("quorate_ssh = ssh -Ja,b 'c#d e' # jump", Keys(ssh=["ssh", "-Ja,b", "c#d e"])),
     ],
 )
 def test_a_usual_form_is_read(tmp_path, lines, keys):
@@ -46,6 +46,7 @@ def test_a_usual_form_is_read(tmp_path, lines, keys):
         ("quorate_sudo = ture", "quorate_sudo: write true or false"),
         ("quorate_ssh = -p 22", "quorate_ssh: write the program"),
         ("quorate_ssh = 'ssh -p 22'", "without quotes"),
+        ("quorate_files = 'a #b'", "quorate_files: No closing quotation"),
         ("quorate_files = 'a", "quorate_files: No closing quotation"),
     ],
 )
