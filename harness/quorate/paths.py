@@ -29,8 +29,8 @@ def project_at(folder: Path) -> Path | None:
 
 
 IN_CHECKOUT = (CHECKOUT / INI).is_file()
-HOME = CHECKOUT if IN_CHECKOUT else project_at(Path.cwd()) or Path.cwd()
-"""The folder of `.lab`: the checkout, or else the project, or else the working folder."""
+HOME = project_at(Path.cwd()) or (CHECKOUT if IN_CHECKOUT else Path.cwd())
+"""The folder of `.lab`: the project, or else the checkout, or else the working folder."""
 
 
 def reports_of(folder: Path) -> Path:

@@ -14,7 +14,7 @@ from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.judge.limits import check as check_objectives
 from quorate.lab.state import State
-from quorate.paths import IN_CHECKOUT, given_path
+from quorate.paths import IN_CHECKOUT, given_path, project_at
 from quorate.plan.load import Overlay, load
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import content
@@ -103,7 +103,8 @@ def settings(config: pytest.Config) -> Settings:
         raise InputError("--freeze-on-failure saves a checkpoint: leave out --no-checkpoint")
     kept = config.getoption("quorate_kept_plan", None)  # it has the profiles and the settings
     plan = Path(kept) if kept else plan_file(path("plan"))
-    lab_dir = path("lab-dir") if IN_CHECKOUT or _given(config, "lab-dir") else home(config) / ".lab"
+    is_at_home = (project_at(home(config)) or not IN_CHECKOUT) and not _given(config, "lab-dir")
+    lab_dir = home(config) / ".lab" if is_at_home else path("lab-dir")
     return Settings(
         plan_file=plan,
         profiles=[] if kept else listed("profile"),

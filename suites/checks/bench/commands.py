@@ -30,7 +30,9 @@ def calls(times: int) -> Iterator[Call]:
         return [cluster("old", vms)]
 
     def edited(python: Path) -> list[str]:
-        return [*old(python), cluster("new", vms, first_gib=2)]
+        old(python)
+        cluster("new", vms, first_gib=2)
+        return []
 
     def stored(python: Path, name: str = "run") -> list[str]:
         return [run(name, tests, power_cut(python))]
@@ -51,7 +53,7 @@ def calls(times: int) -> Iterator[Call]:
         yield command, f"{vms} VMs", old
     nodes = min(16, 4 * times)
     yield "check", f"{vms} VMs, {nodes} nodes", lambda _: [cluster("old", vms, nodes)]
-    for command in ("check --against", "gate --collect-only --against"):
+    for command in ("check new --against old", "gate new --against old --collect-only"):
         yield command, f"{vms} VMs", edited
     yield "explain", f"{incidents} incidents", lambda _: [log(incidents)]
     for command in ("report", "report --page=page.html", "judge"):

@@ -33,8 +33,11 @@ def cluster(name: str, vms: int, nodes: int = 2, first_gib: int = 1) -> str:
     crm = "".join(f"node {n}: {node}\n{FENCE.format(node, n)}" for node, n in more.items())
     members = "".join(NODE.format(node, n, 20 + n) for node, n in more.items())
     edits = ("crm.txt", "", crm), ("corosync.conf", "nodelist {\n", f"nodelist {{\n{members}")
+    rule = "rule -inf: #uname ne east and #uname ne west"
+    bans = "".join(f"location {vm}-has-disk disks-{vm} {rule}\n" for vm in sizes)
+    larger = [("crm.txt", "", bans), ("corosync.conf", "two_node: 1", "")] if more else []
     for node in ("east", "west", *more):
-        company(Path(name, node), sizes, *edits)
+        company(Path(name, node), sizes, *edits, *larger)
     return name
 
 

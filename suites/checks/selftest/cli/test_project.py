@@ -2,6 +2,7 @@
 
 import os
 import re
+import sys
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,7 @@ from quorate.errors import Exit
 from quorate.paths import CHECKOUT
 from quorate.plan.schema import schema
 from quorate.project.launch import lab_defaults, launch
+from quorate.pytest_plugin.settings import settings
 from quorate.runs.test_file import by_current_ids
 
 pytest_plugins = ["pytester"]
@@ -155,3 +157,16 @@ def test_init_can_be_repeated_after_a_full_disk(quorate, tmp_path, monkeypatch, 
     assert re.fullmatch(r"quorate: \S+: cannot be written \(No space left on device\)\n", done.err)
     assert quorate("init", str(project)).code == Exit.OK
     assert {file.relative_to(project) for file in project.rglob("*")} == whole
+
+
+@pytest.mark.parametrize("is_project", [True, False])
+def test_the_lab_is_in_the_project_also_with_the_quorate_of_a_checkout(
+    project, pytester, monkeypatch, is_project
+):
+    monkeypatch.delenv("QUORATE_LAB_DIR", raising=False)
+    monkeypatch.chdir(project / "examples" if is_project else pytester.mkdir("elsewhere"))
+    lab = (project if is_project else CHECKOUT) / ".lab"
+    config = pytester.parseconfigure("-p", "quorate.pytest_plugin.plugin")
+    assert settings(config).state.root == lab
+    asked = "from quorate.paths import HOME; print(HOME / '.lab')"
+    assert pytester.run(sys.executable, "-c", asked).outlines == [str(lab)]
