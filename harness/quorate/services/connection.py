@@ -3,7 +3,9 @@
 import errno
 import re
 import socket
+import ssl
 from datetime import timedelta
+from functools import cache
 
 from quorate import deadlines, lab_time
 from quorate.errors import LabError
@@ -55,6 +57,15 @@ def refused(guest: Guest, problem: str) -> RefusedError:
         ours = NO_SECRET.match(problem)
         problem = ours[0] if ours else WRONG
     return RefusedError(problem)
+
+
+@cache
+def unchecked_tls(newest: ssl.TLSVersion = ssl.TLSVersion.MAXIMUM_SUPPORTED) -> ssl.SSLContext:
+    """Return TLS that takes any certificate, for a handshake that sends no secret."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.maximum_version = newest
+    return context
 
 
 class LineConnection:

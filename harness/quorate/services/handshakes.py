@@ -6,12 +6,14 @@ accepts connections for a server that is down. A server that refuses only this c
 
 import asyncio
 import re
+import ssl
 import struct
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from functools import partial
 
 from quorate.services import mysql_probe
-from quorate.services.connection import ENDED, WRONG
+from quorate.services.connection import ENDED, WRONG, unchecked_tls
 
 LOGIN = b"user\0quorate-probe\0database\0postgres\0\0"
 STARTUP = struct.pack(">IHH", 8 + len(LOGIN), 3, 0) + LOGIN
@@ -20,17 +22,52 @@ OUT_OF_SERVICE = (b"53", b"57", b"58", b"F0", b"XX")
 SQLSTATE = re.compile(rb"\0C([0-9A-Z]{5})\0")
 NOT_READY = re.compile(rb"-(LOADING|MASTERDOWN|BUSY|MISCONF|DENIED) ")
 """Redis loads data, has lost its master, runs a script, cannot save, or is in protected mode."""
+UNSPOKEN = (ENDED, WRONG, "ConnectionResetError")
+"""The problems of a server that may speak another protocol."""
 Handshake = Callable[[asyncio.StreamReader, asyncio.StreamWriter], Awaitable[str]]
 
 
-async def problem(protocol: str, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
-    """Return why the server at the other end does not serve, or ""."""
+async def problem(protocol: str, host: str, port: int | None) -> str:
+    """Return why the server at `host` and `port` does not serve, or "". Raises OSError."""
+    found = await _shake_hands(HANDSHAKES[protocol], host, port)
+    if protocol == "redis" and found in UNSPOKEN:  # it has no other port for TLS
+        tls = unchecked_tls(ssl.TLSVersion.TLSv1_2)  # with 1.3, a reset can overtake its alert
+        try:
+            return await _shake_hands(_redis, host, port, tls)
+        except OSError as error:
+            return "" if "_ALERT_" in str(error) else found  # it wants a certificate, or 1.3
+    return found
+
+
+async def _shake_hands(
+    handshake: Handshake, host: str, port: int | None, tls: ssl.SSLContext | None = None
+) -> str:
+    reader, writer = await asyncio.open_connection(host, port, ssl=tls)
     try:
-        return await HANDSHAKES[protocol](reader, writer)
+        return await handshake(reader, writer)
     except asyncio.IncompleteReadError:
         return ENDED
     except asyncio.LimitOverrunError:
         return WRONG
+    except ConnectionResetError as error:
+        return type(error).__name__
+    finally:
+        writer.transport.abort()  # the end of TLS would wait for the server
+
+
+async def _connected(_reader: asyncio.StreamReader, _writer: asyncio.StreamWriter) -> str:
+    return ""
+
+
+async def _any_server(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
+    """Hang up, and wait until the server greets or hangs up too.
+
+    The kernel completes a connection also for a server that hangs. Only a process ends it.
+    """
+    with suppress(ConnectionError):
+        writer.write_eof()
+        await reader.read(1)
+    return ""
 
 
 async def _postgresql(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
@@ -66,6 +103,8 @@ async def _greeting(ready: bytes, reader: asyncio.StreamReader, _: asyncio.Strea
 
 
 HANDSHAKES: dict[str, Handshake] = {
+    "connect": _connected,
+    "tcp": _any_server,
     "postgresql": _postgresql,
     "mysql": mysql_probe.problem,
     "redis": _redis,
@@ -74,4 +113,4 @@ HANDSHAKES: dict[str, Handshake] = {
     "imap": partial(_greeting, rb"\* (OK|PREAUTH) (?!Waiting for authentication process)"),
     "pop3": partial(_greeting, rb"\+OK"),
 }
-"""By the protocols of `USUAL_PORTS`."""
+"""By the protocols of `USUAL_PORTS`, and the two schemes that name none."""

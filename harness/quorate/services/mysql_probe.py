@@ -1,24 +1,26 @@
 """The probe of MariaDB and MySQL: a login without a password, which the server refuses.
 
-A connection that ends before the login counts towards `max_connect_errors`. After 100 of them, the
-server blocks the client's address until somebody flushes its hosts. A refused login does not count.
+After `max_connect_errors` (100) broken handshakes, the server blocks the client's address until
+somebody flushes its hosts. A refused login does not count, if it was complete and well-formed.
 """
 
 import asyncio
 import struct
+from dataclasses import dataclass
+from functools import cache
 
-from quorate.services.connection import WRONG
+from quorate.services.connection import WRONG, unchecked_tls
 
 PORT = 3306
-USER = b"quorate-probe"
-OK, ERROR = 0x00, 0xFF
-PROTOCOL_41, SECURE_CONNECTION, PLUGIN_AUTH = 0x200, 0x8000, 0x80000
+OK, OTHER_METHOD, ERROR = 0x00, 0xFE, 0xFF
+PROTOCOL_41, TLS, SECURE_CONNECTION, PLUGIN_AUTH = 0x200, 0x800, 0x8000, 0x80000
 UTF8 = 33
-LOGIN = (
-    struct.pack("<IIB23x", PROTOCOL_41 | SECURE_CONNECTION | PLUGIN_AUTH, 2**24, UTF8)
-    + USER
-    + b"\0\0mysql_native_password\0"
-)
+NEEDS_TLS = 3159
+"""The refusal under `require_secure_transport`. MariaDB counts it as a broken handshake."""
+WRONG_ANSWERS = {b"client_ed25519": bytes(64)}
+"""By method, a wrong password that is well-formed. For the others, an empty one is."""
+ALWAYS_COUNTS = b"parsec"
+"""With this method, MariaDB counts each wrong password."""
 OUT_OF_SERVICE = (1037, 1040, 1041, 1047, 1053, 1135, 3032)
 """No memory, connection or thread left; a node of Galera that is not ready; a shutdown; offline."""
 NO_ACCOUNT = 1130
@@ -26,6 +28,28 @@ NO_ACCOUNT = 1130
 PROTOCOL = 10
 ROUNDS = 4
 """The server may ask for the password again, for another method."""
+
+
+@dataclass
+class Login:
+    """How one server is asked."""
+
+    wants_tls: bool = True
+    """An emulated VM can hardly sign ten handshakes a second, so it gets TLS only on demand."""
+    renamed: int = 0
+    """MariaDB gives an unknown user the method of some account, which it chooses by the name."""
+
+    @property
+    def user(self) -> bytes:
+        """A name that has no account."""
+        return b"quorate-probe" + (b"-%d" % self.renamed if self.renamed else b"")
+
+
+@cache
+def login_at(address: str) -> Login:
+    """Return what this process has learnt of the server at `address`."""
+    del address
+    return Login()
 
 
 async def problem(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
@@ -36,14 +60,42 @@ async def problem(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) ->
             return "" if _code(packet) == NO_ACCOUNT else _error(packet)
         if packet[0] != PROTOCOL:
             return WRONG
-        for answer in (LOGIN, *[b""] * ROUNDS):
-            writer.write(len(answer).to_bytes(3, "little") + bytes([(number + 1) % 256]) + answer)
-            number, packet = await _receive(reader)
-            if packet[0] in (OK, ERROR):
-                break
+        packet = await _log_in(reader, writer, number, _offers_tls(packet))
     except IndexError:  # an empty packet
         return WRONG
     return _error(packet) if packet[0] == ERROR and _code(packet) in OUT_OF_SERVICE else ""
+
+
+def _offers_tls(greeting: bytes) -> bool:
+    after_version = greeting.partition(b"\0")[2]
+    return bool(int.from_bytes(after_version[13:15], "little") & TLS)
+
+
+async def _log_in(
+    reader: asyncio.StreamReader, writer: asyncio.StreamWriter, number: int, offers_tls: bool
+) -> bytes:
+    """Answer the greeting, whose packet has `number`, and return the server's last word."""
+    login = login_at(writer.get_extra_info("peername")[0])
+    tls = TLS if offers_tls and login.wants_tls else 0
+    head = struct.pack("<IIB23x", PROTOCOL_41 | SECURE_CONNECTION | PLUGIN_AUTH | tls, 2**24, UTF8)
+    if tls:
+        _send(writer, number := number + 1, head)
+        await writer.start_tls(unchecked_tls())
+    answer = head + login.user + b"\0\0mysql_native_password\0"
+    for _ in range(1 + ROUNDS):
+        _send(writer, number + 1, answer)
+        number, packet = await _receive(reader)
+        if packet[0] in (OK, ERROR):
+            break
+        method = packet[1:].partition(b"\0")[0] if packet[0] == OTHER_METHOD else b""
+        login.renamed += method == ALWAYS_COUNTS
+        answer = WRONG_ANSWERS.get(method, b"")
+    login.wants_tls |= packet[0] == ERROR and _code(packet) == NEEDS_TLS
+    return packet
+
+
+def _send(writer: asyncio.StreamWriter, number: int, packet: bytes) -> None:
+    writer.write(len(packet).to_bytes(3, "little") + bytes([number % 256]) + packet)
 
 
 async def _receive(reader: asyncio.StreamReader) -> tuple[int, bytes]:

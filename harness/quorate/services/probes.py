@@ -5,7 +5,7 @@ import shutil
 import ssl
 import subprocess
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import aclosing, closing, suppress
+from contextlib import aclosing, suppress
 from datetime import timedelta
 from functools import cache
 
@@ -16,8 +16,7 @@ from quorate.errors import InputError
 from quorate.plan.elements import Guest
 from quorate.plan.lab_elements import GuestPlan
 from quorate.plan.probed import WITH_PORT, Probed
-from quorate.progress import reporter
-from quorate.services import handshakes, port_only
+from quorate.services import handshakes, mysql_probe
 from quorate.services.catalogue import SERVICES, clients_of
 from quorate.services.client import ServiceClient
 from quorate.services.connection import ENDED, RefusedError, address_of, raise_if_ours, refused
@@ -38,7 +37,6 @@ class Probes(Readable):
 
     def __init__(self, services: Mapping[str, Probed], *, verifies: bool = True) -> None:
         self._services = {**services}
-        self._unasked = {*services}
         # Neither a proxy nor a redirect leads to another address.
         self._http = httpx.AsyncClient(
             timeout=None, trust_env=False, verify=verifies and _trusted()
@@ -49,16 +47,14 @@ class Probes(Readable):
     @classmethod
     def of(cls, vm: GuestPlan) -> "Probes":
         """Return that of the user's own VM. Its certificate has a name, and a lab has no DNS."""
+        mysql_probe.login_at(str(vm.address)).wants_tls = False
         return cls({vm.name: Probed.of(vm)}, verifies=False)
 
     async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
         """See `Readable.read`."""
         del connected
         address_of(guest)
-        is_first = guest.name in self._unasked
-        self._unasked.discard(guest.name)
-        problem = await self._problem(guest.name)
-        if problem and not (is_first and await self._falls_back(guest.name, problem)):
+        if problem := await self._problem(guest.name):
             raise refused(guest, problem)
         return ""
 
@@ -77,14 +73,6 @@ class Probes(Readable):
             raise_if_ours(error)
             return UNTRUSTED if "CERTIFICATE_VERIFY" in str(error) else type(error).__name__
 
-    async def _falls_back(self, name: str, problem: str) -> bool:
-        """Ask only the port from now on, if the server runs and fails each handshake."""
-        service = self._services[name]
-        if why := await port_only.reason(service, problem, PATIENCE):
-            self._services[name] = Probed(probe=f"connect://{service.url.netloc}")
-            reporter.say(f"warning: {name} {why}, so its open port counts as up; {ONLY}")
-        return bool(why)
-
     async def _ask(self, name: str) -> str:
         """Return what is wrong, or ""."""
         service = self._services[name]
@@ -95,7 +83,8 @@ class Probes(Readable):
         if service.url.scheme == "ping":
             return await _ping(service.host)
         if service.url.scheme in WITH_PORT:
-            return await _connect(service)
+            protocol = service.protocol or service.url.scheme
+            return await handshakes.problem(protocol, service.host, service.url.port)
         reply = await self._http.get(service.probe)
         return f"answer {reply.status_code}" if reply.is_error else ""
 
@@ -139,8 +128,10 @@ def silent(services: Mapping[str, Probed]) -> list[str]:
 
 def _with_hint(service: Probed, problem: str) -> str:
     """Return a problem, with the way out if a sound server may have failed the handshake."""
-    if service.protocol and problem in port_only.UNSPOKEN:
+    if service.protocol and problem in (*handshakes.UNSPOKEN, "TimeoutError"):
         return f"{problem}; if it runs, but greets late or not in plain {service.protocol}, {ONLY}"
+    if service.url.scheme == "tcp" and problem == "TimeoutError":
+        return f"{problem}; if it runs, but keeps an empty connection open, {ONLY}"
     return problem
 
 
@@ -195,13 +186,6 @@ def _read(client: ServiceClient) -> str:
     except RefusedError as error:
         return str(error)
     return ""
-
-
-async def _connect(service: Probed) -> str:
-    reader, writer = await asyncio.open_connection(service.host, service.url.port)
-    with closing(writer):
-        protocol = service.protocol
-        return await handshakes.problem(protocol, reader, writer) if protocol else ""
 
 
 async def _ping(host: str) -> str:

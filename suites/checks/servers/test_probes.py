@@ -1,6 +1,7 @@
 """What the probes make of real servers that start, recover, stop, are full or are read-only."""
 
 import socket
+import subprocess
 from contextlib import ExitStack
 from datetime import timedelta
 
@@ -16,6 +17,17 @@ SETTINGS = "etc/postgresql/*/main/conf.d/lab.conf"
 HOSTS = "etc/postgresql/*/main/pg_hba.conf"
 POSTGRESQL, MYSQL = "tcp://127.0.0.1:5432", "tcp://127.0.0.1:3306"
 REDIS = "tcp://127.0.0.1:6379"
+CERTIFICATE = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout - -out -"
+NAMED = "192.0.2.7"
+STRICT = """[mysqld]
+{}
+require_secure_transport = {}
+skip_name_resolve = 0
+max_connect_errors = 10
+ssl = 1
+ssl_cert = /etc/mysql/db.pem
+ssl_key = /etc/mysql/db.pem
+"""
 
 
 def problem(probe):
@@ -141,6 +153,20 @@ def test_redis_is_down_while_it_refuses_reads(idle, changed, options, expected):
     comes_to(REDIS, expected)
 
 
+@pytest.mark.parametrize("wants_certificate", ["yes", "no"])
+@pytest.mark.parametrize("kind", ["redis"])
+def test_redis_with_tls_is_up(idle, changed, wants_certificate):
+    """It ends a connection without TLS at once."""
+    changed("etc/redis.pem", subprocess.check_output(CERTIFICATE.split(), text=True))
+    files = " ".join(f"--tls-{key}-file /etc/redis.pem" for key in ("cert", "key", "ca-cert"))
+    start = f"redis-server --port 0 --tls-port 6379 --tls-auth-clients {wants_certificate}"
+    changed("etc/services.d/redis.2", f"#!/bin/sh\nexec {start} {files}")
+    (idle.root / "etc/services.d/redis.2").chmod(0o755)
+    idle.launch()
+    comes_to(REDIS, "")
+    assert {problem(REDIS) for _ in range(200)} == {""}
+
+
 @pytest.mark.parametrize("kind", ["mail"])
 def test_mail_servers_are_up_until_they_turn_clients_away(idle, changed):
     """Postfix then greets with 421."""
@@ -169,3 +195,29 @@ def test_vsftpd_is_down_while_it_is_full(idle, changed):
     comes_to("tcp://127.0.0.1:21", "")
     with socket.create_connection(("127.0.0.1", 21)):
         comes_to("tcp://127.0.0.1:21", "answer 421")
+
+
+@pytest.mark.parametrize("method", ["mysql_native_password", "ed25519", "parsec"])
+@pytest.mark.parametrize("needs_tls", ["OFF", "ON"])
+@pytest.mark.parametrize("kind", ["mariadb"])
+def test_mariadb_never_blocks_the_prober(idle, changed, method, needs_tls):
+    """It counts only for a host with a name. An unknown user gets the method of any account."""
+    if method == "parsec" and not [*idle.root.glob("usr/lib/mysql/plugin/auth_parsec.so")]:
+        pytest.skip("MariaDB has parsec from 11.6 on")
+    changed("etc/mysql/db.pem", subprocess.check_output(CERTIFICATE.split(), text=True))
+    plugin = f"plugin_load_add = auth_{method}" * (method != "mysql_native_password")
+    changed("etc/mysql/mariadb.conf.d/99-own.cnf", STRICT.format(plugin, needs_tls))
+    subprocess.run(["ip", "address", "add", NAMED, "dev", "lo"], check=True)
+    idle.start()
+    idle.run(f"echo {NAMED} prober >> /run/hosts")
+    try:
+        for number in range(6):  # the method of an unknown user depends on the number of accounts
+            account = f"app{number} IDENTIFIED VIA {method} USING PASSWORD('a')"
+            idle.run(f'mariadb --skip-ssl -e "CREATE USER {account}; FLUSH HOSTS"')
+            assert {problem(f"tcp://{NAMED}:3306") for _ in range(30)} == {""}
+        for _ in range(11):
+            socket.create_connection((NAMED, 3306)).close()
+        comes_to(f"tcp://{NAMED}:3306", "error 1129")  # so this server does block
+    finally:
+        users = ", ".join(f"app{number}" for number in range(6))
+        idle.run(f"mariadb --skip-ssl -e 'DROP USER IF EXISTS {users}'")

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from quorate.plan.elements import Guest
 from quorate.plan.probed import USUAL_PORTS, Probed
-from quorate.services import probes
+from quorate.services import mysql_probe, probes
 from quorate.services.connection import ENDED, LOGIN_REFUSED, WRONG, refused
 
 RECOVERS = (
@@ -94,7 +94,9 @@ WRITTEN = [
 
 @pytest.fixture
 def server(monkeypatch):
+    """It speaks no TLS, as if a lab's VM were asked."""
     monkeypatch.setattr(probes, "PATIENCE", 30)
+    monkeypatch.setattr(mysql_probe, "login_at", {"127.0.0.1": mysql_probe.Login(False)}.get)
     with socket.create_server(("127.0.0.1", 0)) as listening:
         yield listening
 
@@ -136,6 +138,27 @@ def test_the_login_to_mysql_is_finished_in_order(server):
     answers = [MYSQL, OTHER_METHOD, b"P\0\0\x04" + DENIED]
     _, heard = replayed(server, answers, probes.problems, "mariadb")
     assert [packet[3] for packet in heard] == [1, 3]
+
+
+@pytest.mark.parametrize(
+    ("method", "answer", "next_user"),
+    [
+        (b"client_ed25519", bytes(64), b"quorate-probe"),
+        (b"parsec", b"", b"quorate-probe-1"),
+        (b"sha256_password", b"", b"quorate-probe"),
+    ],
+)
+def test_no_method_of_mariadb_counts_probe_after_probe(server, method, answer, next_user):
+    switch = b"\xfe" + method + b"\0" + bytes(32)
+    answers = [MARIADB, bytes([len(switch), 0, 0, 2]) + switch, b"P\0\0\x04" + DENIED]
+    _, heard = replayed(server, answers, probes.problems, "mariadb")
+    assert (heard[1][4:], mysql_probe.login_at("127.0.0.1").user) == (answer, next_user)
+
+
+def test_a_server_that_demands_tls_gets_it_from_then_on(server):
+    answers = [MARIADB, b"\x0d\0\0\x02\xff\x57\x0c#08004only"]
+    assert replayed(server, answers, probes.problems, "mariadb")[0] == {}
+    assert mysql_probe.login_at("127.0.0.1").wants_tls
 
 
 def test_a_failed_handshake_names_the_probe_that_makes_none(server, monkeypatch):

@@ -47,4 +47,4 @@ def test_a_sound_probe_has_no_mistake(probe):
 
 
 def test_each_protocol_has_its_handshake():
-    assert {*USUAL_PORTS.values()} == {*HANDSHAKES}
+    assert {*USUAL_PORTS.values(), "tcp", "connect"} == {*HANDSHAKES}
