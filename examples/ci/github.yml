@@ -27,15 +27,15 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 220 # at most 360 on a hosted runner
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       # A cache cannot be changed. So each run stores a new one, and the next takes the newest.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         id: history
         with:
           path: reports
           key: reports-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: reports-
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with: {path: .lab/images, key: images-none, restore-keys: images-}
       - name: Install Quorate
         run: |
@@ -45,10 +45,10 @@ jobs:
             pipx install --force "${QUORATE_SOURCE:?set this variable of the repository}"
       - name: Test
         timeout-minutes: 200 # the next steps still run
-        # Ubuntu's sudo-rs keeps only the variables that are named.
+        # sudo drops variables, and its options for that differ by version.
         run: |
-          names=$(compgen -e | grep -iE '^(NIGHT|QUORATE|PYTEST)_|_proxy$' | paste -sd,)
-          sudo --preserve-env="$names" examples/ci/night
+          names=$(compgen -e | grep -iE '^(NIGHT|QUORATE|PYTEST)_|_proxy$')
+          declare -p $names | sudo bash -c 'eval "$(cat)" && exec examples/ci/night'
       - name: Show the summary
         id: end
         if: always()
@@ -62,16 +62,16 @@ jobs:
           [ ! -f results/night/night.txt ] || sed 's/^/    /' results/night/night.txt >>"$GITHUB_STEP_SUMMARY"
       - run: examples/ci/allure results/night/night-allure
         if: always() && hashFiles('results/night/night-allure/*.json') != ''
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always() && steps.history.outcome == 'success'
         with:
           path: reports
           key: ${{ steps.history.outputs.cache-primary-key }}
-      - uses: actions/cache/save@v4 # it stores nothing if these images have a cache
+      - uses: actions/cache/save@v5 # it stores nothing if these images have a cache
         if: always()
         with:
           path: .lab/images
           key: images-${{ steps.end.outputs.images }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always() && !inputs.accept
         with: {name: results, path: results, retention-days: 14}

@@ -6,11 +6,14 @@ import sys
 from dataclasses import dataclass
 from enum import IntEnum
 
-_KEPT = ",".join(filter(re.compile(r"(?i)QUORATE_\w+|\w+_proxy").fullmatch, sorted(os.environ)))
-_SUDO = f"sudo --preserve-env={_KEPT}" if _KEPT else "sudo"
+_KEPT = [*filter(re.compile(r"(?i)QUORATE_\w+|\w+_proxy").fullmatch, sorted(os.environ))]
+_SECRET = [*filter(re.compile(r"(?i).*(password|proxy)").match, _KEPT)]
+_SUDO = "sudo" + (f" --preserve-env={','.join(_SECRET)}" if _SECRET else "")
+_PLAIN = "".join(f' {name}="${name}"' for name in _KEPT if name not in _SECRET)
+_SUDO += _PLAIN and f" env{_PLAIN}"
 AS_ROOT = f"type the same with `{_SUDO}` before it, and {sys.prefix}/bin/quorate for `quorate`"
-"""sudo has a PATH of its own, without the folders of pipx and of a virtual environment. Ubuntu's
-sudo-rs keeps only the variables that are named."""
+"""sudo has a PATH of its own, without the folders of pipx and of a virtual environment. Debian's
+sudo-rs ignores `--preserve-env`, so that is only for what no list of processes may show."""
 
 
 class Exit(IntEnum):

@@ -8,8 +8,9 @@ from quorate.lab.this_machine import QEMU
 from quorate.plan.plan import GuestPlan
 
 NO_X86_64_V2 = (
-    "without KVM, a VM that needs x86-64-v2, as RHEL 9 does, cannot boot: QEMU before 8.0 emulates "
-    "CMPXCHG16B wrongly, so the lab hides it; use Debian 13, or set QUORATE_TREE=yes"
+    "without KVM, a VM that needs CMPXCHG16B cannot boot, such as RHEL 9 (x86-64-v2) or 64-bit "
+    "Windows from 8.1 and Server 2012 R2 on: QEMU before 8.0 emulates it wrongly, so the lab hides "
+    "it; use Debian 13, or set QUORATE_TREE=yes"
 )
 
 

@@ -7,6 +7,7 @@ import fcntl
 import hashlib
 import json
 import os
+import re
 import shutil
 import struct
 import subprocess
@@ -37,13 +38,17 @@ GPT, BOOT_CODE = b"EFI PART", 440
 """The signature in the second sector, and the bytes of the first that a BIOS runs."""
 CONVERT = "make a plain copy with `qemu-img convert -O qcow2`"
 CUT = "is cut off or damaged; copy it again"
-DATA_FILE = 1 << 2
+DIRTY, DATA_FILE = 1 << 0, 1 << 2
 """Among the incompatible features of qcow2."""
+LAZY_COUNT = re.compile(
+    r"ERROR (cluster \d+ refcount=0 reference=1|OFLAG_COPIED .* refcount=0)$|Leaked cluster "
+)
+"""With lazy refcounts, an open image is dirty, and has not counted its new clusters yet."""
 WRITER = 101
 """QEMU locks this byte of each image that it may write."""
 FLOCK = struct.Struct("hhqqi4x")
-ONLY_LEAKS = 3
-"""The status of `qemu-img check` for unused clusters, which do no harm."""
+CORRUPT, ONLY_LEAKS = 2, 3
+"""Statuses of `qemu-img check`. Unused clusters do no harm."""
 
 
 def check(state: State, plan: Plan) -> None:
@@ -156,7 +161,10 @@ def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
     if encryption:
         yield f"is encrypted; {CONVERT}"
     command = ["qemu-img", "check", "-q", "-f", "qcow2", str(image)]
-    if subprocess.run(command, capture_output=True, check=False).returncode not in (0, ONLY_LEAKS):
+    done = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    is_dirty = version > 2 and features & DIRTY and done.returncode == CORRUPT
+    is_behind = is_dirty and all(map(LAZY_COUNT.match, done.stderr.splitlines()))
+    if done.returncode not in (0, ONLY_LEAKS) and not is_behind:
         yield CUT
 
 

@@ -16,7 +16,9 @@ BUSES = {"sd": "scsi", "hd": "ide", "xv": "xen"}
 """libvirt takes a disk's bus from its name, if the definition has none."""
 SECURE_BOOT = "os[loader/@secure='yes' or firmware/feature[@name='secure-boot']/@enabled='yes']"
 NEEDS_V2 = re.compile(r"/(rhel|rocky|almalinux|centos-stream|ol)/(9|1\d)\b")
-"""In the id that virt-install writes for a system."""
+NEEDS_CX16 = re.compile(r"microsoft\.com/win/(8\.1|1\d|2k12r2|2k1[3-9]|2k[2-9]\d)\b")
+SUSE = re.compile(r"(open)?suse\.(com|org)/")
+"""These three are in the id that virt-install writes for a system."""
 
 
 def unmatched(site: Site, vm: Workload) -> list[str]:
@@ -59,8 +61,13 @@ def _of_boot(definition: Guest) -> Iterator[str]:
         yield "It boots without Secure Boot"
     if definition.root.xpath("devices/tpm"):
         yield "It gets no TPM, so a disk that the TPM unlocks stays locked"
-    if "microsoft.com" in system and devices_of(definition)["firmware"] == "uefi":
+    is_uefi = devices_of(definition)["firmware"] == "uefi"
+    if "microsoft.com" in system and is_uefi:
         yield "Windows with UEFI needs a lab with KVM"
+    elif NEEDS_CX16.search(system) and arch != "i686":
+        yield "Its Windows needs CMPXCHG16B, and so a lab with KVM, or with QEMU 8 or later"
+    if SUSE.search(system) and is_uefi:
+        yield "SUSE with UEFI needs a lab with KVM, if it boots from a snapshot of btrfs"
     if NEEDS_V2.search(system):
         yield "Its system needs x86-64-v2, and so a lab with KVM, or with QEMU 8 or later"
 

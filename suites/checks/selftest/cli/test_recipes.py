@@ -74,6 +74,14 @@ def test_the_subject_is_ascii_and_the_text_is_whole():
     assert text == f"{summary}\n"
 
 
+def test_no_line_of_the_mail_is_too_long_for_smtp():
+    Path("text").write_text(text := f"Failed\nWorse: {'büro_example_org, ' * 200}{'x' * 2000}\n")
+    program("quorate", "cp text reports/night.txt; touch -d +1min reports/night.txt; exit 1")
+    assert typed(NIGHT).returncode == Exit.FAILED
+    assert max(map(len, Path("mail").read_bytes().splitlines())) <= 998
+    assert Path("mail").read_text().split("\n\n")[1].replace("\n", "") == text.replace("\n", "")
+
+
 def published_runs():
     return [file.parent.name for file in Path("results/night").glob("*/junit.xml")]
 
@@ -165,12 +173,8 @@ def test_a_call_that_tests_nothing_sends_no_mail(line, words):
     assert not Path("mail").exists()
 
 
-SUDO_RS = """
-names=$(echo "${1#--preserve-env=}" | tr , ' ') && shift
-for name in $names PATH; do set -- "$name=$(printenv "$name")" "$@"; done
-exec env -i "$@"
-"""
-"""It keeps only the variables that are named."""
+SUDO_RS = 'exec env -i PATH="$PATH" "$@"'
+"""It keeps no variable."""
 
 
 @pytest.mark.parametrize(
@@ -189,7 +193,14 @@ def test_the_variables_of_githubs_recipe_pass_through_sudo(monkeypatch, accept, 
 
 @pytest.mark.parametrize(
     ("variables", "sudo"),
-    [("", "sudo"), ("QUORATE_LAB=a http_proxy=b", "sudo --preserve-env=QUORATE_LAB,http_proxy")],
+    [
+        ("", "sudo"),
+        ("QUORATE_LAB=a", 'sudo env QUORATE_LAB="$QUORATE_LAB"'),
+        (
+            "QUORATE_DB_PASSWORD=a http_proxy=b",
+            "sudo --preserve-env=QUORATE_DB_PASSWORD,http_proxy",
+        ),
+    ],
 )
 def test_the_advice_for_root_names_the_variables_to_keep(variables, sudo):
     show = "from quorate.errors import AS_ROOT; print(AS_ROOT)"

@@ -13,6 +13,9 @@ from quorate.lab.state import State
 
 MIB = 2**20
 QCOW2 = "qemu-img convert -O qcow2 db.raw x"
+OPEN = f"""{QCOW2} -o lazy_refcounts=on
+qemu-io -t none -c 'write 9M 2M' -c flush -c 'sigraise 9' x || ! qemu-img check -q x"""
+"""As a copy of a snapshot of an image that virt-install has made."""
 LARGE_SECTORS = r"truncate -s 9M x; printf 'g\nw\n' | fdisk --sector-size 4096 x"
 
 
@@ -30,6 +33,9 @@ def sh(script, folder):
         ("truncate -s 9M x; echo 'label: gpt' | sfdisk x; truncate -s 8M x", "raw", "cut off"),
         (f"{QCOW2}; truncate -s -200k x", "qcow2", "cut off"),
         (f"{QCOW2}; truncate -s 2k x", "qcow2", "cut off"),
+        (f"{OPEN}; truncate -s -200k x", "qcow2", "cut off"),
+        (f"{OPEN}; echo damaged | dd of=x bs=64k seek=3 conv=notrunc", "qcow2", "cut off"),
+        (f"{OPEN}; head -c 1 /dev/zero | dd of=x bs=1 seek=79 conv=notrunc", "qcow2", "cut off"),
         (QCOW2, "raw", "write `format: qcow2`"),
         ("ln db.raw x", "qcow2", "write `format: raw`"),
         ("qemu-img convert -O vmdk db.raw x", "raw", "another format"),
@@ -61,6 +67,15 @@ def test_an_unfit_file_is_refused(planned, state, tmp_path, made, form, told):
 def test_a_disk_that_fits_its_keys_is_taken(planned, state, tmp_path, made, keys):
     sh(made, tmp_path)
     own_image.check(state, planned(image="x", **keys))
+
+
+def test_a_copy_of_an_open_image_with_lazy_refcounts_is_taken_whole(planned, state, tmp_path):
+    sh(OPEN, tmp_path)
+    plan, before = planned(image="x", format="qcow2"), (tmp_path / "x").read_bytes()
+    own_image.check(state, plan)
+    base = own_image.base_disk(state, plan, plan.own_vm)
+    sh(f"qemu-io -r -c 'read -P 0xcd 10M 2M' {base}", tmp_path)
+    assert (tmp_path / "x").read_bytes() == before
 
 
 def test_an_image_is_refused_while_qemu_may_write_it(planned, state, image):

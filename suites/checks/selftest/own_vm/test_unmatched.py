@@ -42,6 +42,10 @@ VMS = {
         ],
         ["sata disk sda", "e1000 card", "Secure Boot", "no TPM", "Windows with UEFI"],
     ),
+    "windows with BIOS": ([SYSTEM.format("microsoft.com/win/2k12r2")], ["CMPXCHG16B"]),
+    "old windows": ([SYSTEM.format("microsoft.com/win/2k12")], []),
+    "suse": ([UEFI, SYSTEM.format("opensuse.org/opensuse/15.6")], ["snapshot of btrfs"]),
+    "suse with BIOS": ([SYSTEM.format("suse.com/sles/15.5")], []),
     "rocky": (
         [
             SYSTEM.format("rockylinux.org/rocky/9"),
