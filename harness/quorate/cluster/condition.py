@@ -38,6 +38,8 @@ class Condition:
     """Whether it is about clients: it may come true while Pacemaker is idle and a guest boots."""
     joins: tuple[str, ...] = ()
     """The nodes that must be members."""
+    needs_control: bool = False
+    """Whether it cannot hold while a resource is blocked."""
 
     def __and__(self, other: "Condition") -> "Condition":
         return every(f"{self.sentence}, and {other.sentence}", [self, other])
@@ -84,4 +86,5 @@ def every(sentence: str, parts: Iterable[Condition]) -> Condition:
         fences=fences,
         membership=any(part.membership for part in chosen),
         joins=tuple(node for part in chosen for node in part.joins),
+        needs_control=any(part.needs_control for part in chosen),
     )

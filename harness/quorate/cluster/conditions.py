@@ -242,7 +242,7 @@ def under_control() -> Condition:
             return False
         return all(r.managed and not r.blocked for r in view.resources)
 
-    return Condition("nothing is in maintenance, unmanaged or blocked", holds)
+    return Condition("nothing is in maintenance, unmanaged or blocked", holds, needs_control=True)
 
 
 def placed(guest: Guest) -> Condition:

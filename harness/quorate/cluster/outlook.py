@@ -16,7 +16,7 @@ from quorate.plan.mistakes import first_of
 from quorate.record.events import ClusterView, FaultInjecting, FencingAllowed, Opened
 from quorate.record.status import Pacemaker
 from quorate.record.timeline import Timeline
-from quorate.site.forecast.what_if import NoAnswer, may_fence, may_start
+from quorate.site.forecast.what_if import NoAnswer, may_fence, may_start, recheck_s
 from quorate.target.target import Target
 
 QUIET_S = 15
@@ -25,6 +25,7 @@ ASK_AFTER_S = 10.0
 """The scheduler is asked once the cluster has rested so long. A failover in progress never does."""
 SERVES_S = 10.0
 """Time for a guest that was taken over without a fencing to serve, so that its writes count."""
+GIVEN_UP = "Pacemaker has given up the fencing of {node}"
 Hopeless = Callable[[ClusterStatus], str | None]
 """Returns why a wait can end after this snapshot, or None."""
 Facts = Callable[[Pacemaker], dict[str, str]]
@@ -57,6 +58,8 @@ class Outlook:
         self._last: str | ClusterStatus | None = None
         self._quiet_since_s = self._taken_over_s = self._absent_since_s = inf
         self._asked = False
+        self._down: dict[str, str] = {}
+        """The nodes whose Pacemaker stays down, each with the sentence that says so."""
         self.stands_still = False
         """Whether the reason is that nothing moves any more."""
 
@@ -77,15 +80,16 @@ class Outlook:
         lost = standstill.lost_control(status, view, self._topology) if self._urgent else None
         if missing and not lost and self._is_all_off(status):
             lost = standstill.NO_POWER
-        rests = bool(missing) and self._at_rest(status)
+        is_stuck = missing or (not self._urgent and (self._refused(view) or self._blocked(view)))
+        rests = bool(is_stuck) and self._at_rest(status)
         if not (lost or rests or (self._urgent and self._is_left_alone(status, view))):
             self._last = None
             return None
         if (lost or status) != self._last:
             self._last, self._quiet_since_s, self._asked = lost or status, lab_time.now_s(), False
         if rests:
-            barred = filter(None, (self._barred(one, view) for one in missing))
-            if reason := next(barred, None) or self._nowhere(status):
+            barred = (*(self._barred(one, view) for one in missing), *self._blocked(view))
+            if reason := next(filter(None, barred), None) or self._nowhere(status):
                 return reason
         reason = self._out_of_control(lost, view) if lost else self._idle(view)
         self.stands_still = bool(reason)
@@ -108,17 +112,32 @@ class Outlook:
         return f"STONITH is off, so {reasons[0]}" if is_due else None
 
     def _stays_out(self, status: ClusterStatus) -> str | None:
-        """Return which node will not join. An unclean one may yet be fenced, and boot."""
+        """Return which node will not join. An unclean one may yet be fenced, and boot.
+
+        Pacemaker calls a node online and pending if only its Corosync runs.
+        """
         view, now_s = status.view, lab_time.now_s()
-        gone = {name for name, one in view.members.items() if not (one.online or one.unclean)}
-        absent = [n for n in self._condition.joins if n in gone and n in status.reachable]
+        gone = (n for n, m in view.members.items() if (m.pending or not m.online) and not m.unclean)
+        absent = [name for name in gone if name in status.reachable]
         rests = bool(absent) and not standstill.is_acting(view)
         self._absent_since_s = min(self._absent_since_s, now_s) if rests else inf
-        if now_s - self._absent_since_s < QUIET_S:
-            return None
-        self._absent_since_s = now_s
-        ended = next((name for name in absent if standstill.has_ended(self._target, name)), None)
-        return ended and f"Pacemaker on {ended} has stopped after a fatal error"
+        self._down = {name: why for name, why in self._down.items() if rests and name in absent}
+        if now_s - self._absent_since_s >= ASK_AFTER_S:
+            self._absent_since_s = now_s
+            answers = ((name, standstill.why_stays_down(self._target, name)) for name in absent)
+            self._down = {name: why for name, why in answers if why}
+        return next(filter(None, map(self._down.get, self._condition.joins)), None)
+
+    def _refused(self, view: Pacemaker) -> list[str]:
+        """Return the unclean nodes whose fencing is awaited, and has failed."""
+        unclean = (
+            n for n in self._condition.fences if n in view.members and view.members[n].unclean
+        )
+        return [name for name in unclean if view.times_fenced(name, "failed")]
+
+    def _blocked(self, view: Pacemaker) -> list[str]:
+        """Return which resources stay blocked, if the condition allows none."""
+        return self._lasting(_blocks, view) if self._condition.needs_control else []
 
     def _guest(self, awaited: Awaited) -> Guest:
         return self._topology.guests[awaited.guest]
@@ -137,6 +156,7 @@ class Outlook:
             and not standstill.is_copying(status, self._topology)
             and all(
                 (name in status.reachable and name in members and members[name].well)
+                or name in self._down
                 or self._target.is_off(node)
                 for name, node in self._topology.nodes.items()
             )
@@ -158,6 +178,8 @@ class Outlook:
         return ", ".join(filter(None, reasons)) if all(reasons) else None
 
     def _obstacle(self, awaited: Awaited, node: str, view: Pacemaker) -> str | None:
+        if node in self._down:
+            return self._down[node]
         if node in view.members and view.members[node].standby:
             return f"{node} is in standby"
         known = partial(_obstacles, self._guest(awaited), node)
@@ -177,6 +199,9 @@ class Outlook:
         cib = cache(partial(scheduler.live_cib, target))
         if unclean := [name for name, member in view.members.items() if member.unclean]:
             yield from (NO_DEVICE.format(node=n) for n in unclean if not may_fence(cib(), n))
+            refused = [name for name in unclean if view.times_fenced(name, "failed")]
+            if refused and not (self._urgent or self._tries_again(view, cib())):
+                yield GIVEN_UP.format(node=refused[0])
         elif not self._forgets(view):
             active = {resource.name for resource in view.resources if resource.nodes}
             awaited = map(self._guest, self._condition.awaits)
@@ -186,6 +211,12 @@ class Outlook:
                     cib(), guest, partial(scheduler.schedule, target), may_resync=both
                 ):
                     yield NOWHERE.format(guest=guest)
+
+    def _tries_again(self, view: Pacemaker, cib: bytes) -> bool:
+        """Return whether a new transition may try the fencing again before the wait ends."""
+        began_s = min((fault.at_s for fault in self._timeline.of(FaultInjecting)), default=-inf)
+        is_rechecked = began_s + recheck_s(cib) < self._end_s
+        return is_rechecked or self._forgets(view) or not standstill.dc_is_idle(self._target, view)
 
     def _out_of_control(self, lost: str, view: Pacemaker) -> str | None:
         """Return the loss of control, once it has outlasted an election."""
@@ -265,11 +296,14 @@ def _runs(guest: Guest, awaited: Awaited, view: Pacemaker) -> bool:
 def _obstacles(guest: Guest, node: str, view: Pacemaker) -> dict[str, str]:
     """Return what failures make Pacemaker refuse on that node."""
     bars = (bar for bar in view.barred if bar.node == node and bar.resource in guest.resources)
-    blocked = (r.name for r in view.resources if r.blocked and r.name == guest.resource)
     return {
         **{f"{bar.resource} may not run on {node}, {bar.reason}": bar.resource for bar in bars},
-        **{f"{name} is blocked": name for name in blocked},
+        **{text: name for text, name in _blocks(view).items() if name == guest.resource},
     }
+
+
+def _blocks(view: Pacemaker) -> dict[str, str]:
+    return {f"{one.name} is blocked": one.name for one in view.resources if one.blocked}
 
 
 def _failures(view: Pacemaker) -> dict[str, str]:

@@ -1,17 +1,21 @@
-"""A test whose limit is broken, and whose cause is known, need not wait for its whole timeout."""
+"""A test whose limit is broken need not wait for its whole timeout."""
 
 from collections.abc import Callable, Iterator
 
 from quorate import lab_time
 from quorate.cluster.status import ClusterStatus
 from quorate.judge.measures.slowness import allowance
+from quorate.judge.measures.write_loss import guest_of
 from quorate.plan.elements import Guest
 from quorate.plan.topology import Topology
-from quorate.record.events import KnownGap, OutageObjective, Read, Settled
+from quorate.record.events import KnownGap, OutageObjective, Read, Settled, Write
 from quorate.record.timeline import Timeline
 
 GRACE_S = 20
 """Time after the limit. A guest that comes back in it tells by how much the limit was missed."""
+UNEXPLAINED = 2
+"""Without a cause, a guest gets so many times its limit: its return shows which step was slow."""
+OUT = {"reads": "is down", "writes": "takes no writes"}
 
 
 def overdue(
@@ -23,26 +27,34 @@ def overdue(
     """
     if not timeline.knows(Settled) or timeline.knows(KnownGap):
         return None
-    late = [one for one in _outages(timeline) if one[1] > one[2] + GRACE_S]
+    late = [
+        (limit, out_s) for limit, out_s in _outages(timeline) if out_s > limit.longest_s + GRACE_S
+    ]
     if not late:
         return None
-    status = look()
-    for name, down_s, limit_s in late:
-        cause = next(_causes(topology.guests[name], status), None)
-        if cause and down_s > limit_s * allowance(timeline.record()) + GRACE_S:
-            return f"{name} is down for longer than its limit of {limit_s:g} s, and {cause}"
+    status, slowness = look(), allowance(timeline.record())
+    for limit, out_s in late:
+        cause = next(_causes(topology.guests[limit.guest], status), None)
+        if out_s > limit.longest_s * slowness * (1 if cause else UNEXPLAINED) + GRACE_S:
+            text = f"{limit.guest} {OUT[limit.service]} for longer than its limit"
+            return f"{text} of {limit.longest_s:g} s{f', and {cause}' if cause else ''}"
     return None
 
 
-def _outages(timeline: Timeline) -> Iterator[tuple[str, float, float]]:
-    """Yield each guest with a limit for its reads, the time since it answered, and the limit."""
-    stated = (one for one in timeline.of(OutageObjective) if one.service == "reads")
-    limits = {one.guest: one for one in stated}
+def _outages(timeline: Timeline) -> Iterator[tuple[OutageObjective, float]]:
+    """Yield each limit that is in force, with the time for which a client has asked in vain."""
+    limits: dict[tuple[str, str], OutageObjective]
+    limits = {(one.guest, one.service): one for one in timeline.of(OutageObjective)}
     answers_s = {read.guest: read.answered_s for read in timeline.of(Read) if read.answered_s}
-    for name, limit in limits.items():
-        if name in answers_s:
-            since_s = max(answers_s[name], limit.at_s if limit.from_now else 0)
-            yield name, lab_time.now_s() - since_s, limit.longest_s
+    writes = timeline.of(Write)
+    stored_s = {one.store: one.acknowledged_s for one in writes if one.acknowledged_s}
+    asked_s = {one.store: one.at_s for one in writes}
+    for guest_and_service, from_s, until_s in (
+        *(((guest, "reads"), at_s, lab_time.now_s()) for guest, at_s in answers_s.items()),
+        *(((guest_of(store), "writes"), at_s, asked_s[store]) for store, at_s in stored_s.items()),
+    ):
+        if limit := limits.get(guest_and_service):
+            yield limit, until_s - max(from_s, limit.at_s if limit.from_now else 0)
 
 
 def _causes(guest: Guest, status: ClusterStatus) -> Iterator[str]:

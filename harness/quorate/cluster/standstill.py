@@ -17,11 +17,13 @@ ACTS_S = 20.0
 """Time from the result of a monitor until a snapshot shows that Pacemaker acts on it."""
 IS_IDLE = "crmadmin --status {dc} 2>&1 | grep -q S_IDLE"
 """The DC has run its scheduler on the present state, and has no action left that it can take."""
-HAS_ENDED = (
-    'test "$(systemctl is-active pacemaker)" = inactive'
-    ' && test "$(systemctl show -P ExecMainStatus pacemaker)" = 100'
-)
-"""Pacemaker has ended with its status for a fatal error, after which systemd does not start it."""
+STAYS_DOWN = """\
+systemctl is-active pacemaker | grep -Eqx 'inactive|failed' || exit
+test "$(systemctl show -P ExecMainStatus pacemaker)" != 100 || exec echo fatal
+! systemctl is-active corosync | grep -q activating && test -z "$(systemctl list-jobs --no-legend)"
+"""
+"""Pacemaker does not run, and systemd will not start it: it has ended with its status for a fatal
+error, or the node has nothing left to start."""
 
 
 def is_acting(view: Pacemaker) -> bool:
@@ -44,11 +46,14 @@ def dc_is_idle(target: Target, view: Pacemaker) -> bool:
     return False
 
 
-def has_ended(target: Target, name: str) -> bool:
-    """Ask a node whether its Pacemaker stays down until a person starts it."""
+def why_stays_down(target: Target, name: str) -> str | None:
+    """Ask a node whether its Pacemaker stays down until a person starts it, and return why."""
     with suppress(Unreachable):
-        return target.shell.run(target.topology.nodes[name], HAS_ENDED).ok
-    return False
+        if (answer := target.shell.run(target.topology.nodes[name], STAYS_DOWN)).ok:
+            is_fatal = "fatal" in answer.stdout
+            how = "has stopped after a fatal error" if is_fatal else "is stopped, and stays so"
+            return f"Pacemaker on {name} {how}"
+    return None
 
 
 def view_without_quorum(target: Target, status: ClusterStatus) -> Pacemaker:

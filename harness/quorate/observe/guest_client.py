@@ -114,6 +114,7 @@ class GuestClient:
                 timeline=self._timeline,
                 within=(within or self._patience) - waited,
                 every=PROBE_PERIOD,
+                impossible=self.hopeless,
             )
 
     def wait_while_asking(self, length: timedelta) -> None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from copy import deepcopy
+from math import inf
 
 from lxml import etree
 
@@ -170,7 +171,7 @@ def may_fence(cib: bytes, node: str) -> bool:
     Raises:
         NoAnswer: the CIB cannot be read.
     """
-    site = Site(Files("the cluster", [Source("cib.xml", "cib", cib.decode(errors="replace"))]))
+    site = _site_of(cib)
     if node not in site.nodes:
         raise NoAnswer(f"the CIB does not have {node}")
     try:
@@ -179,6 +180,16 @@ def may_fence(cib: bytes, node: str) -> bool:
         raise NoAnswer(str(error)) from None
     is_guess = any(defect.cause not in ("absent", "stopped") for defect in how.defects)
     return how.works or is_guess or site.options["have-watchdog"].on
+
+
+def recheck_s(cib: bytes) -> float:
+    """Return after how long an idle Pacemaker runs its scheduler again."""
+    stated = _site_of(cib).options["cluster-recheck-interval"]
+    return (stated.seconds() or inf) if stated else 900
+
+
+def _site_of(cib: bytes) -> Site:
+    return Site(Files("the cluster", [Source("cib.xml", "cib", cib.decode(errors="replace"))]))
 
 
 def _arrivals(root: Element, schedule: Scheduler, operations: str) -> Arrivals:

@@ -1,5 +1,6 @@
 """When a wait may end early: what is awaited cannot come, and nothing is under way."""
 
+import subprocess
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
@@ -8,8 +9,10 @@ import pytest
 from quorate.cluster.condition import Awaited, Condition, every
 from quorate.cluster.conditions import runs_on, settled
 from quorate.cluster.outlook import Outlook
+from quorate.cluster.standstill import STAYS_DOWN
 from quorate.cluster.status import ClusterStatus
 from quorate.plan.load import load
+from quorate.record.events import FaultInjecting
 from quorate.record.status import Barred, Pacemaker
 from quorate.record.timeline import Timeline
 
@@ -141,23 +144,86 @@ def test_no_guest_comes_if_all_nodes_stay_off(lab, clock, plan, booting, why):
     assert outlook.impossible(status) == why
 
 
+def after_a_rest(lab, clock, condition, status, *events):
+    timeline = Timeline()
+    for event in (view(clock.now_s, healthy(lab.plan).view), *events):
+        timeline.note(event)
+    outlook = Outlook(lab, timeline, condition, end_s=clock.now_s + PATIENCE_S)
+    found = []
+    for _ in range(2):
+        timeline.note(view(clock.now_s, status.view))
+        found.append(outlook.impossible(status))
+        clock.now_s += 11
+    return found
+
+
+def with_bravo(plan, **member):
+    status = healthy(plan)
+    return seen(status, members=status.view.members | {"bravo": replace(IN_ORDER, **member)})
+
+
 @pytest.mark.parametrize(
-    ("ended", "unclean", "why"),
-    [
-        (True, False, "Pacemaker on bravo has stopped after a fatal error"),
-        (True, True, None),
-        (False, False, None),
-    ],
-    ids=["for good", "to be fenced", "still booting"],
+    ("member", "ends"),
+    [({"online": False}, True), ({"pending": True}, True), ({"unclean": True}, False)],
+    ids=["offline", "only Corosync runs", "to be fenced"],
 )
-def test_a_node_whose_pacemaker_has_ended_does_not_join(lab, clock, plan, ended, unclean, why):
-    lab.shell.answer("ExecMainStatus", code=0 if ended else 1)
-    out = {"bravo": replace(IN_ORDER, online=False, unclean=unclean)}
-    status = seen(healthy(plan), members=healthy(plan).view.members | out)
-    outlook = Outlook(lab, Timeline(), settled(plan), end_s=clock.now_s + PATIENCE_S)
-    assert outlook.impossible(status) is None
-    clock.now_s += 16
-    assert outlook.impossible(status) == why
+@pytest.mark.parametrize("awaited", ["the node", "a guest on it"])
+def test_a_pacemaker_that_stays_down_ends_the_wait(lab, clock, plan, member, ends, awaited):
+    lab.shell.answer("ExecMainStatus", "fatal")
+    condition = settled(plan) if awaited == "the node" else awaiting(ON_BRAVO)
+    why = "Pacemaker on bravo has stopped after a fatal error" if ends else None
+    assert after_a_rest(lab, clock, condition, with_bravo(plan, **member)) == [None, why]
+
+
+def test_a_pacemaker_that_stays_down_ends_no_wait_that_can_do_without_it(lab, clock, plan):
+    lab.shell.answer("ExecMainStatus", "fatal")
+    status = seen(with_bravo(plan, online=False), resources=(started("web"),))
+    assert after_a_rest(lab, clock, awaiting(ANYWHERE), status) == [None, None]
+
+
+@pytest.mark.parametrize(
+    ("pacemaker", "code", "corosync", "jobs", "says"),
+    [
+        ("inactive", 100, "active", "7 corosync-qdevice.service start waiting", "fatal"),
+        ("inactive", 0, "active", "", ""),
+        ("failed", 1, "failed", "", ""),
+        ("inactive", 0, "inactive", "9 pacemaker.service start waiting", None),
+        ("inactive", 0, "activating", "", None),
+        ("activating", 1, "active", "", None),
+        ("active", 0, "active", "", None),
+    ],
+)
+def test_systemd_tells_whether_it_stays_down(pacemaker, code, corosync, jobs, says):
+    answers = {"is-active p": pacemaker, "is-active c": corosync, "show": code, "list-jobs": jobs}
+    cases = " ".join(f"'{asked}'*) echo {answer};;" for asked, answer in answers.items())
+    script = f'systemctl() {{ case "$*" in {cases} esac; }}\n{STAYS_DOWN}'
+    done = subprocess.run(["bash", "-c", script], capture_output=True, text=True, check=False)
+    assert (None if done.returncode else done.stdout.strip()) == says
+
+
+@pytest.mark.parametrize("hope", ["", "the DC works", "a recheck", "the node boots", "no attempt"])
+def test_a_fencing_that_was_given_up_ends_the_wait(lab, clock, plan, monkeypatch, hope):
+    monkeypatch.setattr("quorate.cluster.outlook.may_fence", lambda *_: True)
+    recheck = "60s" if hope == "a recheck" else "15min"
+    pair = f'<nvpair id="r" name="cluster-recheck-interval" value="{recheck}"/>'
+    options = f'<crm_config><cluster_property_set id="o">{pair}</cluster_property_set></crm_config>'
+    lab.shell.answer("cibadmin", f"<cib><configuration>{options}</configuration></cib>")
+    lab.shell.answer("crmadmin", code=int(hope == "the DC works"))
+    if hope != "the node boots":
+        lab.hypervisor.power_off("bravo")
+    failed = () if hope == "no attempt" else (shot("bravo", "failed"),)
+    status = seen(silent(with_bravo(plan, online=False, unclean=True), "bravo"), fencings=failed)
+    fault = FaultInjecting(fault="power cut", victims=("bravo",), may_be_fenced=("bravo",))
+    found = after_a_rest(lab, clock, awaiting(fences=("bravo",)), status, fault)
+    assert found == [None, None if hope else "Pacemaker has given up the fencing of bravo"]
+
+
+def test_a_cluster_with_a_blocked_resource_does_not_settle(lab, clock, plan):
+    status = healthy(plan)
+    blocked = replace(started("drbd-web", "bravo"), blocked=True, failed=True)
+    status = seen(status, resources=(*status.view.resources, blocked))
+    assert after_a_rest(lab, clock, settled(plan), status)[0] == "drbd-web is blocked"
+    assert after_a_rest(lab, clock, awaiting(ANYWHERE), status) == [None, None]
 
 
 def test_a_failure_that_pacemaker_forgets_in_time_bars_nothing(ask, status, lab, plan):

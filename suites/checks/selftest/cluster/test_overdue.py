@@ -1,10 +1,10 @@
-"""A wait ends soon after the limit is broken and the cause is known, and not before."""
+"""A wait ends soon after the limit is broken, and not before."""
 
 from dataclasses import replace
 
 import pytest
 from quorate.cluster.overdue import GRACE_S, overdue
-from quorate.record.events import KnownGap, OutageObjective, Read, Settled
+from quorate.record.events import KnownGap, OutageObjective, Read, Settled, Write
 from quorate.record.status import Fencing, Pacemaker
 from quorate.record.timeline import Timeline
 
@@ -48,7 +48,7 @@ def test_a_failed_fencing_ends_the_wait_after_the_limit(ask, unfenced):
 
 def test_a_failed_action_ends_it_unless_the_guest_has_been_started_since(ask, plan):
     failed = seen(healthy(plan), failures=("web_start_0 on bravo",))
-    assert ask(failed, 300) is None
+    assert ask(failed, 150) is None
     assert "an action has failed: web_start_0" in ask(seen(failed, resources=()), 0)
 
 
@@ -56,8 +56,22 @@ def test_a_survivor_without_quorum_ends_it(ask, plan):
     assert "reports a quorum" in ask(replace(healthy(plan), view=Pacemaker()), 300)
 
 
-def test_it_goes_on_while_the_cause_is_unknown(ask, unfenced):
-    assert ask(seen(unfenced, fencings=(), resources=()), 300) is None
+def test_without_a_cause_it_ends_after_twice_the_limit(ask, plan):
+    assert ask(healthy(plan), 2 * LIMIT_S) is None
+    assert ask(healthy(plan), GRACE_S) == "web is down for longer than its limit of 85 s"
+
+
+@pytest.mark.parametrize(("asked_s", "ends"), [(70, True), (50, False)], ids=["held", "not asked"])
+def test_writes_that_are_held_end_it(ask, plan, clock, asked_s, ends):
+    now_s, limit = clock.now_s, {"longest_s": 20, "further": 0, "further_s": 0}
+    why = ask(
+        healthy(plan),
+        80,
+        OutageObjective(name="power_cut.bystander", guest="shop", service="writes", **limit),
+        Write(store="shop.redis", number=1, ended_s=now_s, acknowledged_s=now_s),
+        Write(at_s=now_s + asked_s, store="shop.redis", number=2, ended_s=0, acknowledged_s=None),
+    )
+    assert why == ("shop takes no writes for longer than its limit of 20 s" if ends else None)
 
 
 def test_it_goes_on_while_a_slow_machine_can_explain_the_outage(ask, unfenced):
