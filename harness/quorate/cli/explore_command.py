@@ -8,7 +8,6 @@ import typer
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.project.folder import option_name, with_joined_values
 from quorate.project.launch import launch
 
 _MINUTES = typer.Option(min=1, max=7 * 24 * 60, help="Begin no schedule after this time.")
@@ -31,8 +30,8 @@ def explore(
     from quorate.pytest_plugin.options import OPTIONS
 
     way_out = "explore makes its own tests; leave it out"
-    for word in with_joined_values(context.args):
-        if word.startswith("-") and option_name(word) not in OPTIONS.keys() - FOR_SUITES:
+    for word in (word for word in context.args if word.startswith("-")):
+        if word.partition("=")[0][2:].removeprefix("quorate-") not in OPTIONS.keys() - FOR_SUITES:
             raise InputError(f"{word}: {way_out}")
     exploration = Exploration(launch(context.args))
     for test in exploration.config.option.file_or_dir:

@@ -10,8 +10,8 @@ from quorate.errors import InputError, LabError
 from quorate.host.tree.common import VENV, TreeError
 from quorate.host.tree.installed import command_in
 from quorate.host.where import Where, where
-from quorate.paths import HOME, project_at
-from quorate.project.folder import option_name, options_of, with_joined_values
+from quorate.paths import HOME
+from quorate.project.options import Options, with_project
 
 STARTS_LAB = ("test", "gate", "night", "explore", "up")
 """Only these build the tree."""
@@ -46,25 +46,22 @@ def labs_with_tree(words: Sequence[str], *, is_light: bool) -> Path | None:
     """
     if not words or os.geteuid() or not (is_light or words[0] in USES_LAB):
         return None
-    options = [*_project_options(), *with_joined_values(words)]
-    given = {option_name(word): word.partition("=")[2] for word in options}
-    labs = Path(
-        given.get("lab-dir") or os.environ.get("QUORATE_LAB_DIR") or HOME / ".lab"
-    ).resolve()
+    options = _options(words)
+    labs = (options.file("lab-dir") or HOME / ".lab").resolve()
     place = where(labs)
     if place is Where.INSIDE or (place is Where.HOST and (not is_light or _is_refused())):
         return None
-    if not is_light and ("inventory" in given or os.environ.get("QUORATE_INVENTORY")):
+    if not is_light and options.file("inventory"):
         return None
     builds = words[0] in STARTS_LAB and ONLY_ASKS.isdisjoint(words)
     return labs if builds or (labs / VENV / ".installed").exists() else None
 
 
-def _project_options() -> list[str]:
+def _options(words: Sequence[str]) -> Options:
     try:
-        return options_of(project_at(Path.cwd()))
+        return with_project(words)
     except InputError:  # the command itself says what is wrong
-        return []
+        return Options([], [])
 
 
 def _is_refused() -> bool:

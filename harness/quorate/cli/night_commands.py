@@ -13,8 +13,8 @@ from quorate.errors import InputError
 from quorate.judge.judgement import Verdict
 from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
-from quorate.project.folder import option_name
 from quorate.project.launch import Launch, launch
+from quorate.project.options import parse_options
 from quorate.runs import night as nights
 from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.results import verdicts
@@ -76,7 +76,7 @@ def _check(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:
         raise InputError("--prove: works only in a checkout of Quorate; leave it out")
     if explore and not hours.end_s:
         raise InputError("--explore: needs an end; add --until HH:MM")
-    if hours.fit_s < inf and "shard" in map(option_name, start.arguments):
+    if hours.fit_s < inf and parse_options(start.arguments).values("shard"):
         raise InputError("--minutes: a shard has all of its tests; write --until instead")
 
 

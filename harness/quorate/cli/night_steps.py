@@ -24,11 +24,11 @@ from quorate.night.listing import listing
 from quorate.night.morning import end_night
 from quorate.night.origin import Origin, begin_night
 from quorate.night.plan import NightPlan, ordered, plan_night
-from quorate.night.running import prove_night, run, run_night
+from quorate.night.running import prove_night, run_night, run_tests
 from quorate.progress import reporter
 from quorate.project.launch import Launch
 from quorate.runs.night import Night
-from quorate.runs.pytest_process import LISTS, ORDINARY, Ended, chosen
+from quorate.runs.pytest_process import LISTS, ORDINARY, Ended
 
 SELECTING = ("keyword", "deselect", "ignore", "ignore_glob", "quorate_shard")
 PYTESTS_LIST = re.compile(r"-[qv]+|--(quiet|verbose|setup-plan|fixtures|markers)")
@@ -46,7 +46,7 @@ class NightProject(Collecting):
     def of(cls, start: Launch, request: Request) -> Self | None:
         """Return None if pytest finds a mistake. The run then reports that."""
         words = [word for word in request.words() if word not in LISTS]
-        found = cls(start, [*PLUGIN, *words, "--quorate-limits-of=unchanged"])
+        found = cls(start, [*PLUGIN, *words], replace(request.of_pytest, limits_of="unchanged"))
         if found.status or not found.has_options:
             return None
         is_shard = found.config.getoption("quorate_shard", None)
@@ -94,8 +94,8 @@ def list_tests(start: Launch, request: Request) -> int:
         raise InputError(f"{origin.twin}: there is no twin yet; {why}")
     plan = ordered(NightPlan(request, Night(), NightProject.of(start, request)))
     asks_pytest = any(map(PYTESTS_LIST.fullmatch, request.arguments))
-    words = [*request.words(), *chosen([test.id for test in plan.first()])]
-    status = run("pytest", words, None) if asks_pytest or not plan.order else Exit.OK
+    asked = replace(request.of_pytest, chosen=[test.id for test in plan.first()])
+    status = run_tests(request.words(), asked, None) if asks_pytest or not plan.order else Exit.OK
     for line in listing(plan) if plan.order else ():
         write(line)
     return status

@@ -16,10 +16,8 @@ from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.files import write_text
 from quorate.report import site_check as report, site_data, site_words
 from quorate.site.check.check import STDIN, Checked, check, clusters
-from quorate.site.check.compare import Difference, compare, completed
+from quorate.site.check.compare import both_sides, compare
 from quorate.site.collect.collect import Login, fetch, login_command, save_visits
-from quorate.site.read.files import Files
-from quorate.site.read.walk import ARCHIVE
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.text import named
 
@@ -70,7 +68,7 @@ def check_files(
     `sos report`.
     """
     progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
-    difference = compared(paths, against, forecast=forecast) if against else None
+    difference = compare(*both_sides(paths, against), forecast=forecast) if against else None
     sites = []
     for checked in [difference.new] if difference else _checked(paths, forecast=forecast):
         sites.append(checked)
@@ -95,26 +93,6 @@ def _checked(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
     for files in clusters(paths):
         progress(f"checking {len(files.sources)} files of {files.name}")
         yield check(files, forecast=forecast)
-
-
-def compared(paths: list[Path], against: list[Path], *, forecast: bool) -> Difference:
-    """Check the files of a change against those before it."""
-    if STDIN in paths and STDIN in against:
-        raise InputError("standard input can be only one side of --against; save the other one")
-    new, old = one_cluster(paths), one_cluster(against)
-    if not any(path.is_dir() or ARCHIVE.search(path.name) for path in paths):
-        new = completed(new, old)
-    progress(f"checking {new.name} against {old.name}")
-    return compare(new, old, forecast=forecast)
-
-
-def one_cluster(paths: list[Path]) -> Files:
-    """Return the files of one side of a change."""
-    first, *others = clusters(paths)
-    if others:
-        both = f"{first.name} and {others[0].name}"
-        raise InputError(f"--against: {both} are two clusters; name one folder on each side")
-    return first
 
 
 def _exit(sites: list[Checked], fail_on: Level) -> None:

@@ -14,7 +14,6 @@ from quorate.text import named
 
 OWN, CORE = "the project's own", "core"
 CUT = "a power cut of each node"
-MINUTES, BLIND_MINUTES = 15, 45
 
 
 @dataclass(frozen=True)

@@ -26,7 +26,7 @@ from quorate.project.folder import shipped_name
 from quorate.project.launch import Launch
 from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
-from quorate.runs.pytest_process import CHOSEN
+from quorate.runs.request import CHOSEN, RunRequest
 from quorate.runs.rows import Row
 from quorate.site.check.compare import compare
 from quorate.site.read.files import Files
@@ -44,17 +44,17 @@ class Collecting:
 
     config: pytest.Config
 
-    def __init__(self, start: Launch, words: Sequence[str]) -> None:
+    def __init__(self, start: Launch, words: Sequence[str], request: RunRequest) -> None:
         """Let pytest collect, as for any test. `printed` has what it said."""
         self.start = start
         self._items: Sequence[pytest.Item] = ()
-        with redirect_stdout(io.StringIO()) as printed:
-            self.status = pytest.main([*words, "-p", CHOSEN, *ONLY_COLLECTS], plugins=[self])
-        self.printed, self.has_options = printed.getvalue(), hasattr(self, "config")
-        if self.has_options:
-            self.settings, self.sides = settings(self.config), sides(self.config)
-            state, accel = self.settings.state, self.settings.accel
-            self.estimate = Estimate(self.sides.changed, state, accel, start.reports)
+        with request.passed() as asked, redirect_stdout(io.StringIO()) as printed:
+            self.status = pytest.main([*words, *asked, "-p", CHOSEN, *ONLY_COLLECTS], [self])
+            self.printed, self.has_options = printed.getvalue(), hasattr(self, "config")
+            if self.has_options:
+                self.settings, self.sides = settings(self.config), sides(self.config)
+                state, accel = self.settings.state, self.settings.accel
+                self.estimate = Estimate(self.sides.changed, state, accel, start.reports)
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool | None:

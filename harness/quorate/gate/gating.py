@@ -1,31 +1,28 @@
 """What pytest makes of a gate's options: both sides of the change, and the tests for it."""
 
-import os
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
-import typer
 
 from quorate.errors import InputError, LabError
 from quorate.gate.checked import LIMITS
 from quorate.gate.choice import Choice
 from quorate.gate.collecting import Collecting, take_down
 from quorate.gate.concerns import SCRIPT, concerns_of
-from quorate.gate.rounds import Rounds
+from quorate.gate.rounds import CHANGED, UNCHANGED, Rounds
 from quorate.gate.twins import Twins, enough_vms
 from quorate.lab import own_image
-from quorate.paths import project_at
-from quorate.project.folder import has_option, option_name, options_of, with_joined_values
 from quorate.project.launch import launch
+from quorate.project.options import has_option, with_project
+from quorate.runs.pytest_process import Ended
+from quorate.runs.request import RunRequest
 from quorate.site.twin import folder
 
 NAMES_TESTS = ("-k", "-m", "--lf", "--last-failed", "--pyargs")
 BRIEF = ("--tb=line", "-rN", "--no-header", "--show-capture=no")
 """With these options, pytest tells each failure once."""
-SECOND = "changed"
 ONE_RATE = "--quorate-set=twin.is_small=false"
 """Times are compared only at one clock rate."""
 
@@ -34,15 +31,18 @@ class Gating(Collecting):
     """The cluster that the options and the project name, its change, and the tests for it."""
 
     def __init__(self, selection: Sequence[str], change: str, twins: Twins | None) -> None:
-        """Let pytest read the options, as for any test. It prints their mistakes."""
+        """Let pytest read the options, as for any test.
+
+        Raises:
+            Ended: pytest has found a mistake.
+        """
         self._given, self.twins = (selection, change), twins
         self._change = f"--quorate-change={change or (twins and twins.folders[-1])}"
         own = [f"--quorate-plan={twins.folders[0]}", *_edited_limits(selection)] if twins else []
-        start = launch([*selection, *own, "--quorate-limits-of=unchanged"])
-        super().__init__(start, [*start.arguments, self._change])
+        start = launch([*selection, *own])
+        super().__init__(start, [*start.arguments, self._change], RunRequest(limits_of=UNCHANGED))
         if not self.has_options or (self.status and not self.is_named):
-            print(self.printed, end="")
-            raise typer.Exit(self.status)
+            raise Ended(self.status, self.printed)
         self.concerns = concerns_of(self.sides, twins.moved if twins else ())
 
     @pytest.hookimpl(tryfirst=True)
@@ -88,12 +88,13 @@ class Gating(Collecting):
         common = [*(BRIEF if self.config.get_verbosity() < 1 else ()), *self.start.arguments]
         if self.sides.unchanged.twin.is_small != self.sides.changed.twin.is_small:
             common.append(ONE_RATE)
-        changed = [*common, self._change, *["--quorate-limits-of=changed"] * (LIMITS in accepted)]
+        changed = [*common, self._change]
         if not self.sides.is_built:
             common, changed = [*common, "--keep-lab"], [*changed, "--keep-lab"]
         else:
-            changed.append(f"--quorate-lab={self.second_lab(SECOND).name}")
-        return Rounds(common, changed, choice, accepted, runs_all)
+            changed.append(f"--quorate-lab={self.second_lab(CHANGED).name}")
+        limits_of = CHANGED if LIMITS in accepted else UNCHANGED
+        return Rounds(common, changed, choice, accepted, runs_all, limits_of)
 
     def check_images(self) -> None:
         """Refuse an own VM that the lab of either side would refuse.
@@ -101,7 +102,7 @@ class Gating(Collecting):
         Raises:
             InputError: its image or its key cannot be used.
         """
-        second = self.second_lab(SECOND) if self.sides.is_built else self.settings.state
+        second = self.second_lab(CHANGED) if self.sides.is_built else self.settings.state
         with suppress(LabError):  # the first lab installs qemu-img, and checks again
             own_image.check_files(self.settings.state, self.sides.unchanged)
             own_image.check_files(second, self.sides.changed)
@@ -113,19 +114,12 @@ class Gating(Collecting):
             LabBusy: another run uses one.
         """
         if self.sides.is_built:
-            take_down(self.settings.state, self.second_lab(SECOND))
-
-
-def given_file(selection: Sequence[str], option: str) -> Path | None:
-    """Return the file that the options, the project or a variable name, as for `plan`."""
-    options = [*options_of(project_at(Path.cwd())), *with_joined_values(selection)]
-    given = {option_name(word): word.partition("=")[2] for word in options}
-    name = given.get(option) or os.environ.get(f"QUORATE_{option.upper()}")
-    return Path(name) if name else None
+            take_down(self.settings.state, self.second_lab(CHANGED))
 
 
 def _edited_limits(selection: Sequence[str]) -> list[str]:
     """Return the option for the limits that the user has written into the project's twin."""
-    plan = given_file(selection, "plan")
-    file = folder.edited_limits(plan) if plan and not given_file(selection, "objectives") else None
+    given = with_project(selection)
+    plan = given.file("plan")
+    file = folder.edited_limits(plan) if plan and not given.file("objectives") else None
     return [f"--quorate-objectives={file}"] if file else []

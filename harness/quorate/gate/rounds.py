@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 
 from quorate.compare.comparison import Comparison, Pair, compare
 from quorate.compare.one_test import RUNS_FOR_A_RACE, unknown
@@ -10,9 +11,11 @@ from quorate.judge.judgement import Verdict
 from quorate.progress import reporter
 from quorate.runs import pytest_process as process
 from quorate.runs.repeats import plain_name
+from quorate.runs.request import RunRequest
 from quorate.runs.results import skipped
 from quorate.runs.rows import Row, Standing, has_failed, to_repeat
 
+UNCHANGED, CHANGED = "unchanged", "changed"
 MOVE_FAILS = "this move fails on the twin; the report of its test says why"
 
 
@@ -28,6 +31,8 @@ class Rounds:
     accepted: Collection[str] = ()
     runs_all: bool = False
     """Whether the tests go on after the first worse row."""
+    limits_of: str = UNCHANGED
+    """The side whose timers give the limits of the changed cluster."""
     pairs: list[Pair] = field(default_factory=list)
 
     def run(self, rounds: int | None) -> Comparison:
@@ -54,19 +59,20 @@ class Rounds:
         rows = (replace(row, standing=Standing.WORSE) for row in moves)
         return found.with_rows(rows, self.accepted)
 
-    def _arguments(self, tests: Sequence[str], *, changed: bool) -> list[str]:
+    def _run(self, tests: Sequence[str], *options: str, changed: bool) -> Path:
         ids = tests if changed else [*dict.fromkeys(map(self.choice.without_change, tests))]
-        return [*(self.changed if changed else self.unchanged), *process.chosen(ids)]
+        request = RunRequest(ids, limits_of=self.limits_of if changed else UNCHANGED)
+        return process.own_run([*(self.changed if changed else self.unchanged), *options], request)
 
     def _both(self, tests: Sequence[str]) -> None:
         """Each round begins with the other side, so that a machine that slows down slows both."""
         order = (False, True) if len(self.pairs) % 2 else (True, False)
-        runs = {side: process.own_run(self._arguments(tests, changed=side)) for side in order}
+        runs = {side: self._run(tests, changed=side) for side in order}
         self.pairs.append((runs[False], runs[True]))
 
     def _once(self, tests: Sequence[str]) -> list[str]:
         """Run the tests until one fails. Return those that are left, unless it is worse."""
-        after = process.own_run([*self._arguments(tests, changed=True), *self._first_failure])
+        after = self._run(tests, *self._first_failure, changed=True)
         found = compare([(None, after)], once=True, old_gaps=self.choice.old_gaps).outcomes
         red = [one.test for one in found if Verdict.FAIL in one.after]
         unclear = [one.test for one in found if not one.comparable and Verdict.PASS in one.after]
@@ -76,7 +82,7 @@ class Rounds:
             self.pairs.append((None, after))
         for group in groups:
             reporter.say("each test without a clean pass now runs without the change")
-            self.pairs.append((process.own_run(self._arguments(group, changed=False)), after))
+            self.pairs.append((self._run(group, changed=False), after))
             if self._is_over:
                 return []
         has_stopped = any({*one.after} - {Verdict.PASS} for one in found)

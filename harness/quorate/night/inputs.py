@@ -13,7 +13,8 @@ from quorate.lab.state import State
 from quorate.night.hours import Hours
 from quorate.paths import project_at
 from quorate.plan.plan import Plan
-from quorate.project.folder import has_option, options_of
+from quorate.project.options import has_option, options_of
+from quorate.runs.request import RunRequest
 from quorate.runs.rows import Row
 
 PLUGIN = ("-p", "quorate.night.plugin")
@@ -40,14 +41,18 @@ class Request:
     @property
     def has_marks(self) -> bool:
         """Whether the user has selected marks. Otherwise a night has the slow tests too."""
-        options = options_of(project_at(self.home))
+        options = options_of(project_at(self.home)).others
         narrows = has_option(options, "-m") and ("-m", "not slow") not in pairwise(options)
         return narrows or has_option(self.arguments, "-m")
 
+    @property
+    def of_pytest(self) -> RunRequest:
+        """What each process of pytest is told beside `words`."""
+        return RunRequest(beside_suites=self.has_suites)
+
     def words(self, marks: str = "slow or not slow") -> list[str]:
         """Return the arguments with which pytest finds the night's tests."""
-        suites = ["--quorate-beside-suites"] if self.has_suites else []
-        return [*suites, *([] if self.has_marks else ["-m", marks]), *self.arguments]
+        return [*([] if self.has_marks else ["-m", marks]), *self.arguments]
 
 
 class Project(Protocol):

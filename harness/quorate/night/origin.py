@@ -1,6 +1,5 @@
 """The beginning of a night: the files of the project's nodes, and their twin."""
 
-import os
 import shutil
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -12,8 +11,8 @@ from quorate.night.inputs import Request
 from quorate.paths import INI, project_at
 from quorate.plan.twin import PLAN
 from quorate.progress import reporter
-from quorate.project.folder import option_name, options_of
 from quorate.project.keys import keys_of
+from quorate.project.options import options_of, parse_options
 from quorate.runs import night as nights
 from quorate.runs.night import Night
 from quorate.site.check.check import clusters
@@ -47,8 +46,9 @@ class Origin:
         project = project_at(request.home)
         keys = keys_of(project)
         nodes, files, guests, sudo = keys.nodes, keys.files, keys.guests, keys.sudo
-        has_other = {*map(option_name, request.arguments)} & {"plan", "inventory"}
-        if not (project and (nodes or files)) or has_other or os.environ.get("QUORATE_PLAN"):
+        given = parse_options(request.arguments)
+        has_other = given.file("plan") or given.values("inventory")
+        if not (project and (nodes or files)) or has_other:
             return None
         if nodes and files:
             raise InputError(f"{project / INI}: write quorate_nodes or quorate_files, not both")
@@ -94,7 +94,7 @@ class Origin:
 
 
 def _twin_of(project: Path) -> Path:
-    plans = [word.partition("=")[2] for word in options_of(project) if option_name(word) == "plan"]
+    plans = options_of(project).values("plan")
     place = Path(plans[-1]) if plans else project
     place = place.parent if place.name == PLAN else place
     if place.exists() and not (place / folder.WRITTEN).exists():

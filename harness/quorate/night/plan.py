@@ -34,6 +34,8 @@ class NightPlan:
     """For each run on tonight's cluster."""
     rows: Sequence[Row] = ()
     """Those that need no test."""
+    limits_of: str = ""
+    """The file of the earlier plan whose timers give the limits, if today's would widen them."""
     order: Mapping[Candidate, str] = field(default_factory=dict)
     """The tests that this night has not judged yet, each with its reason."""
     deciding: Sequence[str] = ()
@@ -65,10 +67,9 @@ def plan_night(request: Request, night: Night, project: Project | None) -> Night
         night = night.but(cluster=today.keep().folder.name, silent=silent)
     rows, limits = check_night(request, night, project)
     options = today.options if today else []
-    if limits:
-        options.append(f"--quorate-limits-of={limits.file}")
+    limits_of = str(limits.file) if limits else ""
     night = night.but(limits=limits.folder.name if limits else "")
-    return ordered(NightPlan(request, night, project, today, options, rows))
+    return ordered(NightPlan(request, night, project, today, options, rows, limits_of))
 
 
 def ordered(plan: NightPlan) -> NightPlan:

@@ -1,12 +1,12 @@
 """A run of `quorate night`, which loads this plugin."""
 
-import argparse
 from collections.abc import Generator
 from typing import Any
 
 import pytest
 
 from quorate.night.history import last_judged
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import home
 from quorate.runs.night import night_of
@@ -18,13 +18,6 @@ PROGRESS = "quorate_night"
 AT_START = pytest.StashKey[Progress]()
 JUDGED = pytest.StashKey[int]()
 """How many of the chosen tests this night has judged before."""
-
-
-def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let `quorate night` name an earlier plan and tests without repeats, or add the suites."""
-    parser.addoption("--quorate-kept-plan", help=argparse.SUPPRESS)
-    parser.addoption("--quorate-once", action="append", help=argparse.SUPPRESS)
-    parser.addoption("--quorate-beside-suites", action="store_true", help=argparse.SUPPRESS)
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -42,7 +35,7 @@ def pytest_collection_modifyitems(
         began, last = progress
         left = [item for item in items if last.get(item.nodeid) != began]
         config.stash[JUDGED] = len(items) - len(left)
-        is_in_order = config.getoption("quorate_chosen", None)
+        is_in_order = request_of(config).chosen
         items[:] = left if is_in_order else sorted(left, key=lambda item: last.get(item.nodeid, 0))
 
 

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from math import inf
 from pathlib import Path
 
@@ -18,9 +19,10 @@ from quorate.night.order import fitting
 from quorate.night.plan import NightPlan
 from quorate.paths import CHECKOUT
 from quorate.progress import reporter
-from quorate.project.folder import option_name
+from quorate.project.options import parse_options
 from quorate.runs import night as nights
-from quorate.runs.pytest_process import ORDINARY, Ended, chosen, not_run, run_module, selects_none
+from quorate.runs.pytest_process import ORDINARY, Ended, not_run, run_module, selects_none
+from quorate.runs.request import RunRequest
 from quorate.runs.rows import accepting, to_repeat
 from quorate.runs.run_folder import point_latest
 
@@ -69,17 +71,19 @@ def _parts(plan: NightPlan, tests: Sequence[Candidate], hours: Hours) -> Iterato
     """
     request, history = plan.request, History(plan.request.reports, plan.night.began)
     passed = {*history.judged} - {*history.reds}
+    asked = replace(request.of_pytest, limits_of=plan.limits_of)
+    confirms_all = hours.fit_s == inf or parse_options(request.arguments).values("confirm")
     parts = {"suites": ""} if request.has_marks else {"suites": "not slow", "slow tests": "slow"}
     for part, marks in parts.items():
         own = [one for one in tests if not marks or ("slow" in one.marks) == (part != "suites")]
         words = ["--return", CONFIRM, *request.words(marks), *plan.options]
-        if not own and (tests or (part != "suites" and selects_none([*PLUGIN, *words]))):
+        if not own and (tests or (part != "suites" and selects_none([*PLUGIN, *words], asked))):
             continue
         long_s = [one.seconds for one in own if one.seconds > LOOK_S]  # those with a fault
         options, is_of_minutes = hours.timeout(long_s[-1] if long_s else 0)
-        if hours.fit_s < inf and "confirm" not in map(option_name, request.arguments):
-            options += (f"--quorate-once={one.id}" for one in own if one.id not in passed)
-        status = run("pytest", [*words, *options, *chosen([one.id for one in own])], hours.end_s)
+        ids = [one.id for one in own]
+        once = [] if confirms_all else [test for test in ids if test not in passed]
+        status = run_tests([*words, *options], replace(asked, chosen=ids, once=once), hours.end_s)
         if status in REFUSED:
             raise Ended(status)
         yield part, Exit.OK if status == Exit.OUT_OF_TIME and is_of_minutes else status
@@ -100,11 +104,14 @@ def _run_again(plan: NightPlan) -> None:
         night.but(proves=True, cluster=cluster.folder.name).write(reports)
         reporter.say(f"tests run again, on {'this' if cluster == new else 'the last good'} cluster")
         project.stop_lab()
-        lab = project.second_lab(GOOD).name
-        kept = [f"--quorate-kept-plan={cluster.file}", f"--quorate-lab={lab}"]
-        words = ["--return", *request.words(), *(plan.options if cluster == new else kept)]
-        words += ["--quorate-confirm=0", *hours.timeout(0)[0], *chosen(tests)]
-        run("pytest", words, hours.end_s)
+        asked, options = replace(request.of_pytest, chosen=tests), plan.options
+        if cluster == new:
+            asked = replace(asked, limits_of=plan.limits_of)
+        else:
+            asked = replace(asked, kept_plan=str(cluster.file))
+            options = [f"--quorate-lab={project.second_lab(GOOD).name}"]
+        words = ["--return", *request.words(), *options, "--quorate-confirm=0"]
+        run_tests([*words, *hours.timeout(0)[0]], asked, hours.end_s)
         point_latest(history.runs[-1])  # or `quorate accept` would take this run
         return History(reports, night.began)
 
@@ -125,6 +132,12 @@ def prove_night(plan: NightPlan, words: Sequence[str]) -> int:
     if (status := run("suites.checks.prove", words, plan.request.hours.end_s, CHECKOUT)) == Exit.OK:
         stamp.touch()
     return status
+
+
+def run_tests(words: Sequence[str], asked: RunRequest, end_s: float | None) -> int:
+    """Run pytest as `run` does, with the request `asked`."""
+    with asked.passed() as request:
+        return run("pytest", [*words, *request], end_s)
 
 
 def run(module: str, words: Sequence[str], end_s: float | None, cwd: Path | None = None) -> int:

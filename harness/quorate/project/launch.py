@@ -7,13 +7,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from quorate.paths import INI, project_at
-from quorate.project.folder import (
-    home_of,
-    option_name,
-    options_of,
-    shipped_name,
-    with_joined_values,
-)
+from quorate.project.folder import home_of, shipped_name
+from quorate.project.options import options_of, parse_options
 
 PLUGINS = ("-p", "quorate.pytest_plugin.plugin", "-p", "quorate.pytest_plugin.named_tests")
 """With the first one named, each test may start the lab."""
@@ -35,12 +30,12 @@ class Launch(NamedTuple):
 
 def launch(words: Sequence[str]) -> Launch:
     """Return how to start pytest with the user's tests and options."""
-    words = [*with_joined_values(words)]
-    named = [*_paths(words)] or [Path.cwd()]
+    options = parse_options(words)
+    named = [*_paths(options.others)] or [Path.cwd()]
     home = home_of(Path.cwd(), Path(os.path.commonpath(named)))
     in_project = project_at(home) and all(path.is_relative_to(home) for path in named)
     ini = [f"--config-file={home / INI}"] if in_project else []
-    return Launch([*PLUGINS, *ini, *words], home)
+    return Launch([*PLUGINS, *ini, *options.words], home)
 
 
 def _paths(words: Sequence[str]) -> Iterator[Path]:
@@ -53,12 +48,10 @@ def _paths(words: Sequence[str]) -> Iterator[Path]:
 
 def lab_defaults() -> dict[str, object]:
     """Return the project's lab and plan, by the parameters of `quorate up` and its neighbours."""
-    values: dict[str, list[str]] = {}
-    for word in options_of(project_at(Path.cwd())):
-        values.setdefault(option_name(word), []).append(word.partition("=")[2])
+    values = options_of(project_at(Path.cwd())).values
     single = {"plan": "plan", "lab": "lab", "lab-dir": "lab_dir"}
     repeated = {"profile": "profile", "set": "setting"}
     return {
-        **{single[name]: values[name][-1] for name in single.keys() & values},
-        **{repeated[name]: values[name] for name in repeated.keys() & values},
+        **{key: values(name)[-1] for name, key in single.items() if values(name)},
+        **{key: values(name) for name, key in repeated.items() if values(name)},
     }

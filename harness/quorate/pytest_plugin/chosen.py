@@ -3,25 +3,19 @@
 Any test can be chosen for any guest, also one with the mark `one_guest`.
 """
 
-import argparse
-
 import pytest
 
 from quorate.pytest_plugin.parameters import is_usual
 from quorate.pytest_plugin.plugin import LEFT_OUT
+from quorate.pytest_plugin.request import request_of
 from quorate.runs.repeats import plain_name
 from quorate.runs.test_file import folder_name
-
-
-def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let the gate name its tests by their ids, which are no arguments outside a checkout."""
-    parser.addoption("--quorate-chosen", action="append", help=argparse.SUPPRESS)
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Keep the chosen tests, in their order."""
-    if chosen := config.getoption("quorate_chosen"):
+    if chosen := request_of(config).chosen:
         places = {folder_name(test): place for place, test in enumerate(chosen)}
         names = ((item, name(item.nodeid)) for item in items for name in (plain_name, folder_name))
         own = {item: places[name] for item, name in names if name in places}

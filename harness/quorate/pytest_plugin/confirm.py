@@ -7,6 +7,7 @@ import pytest
 from _pytest.runner import runtestprotocol
 
 from quorate.progress import reporter
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import CONFIRMS, RUNS_AGAIN, TRIAL, forget, is_lab_failure
 
@@ -18,7 +19,7 @@ def pytest_runtest_makereport(
     """Note that a failed test will run again, so that the lab stays up."""
     report = yield
     failed = call.when == "call" and report.failed and not is_lab_failure(report)
-    once = item.nodeid in (item.config.getoption("quorate_once", None) or ())
+    once = item.nodeid in request_of(item.config).once
     if CONFIRMS in item.stash:
         allure.dynamic.parameter("confirmation", item.stash[CONFIRMS])  # or a pass would replace it
     elif failed and TRIAL in item.stash and settings(item.config).confirm and not once:

@@ -6,15 +6,19 @@ Only pytest knows which words are tests: `storage` is a suite, and after `-m` a 
 import argparse
 import os
 from collections.abc import Iterator
+from dataclasses import asdict
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from quorate.paths import CHECKOUT, SUITES
-from quorate.project.folder import has_option, shipped_name, shipped_suites
+from quorate.project.folder import shipped_name, shipped_suites
+from quorate.project.options import has_option
+from quorate.pytest_plugin.request import KEY, request_of
 from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import USED
-from quorate.runs.pytest_process import CHOSEN
+from quorate.runs.request import CHOSEN
 
 ALL = "suites"
 NIGHT = "quorate.night.plugin"
@@ -25,15 +29,20 @@ NOTE = pytest.StashKey[str]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let a command ask for the folder of its run, and say whose timers give the limits."""
-    parser.addoption("--quorate-name-run", help=argparse.SUPPRESS)
-    parser.addoption("--quorate-limits-of", help=argparse.SUPPRESS)
+    """Let a command name the file of its request."""
+    parser.addoption("--quorate-request", dest=KEY, help=argparse.SUPPRESS)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Pass the request on to a worker."""
+    node.workerinput[KEY] = asdict(request_of(node.config))
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
     """Write the name of the run's folder into the file that the command has made."""
     config = session.config
-    note = config.getoption("quorate_name_run")
+    note = request_of(config).note
     if note and RUN in config.stash and not hasattr(config, "workerinput"):
         Path(note).write_bytes(bytes(config.stash[RUN]))
 
@@ -59,7 +68,7 @@ def _named(config: pytest.Config) -> list[str]:
     names = (test.partition("::")[0] for test in config.args)
     paths = {name: config.invocation_params.dir / name for name in names}
     only_own = all(_is_users(path, name) and not shipped_name(path) for name, path in paths.items())
-    if only_own and config.getoption("quorate_beside_suites", False):
+    if only_own and request_of(config).beside_suites:
         config.stash[NOTE] = "all suites run too; to run only your tests, name them with --tests"
         return [*config.args, *(str(SUITES.resolve() / suite) for suite in shipped_suites())]
     return config.args

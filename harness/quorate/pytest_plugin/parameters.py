@@ -4,7 +4,7 @@ import pytest
 
 from quorate.plan.plan import GuestPlan
 from quorate.pytest_plugin.settings import plan_of, settings
-from quorate.runs.pytest_process import CHOSEN
+from quorate.runs.request import CHOSEN
 from quorate.target.inventory import load_inventory
 
 REPEATS = pytest.StashKey[int]()

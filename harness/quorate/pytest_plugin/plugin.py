@@ -15,7 +15,8 @@ import pytest
 
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT, project_at
-from quorate.project.folder import anchored, shipped_name
+from quorate.project.folder import shipped_name
+from quorate.project.options import anchored
 from quorate.pytest_plugin.options import MARKS, add_options, any_given
 from quorate.pytest_plugin.short_names import add_short_names
 from quorate.pytest_plugin.use import (
@@ -67,7 +68,7 @@ def pytest_load_initial_conftests(
     ini, options = early_config.inipath, early_config.getini("addopts")
     is_elsewhere = ini and ini.parent != early_config.invocation_params.dir
     if ini and is_elsewhere and project_at(ini.parent) and args[: len(options)] == options:
-        args[: len(options)] = anchored(options, ini.parent)
+        args[: len(options)] = anchored(options, ini.parent).words
     yield
     add_short_names(parser, args)
 

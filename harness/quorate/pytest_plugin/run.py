@@ -23,6 +23,7 @@ from quorate.judge.judgement import Judgement
 from quorate.progress import reporter
 from quorate.pytest_plugin.beat import Beat
 from quorate.pytest_plugin.options import destination
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about, is_lab_failure
 from quorate.pytest_plugin.storing import Storing
@@ -181,7 +182,7 @@ def show_progress(config: pytest.Config) -> None:
 
 def _is_brief(config: pytest.Config) -> bool:
     """In a gate, each test has told its verdict, and the gate's last screen follows."""
-    return bool(config.getoption("quorate_name_run", None)) and config.get_verbosity() < 1
+    return bool(request_of(config).note) and config.get_verbosity() < 1
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:

@@ -20,6 +20,7 @@ from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import content
 from quorate.plan.twin import OBJECTIVES, plan_file
 from quorate.pytest_plugin.options import ACCELERATIONS, DEFAULTS, VARIABLES, destination
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.shards import Shard
 from quorate.pytest_plugin.use import home
 from quorate.pytest_plugin.workers import lab_of
@@ -101,7 +102,7 @@ def settings(config: pytest.Config) -> Settings:
 
     if is_set("freeze-on-failure") and is_set("no-checkpoint"):
         raise InputError("--freeze-on-failure saves a checkpoint: leave out --no-checkpoint")
-    kept = config.getoption("quorate_kept_plan", None)  # it has the profiles and the settings
+    kept = request_of(config).kept_plan
     plan = Path(kept) if kept else plan_file(path("plan"))
     is_at_home = (project_at(home(config)) or not IN_CHECKOUT) and not _given(config, "lab-dir")
     lab_dir = home(config) / ".lab" if is_at_home else path("lab-dir")
@@ -151,7 +152,7 @@ def sides(config: pytest.Config) -> Sides:
     if SIDES not in config.stash:
         options = settings(config)
         both = sides_of([*map(load_change, options.changes)], options.read_plan)
-        if whose := config.getoption("quorate_limits_of", None):
+        if whose := request_of(config).limits_of:
             plan = {"unchanged": both.unchanged, "changed": both.changed}.get(whose)
             both = replace(both, limits_of=plan or load(Path(whose)))
         config.stash[SIDES] = both
@@ -195,7 +196,7 @@ def _check_existing(config: pytest.Config, options: Settings) -> None:
 def _limits(config: pytest.Config, plan: Path) -> Path:
     """Return the limits in the folder of a twin, or else the shipped ones, which follow timers."""
     own = plan.parent / OBJECTIVES
-    if config.getoption("quorate_limits_of", None):
+    if request_of(config).limits_of:
         from quorate.site.twin.folder import writer_of  # other runs start sooner without
 
         if writer_of(own) == "twin":

@@ -7,6 +7,7 @@ import subprocess
 import sys
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 
@@ -14,11 +15,11 @@ import psutil
 
 from quorate.errors import Exit, InputError
 from quorate.runs.repeats import plain_name
+from quorate.runs.request import RunRequest
 from quorate.runs.results import skipped, verdicts
 from quorate.signals import raise_if_received, received, signals_interrupt
 
 PYTEST = (sys.executable, "-m", "pytest")
-CHOSEN = "quorate.pytest_plugin.chosen"
 WITH_PARENT = ("setpriv", "--pdeathsig", "KILL")
 """A kill of the process group does not reach another session."""
 CLEANING_S = 45
@@ -33,16 +34,11 @@ ORDINARY = (Exit.OK, Exit.FAILED, Exit.INVALID, NO_TESTS)
 
 
 class Ended(Exception):
-    """Pytest ended without verdicts. It has printed why."""
+    """Pytest ended without verdicts. It has printed why, or `unprinted` says so."""
 
-    def __init__(self, status: int) -> None:
+    def __init__(self, status: int, unprinted: str = "") -> None:
         super().__init__(f"pytest ended with {status}")
-        self.status = status
-
-
-def chosen(tests: Sequence[str]) -> list[str]:
-    """Return the options with which pytest runs only these tests, in this order."""
-    return ["-p", CHOSEN, *(f"--quorate-chosen={test}" for test in tests)] if tests else []
+        self.status, self.unprinted = status, unprinted
 
 
 def only_lists(arguments: Sequence[str]) -> bool:
@@ -50,12 +46,11 @@ def only_lists(arguments: Sequence[str]) -> bool:
     return not LISTS.isdisjoint(arguments)
 
 
-def selects_none(arguments: Sequence[str]) -> bool:
+def selects_none(arguments: Sequence[str], request: RunRequest) -> bool:
     """Return whether pytest finds no test with these arguments. It prints nothing."""
-    asked = subprocess.run(
-        [*PYTEST, *arguments, "--collect-only"], capture_output=True, check=False
-    )
-    return asked.returncode == NO_TESTS
+    with request.passed() as words:
+        command = [*PYTEST, *arguments, *words, "--collect-only"]
+        return subprocess.run(command, capture_output=True, check=False).returncode == NO_TESTS
 
 
 def not_run(tests: Sequence[str], runs: Sequence[Path]) -> list[str]:
@@ -64,15 +59,18 @@ def not_run(tests: Sequence[str], runs: Sequence[Path]) -> list[str]:
     return [test for test in tests if plain_name(test) not in ended]
 
 
-def own_run(arguments: Sequence[str]) -> Path:
+def own_run(arguments: Sequence[str], request: RunRequest) -> Path:
     """Run pytest, and return the folder of that run. `reports/latest` may be another one's.
 
     Raises:
         Ended: pytest ended without verdicts.
         InputError: the tests leave no run.
     """
-    with NamedTemporaryFile("rb", prefix="quorate-run-") as note:
-        if (status := run_pytest([*arguments, f"--quorate-name-run={note.name}"])) not in JUDGED:
+    with (
+        NamedTemporaryFile("rb", prefix="quorate-run-") as note,
+        replace(request, note=note.name).passed() as words,
+    ):
+        if (status := run_pytest([*arguments, *words])) not in JUDGED:
             raise Ended(status)
         if not Path(folder := os.fsdecode(note.read())).is_dir() or not folder:
             raise InputError("no test gave a verdict: none uses the cluster; name other tests")

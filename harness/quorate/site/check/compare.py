@@ -2,17 +2,20 @@
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 
+from quorate.errors import InputError
 from quorate.site import tools
-from quorate.site.check.check import BrokenRule, Checked, Spot, check, check_site
+from quorate.site.check.check import STDIN, BrokenRule, Checked, Spot, check, check_site, clusters
 from quorate.site.coverage.not_in_files import NO_STATE
 from quorate.site.forecast import simulation, transition
 from quorate.site.forecast.forecast import Fate, Forecast, is_possible
 from quorate.site.read.configuration import Configuration
 from quorate.site.read.files import Files
 from quorate.site.read.source import PACEMAKER
+from quorate.site.read.walk import ARCHIVE
 from quorate.site.site import Site
 from quorate.text import named
 
@@ -97,6 +100,28 @@ def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
         return replace(files, sources=sources, states=states)
 
     return rest(new), rest(old)
+
+
+def both_sides(paths: Sequence[Path], against: Sequence[Path]) -> tuple[Files, Files]:
+    """Return the files after the change in `paths`, and those before it in `against`.
+
+    Raises:
+        InputError: a side cannot be read, or has two clusters.
+    """
+    if STDIN in paths and STDIN in against:
+        raise InputError("standard input can be only one side of --against; save the other one")
+    new, old = one_cluster(paths), one_cluster(against)
+    is_whole = any(path.is_dir() or ARCHIVE.search(path.name) for path in paths)
+    return new if is_whole else completed(new, old), old
+
+
+def one_cluster(paths: Sequence[Path]) -> Files:
+    """Return the files of one side of a change."""
+    first, *others = clusters(paths)
+    if others:
+        both = f"{first.name} and {others[0].name}"
+        raise InputError(f"--against: {both} are two clusters; name one folder on each side")
+    return first
 
 
 def completed(new: Files, old: Files) -> Files:

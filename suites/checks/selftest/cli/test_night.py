@@ -10,7 +10,9 @@ from quorate.cli import exploring, night_commands, night_steps
 from quorate.errors import Exit
 from quorate.explore.store import Result
 from quorate.night import running
+from quorate.project.launch import PLUGINS
 from quorate.runs.pytest_process import NO_TESTS, Ended, run_module, selects_none
+from quorate.runs.request import RunRequest
 
 pytest_plugins = ["pytester"]
 SUITE = """
@@ -48,7 +50,7 @@ def _pytest_in_this_process(request, pytester, monkeypatch, capsys):
     if "own_process" not in request.fixturenames:
         monkeypatch.setattr(running, "run_module", run_here)
         monkeypatch.setattr(
-            running, "selects_none", lambda words: run_here("", [*words, "--co"]) == NO_TESTS
+            running, "selects_none", lambda words, _: run_here("", [*words, "--co"]) == NO_TESTS
         )
 
 
@@ -87,7 +89,10 @@ def test_a_second_pytest_runs_only_for_slow_tests(quorate, here, mark, runs):
 
 @pytest.mark.usefixtures("here")
 def test_pytest_says_whether_it_has_a_test_to_run():
-    assert [selects_none(["test_own.py", "-k", name]) for name in ("it", "other")] == [False, True]
+    assert [
+        selects_none([*PLUGINS, "test_own.py", "-k", name], RunRequest())
+        for name in ("it", "other")
+    ] == [False, True]
 
 
 def test_a_list_of_tonights_tests_changes_nothing(quorate, here):

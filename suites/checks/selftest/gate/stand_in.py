@@ -1,7 +1,9 @@
 """In the place of pytest and the lab: it stores the runs that a gate or a night asks for."""
 
+import json
 import re
 from collections import Counter
+from dataclasses import replace
 from pathlib import Path
 
 from lxml import etree
@@ -13,6 +15,7 @@ from quorate.record.finding import Finding
 from quorate.record.rules import conduct, promises, safety
 from quorate.runs import test_file
 from quorate.runs.night import night_of
+from quorate.runs.request import RunRequest
 from quorate.runs.run_folder import make_run, point_latest
 
 VMS = ("shop", "mail", "dns")
@@ -82,20 +85,26 @@ def store(results):
     return run
 
 
+def request_in(words):
+    """Return the request that arguments of pytest name, while its file is there."""
+    [file] = (word.partition("=")[2] for word in words if word.startswith("--quorate-request="))
+    return RunRequest(**json.loads(Path(file).read_text()))
+
+
 class StandIn:
     """`before` and `after` have, by a pattern of tests, the results of their runs in turn."""
 
     def __init__(self):
         self.before, self.after, self.is_edited = {}, {}, False
-        self.runs, self.counts = [], Counter()
+        self.runs, self.requests, self.counts = [], [], Counter()
 
     def __call__(self, _, words, **__):
-        tests = [word.partition("=")[2] for word in words if "-chosen=" in word]
+        self.requests.append(request := request_in(words))
         given = dict(word.split("=", 1) for word in words if "=" in word)
         is_changed = "--quorate-change" in given or self.is_edited
-        side = "changed" if is_changed and "--quorate-kept-plan" not in given else "unchanged"
+        side = "changed" if is_changed and not request.kept_plan else "unchanged"
         results, has_failed, stops = {}, False, False
-        for test in tests or ["test_named[shop]"]:
+        for test in request.chosen or ["test_named[shop]"]:
             if not stops and (result := self._result(side, test)):
                 results[test] = result
                 has_failed |= result != SKIPPED and result.verdict == "fail"
@@ -104,9 +113,14 @@ class StandIn:
         run = store(results)
         if night := night_of(run.parent):
             night.write(run)
-        if note := given.get("--quorate-name-run"):
-            Path(note).write_text(str(run))
+        if request.note:
+            Path(request.note).write_text(str(run))
         return Exit.FAILED if has_failed else Exit.OK
+
+    def first_again(self, pytest_run, *more, **changes):
+        """Let a real pytest do the first run that was asked for."""
+        with replace(self.requests[0], **changes).passed() as request:
+            return pytest_run(*self.runs[0][2], *request, *more)
 
     def _result(self, side, test):
         table = self.after if side == "changed" else self.before

@@ -196,16 +196,16 @@ def test_the_gate_reads_its_own_run(quorate, stand_in, monkeypatch):
 
 def test_limits_stay_until_a_person_accepts_new_ones(quorate, stand_in, night):
     def kept_limits():
-        return [word for word in stand_in.runs[-1][2] if "-limits-of=" in word]
+        return stand_in.requests[-1].limits_of
 
     night()
     first = night_of(Path("reports/latest")).cluster
     for ms, status in ((7000, 0), (11000, 1)):  # each step alone is small
         files("cluster", token(ms))
         assert (done := night()).code == status, done.out
-        assert first in kept_limits()[0]
+        assert first in kept_limits()
     assert quorate(*shlex.split(line(done, "To accept").split("`")[1])[1:]).code == 0
-    assert (night().code, kept_limits()) == (0, [])
+    assert (night().code, kept_limits()) == (0, "")
 
 
 def test_a_red_that_was_fixed_and_returns_is_new(quorate, stand_in, night):

@@ -92,7 +92,7 @@ def test_a_new_vm_is_built_in_a_second_lab_and_compared_with_another(quorate, la
     assert [test for test in tests if "/exhaustion/" in test]
     assert "--quorate-lab=default-changed" in arguments
     assert "--keep-lab" not in arguments
-    calls = pytester.inline_run(*arguments, "--collect-only").getcalls("pytest_collection_finish")
+    calls = lab.first_again(pytester.inline_run, "--co").getcalls("pytest_collection_finish")
     assert [item.nodeid for item in calls[0].session.items] == tests
 
 
@@ -144,7 +144,7 @@ def test_accepted_limits_are_those_of_the_new_timers(quorate, lab, pytester):
     done = quorate(*words, "--accept=limits,limitz", "--test-anyway")
     assert "--accept limitz: no row has that name" in done.out
     note = Path("note").resolve()
-    assert pytester.inline_run(*lab.runs[0][2], f"--quorate-name-run={note}").ret == Exit.OK
+    assert lab.first_again(pytester.inline_run, note=str(note)).ret == Exit.OK
     assert Path(note.read_text()) == Path("reports/latest").resolve()
 
 
@@ -248,7 +248,7 @@ def test_a_larger_current_memory_is_a_change_of_the_twin(quorate):
 def test_pytest_repeats_a_failure_only_with_v(quorate, lab, pytester, fixture, more, is_told):
     Path("test_it.py").write_text(f"def test_it(timeline, {fixture}): assert 0")
     quorate("gate", "corosync.token_ms=2000", "--repeat=1", "test_it.py", *more)
-    done = pytester.runpytest(*lab.runs[0][2], "--quorate-name-run=note")
+    done = lab.first_again(pytester.runpytest, note="note")
     assert done.ret
     assert bool(re.search("= (FAILURES|ERRORS) =", done.stdout.str())) is is_told
 

@@ -14,6 +14,7 @@ from quorate.judge.judgement import Verdict
 from quorate.runs import pytest_process
 from quorate.runs.pytest_process import run_pytest
 
+from suites.checks.selftest.gate.stand_in import request_in
 from suites.checks.selftest.stored_runs import TOKEN, rounds
 
 
@@ -23,7 +24,7 @@ def test_both_sides_run_in_turn_on_one_lab(monkeypatch, tmp_path):
     def run_pytest(arguments):
         done.append(tuple(arguments[:-1]))
         (tmp_path / str(len(done))).mkdir()
-        Path(arguments[-1].partition("=")[2]).write_text(str(tmp_path / str(len(done))))
+        Path(request_in(arguments).note).write_text(str(tmp_path / str(len(done))))
         return Exit.FAILED
 
     monkeypatch.setattr(pytest_process, "run_pytest", run_pytest)

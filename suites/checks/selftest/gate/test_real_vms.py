@@ -67,8 +67,8 @@ def test_the_users_limits_are_tested_with_all_vms(night):
 
 def test_pytest_finds_each_test_of_the_night_on_its_twin(night, stand_in, pytester):
     _, plan = night("--minutes=180")
-    _, tests, words = stand_in.runs[0]
-    done = pytester.inline_run(*words, "--collect-only", "--assert=plain")
+    tests = stand_in.runs[0][1]
+    done = stand_in.first_again(pytester.inline_run, "--collect-only", "--assert=plain")
     session = done.getcall("pytest_collection_finish").session
     assert [item.nodeid for item in session.items] == tests
     assert [*plan_of(session.config).guests] == [*plan.guests]

@@ -12,6 +12,7 @@ from quorate.plan.load import load
 from quorate.runs.night import all_runs, night_of
 
 from suites.checks.selftest.gate.company import company
+from suites.checks.selftest.gate.stand_in import request_in
 
 pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
@@ -192,10 +193,12 @@ def test_a_new_red_runs_on_the_last_good_cluster_before_an_old_one(night, quorat
 def test_minutes_are_spent_only_on_repeats_of_a_test_that_had_passed(night, monkeypatch):
     night("--minutes=60", "-k", "sticks")
     asked = []
-    monkeypatch.setattr(running, "run_module", lambda _, words, **__: asked.append(words) or 0)
+    monkeypatch.setattr(
+        running, "run_module", lambda _, words, **__: asked.append(request_in(words)) or 0
+    )
     for more in (["--minutes=60"], ["--minutes=60", "--confirm=1"], []):
         night(*more)
-    once = [sorted(w.split("::")[1] for w in run if "-once=" in w) for run in asked]
+    once = [sorted(test.split("::")[1] for test in run.once) for run in asked]
     assert once == [["test_other", "test_weather"], [], []]
 
 

@@ -5,6 +5,7 @@ import json
 import pytest
 from lxml import etree
 from quorate.errors import Exit
+from quorate.runs.request import RunRequest
 
 from suites.checks.selftest.outside import RunFolder
 from suites.checks.selftest.plugin.inner_run import STASH
@@ -91,6 +92,9 @@ def test_a_failure_begins_with_its_statement(suite, verbose):
 
 
 def test_a_nightly_run_can_spare_a_test_its_repeats(suite):
-    once = ["-p", "quorate.night.plugin", "--quorate-once=selftest/test_one.py::test_it"]
-    run(suite, "fail pass", "--confirm=1", *once).assert_outcomes(failed=1)
+    with RunRequest(once=["selftest/test_one.py::test_it"]).passed() as once:
+        done = run(
+            suite, "fail pass", "--confirm=1", "-p", "quorate.pytest_plugin.named_tests", *once
+        )
+    done.assert_outcomes(failed=1)
     assert not [*suite.path.glob("run/*/confirm-*")]
