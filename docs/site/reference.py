@@ -18,7 +18,7 @@ from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.limits import CLASSES, load as load_limits
 from quorate.paths import CHECKOUT, FIXTURES
 from quorate.plan.load import load as load_plan
-from quorate.plan.plan import Acceleration, Plan
+from quorate.plan.plan import Plan
 from quorate.pytest_plugin.options import MARKS
 from quorate.report.site_check import measured
 from quorate.site.rules.catalogue import RULES, SEVERITIES
@@ -117,11 +117,10 @@ def limits() -> Iterator[str]:
     """Classes of limits"""
     yield "The longest outage of reads in the reference cluster, for the guest that is hit."
     yield "[Your own file](../verdicts.md#limits) can change each limit."
-    shipped = [load_limits(accel) for accel in Acceleration]
-    rows = [f"| class | fault | {' | '.join(Acceleration)} |", "|---|---|---|---|"]
+    shipped, rows = load_limits(), ["| class | fault | limit |", "|---|---|---|"]
     for name in CLASSES:
-        seconds = (f"{getattr(each, name).hit.limits.reads.longest_s:g} s" for each in shipped)
-        rows.append(f"| `{name}` | {meanings(quorate.Objectives)[name]} | {' | '.join(seconds)} |")
+        longest_s = getattr(shipped, name).hit.limits.reads.longest_s
+        rows.append(f"| `{name}` | {meanings(quorate.Objectives)[name]} | {longest_s:g} s |")
     yield "\n".join(rows)
     text = (FIXTURES / "objectives.yml").read_text(encoding="utf-8")
     yield f"## All limits, with their measurements\n\n```yaml\n{text}```"

@@ -2,4 +2,4 @@
 # suites/fencing -k slow_fence_device
 title: Pacemaker gives up after 20 s if a fence device has not answered
 plan:
-  timings: {tcg: {stonith_timeout_s: 20}, kvm: {stonith_timeout_s: 20}}
+  timings: {kvm: {stonith_timeout_s: 20}}

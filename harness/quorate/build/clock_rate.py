@@ -1,7 +1,7 @@
 """How the clock of an emulated lab begins: at the user's rate, or fitted to this machine."""
 
 from quorate.clock.page import Setting
-from quorate.clock.speed import quick_rate, setting_for
+from quorate.clock.speed import SLOWEST, quick_rate, setting_for
 from quorate.errors import LabError
 from quorate.host import speed
 from quorate.lab.lab import Lab
@@ -13,8 +13,7 @@ from quorate.runs.run_folder import milestones
 def use_with_clock(lab: Lab, plan: Plan) -> None:
     """Give the lab a plan, and set its clock. The first call measures this machine.
 
-    Raises:
-        LabError: it cannot be measured.
+    If that fails, the clock begins at its lowest rate, and the nodes correct it in the first test.
     """
     if "clock_rate" in plan.model_fields_set or lab.accel is Acceleration.KVM:
         setting = Setting(plan.clock_rate)
@@ -38,8 +37,8 @@ def _measured(lab: Lab) -> float:
     try:
         slowness = speed.measure_slowness(lab.node_image)
     except LabError as error:
-        way_out = f"`--set clock_rate={quick_rate(lab.plan) / 2:g}` skips this step"
-        raise LabError(f"this machine cannot be measured ({error}); {way_out}") from None
+        reporter.say(f"this machine's speed is not known ({error}); the clock begins slowly")
+        return SLOWEST
     speed.remember_slowness(lab.state, slowness)
     reporter.say(speed.in_words(slowness, lab.plan))
     return slowness

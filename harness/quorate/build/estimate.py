@@ -16,20 +16,20 @@ from quorate.judge.judgement import Verdict
 from quorate.lab.accel import plain_reason
 from quorate.lab.checkpoint import MANIFEST
 from quorate.lab.state import State
-from quorate.plan.plan import Acceleration, Plan
+from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
 from quorate.runs.junit import durations
-from quorate.runs.run_folder import FACTS, PLAN, read_values, runs
+from quorate.runs.run_folder import FACTS, PLAN, had_longer_timers, read_values, runs
 
 USUAL_SLOWNESS = 2.0
-SPEEDUP = {False: 1.2, True: 2.5}
-"""Without and with the timers of hardware: an adaptive clock's mean rate, in working rates. On a
-twin it was 1.7 in a move, 2.3 in a power cut, and 5.1 with a flapping link."""
-GUESSES_S = {False: (50, 14, 42), True: (6, 20, 25)}
-"""In seconds of the lab, without and with the timers of hardware: a test with a fault, and what the
-marks `returns` and `minutes` add. With those timers, the cluster's own waits come on top."""
+SPEEDUP = 2.5
+"""An adaptive clock's mean rate, in working rates. On a twin it was 1.7 in a move, 2.3 in a power
+cut, and 5.1 with a flapping link."""
+FAULT_S, RETURNS_S, MINUTES_S = 6, 20, 25
+"""In seconds of the lab: a test with a fault, and what the marks `returns` and `minutes` add. The
+cluster's own waits come on top."""
 EACH_START_S = 6
-"""What each further VM adds to a failover with those timers. Four were back after 28 to 39 s."""
+"""What each further VM adds to a failover. Four were back after 28 to 39 s."""
 SLOW_RESYNC_S = 25
 """What a return after a power cut adds at DRBD's default rate, until the test raises that."""
 AROUND_S, LOOK_S = 15, 2
@@ -60,11 +60,6 @@ class Estimate:
             return not (known_slowness(self.state) or plain_reason())
         return self.accel == "kvm"
 
-    @property
-    def acceleration(self) -> Acceleration:
-        """The one that the lab is likely to have."""
-        return Acceleration.KVM if self._has_kvm else Acceleration.TCG
-
     @cached_property
     def rate(self) -> float:
         """The mean clock rate that the lab is likely to have."""
@@ -74,7 +69,7 @@ class Estimate:
         return self._mean_rate(setting_for(quick_rate(self.plan), slowness).working_rate)
 
     def _mean_rate(self, working_rate: float) -> float:
-        return min(1.0, working_rate * SPEEDUP[self.plan.hardware_timers])
+        return min(1.0, working_rate * SPEEDUP)
 
     def build_s(self, sides: Sides) -> float:
         """Return the time until the first test with a change, if the images are there."""
@@ -101,11 +96,10 @@ class Estimate:
             return AROUND_S + median(stored) / self.rate
         if has_fault and "release_upgrade" in marks and self.plan.release == "bookworm":
             return RELEASE_S * len(self.plan.members) * (KVM_SHARE if self._has_kvm else 1)
-        is_quick, timers = self._has_kvm or self.plan.hardware_timers, self._timers
-        fault_s, returns_s, minutes_s = GUESSES_S[is_quick]
-        waits_s = timers.held_writes_s + EACH_START_S * (timers.starts - 1) if is_quick else 0
+        timers = self._timers
+        waits_s = timers.held_writes_s + EACH_START_S * (timers.starts - 1)
         lab_s = (
-            fault_s + waits_s + returns_s * ("returns" in marks) + minutes_s * ("minutes" in marks)
+            FAULT_S + waits_s + RETURNS_S * ("returns" in marks) + MINUTES_S * ("minutes" in marks)
         )
         if "fast resync" in self.plan.twin.lacks and {"returns", "power"} <= {*marks}:
             lab_s += SLOW_RESYNC_S
@@ -136,8 +130,7 @@ class Estimate:
     def _rate_of(self, run: Path) -> float:
         """Return the mean clock rate of a run; 0 if it had other timers or another cluster."""
         facts, plan = read_values(run / FACTS), read_values(run / PLAN)
-        kind = facts.get("profile") == "kvm", plan.get("hardware_timers"), plan.get("twin", {})
-        is_alike = kind[:2] == (self._has_kvm, self.plan.hardware_timers)
-        is_same = is_alike and kind[2].get("of", "") == self.plan.twin.of
+        is_alike = (facts.get("profile") == "kvm") == self._has_kvm and not had_longer_timers(run)
+        is_same = is_alike and plan.get("twin", {}).get("of", "") == self.plan.twin.of
         rate = float(facts.get("clock_rate", 0)) if is_same else 0
         return self._mean_rate(rate) if facts.get("clock") == "adaptive" else rate

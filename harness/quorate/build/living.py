@@ -145,7 +145,7 @@ def _check_rate(lab: Lab) -> None:
         try:
             check_clock(lab.shell, lab.plan.first_dc)
         except LabError as error:
-            way_out = "QEMU must be linked dynamically; `--set clock_rate=1` runs in real time"
+            way_out = "QEMU must be linked dynamically; install that of Debian"
             raise LabError(f"{error}; {way_out}") from None
 
 

@@ -11,7 +11,7 @@ from quorate.changes.change import Change
 from quorate.errors import InputError
 from quorate.plan import own_vm
 from quorate.plan.load import Overlay
-from quorate.plan.plan import Acceleration, Plan
+from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.plan.timers import Timers
 
@@ -47,10 +47,11 @@ class Sides:
         """The plan from which the lab builds its cluster."""
         return self.changed if self.is_built else self.unchanged
 
-    def timers(self, accel: Acceleration) -> Timers:
-        """Return the timers from which the limits follow."""
+    @property
+    def timers(self) -> Timers:
+        """The timers from which the limits follow."""
         plans = self.limits_of or self.unchanged, self.changed
-        old, new = (plan.topology_with(accel).timers for plan in plans)
+        old, new = (plan.topology.timers for plan in plans)
         return old.with_starts_of(new)
 
 

@@ -65,9 +65,9 @@ class Change(StrictModel):
     test: list[str] = Field(default=[], description="arguments of pytest")
     """The tests that must find this."""
     patience_scale: Share = 1.0
-    """Factor of `timings.*.patience_s`: a test that must fail need not wait for all of it."""
+    """Factor of `timings.kvm.patience_s`: a test that must fail need not wait for all of it."""
     rejoin_patience_scale: Share = 1.0
-    """The same for `timings.*.rejoin_patience_s`."""
+    """The same for `timings.kvm.rejoin_patience_s`."""
 
     _name: str = PrivateAttr("")
     _twin: Path | None = PrivateAttr(None)
@@ -94,14 +94,11 @@ class Change(StrictModel):
             "rejoin_patience_s": self.rejoin_patience_scale,
         }
         waits = {
-            accel.value: {
-                key: max(LEAST_WAIT_S, round(getattr(timings, key) * scale))
-                for key, scale in scales.items()
-                if scale < 1
-            }
-            for accel, timings in unchanged.timings.items()
+            key: max(LEAST_WAIT_S, round(getattr(unchanged.timings.kvm, key) * scale))
+            for key, scale in scales.items()
+            if scale < 1
         }
-        return merge({"timings": waits}, self.plan)
+        return merge({"timings": {"kvm": waits}}, self.plan)
 
 
 def load_change(name: str) -> Change:

@@ -2,19 +2,19 @@
 
 import os
 from collections import defaultdict, deque
-from functools import cache
 
 from quorate.clock.page import Page, Setting, adaptive_page
-from quorate.plan.load import load
-from quorate.plan.plan import Acceleration, Plan
+from quorate.plan.plan import Plan
 
 MARGIN = 0.8
 """Slowness that the lab should have by its own clock. Tests can be judged up to 1.8."""
 SLOWEST = 4.0
 """The highest slowness that the rate follows."""
-TWIN, SMALL_TWIN = 0.2, 0.25
-"""A twin has the timeouts of hardware, so its rate is this share of the usual one. With six booted
-VMs, the survivor's CPU is the limit. With two, it is the limit of 3 s for a VM's start."""
+EXPECTED_MS = 1.3
+"""Real time of the nodes' calculation on the machine on which the limits were measured."""
+FEW_VMS, MANY_VMS = 0.25, 0.2
+"""The share of real time at which an emulated node gets as much done as a small server. With six
+booted VMs, the survivor's CPU is the limit. With two, it is the limit of 3 s for a VM's start."""
 DATA_NODES = 2
 """The limits were measured with so many, on as many CPUs. Three on two CPUs each wait for 40 % of
 a failover, so their clock is slower."""
@@ -24,18 +24,10 @@ SAMPLES = 16
 """Calculations of each node, one in each second of the lab, from which the speed is known."""
 
 
-@cache
-def expected_ms() -> float:
-    """Return the nodes' calculation on the machine on which the limits of `tcg` were measured."""
-    return load().timings[Acceleration.TCG].calculation_ms
-
-
 def quick_rate(plan: Plan) -> float:
     """Return the working rate of a plan on a machine that is as quick as the limits expect."""
     rate = MARGIN * min(1.0, max(DATA_NODES, len(os.sched_getaffinity(0))) / len(plan.data_nodes))
-    if not plan.twin:
-        return rate
-    return rate * (SMALL_TWIN if plan.twin.is_small else TWIN)
+    return rate * (MANY_VMS if plan.twin and not plan.twin.is_small else FEW_VMS)
 
 
 def setting_for(quick: float, slowness: float) -> Setting:
@@ -47,7 +39,7 @@ class SpeedFollower:
     """Sets the working rate of a clock by the last calculations of the nodes."""
 
     def __init__(self, page: Page) -> None:
-        self._page, self._expected_ms = page, expected_ms()
+        self._page = page
         self._real_ms: dict[str, deque[tuple[float, float]]] = defaultdict(
             lambda: deque(maxlen=SAMPLES)
         )
@@ -74,5 +66,5 @@ class SpeedFollower:
             for samples in self._real_ms.values()
         )
         if usual := [took[len(took) // 4] for took in recent if len(took) >= SAMPLES // 2]:
-            page.set(setting_for(page.setting.quick_rate, min(usual) / self._expected_ms))
+            page.set(setting_for(page.setting.quick_rate, min(usual) / EXPECTED_MS))
         return at_working_rate_ms

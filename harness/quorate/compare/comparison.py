@@ -26,7 +26,7 @@ from quorate.runs.junit import cases
 from quorate.runs.repeats import REPEAT, lines_of, plain_name
 from quorate.runs.results import verdicts
 from quorate.runs.rows import Row, Standing, accepting
-from quorate.runs.run_folder import has_hardware_timers
+from quorate.runs.run_folder import had_longer_timers
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import by_current_ids, folder_name
 from quorate.runs.versions import Package, packages_of
@@ -62,11 +62,11 @@ def compare(
     gap with a reason in `old_gaps` needs no such run.
 
     Raises:
-        InputError: only one run of a pair has the timers of hardware.
+        InputError: only one run of a pair has the timers of production.
     """
     for one, other in pairs:
-        if one and has_hardware_timers(one) != has_hardware_timers(other):
-            why = "only one has the profile hardware-timers; run both with it, or without it"
+        if one and had_longer_timers(one) != had_longer_timers(other):
+            why = "one has the longer timers that emulation had up to 0.8.0; run it again"
             raise InputError(f"{one} and {other}: {why}")
     judged = ((own_verdicts(before) if before else {}, own_verdicts(run)) for before, run in pairs)
     sides = [(by_current_ids(before, after), after) for before, after in judged]

@@ -80,7 +80,7 @@ class OwnCluster:
     @property
     def timings(self) -> Timings:
         """See `Target.timings`."""
-        return self.plan.timings[self.accel]
+        return self.plan.timings_with(self.accel)
 
     @property
     def power(self) -> Power:

@@ -9,7 +9,6 @@ from quorate.compare.promises import NOISE
 from quorate.judge.derived_limits import limit_at
 from quorate.judge.limits import in_force
 from quorate.judge.waits import waits
-from quorate.plan.plan import Acceleration
 from quorate.report import site_words
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import BrokenRule, Checked, Spot
@@ -110,14 +109,13 @@ def gib(mib: int) -> str:
     return f"{mib / 1024:.4g} GiB" if mib >= 1024 else f"{mib} MiB"
 
 
-def of_limits(sides: Sides, accel: Acceleration, objectives: Path) -> Iterator[Row]:
+def of_limits(sides: Sides, objectives: Path) -> Iterator[Row]:
     """Yield a row for each limit that the new timers widen. Those of the user never grow."""
     old, new = (
-        in_force(objectives, one.timers(accel))[sides.unchanged.timers(accel)]
-        for one in (sides, replace(sides, limits_of=sides.changed))
+        in_force(objectives, one.timers) for one in (sides, replace(sides, limits_of=sides.changed))
     )
     grown: dict[str, tuple[float, float]] = {}
-    for key, seconds in waits((sides.limits_of or sides.unchanged).topology_with(accel).timers):
+    for key, seconds in waits((sides.limits_of or sides.unchanged).topology.timers):
         was_s, now_s = (limit_at(one, key) for one in (old, new))
         is_promised = seconds[0] or not key.startswith("lan_loss")  # only with a ping rule
         if key.endswith("longest_s") and is_promised and was_s and now_s > NOISE * was_s:

@@ -117,10 +117,10 @@ class Collecting:
 
     def limit_rows(self, sides: Sides) -> list[Row]:
         """Return what a change would do to the limits."""
-        return [*checked.of_limits(sides, self.estimate.acceleration, self.settings.objectives)]
+        return [*checked.of_limits(sides, self.settings.objectives)]
 
     def _files(self, plan: Plan) -> Files:
-        own = configuration_of(Unbuilt(plan, plan.timings[plan.timers(self.estimate.acceleration)]))
+        own = configuration_of(Unbuilt(plan, plan.timings.kvm))
         cib = own.cib({"dc-version": PACEMAKER[plan.release]})
         is_9 = any(volume.diskless for volume in plan.volumes.values())
         return files_of(plan, cib, own.corosync, own.drbd(is_9))

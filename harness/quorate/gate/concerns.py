@@ -24,7 +24,7 @@ FROM_FILES = (
 )
 """Keys of a twin's plan that follow from its files."""
 PACKAGES = r"packages|sources|release|twin\.versions"
-BLIND = rf"{PACKAGES}|stack|components|clock_rate|hardware_timers|timings\.\w+\.(boot|quorum)"
+BLIND = rf"{PACKAGES}|stack|components|clock_rate|timings\.\w+\.(boot|quorum)"
 """Keys of a plan that may concern anything."""
 SCRIPT = "a script"
 OF_A_NEW_GUEST = ("memory", "placement")

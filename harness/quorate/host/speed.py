@@ -4,13 +4,12 @@ Probes do the calculation by which the nodes measure their speed in each test. N
 guide: a CPU that ran it 1.1 times slower than another one emulated 2.8 times slower.
 """
 
-import inspect
 import re
 from concurrent.futures import ThreadPoolExecutor
 from math import inf
 from statistics import fmean, quantiles
 
-from quorate.clock.speed import expected_ms, quick_rate, setting_for
+from quorate.clock.speed import EXPECTED_MS, quick_rate, setting_for
 from quorate.errors import LabError
 from quorate.lab import choices
 from quorate.lab.images.image import Image
@@ -24,14 +23,15 @@ PROBES = 2
 """At once, like the data nodes: two CPUs that share a core are quick while only one works."""
 LIMIT_S = 300.0
 SCRIPT = """python3 -IS <<'END'
-import os, resource, time
-CALCULATION = {calculation!r}
-{function}
-for _ in range(60):
+import os, time
+for _ in range(40):
     os.system("cat /proc/meminfo > /dev/null")
-    print(f"calculation={{calculation_ms():.3f}}")
+    began_s = time.thread_time()
+    compile({calculation!r}, "", "exec")
+    print(f"calculation={{(time.thread_time() - began_s) * 1e3:.3f}}")
 END"""
-"""Other programs run between two calculations and empty the emulator's caches, as on a node."""
+"""Other programs run between two calculations and empty the emulator's caches, as on a node.
+CPU time counts, so a calculation that another program has interrupted is as good as any."""
 CHOICE = "slowness"
 
 
@@ -41,15 +41,14 @@ def measure_slowness(node: Image) -> float:
     Raises:
         LabError: an emulated machine does not work.
     """
-    function = inspect.getsource(node_agent.calculation_ms)
-    script = SCRIPT.format(calculation=node_agent.CALCULATION, function=function)
+    script = SCRIPT.format(calculation=node_agent.CALCULATION)
 
     def probe(_: int) -> float:
         return _usual_ms(run_probe(node, Acceleration.TCG, script, limit_s=LIMIT_S))
 
     with reporter.step("measuring this machine"), ThreadPoolExecutor(PROBES) as pool:
         measured_ms = fmean(pool.map(probe, range(PROBES)))
-    return measured_ms / expected_ms()
+    return measured_ms / EXPECTED_MS
 
 
 def remember_slowness(state: State, slowness: float) -> None:
@@ -70,8 +69,6 @@ def in_words(slowness: float, plan: Plan) -> str:
     """Return a slowness, and what it means for the clock of a plan."""
     rate = setting_for(quick_rate(plan), slowness).working_rate
     clock = f"the lab's clock runs at rate {rate:.2f} while a node works, and faster while all wait"
-    if round(rate, 2) >= 1:
-        clock = "the lab's clock runs in real time, unless this machine slows down"
     if "clock_rate" in plan.model_fields_set:
         clock = f"the lab's clock has the fixed rate {plan.clock_rate:g}"
     return f"emulation takes {slowness:.1f} times as long as its limits expect; {clock}"

@@ -10,7 +10,6 @@ from quorate.judge.measures.outage import SLOW_WRITE, writes
 from quorate.judge.measures.restart import restarts, slower_s
 from quorate.judge.measures.write_loss import stores_of
 from quorate.judge.waits import RESTARTED
-from quorate.plan.plan import Acceleration
 from quorate.record.events import OutageObjective
 from quorate.record.finding import Finding
 from quorate.record.power import Stretch
@@ -52,14 +51,26 @@ def held_s(record: Record, guest: str, outage: Stretch) -> float:
     return outage.covered_s(Stretch(one.began_s - edge_s, one.ended_s + edge_s) for one in held)
 
 
+EMULATED_IN_FORMAT_8_S = {
+    "isolation": 90,
+    "planned_move": 75,
+    "guest_crash": 105,
+    "fence_retry": 95,
+    "lan_loss": 265,
+    "full_thin_pool": 135,
+    "converted_power_cut": 145,
+}
+"""The limits of writes that emulation had then, where they were not 85 s."""
+
+
 def with_restart(record: Record, objective: OutageObjective) -> OutageObjective:
     """Return an objective with its `restart_s`, which format 8 added to a shipped limit unnamed."""
     most_s, fault = slower_s(record, objective.guest), objective.name.removesuffix(".hit")
     if objective.restart_s is not None or not most_s or fault not in RESTARTED:
         return objective
-    for accel in Acceleration:
-        for timers in (record.topology.timers, None):
-            shipped_s = limit_at(limits_of(accel, timers), f"{fault}.hit.writes.longest_s")
-            if objective.longest_s == min(LONGEST_S, shipped_s + most_s):
-                return objective.model_copy(update={"restart_s": objective.longest_s - shipped_s})
+    key = f"{fault}.hit.writes.longest_s"
+    shipped = (limit_at(limits_of(timers), key) for timers in (record.topology.timers, None))
+    for shipped_s in (*shipped, EMULATED_IN_FORMAT_8_S.get(fault, 85)):
+        if objective.longest_s == min(LONGEST_S, shipped_s + most_s):
+            return objective.model_copy(update={"restart_s": objective.longest_s - shipped_s})
     return objective

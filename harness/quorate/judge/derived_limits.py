@@ -1,6 +1,6 @@
 """The limits of a cluster: the shipped ones, plus what its timers take longer than the reference.
 
-They are in the form of one acceleration in objectives.yml.
+They are in the form of objectives.yml.
 """
 
 from functools import cache, reduce
@@ -9,7 +9,6 @@ from typing import Any
 from quorate.judge.waits import FENCED, MOVED, waits
 from quorate.paths import FIXTURES
 from quorate.plan.load import load, merge, nested
-from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import StrictModel, content
 from quorate.plan.timers import Timers
 
@@ -22,17 +21,17 @@ Classes = dict[str, Any]
 _shipped, _reference = cache(lambda: content(DEFAULT, StrictModel)), cache(load)
 
 
-def limits_of(accel: Acceleration, timers: Timers | None, restart_s: int | None = None) -> Classes:
+def limits_of(timers: Timers | None, restart_s: int | None = None) -> Classes:
     """Return all limits. `restart_s` is for real servers: the time that their services take."""
-    classes = merge(_shipped()[accel], timed_limits(accel, timers) if timers else {})
+    classes = merge(_shipped(), timed_limits(timers) if timers else {})
     return classes if restart_s is None else _on_real_servers(classes, restart_s)
 
 
-def timed_limits(accel: Acceleration, timers: Timers) -> Classes:
+def timed_limits(timers: Timers) -> Classes:
     """Return those that depend on timers. A shorter timer makes no limit tighter."""
-    usual, found = dict(waits(_reference().topology_with(accel).timers)), {}
+    usual, found = dict(waits(_reference().topology.timers)), {}
     for key, seconds in waits(timers):
-        if limit_s := limit_at(_shipped()[accel], key):
+        if limit_s := limit_at(_shipped(), key):
             more_s = sum(
                 max(0, s - usual_s) for s, usual_s in zip(seconds, usual[key], strict=True)
             )

@@ -2,8 +2,6 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, fields
-from difflib import get_close_matches
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +18,6 @@ from quorate.judge.guest_limits import (
 )
 from quorate.plan.load import merge
 from quorate.plan.mistakes import first_of
-from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import StrictModel, checked, content
 from quorate.plan.timers import Timers
 
@@ -35,14 +32,9 @@ class FaultObjectives:
     """For a guest that runs elsewhere and has its other replica on the victim."""
 
 
-def _shipped(fault: str) -> FaultObjectives:
-    objectives: FaultObjectives = getattr(load(Acceleration.KVM), fault)
-    return objectives
-
-
 @dataclass(frozen=True)
 class Objectives:
-    """The objectives of an acceleration, by class of fault.
+    """The objectives, by class of fault.
 
     The fixture `objectives` has those in force. A test states which guest must meet which ones.
 
@@ -83,46 +75,31 @@ class Objectives:
     """A daemon of the cluster ends or hangs."""
     stalled_disk: FaultObjectives
     """The disk under the secondary replica hangs."""
-    lost_disk: FaultObjectives = field(default_factory=partial(_shipped, "lost_disk"))
+    lost_disk: FaultObjectives
     """A node loses the shared disk."""
-    live_migration: FaultObjectives = field(default_factory=partial(_shipped, "live_migration"))
+    live_migration: FaultObjectives
     """A guest moves by live migration."""
-    precopied_migration: FaultObjectives = field(
-        default_factory=partial(_shipped, "precopied_migration")
-    )
+    precopied_migration: FaultObjectives
     """A machine's disk is copied into the cluster while it runs."""
-    stopped_migration: FaultObjectives = field(
-        default_factory=partial(_shipped, "stopped_migration")
-    )
+    stopped_migration: FaultObjectives
     """A machine's disk is copied into the cluster while it is off."""
-    converted_migration: FaultObjectives = field(
-        default_factory=partial(_shipped, "converted_migration")
-    )
+    converted_migration: FaultObjectives
     """A physical or Xen machine is converted to a guest."""
-    converted_power_cut: FaultObjectives = field(
-        default_factory=partial(_shipped, "converted_power_cut")
-    )
+    converted_power_cut: FaultObjectives
     """The node of a converted machine loses power."""
-    full_thin_pool: FaultObjectives = field(
-        default_factory=partial(_shipped, "full_thin_pool"), kw_only=True
-    )
+    full_thin_pool: FaultObjectives
     """The thin pool below the replicas of a node is full."""
     own: Mapping[str, FaultObjectives] = field(default_factory=dict)
     """The classes that your file of objectives has under `own`."""
 
 
 CLASSES = [key.name for key in fields(Objectives) if key.type is FaultObjectives]
-COMPLETE = {"unaffected", *CLASSES[: CLASSES.index("stalled_disk") + 1]}
-"""What a complete file has for both accelerations. Later classes are optional: add them last."""
 _KEYS: dict[str, Any] = {
     "unaffected": (BystanderLimits, ...),
     **dict.fromkeys(CLASSES, (FaultLimits, ...)),
     "own": (dict[str, FaultLimits], Field({}, description="your own classes of fault by name")),
 }
-AccelerationLimits = create_model("AccelerationLimits", __base__=StrictModel, **_KEYS)
-FileLimits = create_model(
-    "FileLimits", __base__=StrictModel, kvm=(AccelerationLimits, ...), tcg=(AccelerationLimits, ...)
-)
+FileLimits = create_model("FileLimits", __base__=StrictModel, **_KEYS)
 """The content of objectives.yml."""
 
 
@@ -132,7 +109,7 @@ class _OwnClasses(dict[str, FaultObjectives]):
 
 
 def check(file: Path) -> None:
-    """Check a file of objectives, for all accelerations.
+    """Check a file of objectives.
 
     Raises:
         InputError: names the file and all mistakes in it, in one line.
@@ -140,33 +117,31 @@ def check(file: Path) -> None:
     in_force(file)
 
 
-def warnings_of(file: Path, accel: Acceleration, timers: Timers) -> Iterator[str]:
+def warnings_of(file: Path, timers: Timers) -> Iterator[str]:
     """Yield why a file of objectives may not do in this run what its writer wants."""
-    if accel not in _stated(file):
-        way_out = "write the classes at the top, without kvm: or tcg:"
-        yield f"{file} has no effect: this run uses the limits of {accel}; {way_out}"
-    if low := too_low(in_force(file, timers)[accel], timers):
+    if "tcg" in content(file, FileLimits):
+        yield f"{file}: tcg has no effect, since one set of limits holds everywhere; delete it"
+    if low := too_low(in_force(file, timers), timers):
         yield f"a healthy cluster can fail: {first_of(low)}; raise the limit with --objectives FILE"
 
 
 def load(
-    accel: Acceleration,
     file: Path = DEFAULT,
     timers: Timers | None = None,
     *,
     is_derived: Callable[[str, float], bool] | None = None,
 ) -> Objectives:
-    """Read the objectives of an acceleration. The file states what differs from the shipped one.
+    """Read the objectives. The file states what differs from the shipped one.
 
     With `timers`, the shipped limits grow with them. Another file's limits stand as written.
     A twin's file lists all limits: `is_derived(key, value)` tells those that Quorate wrote there.
 
     Raises:
-        InputError: names the file and all mistakes in it, for any acceleration, in one line.
+        InputError: names the file and all mistakes in it, in one line.
     """
-    limits = getattr(FileLimits.model_validate(in_force(file, timers)), accel)
-    written = {} if file == DEFAULT else _stated(file).get(accel) or {}
-    values, derived = limits.model_dump(exclude_none=True), limits_of(accel, timers)
+    limits: Any = FileLimits.model_validate(in_force(file, timers))
+    written = {} if file == DEFAULT else _stated(file)
+    values, derived = limits.model_dump(exclude_none=True), limits_of(timers)
 
     def is_stated(key: str) -> bool:
         if key.endswith(REDUNDANCY) or (not is_derived and limit_at(written, key)):
@@ -191,35 +166,31 @@ def in_force(
 ) -> dict[str, Any]:
     """Return a file's limits over those of `limits_of`, as a complete file.
 
-    A file that is complete itself stands as it is written: a phase that it leaves out has no limit.
+    A file with all classes stands as it is written: a phase that it leaves out has no limit.
     """
-    shipped = {accel.value: limits_of(accel, timers, restart_s) for accel in Acceleration}
+    shipped = limits_of(timers, restart_s)
     if file == DEFAULT:
         return shipped
-    own = _stated(file)
-    stated = {accel: own[accel] for accel in shipped if isinstance(own.get(accel), dict)}
-    if all(stated.get(accel, {}).keys() >= COMPLETE for accel in shipped):
-        raw = own | {accel: shipped[accel] | stated[accel] for accel in shipped}
-    else:
-        raw = merge(shipped, own)
-        for accel in stated:
-            _complete_bystanders(raw[accel])
+    raw = _stated(file)
+    if not raw.keys() >= shipped.keys():
+        raw = merge(shipped, raw)
+        _complete_bystanders(raw)
     checked(raw, FileLimits, source=str(file))
     return raw
 
 
 def _stated(file: Path) -> dict[str, Any]:
-    """Return what a file states for each acceleration. A class at its top holds for both."""
+    """Return the classes that a file states, at its top or below `kvm`, as a twin has them."""
     stated = content(file, FileLimits)
-    if not stated:
+    below = stated.pop("kvm", {})
+    if not isinstance(below, dict):
+        raise InputError(f"{file}: kvm: write a class of fault below it, as power_cut")
+    if stated.pop("tcg", None) and not (stated or below):
+        way_out = "write its classes at the top, since one set of limits holds everywhere"
+        raise InputError(f"{file}: tcg: emulation has no limits of its own; {way_out}")
+    if not (stated or below):
         raise InputError(f"{file}: empty, write a class of fault, as power_cut")
-    classes = [key for key in stated if get_close_matches(str(key), _KEYS)]  # also misspelt ones
-    common = {key: stated.pop(key) for key in classes}
-    if common:  # so that a mistake is named as it is written
-        whole = merge(limits_of(Acceleration.KVM, None), common)
-        _complete_bystanders(whole)
-        checked(whole, AccelerationLimits, source=str(file))
-    return merge({accel.value: common for accel in Acceleration if common}, stated)
+    return merge(stated, below)
 
 
 def _complete_bystanders(classes: dict[str, Any]) -> None:

@@ -140,13 +140,13 @@ class Lab:
     @property
     def topology(self) -> Topology:
         """See `Target.topology`."""
-        planned = self.plan.topology_with(self.accel)
+        planned = self.plan.topology
         return planned.with_settings(self.found) if self.found else planned
 
     @property
     def timings(self) -> Timings:
         """See `Target.timings`."""
-        planned = self.plan.timings[self.plan.timers(self.accel)]
+        planned = self.plan.timings_with(self.accel)
         if vm := self.plan.own_vm:
             waits = ("patience_s", "rejoin_patience_s")
             planned = planned.model_copy(

@@ -232,7 +232,7 @@ class Machines:
         words = [
             KERNEL,
             TSC[accel],
-            f"quorate.boot_delay_s={self.plan.timings[self.plan.timers(accel)].boot_delay_s}",
+            f"quorate.boot_delay_s={self.plan.timings.kvm.boot_delay_s}",
             *(f"systemd.mask={unit}" for unit in unused),
             f"systemd.hostname={node.name}",
             f'"systemd.set_credential=ssh.authorized_keys.root:{key}"',

@@ -16,7 +16,7 @@ from quorate.runs.night import accepted, all_runs, begun, nights, runs_on
 from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
 from quorate.runs.results import WORST
 from quorate.runs.rows import Row, Standing
-from quorate.runs.run_folder import has_hardware_timers
+from quorate.runs.run_folder import had_longer_timers
 from quorate.runs.test_file import by_current_ids, folder_name, read_selection
 
 SLOWER, SLOWER_S = 1.5, 5.0
@@ -69,7 +69,7 @@ class History:
         self.nights[last] = self.last
 
     def _read_earlier(self, runs: dict[datetime, list[Path]]) -> None:
-        timers, has_timers = any(map(has_hardware_timers, self.runs)), cache(has_hardware_timers)
+        timers, has_timers = any(map(had_longer_timers, self.runs)), cache(had_longer_timers)
         each = [(began, False, results) for began, results in self.nights.items()]
         each += ((begun(run), True, self._still_accepted(run)) for run in self.accepted)
         for _, _, results in each:

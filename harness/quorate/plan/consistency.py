@@ -8,7 +8,7 @@ from itertools import combinations
 
 from quorate.plan import own_vm
 from quorate.plan.names import check_names
-from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, Acceleration, Plan, Role
+from quorate.plan.plan import DIRECT, INTERFACES, NETWORKS, Plan, Role
 from quorate.plan.shared_disk import check_shared_disk
 from quorate.plan.sizes import Sizes
 from quorate.plan.sources import wrong_sources
@@ -83,28 +83,27 @@ def _check_timings(plan: Plan) -> Iterator[str]:
         return
     longest_s = plan.ping.attempts * plan.ping.timeout_s
     ops = plan.operations
-    for accel in Acceleration:
-        timings = plan.timings[accel]
-        limit_s = min(ops.ping_start_timeout_s, ops.ping_monitor_timeout_s) * timings.agent_scale
-        if longest_s > limit_s:
-            why = f"all attempts take {longest_s} s, with {accel} ping is given {limit_s:g} s"
-            more = f"a larger timings.{accel}.agent_scale or operations.ping_*_timeout_s"
-            yield f"ping.timeout_s: {why}; write less, or {more}"
-        if timings.drbd_ping_timeout_ds > timings.drbd_timeout_ds:
-            yield f"timings.{accel}.drbd_ping_timeout_ds: write drbd_timeout_ds or less"
-        yield from _check_intervals(plan, accel)
+    timings = plan.timings.kvm
+    limit_s = min(ops.ping_start_timeout_s, ops.ping_monitor_timeout_s) * timings.agent_scale
+    if longest_s > limit_s:
+        why = f"all attempts take {longest_s} s, and ping is given {limit_s:g} s"
+        more = "a larger timings.kvm.agent_scale or operations.ping_*_timeout_s"
+        yield f"ping.timeout_s: {why}; write less, or {more}"
+    if timings.drbd_ping_timeout_ds > timings.drbd_timeout_ds:
+        yield "timings.kvm.drbd_ping_timeout_ds: write drbd_timeout_ds or less"
+    yield from _check_intervals(plan)
 
 
-def _check_intervals(plan: Plan, accel: Acceleration) -> Iterator[str]:
+def _check_intervals(plan: Plan) -> Iterator[str]:
     """Check the scaled monitors. Pacemaker refuses two of a resource with the same interval."""
-    scale, ops = plan.timings[accel].monitor_scale, plan.operations
+    scale, ops = plan.timings.kvm.monitor_scale, plan.operations
     names = [name for name in type(ops).model_fields if re.search(r"_monitor(_\w+moted)?_s$", name)]
     seconds = {name: int(getattr(ops, name) * scale) for name in names}
-    larger = f"a larger timings.{accel}.monitor_scale"
+    larger = "a larger timings.kvm.monitor_scale"
     for name in (name for name, interval_s in seconds.items() if not interval_s):
-        yield f"operations.{name}: with {accel} less than a second; write more, or {larger}"
+        yield f"operations.{name}: less than a second; write more, or {larger}"
     if seconds["drbd_monitor_promoted_s"] == seconds["drbd_monitor_unpromoted_s"]:
-        same = f"with {accel} the same interval as drbd_monitor_unpromoted_s"
+        same = "the same interval as drbd_monitor_unpromoted_s"
         yield f"operations.drbd_monitor_promoted_s: {same}; write another one, or {larger}"
 
 

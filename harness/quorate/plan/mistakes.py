@@ -113,7 +113,7 @@ def _places(raw: Raw, path: Path, value: object, least: int) -> list[str]:
     The places are as near as possible, with `least` parts in common.
 
     Example:
-        timings.kvm.patience_s and timings.tcg.patience_s, for timings.patience_s
+        timings.kvm.patience_s, for timings.patience_s
     """
     same = (one for one, nested in _paths(raw) if nested == isinstance(value, Mapping))
     others = (one for one in same if one[-1] == path[-1] and one != path)

@@ -24,6 +24,7 @@ from quorate.plan.lab_elements import (
 )
 from quorate.plan.partial import Partial
 from quorate.plan.settings import (
+    AllTimings,
     Corosync,
     Drbd,
     GuestDisk,
@@ -49,7 +50,7 @@ RING_PORTS = (5405, 5406)
 INTERFACES = {network: f"eth{number}" for number, network in enumerate(NETWORKS)}
 DIRECT = 30
 """The prefix length of a cable between two nodes. It has no address left for the hypervisor."""
-OF_THE_RUN = ("version", "clock_rate", "hardware_timers")
+OF_THE_RUN = ("version", "clock_rate")
 """Keys that say nothing about a cluster."""
 Place = Annotated[str, Field(pattern=r"^(before|after|instead of( \w+ and)?) \w+$")]
 
@@ -93,8 +94,6 @@ class Plan(Partial):
     clock_rate: float = Field(default=1.0, ge=0.04, le=1, description="a factor from 0.04 to 1")
     """A fixed rate for the clock of an emulated lab. If nothing states it, the clock follows the
     lab's work: it is slow while a node works, and faster while all wait."""
-    hardware_timers: bool = Field(default=False, description="true or false")
-    """Use the timings and the limits of `kvm` in emulation too. It needs slow clocks."""
     system_disks: int = Field(ge=1, le=2, description="1, or 2 for a RAID1")
     """Disks of each node with its operating system. Two are the legs of md arrays."""
     stack: list[str] = Field(min_length=1, description="names of components, in their order")
@@ -111,9 +110,7 @@ class Plan(Partial):
     memory: Memory
     guest_disk: GuestDisk
     operations: Operations
-    timings: dict[Annotated[Acceleration, LAX], Timings] = Field(
-        description="timings for each of kvm, tcg"
-    )
+    timings: AllTimings
     packages: dict[Annotated[Role, LAX], dict[str, str]] = Field(
         description="packages for each of data, arbitrator, with versions as '3.1.*'"
     )
@@ -162,11 +159,7 @@ class Plan(Partial):
 
     @property
     def topology(self) -> Topology:
-        """What the cluster of this plan is, with the timers of hardware."""
-        return self.topology_with(Acceleration.KVM)
-
-    def topology_with(self, accel: Acceleration) -> Topology:
-        """Return what the cluster is in a lab with this acceleration."""
+        """What the cluster of this plan is."""
         if self._about:
             return self._about
         corosync, rings = self.corosync, zip(self.corosync.rings, RING_PORTS, strict=False)
@@ -184,7 +177,7 @@ class Plan(Partial):
                 policy=self.pacemaker.no_quorum_policy,
             ),
             token_ms=token_ms,
-            timers=self._timers(token_ms, self.timings[self.timers(accel)]),
+            timers=self._timers(token_ms, self.timings.kvm),
             rings=tuple(Ring(network=network, port=port) for network, port in rings),
             replication=self.replication if self.storage == "drbd" else "",
             gateways={name: self.gateway(name) for name in routed},
@@ -249,22 +242,29 @@ class Plan(Partial):
         known = {
             **{name: getattr(same, name) for name in (*parts, "storage")},
             **self._sections(stated, built=False),
-            "timings": {a: running.timings_of_existing(t, stated) for a, t in self.timings.items()},
+            "timings": self._with_timers(running.timings_of_existing(self.timings.kvm, stated)),
             "fencing": fencing.without(["delay_s"]),
             "twin": Twin(),
         }
         unknown = type(self).model_fields.keys() - {*known, *OF_THE_RUN}
         return self._describing(same, known).without(unknown)
 
-    def as_running(self, topology: Topology, accel: Acceleration) -> Self:
+    def as_running(self, topology: Topology) -> Self:
         """Return this plan with the settings that were read from the cluster that it has built."""
         if self._about or not topology.settings:
             return self
-        accel = self.timers(accel)
-        timings = running.timings_of_lab(self.timings[accel], topology.settings)
+        timings = running.timings_of_lab(self.timings.kvm, topology.settings)
         operations = running.operations_of_lab(self.operations, timings, topology.settings)
         known = self._sections({**topology.settings, **operations}, built=not self.twin)
-        return self._describing(topology, {**known, "timings": self.timings | {accel: timings}})
+        return self._describing(topology, {**known, "timings": self._with_timers(timings)})
+
+    def timings_with(self, accel: Acceleration) -> Timings:
+        """Return the timings, with what the observers need under `accel`."""
+        observing = dict(self.timings.tcg) if accel is Acceleration.TCG else {}
+        return self.timings.kvm.model_copy(update=observing)
+
+    def _with_timers(self, timings: Timings) -> AllTimings:
+        return self.timings.model_copy(update={"kvm": timings})
 
     def _sections(self, stated: running.Stated, *, built: bool) -> dict[str, Partial]:
         return {key: running.section(self.at(key), key, stated, built=built) for key in IN_FILES}
@@ -331,10 +331,6 @@ class Plan(Partial):
         """Return a node's packages. A quorum device has the arbitrator's by default."""
         return self.packages.get(node.role, self.packages[Role.ARBITRATOR])
 
-    def timers(self, accel: Acceleration) -> Acceleration:
-        """Return whose timings and limits hold for a lab with this acceleration."""
-        return Acceleration.KVM if self.hardware_timers else accel
-
     def gateway(self, network: str) -> IPv4Address:
         """Return the hypervisor's address on a network. On `lan` it is the ping target."""
         subnet, segment = self.networks[network], self.segment(network)
@@ -359,7 +355,11 @@ class Plan(Partial):
     def build_digest(self) -> str:
         """Hash of what a checkpoint depends on. The image has what comes from `sources`."""
         of_twin = {"folder", "replaced", "left_out", "devices", "unmatched"}
-        told = {"timings": {"__all__": {"calculation_ms"}}, "twin": of_twin, "sources": True}
+        told = {
+            "timings": {"kvm": {"calculation_ms"}, "tcg": True},
+            "twin": of_twin,
+            "sources": True,
+        }
         unused: Any = told | {"guests": {"__all__": {"password_file"}}, "clock_rate": True}
         built = self.model_dump_json(exclude=unused)
         return hashlib.sha256(built.encode()).hexdigest()[:16]

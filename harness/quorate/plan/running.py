@@ -11,7 +11,7 @@ Stated = Mapping[str, tuple[Setting, ...]]
 """See `Topology.settings`."""
 P = TypeVar("P", bound=Partial)
 TIMINGS = "timings.kvm"
-"""Where `Stated` has the timings, whatever the acceleration."""
+"""Where `Stated` has the timings."""
 OF_A_LAB = ("resync_scale", "load_threshold_percent", "boot_delay_s")
 IN_FILES = ("drbd_ping_timeout_ds", "drbd_timeout_ds", "stonith_timeout_s", "ping_dampen_s")
 """The other timings are Quorate's own."""

@@ -9,6 +9,7 @@ from typing import Annotated, Literal
 from pydantic import Field, Strict
 
 from quorate.plan.partial import Partial
+from quorate.plan.strict_yaml import StrictModel
 
 DAY_S = 86400
 
@@ -219,8 +220,20 @@ class Operations(Partial):
     """Timeout of `migrate_from` for a guest."""
 
 
-class Timings(Partial):
-    """Settings that differ between an emulated and an accelerated cluster."""
+class Observing(Partial):
+    """How often the observers ask, and how quick they expect the nodes to be."""
+
+    echo_period_ms: int = Field(ge=20, le=100, description="milliseconds from 20 to 100")
+    """Period of the pings to a guest, except just before the first fault."""
+    write_period_ms: int = Field(ge=100, le=1000, description="milliseconds from 100 to 1000")
+    """Period of the writes to a store. It is the resolution of outages of writes."""
+    calculation_ms: float = Field(ge=0, le=1000, description="milliseconds from 0 to 1000")
+    """Speed of the nodes with which the objectives were measured: the CPU time of the node
+    agent's calculation. With 0, a slower machine excuses nothing."""
+
+
+class Timings(Observing):
+    """The timers of the cluster, and the waits of its tests."""
 
     drbd_ping_timeout_ds: int = Field(ge=1, le=300, description="tenths of a second, 1 to 300")
     """DRBD's `ping-timeout`: the wait for the answer to a keep-alive packet."""
@@ -239,13 +252,6 @@ class Timings(Partial):
     load_threshold_percent: int = Field(ge=0, le=100, description="percent from 0 to 100")
     """CPU load of a node above which Pacemaker runs fewer operations there at a time. 0 turns it
     off."""
-    echo_period_ms: int = Field(ge=20, le=100, description="milliseconds from 20 to 100")
-    """Period of the pings to a guest, except just before the first fault."""
-    write_period_ms: int = Field(ge=100, le=1000, description="milliseconds from 100 to 1000")
-    """Period of the writes to a store. It is the resolution of outages of writes."""
-    calculation_ms: float = Field(ge=0, le=1000, description="milliseconds from 0 to 1000")
-    """Speed of the nodes with which the objectives were measured: the CPU time of the node
-    agent's calculation. With 0, a slower machine excuses nothing."""
     quorum_stop_s: int = Field(ge=1, le=600, description=_seconds(1, 600))
     """Limit for the time in which a guest still runs on a node that has lost quorum."""
     patience_s: int = Field(ge=10, le=3600, description=_seconds(10, 3600))
@@ -272,3 +278,12 @@ class Timings(Partial):
     def rejoin_patience(self) -> timedelta:
         """Limit for the cluster to settle after a node's return."""
         return timedelta(seconds=self.rejoin_patience_s)
+
+
+class AllTimings(StrictModel):
+    """One set of timers, and what emulation changes for the observers."""
+
+    kvm: Timings
+    """The timers of production. They hold in emulation too."""
+    tcg: Observing
+    """What replaces these keys of `kvm` if the nodes are emulated."""

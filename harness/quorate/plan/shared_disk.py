@@ -32,7 +32,6 @@ def _check_sbd(plan: Plan) -> Iterator[str]:
         yield "fencing: SBD is the only fence device; write `per_node: false` and no `devices`"
     if fencing.watchdog_s < 2:
         yield "fencing.watchdog_s: SBD feeds the watchdog once a second; write 2 or more"
-    for accel, timings in plan.timings.items():
-        if timings.stonith_timeout_s <= fencing.msgwait_s:
-            why = f"a fencing by SBD takes {fencing.msgwait_s} s"
-            yield f"timings.{accel}.stonith_timeout_s: {why}; write more"
+    if plan.timings.kvm.stonith_timeout_s <= fencing.msgwait_s:
+        why = f"a fencing by SBD takes {fencing.msgwait_s} s"
+        yield f"timings.kvm.stonith_timeout_s: {why}; write more"

@@ -11,7 +11,7 @@ from pydantic import Field
 
 from quorate.errors import InputError
 from quorate.plan.mistakes import Raw, cut
-from quorate.plan.settings import Id
+from quorate.plan.settings import Id, Observing
 from quorate.plan.strict_yaml import StrictModel
 from quorate.plan.timers import Timers
 
@@ -190,7 +190,10 @@ def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
         InputError: a file of the twin is missing.
     """
     twin, folder = plan.get("twin"), file.absolute().parent
-    if not isinstance(twin, dict) or "folder" in twin:
+    if not isinstance(twin, dict):
+        return plan
+    plan = _migrated(plan)
+    if "folder" in twin:
         return plan
     try:
         names = _files(has_drbd_9=twin.get("has_drbd_9"))
@@ -199,6 +202,17 @@ def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
         raise InputError(f"{error.filename}: {error.strerror}; type `quorate twin` again") from None
     digest = hashlib.sha256(files).hexdigest()[:16]
     return plan | {"twin": twin | {"folder": str(folder), "digest": digest}}
+
+
+def _migrated(twin: dict[str, Any]) -> dict[str, Any]:
+    """Return a twin of 0.8.0 or earlier in today's keys. Its `kvm` held for the observers too."""
+    timings = twin.get("timings")
+    if "hardware_timers" not in twin or not isinstance(timings, dict):
+        return twin
+    kvm = timings.get("kvm") if isinstance(timings.get("kvm"), dict) else {}
+    observing = {key: kvm[key] for key in Observing.model_fields if kvm and key in kvm}
+    others = {key: value for key, value in twin.items() if key != "hardware_timers"}
+    return others | {"timings": timings | {"tcg": observing}}
 
 
 def evened(twin: Twin, overlays: Sequence[Raw]) -> dict[str, str]:

@@ -65,7 +65,7 @@ def _cluster(config: pytest.Config) -> OwnCluster:
     accel = Acceleration.KVM
     if options.accel == Acceleration.TCG:  # its nodes are emulated, and may have slow clocks
         lab_time.run_at(plan.clock_rate)
-        accel = plan.timers(Acceleration.TCG)
+        accel = Acceleration.TCG
     with reporter.step(f"reading {', '.join(inventory.addresses)}"):
         return ExistingCluster(plan, inventory, options.state.folder, accel)
 
@@ -250,4 +250,4 @@ def objectives(restored: ExistingCluster, pytestconfig: pytest.Config) -> limits
     restart_s = restored.inventory.restart_s if restored.accel is Acceleration.KVM else None
     found = limits.in_force(own, restored.topology.timers, restart_s)
     YAML(typ="safe", pure=True).dump(found, file)
-    return limits.load(restored.accel, file)
+    return limits.load(file)

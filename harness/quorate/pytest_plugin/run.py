@@ -42,7 +42,6 @@ from quorate.runs.run_folder import (
     INTERRUPTED,
     LATEST,
     PAGE,
-    has_hardware_timers,
     make_run,
     milestones,
     now,
@@ -227,11 +226,9 @@ def _verdicts(
     judged: dict[str, Judgement], folders: dict[str, Path], *, verbose: bool
 ) -> Iterator[str]:
     profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
-    if profile != "kvm" and has_hardware_timers(next(iter(folders.values())).parent):
-        profile = "those of hardware, emulated"
     if rates := [one.mean_clock_rate for one in judged.values() if one.mean_clock_rate]:
         clock_rate = f"{clock_rate} at work, {sum(rates) / len(rates):.2g} on average"
-    timings = f"timings and limits: {profile}, clock rate: {clock_rate}"
+    timings = f"acceleration: {profile}, clock rate: {clock_rate}"
     if verbose:
         yield timings
         for test, one in judged.items():

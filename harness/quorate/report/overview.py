@@ -47,7 +47,6 @@ class Run:
         self.cut_off = unfinished(self.facts)
         self.night = night.began if (night := night_of(folder)) else None
         self.plan = read_values(folder / PLAN)
-        self.has_hardware_timers = bool(self.plan.get("hardware_timers"))
         self.twin = twin if isinstance(twin := self.plan.pop("twin", {}), dict) else {}
         self.selection = read_selection(folder) or Selection()
         self.skipped = {case.test: case.skipped for case in cases(folder) if case.skipped}

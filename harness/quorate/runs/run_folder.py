@@ -107,9 +107,12 @@ def unfinished(facts: Mapping[str, Any]) -> list[str]:
     return [*map(str, tests)] if interruption(facts) and isinstance(tests, list) else []
 
 
-def has_hardware_timers(run: Path) -> bool:
-    """Return whether a run's plan asks for the timers and limits of hardware, also in emulation."""
-    return bool(read_values(run / PLAN).get("hardware_timers"))
+def had_longer_timers(run: Path) -> bool:
+    """Return whether a run had the timers and limits that emulation had up to 0.8.0."""
+    plan = read_values(run / PLAN)
+    is_emulated = read_values(run / FACTS).get("profile") == "tcg"
+    has_own = "agent_scale" in plan.get("timings", {}).get("tcg", {})
+    return is_emulated and has_own and not plan.get("hardware_timers")
 
 
 def now() -> str:

@@ -220,7 +220,7 @@ class Target(Protocol):
 
     @property
     def accel(self) -> Acceleration:
-        """Acceleration of its nodes. It selects the timings and objectives."""
+        """Acceleration of its nodes."""
 
     @property
     def timings(self) -> Timings:
@@ -269,7 +269,7 @@ class Target(Protocol):
 
 def running_plan(target: Target) -> Plan:
     """Return the target's plan, with the settings that its files have."""
-    return target.plan.as_running(target.topology, target.accel)
+    return target.plan.as_running(target.topology)
 
 
 def require(target: Target, needs: Iterable[Capability], who: str) -> None:

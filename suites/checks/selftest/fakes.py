@@ -207,11 +207,11 @@ class FakeTarget:
 
     @property
     def topology(self):
-        return self.plan.topology_with(self.accel)
+        return self.plan.topology
 
     @property
     def timings(self):
-        return self.plan.timings[self.accel]
+        return self.plan.timings_with(self.accel)
 
     def is_off(self, node):
         return not self.power.is_running(node.name)

@@ -26,7 +26,7 @@ ABOUT_PLAN = """\
 ABOUT_LIMITS = """\
 # Limits in seconds: those of the reference plan, plus what your timers and fence delays add.
 # Write what you promise instead. `quorate twin` keeps this file once you have edited it.
-# `hit` is the VM on the failed node, `bystander` one on the other. `kvm` holds in emulation, too.
+# `hit` is the VM on the failed node, `bystander` one on the other.
 # A resync that DRBD's default slows is a known gap, unless you add `redundant_again_s` to `hit`.
 """
 

@@ -57,7 +57,6 @@ def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
     return {
         "version": 1,
         "release": release,
-        "hardware_timers": True,
         "stack": [*stack, "resources"],
         **_packages(stack, vms),
         **settings,

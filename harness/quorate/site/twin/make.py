@@ -8,9 +8,8 @@ from typing import Any
 
 from quorate.errors import InputError, LabError
 from quorate.judge.derived_limits import timed_limits
-from quorate.plan.load import merge, nested, plan_from, profile_file
-from quorate.plan.plan import Acceleration, Plan
-from quorate.plan.strict_yaml import content
+from quorate.plan.load import merge, nested, plan_from
+from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
 from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
 from quorate.site import tools
@@ -72,7 +71,7 @@ class Made:
 
 def limits_for(timers: Timers) -> dict[str, Any]:
     """Return the objectives of a twin. Only its user promises a time until redundancy."""
-    classes = timed_limits(Acceleration.KVM, timers)
+    classes = timed_limits(timers)
     for limits in classes.values():
         limits.get("hit", {}).pop("redundant_again_s", None)
     return {"kvm": classes}
@@ -255,7 +254,4 @@ def _timings(plan: Plan, objectives: dict[str, Any]) -> dict[str, Any]:
     usual = plan.at("timings.kvm")
     patience_s = max(usual.patience_s, 30 + max(ceil(hit["writes"]["longest_s"]) for hit in hits))
     rejoin_s = usual.rejoin_patience_s + patience_s - usual.patience_s
-    measured = content(profile_file("hardware-timers"), Plan)["timings"]["kvm"] | PROBES
-    return {
-        "timings": {"kvm": measured | {"patience_s": patience_s, "rejoin_patience_s": rejoin_s}}
-    }
+    return {"timings": {"kvm": PROBES | {"patience_s": patience_s, "rejoin_patience_s": rejoin_s}}}

@@ -20,7 +20,6 @@ from quorate.judge import limits
 from quorate.judge.limits import FileLimits
 from quorate.lab.state import State
 from quorate.plan.load import load, parse_setting, plan_from, resolve
-from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import content
 from quorate.record.events import Closed
 from quorate.record.timeline import Damaged, line_of, read as read_record
@@ -34,8 +33,7 @@ from suites.checks.selftest.verdicts import HEALTHY
 
 T = TypeVar("T")
 OBJECTIVES = {
-    accel: {name: of[name] for name in ("unaffected", "power_cut")}
-    for accel, of in content(limits.DEFAULT, FileLimits).items()
+    name: content(limits.DEFAULT, FileLimits)[name] for name in ("unaffected", "power_cut")
 }
 """All other classes of fault have the same form."""
 LONGEST = timedelta(seconds=1)
@@ -120,11 +118,11 @@ def test_a_mutated_plan_is_refused_or_can_be_written_down(folder, raw):
 
 
 @thorough
-@given(raw=mutated(OBJECTIVES), accel=st.sampled_from(Acceleration))
-def test_mutated_objectives_are_refused_or_finite(folder, raw, accel):
+@given(raw=mutated(OBJECTIVES))
+def test_mutated_objectives_are_refused_or_finite(folder, raw):
     file = folder / "objectives.yml"
     file.write_text(as_yaml(raw))
-    objectives = accepted(lambda: limits.load(accel, file))
+    objectives = accepted(lambda: limits.load(file))
     if objectives is not None:
         for event in objectives.power_cut.hit.events_for("web"):
             assert "null" not in event.model_dump_json(exclude_none=True)

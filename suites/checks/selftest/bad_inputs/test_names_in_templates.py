@@ -25,7 +25,7 @@ WORDS = {"fence_address": "10.77.0.1", "fence_key": "/key", "ping_target": "10.7
 
 def ids(plan):
     """The ids in Pacemaker's configuration for that plan."""
-    lab = SimpleNamespace(plan=plan, timings=plan.timings[Acceleration.TCG])
+    lab = SimpleNamespace(plan=plan, timings=plan.timings_with(Acceleration.TCG))
     names: dict[str, Any] = {**WORDS, "elected": {}}
     cib = etree.fromstring(render(cast(Lab, lab), "cib.xml", **names).encode())
     return Counter(str(part.get("id")) for part in cib.iter() if part.get("id"))

@@ -104,7 +104,7 @@ def test_a_labs_name_never_leads_out_of_its_folder(quorate, stopped, tmp_path, n
         ("pacemaker.stonith_enabled=no", "found 'no', write true or false"),
         ("guests.web.prefers=arbiter", "guests.web.prefers: no data node 'arbiter'"),
         ("drbd.protocol=", "drbd.protocol: found no value, write A, B or C"),
-        ("timings.tcg.agent_scale=.nan", "timings.tcg.agent_scale: found nan, write a factor"),
+        ("timings.kvm.agent_scale=.nan", "timings.kvm.agent_scale: found nan, write a factor"),
     ],
     ids=lambda text: text[:30],
 )

@@ -86,31 +86,31 @@ def test_a_reserved_address_is_given_to_no_guest(complaint, file, last):
             "networks.backplane: overlaps lan; write a free network",
         ),
         (
-            "timings/tcg/drbd_ping_timeout_ds",
+            "timings/kvm/drbd_ping_timeout_ds",
             151,
-            "timings.tcg.drbd_ping_timeout_ds: write drbd_timeout_ds or less",
+            "timings.kvm.drbd_ping_timeout_ds: write drbd_timeout_ds or less",
         ),
         (
             "ping/timeout_s",
             21,
-            "ping.timeout_s: all attempts take 63 s, with kvm ping is given 60 s",
+            "ping.timeout_s: all attempts take 63 s, and ping is given 60 s",
         ),
         (
             "operations/ping_start_timeout_s",
             5,
-            "all attempts take 6 s, with kvm ping is given 5 s; write less",
+            "all attempts take 6 s, and ping is given 5 s; write less",
         ),
         (
             "operations/drbd_monitor_promoted_s",
             20,
-            "with kvm the same interval as drbd_monitor_unpromoted_s; write another one",
+            "the same interval as drbd_monitor_unpromoted_s; write another one",
         ),
         (
             "timings/kvm/monitor_scale",
             0.05,
-            "operations.guest_monitor_s: with kvm less than a second; write more",
+            "operations.guest_monitor_s: less than a second; write more",
         ),
-        ("timings/tcg/agent_scale", 0.05, "all attempts take 6 s, with tcg ping is given 3 s"),
+        ("timings/kvm/agent_scale", 0.05, "all attempts take 6 s, and ping is given 3 s"),
         ("packages/arbitrator", GONE, "packages.arbitrator: missing; write `arbitrator: {}`"),
         ("packages/data", {}, "packages.data: empty; write the packages of the stack"),
         (

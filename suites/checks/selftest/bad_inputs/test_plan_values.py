@@ -22,7 +22,7 @@ SECTIONS = [key for key, value in SHIPPED.items() if isinstance(value, dict)]
         ("colour", TOP),
         ("nodes/alpha/colour", NODE),
         ("guests/web/colour", GUEST),
-        ("timings/tcg/colour", TIMINGS),
+        ("timings/kvm/colour", TIMINGS),
     ],
 )
 def test_an_unknown_key_is_refused_with_the_known_ones(complaint, file, key, known):
@@ -91,7 +91,7 @@ def test_a_part_of_ones_own_needs_all_its_keys(complaint, file, key, wanted):
         ("pacemaker/stonith_enabled", "yes", "found 'yes', write true or false"),
         ("timings/kvm/agent_scale", 0, "found 0, write a factor above 0, at most 100"),
         ("timings/kvm/agent_scale", float("inf"), "found inf, write a factor above 0"),
-        ("timings/fpga", {}, "unknown key, write 'kvm' or 'tcg'"),
+        ("timings/fpga", {}, "unknown key, remove it or write one of kvm, tcg"),
         ("packages/boss", {}, "unknown key, write 'data', 'arbitrator' or 'qdevice'"),
         ("data_disk_mib", 10**10, "found 10000000000, write MiB from 1024 to 16777216"),
     ],
@@ -130,7 +130,7 @@ def test_of_many_mistakes_the_first_are_told(complaint, file):
         ("corosync/protocol", "drbd.protocol"),
         (
             "timings/stonith_timeout_s",
-            "timings.kvm.stonith_timeout_s or timings.tcg.stonith_timeout_s",
+            "timings.kvm.stonith_timeout_s",
         ),
         ("guests/memory_mib", "guests.web.memory_mib or guests.shop.memory_mib"),
         ("packages/pacemaker", "packages.data.pacemaker or packages.arbitrator.pacemaker"),

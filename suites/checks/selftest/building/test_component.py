@@ -76,7 +76,7 @@ def test_a_list_that_cannot_be_built_is_refused(names, why):
         ("guest_disk.cache=unsafe", ["guests"]),
         ("guests.shop.memory_mib=256", ["guests", "resources"]),
         ("drbd.protocol=A", ["drbd"]),
-        ("timings.tcg.ping_dampen_s=5", ["drbd", "resources"]),
+        ("timings.kvm.ping_dampen_s=5", ["drbd", "resources"]),
         ("guest_disk_mib=600", []),
     ],
 )

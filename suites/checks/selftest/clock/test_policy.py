@@ -92,7 +92,7 @@ def test_an_old_calculation_tells_nothing(page, hear):
 
 @pytest.mark.parametrize(
     ("profiles", "cpus", "rate"),
-    [(["three-hosts"], 2, 0.533), (["three-hosts"], 3, 0.8), ([], 2, 0.8), ([], 1, 0.8)],
+    [(["three-hosts"], 2, 0.133), (["three-hosts"], 3, 0.2), ([], 2, 0.2), ([], 1, 0.2)],
 )
 def test_more_data_nodes_than_cpus_get_a_slower_clock(monkeypatch, profiles, cpus, rate):
     monkeypatch.setattr("os.sched_getaffinity", lambda _: {*range(cpus)})

@@ -34,8 +34,8 @@ ANYWHERE = Awaited("web", ("alpha", "bravo"))
 BARRED = Barred("drbd-web", "bravo", "its fail count is 3, the limit 3")
 WHY = "drbd-web may not run on bravo, its fail count is 3, the limit 3"
 PATIENCE_S = 360
-NOTICE_S = 180
-"""Of the emulated cluster: 40 s between two monitors, 120 s for one that hangs, 20 s to act."""
+NOTICE_S = 66
+"""46 s to notice the loss of the ping target, and 20 s to act."""
 Doctor = Callable[[ClusterStatus], ClusterStatus]
 Ask = Callable[..., str | None]
 
@@ -265,13 +265,13 @@ def test_a_cluster_that_stays_idle_has_given_up(lab, clock, plan):
 
 
 def test_a_cluster_has_not_given_up_while_it_may_dampen_a_lost_ping_target(lab, clock, plan):
-    run_with(lab, ('"dampen" value="80s"', '"dampen" value="200s"'))
+    run_with(lab, ('"dampen" value="25s"', '"dampen" value="200s"'))
     outlook = Outlook(lab, Timeline(), awaiting(ON_BRAVO), end_s=clock.now_s + PATIENCE_S)
     assert outlook.impossible(healthy(plan)) is None
-    clock.jump(285)
+    clock.jump(240)
     assert outlook.impossible(healthy(plan)) is None
     clock.jump(1)
-    assert outlook.impossible(healthy(plan)) == "Pacemaker has had nothing to do for 286 s"
+    assert outlook.impossible(healthy(plan)) == "Pacemaker has had nothing to do for 241 s"
 
 
 def test_each_resource_forgets_its_failures_after_its_own_time(ask, status, lab):

@@ -19,6 +19,10 @@ from suites.checks.selftest.fake_lab import FILES, collected_answer, run_with
 TWIN = Path(__file__).parents[1] / "site/twin-0.3.0/plan.yml"
 NO_STONITH = '"stonith-enabled" value="true"', '"stonith-enabled" value="false"'
 LONG_TOKEN = "token: 3000", "token: 10000"
+AS_CAPTURED = (
+    *("drbd_ping_timeout_ds=40", "drbd_timeout_ds=150", "agent_scale=4", "monitor_scale=4"),
+    *("resync_scale=0.1", "stonith_timeout_s=180", "ping_dampen_s=80"),
+)
 
 
 @pytest.fixture
@@ -40,7 +44,8 @@ def existing(lab, plan):
 
 @pytest.mark.parametrize("profile", ["", "live-migration", "qdevice", "shared-disk", "two-nodes"])
 def test_the_files_of_a_real_lab_say_what_its_plan_does(lab, cluster, profile):
-    lab.plan = load(profiles=[profile] if profile else [])
+    timers = [f"timings.kvm.{one}" for one in AS_CAPTURED]
+    lab.plan = load(profiles=[profile] if profile else [], settings=timers)
     planned = lab.topology
     lab.shell.answer(FILES, collected_answer(f"collected-{profile}".rstrip("-")))
 
@@ -53,7 +58,7 @@ def test_the_files_of_a_real_lab_say_what_its_plan_does(lab, cluster, profile):
 
 
 def test_what_a_script_has_changed_in_a_lab_counts(lab, cluster):
-    run_with(lab, NO_STONITH, LONG_TOKEN, ('interval="40s"/>', 'interval="100s"/>'))
+    run_with(lab, NO_STONITH, LONG_TOKEN, ('interval="10s"/>', 'interval="100s"/>'))
 
     assert not cluster.plan.pacemaker.stonith_enabled
     assert not cluster.topology.fencing.enabled
@@ -78,7 +83,7 @@ def test_an_existing_cluster_has_its_own_values(existing, tmp_path):
     plan = existing(NO_STONITH, LONG_TOKEN, ('timeout" value="60s"', 'timeout" value="2min"'))
 
     assert (plan.pacemaker.stonith_enabled, plan.corosync.token_ms) == (False, 10000)
-    assert plan.timings[Acceleration.KVM].stonith_timeout_s == 120
+    assert plan.timings.kvm.stonith_timeout_s == 120
     assert plan.volumes["web"].minor == 1
     resolve(plan, tmp_path / "plan.json")
     assert "preference" not in (tmp_path / "plan.json").read_text()

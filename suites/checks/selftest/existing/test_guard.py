@@ -195,9 +195,9 @@ def test_no_fault_that_could_not_be_reverted(connect, nodes):
 def test_limits_have_time_for_a_restart_and_yield_to_the_users(connect, tmp_path):
     timers, file = connect().topology.timers, tmp_path / "objectives.yml"
     file.write_text("kvm: {power_cut: {hit: {reads: {longest_s: 7}}}}")
-    quick = limits.in_force(file, timers, 0)["kvm"]["power_cut"]["hit"]["writes"]["longest_s"]
+    quick = limits.in_force(file, timers, 0)["power_cut"]["hit"]["writes"]["longest_s"]
     file.write_text(json.dumps(limits.in_force(file, timers, 100)))
-    hit = limits.load("kvm", file).power_cut.hit.limits
+    hit = limits.load(file).power_cut.hit.limits
     assert (hit.reads.longest_s, hit.writes.longest_s, hit.phases) == (7, quick + 100, None)
 
 

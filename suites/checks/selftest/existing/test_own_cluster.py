@@ -4,7 +4,6 @@ from datetime import timedelta
 
 import pytest
 from quorate.existing.target import OwnCluster
-from quorate.plan.plan import Acceleration
 from quorate.target.inventory import Inventory, load_inventory
 from quorate.target.target import Capability, Target, Unsupported, require
 
@@ -40,7 +39,7 @@ def test_it_is_a_target_that_offers_ssh_alone(cluster, plan):
     with pytest.raises(Unsupported, match=r"^a test needs power; this target offers SSH alone$"):
         require(target, {Capability.POWER}, "a test")
     assert target.gone is None
-    assert target.timings == plan.timings[Acceleration.KVM]
+    assert target.timings == plan.timings.kvm
 
 
 @pytest.mark.parametrize(

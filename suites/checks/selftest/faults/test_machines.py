@@ -77,7 +77,7 @@ def test_a_shutdown_that_does_not_end_is_named(target):
 def test_a_person_fences_a_node_that_boots_anew(site, machine):
     fault = Fencing(HOST)
     machine.install(
-        "stonith_admin", f'[ "$*" = "--reboot alpha --timeout 180" ] && cp {MARK} fenced'
+        "stonith_admin", f'[ "$*" = "--reboot alpha --timeout 60" ] && cp {MARK} fenced'
     )
     fault.inject(site)
     assert [name for name, _ in machine.asked] == ["alpha", "arbiter"]

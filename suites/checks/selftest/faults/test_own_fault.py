@@ -46,14 +46,14 @@ def test_the_example_runs(example, site, plan):
     cluster.status = partial(healthy, plan)
     probe = GuestClient(web, timeline, patience=cluster.timings.patience)
     inject = Injector(site, timeline, ready=lambda: None, expiry=NoExpiry)
-    objectives = load("tcg", EXAMPLE / "objectives.yml")
+    objectives = load(EXAMPLE / "objectives.yml")
 
     example.test_guest_serves_during_a_backup(cluster, web, probe, inject, objectives)
 
     steps = [one.step for one in timeline.of(FaultStep)]
     assert steps == ["bites", "still bites", "lifted", "gone"]
     limits = [(one.name, one.longest_s) for one in timeline.of(OutageObjective)]
-    assert limits == [("backup.hit", 5), ("backup.hit", 20)]
+    assert limits == [("backup.hit", 2), ("backup.hit", 5)]
 
 
 def test_it_expires_without_the_run_that_defined_it(left, site, plan, machine):
@@ -86,4 +86,4 @@ def test_a_class_inside_a_function_gets_a_warning(target, plan, terminal):
 
 def test_a_missing_objective_names_the_option():
     with pytest.raises(KeyError, match=r"no objective backup; .* --objectives"):
-        load("tcg").own["backup"]
+        load().own["backup"]

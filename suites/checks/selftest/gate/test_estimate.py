@@ -16,7 +16,7 @@ def minutes(reports, marks, seconds, *, failed):
     (run / (folder := "test_own.py.test_cut[web]")).mkdir(exist_ok=True)
     (run / folder / "test.json").write_text(json.dumps({"id": TEST}))
     (run / "run.json").write_text(json.dumps({"profile": "tcg", "clock_rate": "0.5"}))
-    (run / "plan.json").write_text(json.dumps({"hardware_timers": False}))
+    (run / "plan.json").write_text(json.dumps({}))
     (run / "junit.xml").write_text(JUNIT.format(seconds, '<failure message="late"/>' * failed))
     plan = load().model_copy(update={"clock_rate": 0.5})
     return (
@@ -29,8 +29,8 @@ def minutes(reports, marks, seconds, *, failed):
     [
         ((), 30, False, 0.5),
         (("returns",), 1200, True, 20),
-        (("returns",), 30, True, 128 / 60),
-        ((), 1200, True, 100 / 60),
+        (("returns",), 30, True, 76.4 / 60),
+        ((), 1200, True, 36.4 / 60),
     ],
 )
 def test_a_failure_counts_only_if_it_came_late_in_a_return(
@@ -43,8 +43,8 @@ def test_a_test_is_expected_sooner_with_the_labs_clock_than_at_its_working_rate(
     def seconds(plan):
         return Estimate(plan, state, "tcg", tmp_path).test_s(TEST, (), has_fault=True) - AROUND_S
 
-    adaptive = load().model_copy(update={"hardware_timers": True})
-    fixed = adaptive.model_copy(update={"clock_rate": 0.4})  # the working rate of a usual machine
+    adaptive = load()
+    fixed = adaptive.model_copy(update={"clock_rate": 0.1})  # the working rate of a usual machine
     assert seconds(fixed) / seconds(adaptive) == pytest.approx(2.5)
 
 

@@ -77,10 +77,11 @@ def test_a_run_of_an_earlier_release_has_its_rate_among_its_facts(tmp_path, rate
     assert compare([runs]).outcomes[0].comparable is comparable
 
 
-def test_the_timers_of_hardware_are_not_compared_with_others(tmp_path):
+def test_the_longer_timers_of_a_stored_run_are_not_compared_with_others(tmp_path):
     runs = pair(tmp_path, [PLAIN], [PLAIN])
-    (runs[0] / "plan.json").write_text('{"hardware_timers": true}')
-    with pytest.raises(InputError, match="only one has the profile hardware-timers"):
+    (runs[0] / "plan.json").write_text('{"timings": {"tcg": {"agent_scale": 4}}}')
+    (runs[0] / "run.json").write_text('{"profile": "tcg"}')
+    with pytest.raises(InputError, match="one has the longer timers"):
         compare([runs])
 
 

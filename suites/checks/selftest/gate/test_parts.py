@@ -9,7 +9,6 @@ from quorate.gate import checked
 from quorate.gate.concerns import concerns_of
 from quorate.gate.twins import of_difference
 from quorate.judge.limits import DEFAULT
-from quorate.plan.plan import Acceleration
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
 
@@ -197,7 +196,7 @@ def test_a_dropped_promise_is_worse_though_another_vm_never_had_it(gate):
     ],
 )
 def test_each_widened_limit_is_worse(gate, edit, words):
-    rows = checked.of_limits(gate(edit)[1].sides, Acceleration.KVM, DEFAULT)
+    rows = checked.of_limits(gate(edit)[1].sides, DEFAULT)
     assert [words in row.text for row in rows if row.is_open] == [True] * bool(words)
 
 
@@ -252,4 +251,4 @@ def test_a_first_ping_rule_widens_no_limit(gate):
         "location shop-connected vm-shop rule -inf: not_defined pingd or pingd lte 0\nproperty"
     )
     sides = gate(("crm.txt", "property", ping))[1].sides
-    assert not open_texts(checked.of_limits(sides, Acceleration.KVM, DEFAULT))
+    assert not open_texts(checked.of_limits(sides, DEFAULT))

@@ -106,7 +106,7 @@ def test_limits_grow_for_a_further_vm_and_for_nothing_else(tmp_path):
     file = tmp_path / "both.yml"
     blog = "blog: {prefers: alpha, address: 10.77.2.30, memory_mib: 128}"
     file.write_text(f"title: t\nplan: {{corosync: {{token_ms: 9000}}, guests: {{{blog}}}}}")
-    timers = sides(str(file)).timers("kvm")
+    timers = sides(str(file)).timers
     assert (timers.token_s, timers.starts) == (3, 2)
 
 

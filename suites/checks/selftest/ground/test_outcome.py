@@ -22,7 +22,7 @@ class Scripted(q.Cluster):
         self.snapshots, self.answered = [healthy(lab.plan), *snapshots], []
         patience = self.timings.patience
         clients = {g.name: q.GuestClient(g, self.timeline, patience=patience) for g in self.guests}
-        self.outcome = q.Outcome(self, clients, self.inject, limits.load(lab.accel))
+        self.outcome = q.Outcome(self, clients, self.inject, limits.load())
 
     def status(self):
         return self.snapshots[0]

@@ -121,9 +121,9 @@ def test_acceleration_is_tried_with_the_newest_image_and_builds_none(monkeypatch
 @pytest.mark.parametrize(
     ("times", "verdict", "detail"),
     [
-        (0.7, Verdict.OK, "in real time, unless this machine slows down"),
-        (2.0, Verdict.OK, "rate 0.40 while a node works, and faster while all wait"),
-        (7.0, Verdict.OK, "rate 0.20 while a node works, and faster while all wait"),
+        (0.7, Verdict.OK, "rate 0.25 while a node works, and faster while all wait"),
+        (2.0, Verdict.OK, "rate 0.10 while a node works, and faster while all wait"),
+        (7.0, Verdict.OK, "rate 0.05 while a node works, and faster while all wait"),
         (20.0, Verdict.NOTE, "; for tests, add `--set clock_rate=0.04`"),
     ],
 )

@@ -44,10 +44,10 @@ def test_every_machine_learns_its_name_and_the_labs_key(values, plan):
         assert values["cmd_line"][name].endswith(credential)
 
 
-@pytest.mark.parametrize(("accel", "seconds"), [(Acceleration.KVM, 20), (Acceleration.TCG, 0)])
+@pytest.mark.parametrize("accel", Acceleration)
 @pytest.mark.usefixtures("values")
-def test_a_node_learns_how_long_its_firmware_takes(made, plan, accel, seconds):
-    assert f" quorate.boot_delay_s={seconds} " in made._command_line(plan.arbitrator, accel)
+def test_a_node_learns_how_long_its_firmware_takes(made, plan, accel):
+    assert " quorate.boot_delay_s=20 " in made._command_line(plan.arbitrator, accel)
 
 
 def test_only_the_arbitrator_starts_no_libvirt(values, plan):

@@ -17,7 +17,7 @@ from suites.checks.selftest.lab.parts import without_forgetting
 def test_what_would_fail_late_is_asked_first(lab, done):
     lab.open()
     assert done == ["root?", "memory?", "keys", "images", "accel"]
-    assert lab.timings == lab.plan.timings[Acceleration.TCG]
+    assert lab.timings == lab.plan.timings_with(Acceleration.TCG)
     lab.close()
 
 

@@ -169,7 +169,7 @@ def test_a_red_test_that_breaks_more_is_newly_red_and_blamed(night, quorate):
     quorate("accept", "reports/latest")
     assert "also on the last good" in line(night("--set=corosync.token_ms=4000"), "Still red")
     assert accepted_reds() == ["test_own.py::test_it"]
-    done = night("--set=pacemaker.resource_stickiness=0", "--set=hardware_timers=true")
+    done = night("--set=pacemaker.resource_stickiness=0")
     assert re.search("it fails back.*; since these changes", line(done, "Newly red"))
     assert accepted_reds() == []
 

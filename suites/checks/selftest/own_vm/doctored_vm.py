@@ -2,7 +2,6 @@
 
 from quorate.judge import limits
 from quorate.plan.load import load
-from quorate.plan.plan import Acceleration
 from quorate.record.events import DomainChange, Opened
 from quorate.record.timeline import Record
 
@@ -12,7 +11,7 @@ from suites.checks.selftest.records import fault, record
 
 ASKED = " notice: Requesting local execution of stop operation for web on alpha"
 FAILED = " error: Result of stop operation for web on alpha: Timed Out"
-SHIPPED = limits.load(Acceleration.TCG)
+SHIPPED = limits.load()
 BEGIN_S = 10
 
 

@@ -73,14 +73,14 @@ def test_a_limit_names_the_part_that_restart_s_has_added():
     ("events", "rules"),
     [
         ([], BOTH),
-        ([libvirt(50, "alpha", "", "reboot")], set()),
+        ([libvirt(25, "alpha", "", "reboot")], set()),
         ([libvirt(5, "alpha", "", "reboot")], BOTH),
         ([pacemaker(11), pacemaker(21, FAILED)], BOTH),
     ],
     ids=["never restarts", "reboots in place", "rebooted earlier", "its stop is given up"],
 )
 def test_a_silent_vm_whose_process_goes_on(events, rules):
-    assert broken(silent(150, *events), SHIPPED.full_disk.hit) == rules
+    assert broken(silent(130, *events), SHIPPED.full_disk.hit) == rules
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,6 @@ from quorate.night.clusters import keep
 from quorate.paths import CHECKOUT
 from quorate.plan.load import check_memory, load
 from quorate.plan.own_vm import gateway_of
-from quorate.plan.plan import Acceleration
 from quorate.plan.sizes import Sizes
 from quorate.services.catalogue import packaged_in, stores_of
 from quorate.site.check.check import clusters
@@ -150,11 +149,11 @@ def test_the_entry_survives_renewals_and_no_other_edit_is_lost(twin, quorate):
 @pytest.mark.parametrize("answer_s", [None, 9])
 @pytest.mark.parametrize("token_ms", [3000, 20000])
 def test_only_an_edited_limit_is_a_promise_also_after_the_timers_changed(twin, token_ms, answer_s):
-    file, kvm = twin / "objectives.yml", Acceleration.KVM
+    file = twin / "objectives.yml"
     if answer_s:
         file.write_text(re.sub(r"answer_s: .*", f"answer_s: {answer_s}", file.read_text()))
-    timers = load(twin, settings=[f"corosync.token_ms={token_ms}"]).topology_with(kvm).timers
-    small = limits.load(kvm, file, timers, is_derived=derived_in(file)).power_cut.hit
+    timers = load(twin, settings=[f"corosync.token_ms={token_ms}"]).topology.timers
+    small = limits.load(file, timers, is_derived=derived_in(file)).power_cut.hit
     own = small.of_own_vm(100).limits
     assert own.writes.longest_s == small.limits.writes.longest_s + 100
     assert own.phases.answer_s == answer_s

@@ -33,7 +33,7 @@ def test_x86_64_v2_is_emulated_from_qemu_8_on(qemu, version, has_it):
 )
 def test_the_definition_has_the_card_and_the_sectors(planned, keys, found):
     plan, kvm = planned(**keys), Acceleration.KVM
-    text = own_vm.definition(Unbuilt(plan, plan.timings[kvm]), plan.own_vm, kvm)
+    text = own_vm.definition(Unbuilt(plan, plan.timings_with(kvm)), plan.own_vm, kvm)
     assert etree.fromstring(text).xpath(found)
     etree.RelaxNG(file="/usr/share/libvirt/schemas/domain.rng").assertValid(etree.fromstring(text))
 

@@ -8,7 +8,6 @@ from quorate.judge import limits
 from quorate.judge.verdict import judge
 from quorate.observe.write_workload import _found
 from quorate.plan.load import load
-from quorate.plan.plan import Acceleration
 from quorate.record.events import ConsoleLine, CopiesCompared, IcmpSample, Opened, StoreRead, Write
 from quorate.record.timeline import Record
 from quorate.report.failure import state
@@ -79,7 +78,7 @@ def test_a_build_goes_on_if_only_its_replicas_differ(planned):
 def test_only_shipped_limits_of_a_restart_grow(tmp_path):
     file = tmp_path / "objectives.yml"
     file.write_text("power_cut: {hit: {reads: {longest_s: 40}}}")
-    found = limits.load(Acceleration.KVM, file)
+    found = limits.load(file)
     hit, bystander = (one.of_own_vm(100).limits for one in vars(found.power_cut).values())
     assert (hit.reads.longest_s, hit.writes.longest_s, hit.lost_writes) == (40, 126, 0)
     assert (hit.phases.fenced_s, hit.phases.answer_s) == (5, None)
@@ -89,7 +88,7 @@ def test_only_shipped_limits_of_a_restart_grow(tmp_path):
 def test_what_the_user_wrote_holds_also_if_it_equals_the_shipped_limit(tmp_path):
     file = tmp_path / "objectives.yml"
     file.write_text("power_cut: {hit: {writes: {longest_s: 26}, phases: {answer_s: 9}}}")
-    hit = limits.load(Acceleration.KVM, file).power_cut.hit.of_own_vm(100).limits
+    hit = limits.load(file).power_cut.hit.of_own_vm(100).limits
     assert (hit.writes.longest_s, hit.phases.answer_s) == (26, 9)
     assert hit.redundant_again_s is None
 

@@ -58,7 +58,7 @@ def test_a_profile_of_nothing_is_refused(tmp_path):
 
 
 def test_the_resolved_plan_is_read_back_as_the_same(tmp_path, profile):
-    site = load(profiles=[str(profile)], settings=["timings.tcg.agent_scale=2"])
+    site = load(profiles=[str(profile)], settings=["timings.kvm.agent_scale=2"])
     resolve(site, tmp_path / "plan.json")
     again = load(tmp_path / "plan.json")
     assert again == site

@@ -15,7 +15,6 @@ from quorate.lab.checkpoint import Checkpoint
 from quorate.lab.state import State
 from quorate.observe.power_log import PowerLog
 from quorate.plan.load import load
-from quorate.plan.plan import Acceleration
 from quorate.record.events import PowerChange
 from quorate.record.timeline import Timeline
 
@@ -46,7 +45,7 @@ def test_it_combines_with_other_profiles(lab, other):
     [fenced] = cib.xpath("//nvpair[@name='pcmk_host_list']/@value")
     assert fenced.split() == shared_disk.users(lab.plan) == [*lab.topology.nodes]
     timers = lab.plan.topology.timers
-    assert too_low(limits_of(Acceleration.KVM, timers), timers) == []
+    assert too_low(limits_of(timers), timers) == []
 
 
 def test_of_two_nodes_the_first_is_fenced_later_and_its_start_waits_for_that(lab):

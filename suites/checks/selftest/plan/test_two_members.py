@@ -27,7 +27,7 @@ def timers(*profiles):
 
 @each_profile
 def test_it_combines_with_other_profiles_in_any_order(profile):
-    others = ["debian-12", "raid1", "services", "hardware-timers"]
+    others = ["debian-12", "raid1", "services"]
     plan = load(profiles=[profile, *others])
     assert plan == load(profiles=[*others, profile])
     assert [*plan.topology.nodes] == ["alpha", "bravo"]
@@ -55,21 +55,21 @@ def test_what_makes_no_cluster_is_refused(profiles, settings, words):
 )
 def test_a_wait_is_added_to_its_phase_and_to_the_outage(profile, seconds):
     own = timers(profile)
-    objectives = limits.load(KVM, timers=own)
+    objectives = limits.load(timers=own)
     hit = objectives.power_cut.hit.limits
     assert (hit.phases.membership_s, hit.phases.fenced_s, hit.reads.longest_s) == seconds
-    assert objectives.planned_move == limits.load(KVM).planned_move
-    assert too_low(limits_of(KVM, own), own) == []
+    assert objectives.planned_move == limits.load().planned_move
+    assert too_low(limits_of(own), own) == []
 
 
 def test_nothing_is_added_for_the_reference_plan():
-    assert limits.load(KVM, timers=timers()) == limits.load(KVM)
+    assert limits.load(timers=timers()) == limits.load()
 
 
 def test_a_limit_of_your_own_stands_as_it_is_written(tmp_path):
     file = tmp_path / "own.yml"
     file.write_text("kvm: {power_cut: {hit: {reads: {longest_s: 30}}}}")
-    assert limits.load(KVM, file, timers("two-nodes")).power_cut.hit.limits.reads.longest_s == 30
+    assert limits.load(file, timers("two-nodes")).power_cut.hit.limits.reads.longest_s == 30
 
 
 @each_profile

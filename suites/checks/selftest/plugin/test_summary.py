@@ -56,7 +56,7 @@ def summary(pytestconfig, monkeypatch):
 def test_each_judged_test_has_its_verdict(summary, run, terminal):
     lines = summary(run)
     assert lines[0].strip("= ") == "verdicts"
-    assert lines[1] == "timings and limits: tcg, clock rate: 0.5"
+    assert lines[1] == "acceleration: tcg, clock rate: 0.5"
     assert lines[2:4] == ["test_cut[web-repeat1]", "  verdict: pass"]
     assert lines[4].startswith("  web reads: 1 outage, 22.4 s")
     assert lines.count("  verdict: pass") == 2

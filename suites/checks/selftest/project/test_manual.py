@@ -11,7 +11,6 @@ from quorate.cli.options import app
 from quorate.cli.run import load
 from quorate.judge import limits
 from quorate.paths import CHECKOUT
-from quorate.plan.plan import Acceleration
 from quorate.pytest_plugin.options import OPTIONS
 from quorate.report.manual import sections
 
@@ -92,10 +91,9 @@ def test_the_reference_is_current_and_gives_each_key_a_meaning(monkeypatch):
     assert re.findall(r"(?m)^\| `(\w+)` \|  \|", text) == []
 
 
-@pytest.mark.parametrize("accel", Acceleration)
-def test_limits_as_the_manual_shows_them_have_an_effect(tmp_path, accel):
+def test_limits_as_the_manual_shows_them_have_an_effect(tmp_path):
     (tmp_path / "limits.yml").write_text(sample("own-limits"))
-    found = limits.load(accel, tmp_path / "limits.yml")
+    found = limits.load(tmp_path / "limits.yml")
     assert (found.power_cut.hit.limits.reads.longest_s, [*found.own]) == (60, ["backup"])
 
 

@@ -51,7 +51,7 @@ def test_each_attribute_that_a_suite_asks_of_a_fixture_is_there(lab, plan):
         "guest": guest,
         "probe": probe,
         "bystander": probe,
-        "objectives": load("tcg"),
+        "objectives": load(),
         "as_installed": Installation(lab, Timeline()),
         "bare_machines": BareMachines(lab, Timeline()),
         "migration": Migration(cluster, guest),
@@ -65,7 +65,7 @@ def test_each_attribute_that_a_suite_asks_of_a_fixture_is_there(lab, plan):
 
 
 def test_limits_can_hold_from_now(lab, plan):
-    timeline, limits = Timeline(), load("tcg").power_cut.hit
+    timeline, limits = Timeline(), load().power_cut.hit
     probe = quorate.GuestClient(plan.guests["web"], timeline, patience=lab.timings.patience)
     probe.require(limits)
     probe.require(limits, from_now=True)

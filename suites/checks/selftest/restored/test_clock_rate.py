@@ -49,11 +49,23 @@ def test_the_machine_is_measured_once_before_the_first_build(lab, plan, monkeypa
     monkeypatch.setattr(speed, "measure_slowness", lambda _: measures.pop(0))
     begin_run(lab, plan)
     begin_run(lab, plan)
-    assert (rate_of(lab), lab.clock.setting) == (0.4, Setting(0.4, quick_rate=0.8))
+    assert (rate_of(lab), lab.clock.setting) == (0.1, Setting(0.1, quick_rate=0.2))
     assert milestones.facts["clock"] == "adaptive"
     choices.forget_unused(lab.state)
     begin_run(lab, plan)
-    assert rate_of(lab) == 0.2
+    assert rate_of(lab) == 0.05
+
+
+def test_a_measurement_that_fails_stops_no_run(lab, plan, monkeypatch, terminal):
+    def fail(_):
+        raise LabError("a test VM measured nothing")
+
+    lab.node_image = None
+    choices.remember(lab.state, speed.CHOICE, "")
+    monkeypatch.setattr(speed, "measure_slowness", fail)
+    begin_run(lab, plan)
+    assert (rate_of(lab), speed.known_slowness(lab.state)) == (0.05, None)
+    assert "the clock begins slowly" in terminal.getvalue()
 
 
 @pytest.mark.parametrize("where", ["file", "profiles", "settings"])
@@ -82,7 +94,7 @@ def test_a_changed_cluster_keeps_the_rate(lab, plan, monkeypatch):
     monkeypatch.setattr(module, "verify", lambda _: None)
     speed.remember_slowness(lab.state, 2.0)
     begin_run(lab, plan, changes=[module.Change(title="a change", nodes="true")])
-    assert rate_of(lab) == 0.4
+    assert rate_of(lab) == 0.1
 
 
 @pytest.fixture
@@ -105,7 +117,7 @@ def test_a_build_that_fails_under_auto_is_repeated_in_emulation(failing_kvm, ter
     failing_kvm._wanted_accel = "auto"
     begin_run(failing_kvm, load())
     assert failing_kvm.done == ["build with kvm", "build with tcg", "save"]
-    assert milestones.facts == {"profile": "tcg", "clock_rate": "0.5", "clock": "adaptive"}
+    assert milestones.facts == {"profile": "tcg", "clock_rate": "0.125", "clock": "adaptive"}
     assert "KVM failed (not in 300 s: web answers); building once more" in terminal.getvalue()
     assert "the build under KVM failed" in choices.recall(failing_kvm.state, "kvm")
 

@@ -58,7 +58,7 @@ def test_both_have_the_same_topology_and_limits(lab, tmp_path, options, accel):
     planned, read = lab.topology, topology_of(site_of(lab, tmp_path / "site"), addresses)
 
     assert in_files(read) == in_files(planned)
-    assert limits.load(accel, timers=read.timers) == limits.load(accel, timers=planned.timers)
+    assert limits.load(timers=read.timers) == limits.load(timers=planned.timers)
 
     lab.found = read
     assert running_plan(lab).model_dump() == lab.plan.model_dump()

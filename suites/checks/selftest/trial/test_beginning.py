@@ -89,14 +89,14 @@ def test_a_trial_that_is_discarded_leaves_no_record(trial, folder):
 def test_questions_and_writes_come_at_the_profiles_rate(stage):
     timings = stage.lab.timings
     echoes, writes = stage.given["icmp_probe"]["usual"], stage.given["write_workload"]["period"]
-    assert [str(echoes), str(writes)] == ["0:00:00.096000", "0:00:00.960000"]
-    assert (timings.echo_period_ms, timings.write_period_ms) == (96, 960)
+    assert [str(echoes), str(writes)] == ["0:00:00.096000", "0:00:00.192000"]
+    assert (timings.echo_period_ms, timings.write_period_ms) == (96, 192)
 
 
 @pytest.mark.parametrize("change", [{"failures": ("web_start on alpha",)}, {"dc": None}], ids=str)
 def test_a_cluster_that_is_not_well_is_not_harmed(trial, stage, change):
     stage.status = seen(stage.status, **change)
-    with pytest.raises(Timeout, match=r"^not in 90 s: the cluster is settled, and nothing has fai"):
+    with pytest.raises(Timeout, match=r"^not in 30 s: the cluster is settled, and nothing has fai"):
         trial.begin()
-    assert stage.clock.now_s == 90
+    assert stage.clock.now_s == 30
     assert not stage.timeline.knows(Settled)

@@ -5,6 +5,7 @@ from functools import partial
 
 import pytest
 from quorate.judge.measures.outage import Sample, outages_of
+from quorate.plan.load import load
 from quorate.record.events import Closed, Recovered
 from quorate.waiting import Timeout
 
@@ -45,7 +46,7 @@ def test_without_a_write_to_each_store_the_cluster_has_not_recovered(begun, stag
     acknowledges(stage, *others)
     stage.timeline.note(write(settled_s - 0.1, 900, store=last, took_s=1))  # sent too early
     stage.timeline.note(write(settled_s + 1, 901, store=last, good=False))
-    with pytest.raises(Timeout, match=r"^not in 360 s: each store acknowledges a write"):
+    with pytest.raises(Timeout, match=r"^not in 120 s: each store acknowledges a write"):
         begun.recover()
     assert stage.clock.now_s == settled_s + stage.lab.timings.patience_s
     assert not stage.timeline.knows(Recovered)
@@ -62,6 +63,7 @@ def test_while_a_guest_does_not_answer_the_cluster_has_not_recovered(begun, stag
 @pytest.mark.parametrize(("wait", "outages"), [("wait_until_served", 1), ("wait_until_steady", 2)])
 def test_only_a_steady_guest_has_a_new_outage_at_the_next_fault(begun, stage, wait, outages):
     """After a migration, redis took two writes within 0.3 s, and then the power was cut."""
+    stage.lab.plan = load(settings=["timings.tcg.write_period_ms=960"])
     stage.clock.jump(10)
     now_s = stage.clock.now_s
     sent_s = [now_s + after_s for after_s in (0.0, 0.3, 1.3, 2.3, 3.3)]

@@ -4,7 +4,6 @@ from functools import partial
 
 import pytest
 from quorate.judge import limits
-from quorate.plan.plan import Acceleration
 from quorate.plan.twin import Twin
 from quorate.record.events import RedundancyObjective, ResyncSpedUp
 from quorate.waiting import Timeout
@@ -54,7 +53,7 @@ class Resync:
 @pytest.fixture
 def resync(begun, stage, monkeypatch):
     lab, resync = stage.lab, Resync(stage)
-    run_with(lab, ("c-min-rate 5120k;", ""))
+    run_with(lab, ("c-min-rate 51200k;", ""))
     monkeypatch.setattr(lab, "plan", lab.plan.model_copy(update={"twin": Twin(of="a cluster")}))
     monkeypatch.setattr(lab.shell, "check", partial(resync.check, lab.shell.check))
     monkeypatch.setattr(begun, "wait_until_served", lambda: None)
@@ -92,7 +91,7 @@ def test_a_resync_that_stands_still_fails(resync, begun, kib, commands):
 
 def test_only_the_user_states_a_time_until_redundancy(tmp_path):
     def required(file):
-        *_, last = limits.load(Acceleration.KVM, file).power_cut.hit.events_for("mail")
+        *_, last = limits.load(file).power_cut.hit.events_for("mail")
         return last.longest_s, last.stated
 
     twin_of(tmp_path)

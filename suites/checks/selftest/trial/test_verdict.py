@@ -39,7 +39,7 @@ def test_a_test_ends_when_its_promise_is_kept(begun, stage):
 
 def test_a_test_of_the_return_waits_for_it(returning, stage):
     stage.status = seen(stage.status, dc=None)
-    with pytest.raises(Timeout, match=r"^not in 720 s: the cluster is settled"):
+    with pytest.raises(Timeout, match=r"^not in 300 s: the cluster is settled"):
         returning.passed()
     assert not stage.timeline.knows(Recovered)
     assert not (returning.folder / VERDICT).exists()

@@ -67,7 +67,7 @@ def test_each_node_is_upgraded_in_standby_and_the_guests_return(lab, done):
         "bravo: install lvm2=2.03",
     ]
     assert (done[-4], done[-1]) == ("verify guests", "wait: shop runs on bravo")
-    assert ("arbiter", "crm_resource --wait --timeout=720s") in lab.shell.asked
+    assert ("arbiter", "crm_resource --wait --timeout=300s") in lab.shell.asked
     standby = [command.split()[2:] for _, command in lab.shell.asked if "standby" in command]
     assert standby[:2] == [
         ["arbiter", "--name", "standby", "--update", "on"],

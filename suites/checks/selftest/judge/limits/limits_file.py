@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 from quorate.errors import InputError
 from quorate.judge.limits import DEFAULT, FileLimits, load
-from quorate.plan.plan import Acceleration
 from quorate.plan.strict_yaml import content
 
 from suites.checks.selftest.plans import as_yaml
@@ -20,7 +19,7 @@ def refusal(file, content):
     """Return the error message about a file with this content, without the file's name."""
     file.write_bytes(content if isinstance(content, bytes) else content.encode())
     with pytest.raises(InputError) as error:
-        load(Acceleration.TCG, file)
+        load(file)
     text = str(error.value)
     assert text.startswith(f"{file}: ")
     assert "\n" not in text
@@ -28,9 +27,9 @@ def refusal(file, content):
 
 
 def changed(change):
-    """Return the shipped file with its limits for a power cut under TCG changed."""
+    """Return the shipped file with its limits for a power cut changed."""
     raw = deepcopy(SHIPPED)
-    change(raw["tcg"]["power_cut"])
+    change(raw["power_cut"])
     return as_yaml(raw)
 
 

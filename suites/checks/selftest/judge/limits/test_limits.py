@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 from quorate.judge.guest_limits import GuestObjective, PhaseLimits
 from quorate.judge.limits import load
-from quorate.plan.plan import Acceleration
 from quorate.record.events import (
     LossObjective,
     OutageObjective,
@@ -16,9 +15,8 @@ from quorate.record.events import (
 from suites.checks.selftest.judge.limits.limits_file import changed, refusal, with_longest
 
 
-@pytest.mark.parametrize("accel", Acceleration)
-def test_the_shipped_limits_of_a_bystander_are_below_those_of_the_guest_that_is_hit(accel):
-    objectives = load(accel)
+def test_the_shipped_limits_of_a_bystander_are_below_those_of_the_guest_that_is_hit():
+    objectives = load()
     unaffected = objectives.unaffected.limits
     for of in (objectives.power_cut, objectives.isolation, objectives.full_disk):
         hit, bystander = of.hit.limits, of.bystander.limits
@@ -30,21 +28,15 @@ def test_the_shipped_limits_of_a_bystander_are_below_those_of_the_guest_that_is_
 
 
 def test_an_objective_is_named_by_its_fault_and_the_guests_part():
-    objectives = load(Acceleration.TCG)
+    objectives = load()
     assert objectives.power_cut.hit.name == "power_cut.hit"
     assert objectives.isolation.bystander.name == "isolation.bystander"
     assert objectives.unaffected.name == "unaffected"
 
 
 def test_a_bystander_without_limits_of_its_own_must_stay_unaffected():
-    objectives = load(Acceleration.TCG)
+    objectives = load()
     assert objectives.planned_move.bystander == objectives.unaffected
-
-
-def test_each_acceleration_has_its_own_limits(file):
-    file.write_text(with_longest("90"))
-    assert load(Acceleration.TCG, file).power_cut.hit.limits.reads.longest_s == 90
-    assert load(Acceleration.KVM, file).power_cut.hit.limits.reads.longest_s != 90
 
 
 def test_an_objective_puts_all_its_limits_on_record_for_a_guest(file):
@@ -57,7 +49,7 @@ def test_an_objective_puts_all_its_limits_on_record_for_a_guest(file):
         "redundant_again_s": 70,
     }
     file.write_text(changed(lambda of: of.update(hit=given)))
-    events = load(Acceleration.TCG, file).power_cut.hit.events_for("web")
+    events = load(file).power_cut.hit.events_for("web")
     name: dict[str, Any] = {"name": "power_cut.hit", "guest": "web"}
     assert [event.model_copy(update={"at_s": 0}) for event in events] == [
         OutageObjective(at_s=0, service="reads", longest_s=45, **limits, **name),
@@ -71,7 +63,7 @@ def test_an_objective_puts_all_its_limits_on_record_for_a_guest(file):
 
 def test_a_guest_that_is_not_hit_has_limits_of_its_own_of_outages_and_of_losses(file):
     file.write_text(changed(lambda of: of["bystander"]["writes"].update(longest_s=17)))
-    objective: GuestObjective = load(Acceleration.TCG, file).power_cut.bystander
+    objective: GuestObjective = load(file).power_cut.bystander
     reads, writes, losses = objective.events_for("shop")
     assert isinstance(reads, OutageObjective)
     assert isinstance(writes, OutageObjective)
@@ -84,7 +76,7 @@ def test_a_guest_that_is_not_hit_has_limits_of_its_own_of_outages_and_of_losses(
 @pytest.mark.parametrize("name", PhaseLimits.model_fields)
 def test_every_phase_may_have_a_limit(file, name):
     file.write_text(changed(lambda of: of["hit"].update(phases={name: 7})))
-    *_, last, _ = load(Acceleration.TCG, file).power_cut.hit.events_for("web")
+    *_, last, _ = load(file).power_cut.hit.events_for("web")
     assert isinstance(last, PhaseObjective)
     assert (last.ends_with, last.longest_s) == (name.removesuffix("_s"), 7)
 
@@ -98,7 +90,7 @@ def test_every_phase_may_have_a_limit(file, name):
 )
 def test_numbers_of_yaml_1_2_are_read(file, text, number):
     file.write_text(with_longest(text))
-    assert load(Acceleration.TCG, file).power_cut.hit.limits.reads.longest_s == number
+    assert load(file).power_cut.hit.limits.reads.longest_s == number
 
 
 @pytest.mark.parametrize(
@@ -116,6 +108,6 @@ def test_what_is_no_length_is_refused_with_what_to_write(file, text, found):
     expected = {"'1e400'": "inf"}.get(found, found)
     how = ", without quotes" if text == "'40'" else ""
     assert refusal(file, with_longest(text)) == (
-        f"tcg.power_cut.hit.reads.longest_s: found {expected}, "
+        f"power_cut.hit.reads.longest_s: found {expected}, "
         f"write seconds above 0, at most 1000, as 45 or 1.5{how}"
     )

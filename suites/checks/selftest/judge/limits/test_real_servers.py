@@ -6,7 +6,7 @@ from quorate.judge.limits import DEFAULT, in_force
 
 @pytest.fixture
 def lab_and_real():
-    return in_force(DEFAULT)["kvm"], in_force(DEFAULT, restart_s=100)["kvm"]
+    return in_force(DEFAULT), in_force(DEFAULT, restart_s=100)
 
 
 @pytest.mark.parametrize(("fault", "more_s"), [("power_cut", 120), ("planned_move", 100)])

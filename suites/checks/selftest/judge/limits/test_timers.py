@@ -1,11 +1,10 @@
-"""Limits, tests and broken clusters fit the timers of both accelerations."""
+"""Limits, tests and broken clusters fit the timers of production."""
 
-from dataclasses import fields
 from functools import cache
 from types import SimpleNamespace
 
 import pytest
-from quorate.changes.change import BROKEN, load_change
+from quorate.changes.change import load_change
 from quorate.judge import limits
 from quorate.judge.derived_limits import limits_of, too_low
 from quorate.judge.waits import waits
@@ -16,31 +15,23 @@ from quorate.plan.timers import Timers
 from suites.failover.test_slow_replication import delay_ms
 from suites.fencing.test_faulty_agent import expect_held_writes
 
-KVM, TCG = Acceleration
-both = pytest.mark.parametrize("accel", Acceleration)
 shipped = cache(limits.load)
 
 
-def timers(plan, accel):
-    return plan.topology_with(accel).timers
+def test_each_shipped_limit_is_above_its_timers(plan):
+    assert too_low(limits_of(None), plan.topology.timers) == []
 
 
-@both
-def test_each_shipped_limit_is_above_its_timers(plan, accel):
-    assert too_low(limits_of(accel, None), timers(plan, accel)) == []
-
-
-@both
-def test_a_test_waits_for_longer_than_its_limit(plan, accel):
-    for name in {*limits.COMPLETE, "lost_disk"} - {"unaffected"}:
-        hit = getattr(shipped(accel), name).hit.limits
-        assert hit.writes.longest_s < plan.timings[accel].patience_s
-        assert (hit.redundant_again_s or 0) < plan.timings[accel].rejoin_patience_s
+def test_a_test_waits_for_longer_than_its_limit(plan):
+    for name in (one for one in limits.CLASSES if not one.endswith("migration")):
+        hit = getattr(shipped(), name).hit.limits
+        assert hit.writes.longest_s < plan.timings.kvm.patience_s
+        assert (hit.redundant_again_s or 0) < plan.timings.kvm.rejoin_patience_s
 
 
 def test_a_bystander_cannot_be_sure_to_write_within_ten_seconds(plan, file):
     file.write_text("kvm: {isolation: {bystander: {writes: {longest_s: 10}}}}")
-    assert too_low(limits.in_force(file)[KVM], timers(plan, KVM)) == [
+    assert too_low(limits.in_force(file), plan.topology.timers) == [
         "isolation.bystander.writes.longest_s is 10 s, but the plan's timers alone can take 12.2 s"
     ]
 
@@ -57,64 +48,44 @@ def test_a_bystander_cannot_be_sure_to_write_within_ten_seconds(plan, file):
     ],
 )
 def test_a_longer_timer_gets_a_higher_limit(setting, key):
-    longer = timers(load(settings=[setting]), KVM)
-    assert any(line.startswith(key) for line in too_low(limits_of(KVM, None), longer))
-    assert too_low(limits_of(KVM, longer), longer) == []
+    longer = load(settings=[setting]).topology.timers
+    assert any(line.startswith(key) for line in too_low(limits_of(None), longer))
+    assert too_low(limits_of(longer), longer) == []
 
 
-@both
+@pytest.mark.parametrize("accel", Acceleration)
 def test_slow_replication_keeps_a_write_in_flight_and_the_replicas_connected(plan, accel):
-    timings = plan.timings[accel]
+    timings = plan.timings_with(accel)
     assert timings.write_period_ms < delay_ms(timings) < 100 * timings.drbd_ping_timeout_ds
 
 
-def test_both_accelerations_limit_the_same_things():
-    for field in fields(limits.Objectives):
-        kvm, tcg = (getattr(shipped(accel), field.name) for accel in Acceleration)
-        if isinstance(kvm, limits.FaultObjectives):
-            assert kvm.hit.limits.model_fields_set == tcg.hit.limits.model_fields_set, field.name
-
-
-@both
-def test_broken_clusters_that_are_only_slow_miss_a_limit_before_the_wait_ends(plan, accel):
-    hit, timings = shipped(accel).power_cut.hit.limits, plan.timings[accel]
+def test_broken_clusters_that_are_only_slow_miss_a_limit_before_the_wait_ends(plan):
+    hit, timings = shipped().power_cut.hit.limits, plan.timings.kvm
     stp_s, resync_s = 60, 20 * 1024 / 250 + timings.boot_delay_s
     assert hit.phases.answer_s < stp_s < timings.patience_s - hit.reads.longest_s
-    if accel is KVM:  # in emulation, the node's boot adds another 100 s
-        assert hit.redundant_again_s < resync_s < timings.rejoin_patience_s
+    assert hit.redundant_again_s < resync_s < timings.rejoin_patience_s
     slow = load(changes={"": load_change("ko-count-7").plan})
-    [line] = too_low(limits_of(accel, None), timers(slow, accel))
+    [line] = too_low(limits_of(None), slow.topology.timers)
     assert line.startswith("stalled_disk.hit.writes")
-
-
-def test_each_broken_cluster_changes_the_timings_of_both_accelerations(plan):
-    for file in BROKEN.glob("*.yml"):
-        changed = load_change(file.stem).overlay(plan)["timings"]
-        assert changed["kvm"].keys() == changed["tcg"].keys(), file.name
 
 
 def test_a_broken_cluster_waits_for_a_share_of_the_plans_time(plan):
     changed = load_change("fencing-off").overlay(plan)["timings"]
-    assert changed == {"kvm": {"patience_s": 36}, "tcg": {"patience_s": 108}}
-
-
-def test_the_profile_gives_an_emulated_lab_the_timers_of_hardware(plan):
-    assert plan.timers(TCG) is TCG
-    assert load(profiles=["hardware-timers"]).timers(TCG) is KVM
+    assert changed == {"kvm": {"patience_s": 36}}
 
 
 def test_a_shorter_token_takes_nothing_from_the_wait_for_a_quorum_device():
     short = load(profiles=["qdevice"], settings=["corosync.token_ms=1000"]).topology.timers
-    assert limits_of(KVM, short)["power_cut"]["hit"]["reads"]["longest_s"] == 24 + 9.8
+    assert limits_of(short)["power_cut"]["hit"]["reads"]["longest_s"] == 24 + 9.8
 
 
 def test_a_late_confirmation_adds_to_the_usual_wait_of_a_bystander(plan):
     gaps = []
     cluster = SimpleNamespace(
-        timers=timers(plan, KVM), known_gap=lambda *_, **gap: gaps.append(gap)
+        timers=plan.topology.timers, known_gap=lambda *_, **gap: gaps.append(gap)
     )
     for confirmation_s in (30, 40):
-        expect_held_writes(cluster, shipped(KVM), "alpha", confirmation_s)
+        expect_held_writes(cluster, shipped(), "alpha", confirmation_s)
     assert [(gap["most"], gap["strict"]) for gap in gaps] == [(pytest.approx(52.2), False)]
 
 
@@ -129,3 +100,9 @@ def test_the_second_loss_of_a_flapping_node_holds_the_writes_of_both_guests():
     seconds = dict(waits(Timers(token_s=3, consensus_s=3.6)))
     hit, other = (seconds[f"flapping_node.{one}.writes.further_s"] for one in ("hit", "bystander"))
     assert hit == other == seconds["power_cut.bystander.writes.longest_s"]
+
+
+def test_emulation_changes_only_what_the_observers_cost(plan):
+    kvm, tcg = (dict(plan.timings_with(accel)) for accel in Acceleration)
+    differing = {key for key in kvm if kvm[key] != tcg[key]}
+    assert differing == {"echo_period_ms", "write_period_ms", "calculation_ms"}
