@@ -25,6 +25,7 @@ from quorate.pytest_plugin.use import (
     STARTS_LAB,
     USED,
     has_asked,
+    is_project,
     our_fixtures,
     refuse_lab,
 )
@@ -79,6 +80,8 @@ def pytest_configure(config: pytest.Config) -> None:
         config.addinivalue_line("markers", mark)
     if hasattr(config, "workerinput") or config.getoption("dist", "no") != "no":
         _add_workers(config)
+    if config.getoption("hosts", None) is None and (any_given(config) or is_project(config)):
+        config.pluginmanager.import_plugin("quorate.pytest_plugin.hosts")
     if any_given(config) or config.rootpath == CHECKOUT:
         _import_quickly("quorate.pytest_plugin.settings")
         from quorate.pytest_plugin.settings import check

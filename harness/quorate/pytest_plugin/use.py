@@ -6,13 +6,13 @@ from pathlib import Path
 import pytest
 from _pytest.fixtures import SubRequest
 
-from quorate.paths import SUITES
+from quorate.paths import SUITES, project_at
 from quorate.project.folder import home_of
 
 PLUGIN = ".pytest_plugin.plugin"
 STARTS_LAB = {"lab", "living_cluster"}
-UNMISTAKABLE = {"living_cluster", "lab_cluster", "own_cluster", "node_host", "bystander"}
-"""Fixtures with names that no other project is likely to use."""
+UNMISTAKABLE = {"living_cluster", "lab_cluster", "own_cluster", "node_host", "bystander", "host"}
+"""Fixtures with names that no other project is likely to use. Only ours get our `host`."""
 RECORDED = {"living_cluster", "timeline", "bare_machines"}
 """Fixtures of a test that leaves something in the folder of its run."""
 COLLECTED = pytest.StashKey[set[str]]()
@@ -38,6 +38,17 @@ def is_named(config: pytest.Config) -> bool:
     return any(PLUGIN in name for name in config.option.plugins)
 
 
+def is_project(config: pytest.Config) -> bool:
+    """Return whether the command, the pytest.ini or a conftest.py shows a project of Quorate."""
+    is_ours = is_named(config) or project_at(config.rootpath)
+    return bool(is_ours) or any(map(_means_quorate, _conftests(config)))
+
+
+def _conftests(config: pytest.Config) -> set[Path]:
+    plugins = (name for name, _ in config.pluginmanager.list_name_plugin())
+    return {Path(name) for name in plugins if name.endswith("conftest.py")}
+
+
 def has_asked(session: pytest.Session) -> bool:
     """Return whether the project means Quorate, and has not just lost a fixture of its own."""
     config = session.config
@@ -46,9 +57,7 @@ def has_asked(session: pytest.Session) -> bool:
     named = {name for item in session.items for name in _named(item)}
     if len(named) > 1 or named & UNMISTAKABLE or (home(config) / ".lab").is_dir():
         return True
-    plugins = (name for name, _ in config.pluginmanager.list_name_plugin())
-    conftests = {Path(name) for name in plugins if name.endswith("conftest.py")}
-    return any(map(_means_quorate, conftests | {item.path for item in session.items}))
+    return any(map(_means_quorate, _conftests(config) | {item.path for item in session.items}))
 
 
 def _named(item: pytest.Item) -> set[str]:

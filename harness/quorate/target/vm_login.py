@@ -13,7 +13,9 @@ from quorate.target.shell import Result, SshShell
 DEADLINE = timedelta(minutes=1)
 
 
-def run_in(vm: GuestPlan, script: str, *words: str, anew: bool = True) -> Result:
+def run_in(
+    vm: GuestPlan, script: str, *words: str, anew: bool = True, deadline: timedelta = DEADLINE
+) -> Result:
     """Run a script for sh as root. It gets its own text as $0, so no file of it is needed.
 
     Without `anew`, it uses the last login: a VM without free memory hardly completes another.
@@ -26,7 +28,7 @@ def run_in(vm: GuestPlan, script: str, *words: str, anew: bool = True) -> Result
     command = [*(() if vm.login == "root" else ("sudo", "-n")), "sh", "-c", script, script, *words]
     if anew:
         shell.forget(machine)
-    return shell.run(machine, shlex.join(command), deadline=DEADLINE)
+    return shell.run(machine, shlex.join(command), deadline=deadline)
 
 
 @cache
