@@ -14,6 +14,11 @@ from quorate.progress import minutes, reporter
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.pytest_plugin.use import home
 
+TRUST_S = 120.0
+"""The estimate counts as much as tests of this length that were on time."""
+OVERDUE = 0.25
+"""A test that still runs is expected to need at least this share of its time once more."""
+
 
 class Beat:
     """Its lines come from a thread, because a single command may take minutes."""
@@ -24,6 +29,8 @@ class Beat:
         self._number = 0
         self._began_s = 0.0
         self._expected_s: dict[str, float] = {}
+        self._taken_s: list[float] = []
+        """Of each test that has ended since the estimate."""
         self._phase = ""
 
     @pytest.hookimpl(wrapper=True)
@@ -40,6 +47,8 @@ class Beat:
 
     def pytest_runtest_logstart(self) -> None:
         """Count a test."""
+        if self._expected_s:
+            self._taken_s.append(time.monotonic() - self._began_s)
         self._number += 1
         self._began_s, self._phase = time.monotonic(), "preparing the cluster"
 
@@ -61,20 +70,27 @@ class Beat:
         return f"test {self._number}{total}{self._left()}: {reporter.doing or self._phase}"
 
     def _left(self) -> str:
-        left = self._items[self._number - 1 :]
-        if not (left and self._expected_s):
+        if not (self._expected_s and self._number <= len(self._items)):
             return ""
-        own_s, *later_s = (self._expected_s.get(item.nodeid, 0.0) for item in left)
-        own_s -= time.monotonic() - self._began_s
-        if own_s > 0:
-            return f", about {minutes(own_s + sum(later_s))} left"
-        rest = f", then about {minutes(sum(later_s))} left" if later_s else ""
-        return f", {minutes(-own_s)} late{rest}"
+        expected_s = [self._expected_s.get(item.nodeid, 0.0) for item in self._items]
+        taken_s = [*self._taken_s, time.monotonic() - self._began_s]
+        return f", about {minutes(left_s(expected_s[self._number - len(taken_s) :], taken_s))} left"
 
     def _beat(self, ended: threading.Event) -> None:
         while not ended.wait(progress.BEAT_S):
             with suppress(OSError, ValueError):  # the run has just closed its terminal
                 reporter.say(self.line())
+
+
+def left_s(expected_s: list[float], taken_s: list[float]) -> float:
+    """Return the seconds until all tests have run, at the pace of those that have ended.
+
+    `taken_s` has the seconds of the first tests of `expected_s`, and last of the one that runs.
+    """
+    *ended_s, running_s = taken_s
+    own_s, *later_s = expected_s[len(ended_s) :]
+    pace = (sum(ended_s) + TRUST_S) / (sum(expected_s[: len(ended_s)]) + TRUST_S)
+    return max(pace * own_s - running_s, OVERDUE * running_s) + pace * sum(later_s)
 
 
 def _expected_s(config: pytest.Config, items: list[pytest.Item]) -> dict[str, float]:

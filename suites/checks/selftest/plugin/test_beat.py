@@ -1,6 +1,7 @@
 """A run says in real time where it is, also while a test is held up."""
 
 import pytest
+from quorate.pytest_plugin.beat import left_s
 
 from suites.checks.selftest.plugin.inner_run import run
 
@@ -42,8 +43,23 @@ def test_a_short_line_has_the_number_the_minutes_and_what_is_awaited(suite):
     )
 
 
-def test_a_test_that_outlasts_its_estimate_is_called_late(suite, monkeypatch):
+def test_a_test_that_outlasts_its_estimate_still_has_one_figure(suite, monkeypatch):
     monkeypatch.setattr("quorate.build.estimate.Estimate.test_s", lambda *_, **__: 0.0)
     run(suite, CODE).stdout.fnmatch_lines(
-        ["test 1 of 2, 1 min late, then about 1 min left: *", "test 2 of 2, 1 min late: *"]
+        ["test 1 of 2, about 1 min left: *", "test 2 of 2, about 1 min left: *"]
     )
+
+
+@pytest.mark.parametrize(
+    ("taken_s", "seconds"),
+    [
+        ([0], 480),
+        ([120, 120, 20], 220),
+        ([300, 300, 0], 480),
+        ([30, 30, 0], 120),
+        ([120, 120, 120, 600], 150),
+    ],
+    ids=["at first", "on time", "a slow machine", "a quick one", "the last one is late"],
+)
+def test_the_time_left_follows_the_tests_that_have_run(taken_s, seconds):
+    assert left_s([120] * 4, taken_s) == pytest.approx(seconds)
