@@ -23,7 +23,7 @@ from rich.console import Console
 from rich.markup import escape
 from rich.table import Column, Table
 
-from suites.checks.bench import commands, costs
+from suites.checks.bench import commands, costs, crash_test
 from suites.checks.bench.wall_time import PARTS, of_runs
 
 LAB = "bench"
@@ -59,6 +59,7 @@ def main() -> None:
     parser.add_argument("runs", nargs="*", type=Path, help="only show where their time went")
     parser.add_argument("--no-lab", action="store_true", help="only time the commands")
     parser.add_argument("--no-bare", action="store_true", help="leave out the fresh clone")
+    parser.add_argument("--crash-test", action="store_true", help="only compare with crmsh's")
     parser.add_argument("--beside", type=Path, help="the `quorate` of a second installation")
     parser.add_argument("--times", type=int, nargs="+", default=[1, 10], help="the usual sizes")
     parser.add_argument("--only", default="", help="the beginning of the commands to time")
@@ -68,9 +69,18 @@ def main() -> None:
     if given.runs:
         _print_runs(given.runs)
         return
+    if given.crash_test:
+        _compare_with_crash_test()
+        return
     commands.print_times(given.beside, given.times, given.only)
     if not (given.no_lab or given.only):
         _measure_all(bare=not given.no_bare)
+        _compare_with_crash_test()
+
+
+def _compare_with_crash_test() -> None:
+    _run(*crash_test.ARGUMENTS)
+    Console().print(crash_test.table_of(CHECKOUT / "reports/latest"))
 
 
 def _measure_all(*, bare: bool) -> None:
@@ -84,7 +94,7 @@ def _measure_all(*, bare: bool) -> None:
     measured["derived checkpoint of a settings change [s]"] = max(
         changed["figures"]["derived_checkpoint_s"]
     )
-    figures = _run("suites/checks/bench")["figures"]
+    figures = _run("suites/checks/bench", f"--ignore={crash_test.THEIRS}")["figures"]
     measured["restore between two tests, median of 10 [s]"] = median(figures["restore_s"])
     measured[REBOOT_RATIO] = median(figures["reboot_and_rejoin_s"]) / median(figures["restore_s"])
     measured["power cut to the guest's answer, median of 5 [s]"] = median(
