@@ -1,5 +1,6 @@
 """`quorate monitor`: one read-only call for Nagios or Prometheus."""
 
+import re
 import shlex
 import sys
 import time
@@ -16,10 +17,13 @@ from quorate.errors import InputError, LabError
 from quorate.files import write_text
 from quorate.machine import own_path
 from quorate.report import site_monitor as report
+from quorate.risks.file import read_risks, risk_files
+from quorate.risks.risk import Risk
+from quorate.site.check.accepted import from_lines
 from quorate.site.collect.collect import Login, login_command
 from quorate.site.monitor import monitor as monitoring, setup as monitor_setup
 from quorate.site.monitor.monitor import Health
-from quorate.site.read.source import Source, decode
+from quorate.site.read.source import decode
 
 BATCH = "ssh -o BatchMode=yes -o ConnectTimeout=8"
 TIMEOUT_S = 45
@@ -27,9 +31,12 @@ _HOSTS = typer.Argument(metavar="HOST", help="All nodes, as for ssh. Without any
 _TEXTFILE = typer.Option(
     metavar="FILE", help="Write metrics for Prometheus's node exporter, and exit with 0."
 )
-_ACK = typer.Option(metavar="'RULE SUBJECT: REASON'", help="Acknowledge an alert.")
-_ACK_FILE = typer.Option(metavar="FILE", help="A file with one acknowledgement in each line.")
-_STRICT = typer.Option("--strict", help="Alert also for the warnings about the cluster's design.")
+_ACK = typer.Option(metavar="'RULE SUBJECT: REASON'", help="Accept the risk of an alert.")
+_ACK_FILE = typer.Option(
+    metavar="FILE",
+    help="An accepted-risks.yml, or lines as for --ack. That of the working folder counts too.",
+)
+_STRICT = typer.Option("--strict", help="Alert also for the notes of `quorate check`.")
 _TIMEOUT = typer.Option(min=1, max=3600, metavar="SECONDS", help="How long the nodes may take.")
 _VERBOSE = typer.Option(
     "--verbose", "-v", help="Add each alert with its remedy, and what was not tested."
@@ -44,7 +51,7 @@ def monitor(
     hosts: Annotated[list[str] | None, _HOSTS] = None,
     textfile: Annotated[Path | None, _TEXTFILE] = None,
     ack: Annotated[list[str] | None, _ACK] = None,
-    ack_file: Annotated[Path | None, _ACK_FILE] = None,
+    ack_file: Annotated[list[Path] | None, _ACK_FILE] = None,
     strict: Annotated[bool, _STRICT] = False,
     ssh: Annotated[str, SSH] = BATCH,
     sudo: Annotated[bool, SUDO] = False,
@@ -61,14 +68,15 @@ def monitor(
     login = Login(login_command(ssh, hosts or []), sudo, timeout, not no_fence_status)
     if textfile and textfile.suffix != ".prom":
         raise InputError(f"--textfile {textfile}: the node exporter reads only NAME.prom")
+    files = [*dict.fromkeys([*(one.absolute() for one in ack_file or ()), *risk_files(Path())])]
     if setup:
         given = {
             "--ssh": own_path(ssh) * (ssh != BATCH),
             "--timeout": str(timeout) * (timeout != TIMEOUT_S),
         }
-        given["--ack-file"] = own_path(ack_file.absolute()) if ack_file else ""
         words = [f"{name}={value}" for name, value in given.items() if value]
         words += [
+            *(f"--ack-file={own_path(file)}" for file in files),
             *(f"--ack={line}" for line in ack or ()),
             *["--strict"] * strict,
             *["--sudo"] * sudo,
@@ -77,7 +85,7 @@ def monitor(
         _write_setup(setup, [*words, *(hosts or ())], textfile or monitor_setup.TEXTFILE, timeout)
         return
     began_s = time.monotonic()
-    health = _health(hosts or [], login, ack or [], ack_file, strict=strict)
+    health = _health(hosts or [], login, ack or [], files, strict=strict)
     if textfile:
         duration_s = time.monotonic() - began_s
         write_text(textfile, report.metrics(health, textfile.stem, time.time(), duration_s))
@@ -86,14 +94,13 @@ def monitor(
 
 
 def _health(
-    hosts: list[str], login: Login, lines: list[str], file: Path | None, *, strict: bool
+    hosts: list[str], login: Login, lines: list[str], files: list[Path], *, strict: bool
 ) -> Health:
     """Whatever goes wrong, the metrics must say so: an old file would go on saying OK."""
     try:
-        acknowledged = [Source("--ack", "ignore", "\n".join(lines))]
-        if file:
-            acknowledged.append(Source(str(file), "ignore", decode(file.read_bytes())))
-        return monitoring.check_hosts(hosts, login, acknowledged, strict=strict)
+        risks = [risk for file in files for risk in _risks_in(file)]
+        risks += from_lines("\n".join(lines), "--ack")
+        return monitoring.check_hosts(hosts, login, risks, strict=strict)
     except (InputError, LabError) as error:
         return monitoring.unknown(str(error))
     except OSError as error:
@@ -103,6 +110,12 @@ def _health(
         return monitoring.unknown(
             f"Quorate has failed with {type(error).__name__}; please report it"
         )
+
+
+def _risks_in(file: Path) -> list[Risk]:
+    text = decode(file.read_bytes())
+    is_yaml = re.search(r"^\s*- +(\{ *)?(rule|subject|reason|by|until|bound):", text, re.MULTILINE)
+    return read_risks(file) if is_yaml else [*from_lines(text, str(file))]
 
 
 def _write_setup(folder: Path, words: list[str], textfile: Path, timeout_s: int) -> None:

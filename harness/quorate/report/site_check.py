@@ -28,7 +28,9 @@ def text(checked: Checked, difference: Difference | None = None) -> Iterator[str
     yield from _findings(checked, "The next release", ("upgrade",))
     if difference and (lines := [*words.old_findings(difference)]):
         yield from ("", "Old findings", *_wrapped(lines, 2))
-    yield from ("", "Not checked", *_wrapped(words.unchecked(checked), 2), "")
+    if lines := words.accepted(checked):
+        yield from ("", "Accepted risks", *_wrapped(lines, 2))
+    yield from ("", "Not checked", *_wrapped(checked.unchecked, 2), "")
 
 
 def _cluster(checked: Checked) -> Iterator[str]:

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import asdict
 from urllib.parse import quote
 
-from quorate.report.site_words import overview, unchecked
+from quorate.report.site_words import overview
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import Difference
 
@@ -19,7 +19,13 @@ def plain(checked: Checked, difference: Difference | None = None) -> dict[str, o
         "cluster": overview(checked),
         "forecast": [*map(asdict, checked.forecasts)],
         "findings": _findings(checked.findings),
-        "not_checked": [*checked.failed, *unchecked(checked)],
+        "accepted": [
+            _place(finding, spot)
+            | {"reason": risk.reason, "by": risk.by, "until": risk.until and str(risk.until)}
+            for finding, risk in checked.accepted
+            for spot in finding.remarks
+        ],
+        "not_checked": [*checked.failed, *checked.unchecked],
         "skipped": checked.site.files.skipped,
     }
     if difference:
@@ -36,21 +42,20 @@ def plain(checked: Checked, difference: Difference | None = None) -> dict[str, o
 
 
 def _findings(findings: Iterable[BrokenRule]) -> list[dict[str, object]]:
-    return [
-        {
-            "rule": finding.rule.name,
-            "severity": finding.rule.severity,
-            **remark.place._asdict(),
-            "detail": remark.text,
-            "title": finding.rule.title,
-            "consequence": finding.rule.consequence,
-            "instead": remark.instead,
-            "subject": remark.subject,
-        }
-        for finding in findings
-        if not finding.ignored
-        for remark in finding.remarks
-    ]
+    return [_place(one, spot) for one in findings if not one.accepted for spot in one.remarks]
+
+
+def _place(finding: BrokenRule, spot: Spot) -> dict[str, object]:
+    return {
+        "rule": finding.rule.name,
+        "severity": finding.rule.severity,
+        **spot.place._asdict(),
+        "detail": spot.text,
+        "title": finding.rule.title,
+        "consequence": finding.rule.consequence,
+        "instead": spot.instead,
+        "subject": spot.subject,
+    }
 
 
 def sarif(sites: Sequence[Checked]) -> dict[str, object]:
@@ -78,7 +83,7 @@ def sarif(sites: Sequence[Checked]) -> dict[str, object]:
 def _result(finding: BrokenRule, remark: Spot) -> dict[str, object]:
     file = {"uri": quote(os.fsencode(os.path.relpath(remark.place.file)))}
     where = {"artifactLocation": file, "region": {"startLine": remark.place.line}}
-    reasons = [finding.ignored] if finding.ignored else []
+    reasons = [finding.accepted.justification] if finding.accepted else []
     return {
         "ruleId": finding.rule.name,
         "level": finding.rule.severity.replace("upgrade", "note"),

@@ -18,7 +18,7 @@ HELP = {
     "duration_seconds": "How long that took.",
     "node_up": "Whether a host has answered.",
     "failover_ok": "Whether all services run again if this node loses power now.",
-    "alert": "1 for each open alert, and 0 for an acknowledged one.",
+    "alert": "1 for each open alert, and 0 for an accepted one.",
     "alert_info": "What an alert means, and its remedy.",
 }
 Sample = tuple[str, dict[str, str], float]
@@ -35,20 +35,20 @@ def line(health: Health) -> str:
         parts += [*losses][:2]
     if alerts[1:]:
         parts.append(f"{len(alerts) - 1} more, see --verbose")
-    if acknowledged := len(health.alerts) - len(alerts):
-        parts.append(f"{acknowledged} acknowledged")
+    if accepted := len(health.alerts) - len(alerts):
+        parts.append(f"{accepted} accepted")
     counts = {one.name.lower(): sum(a.status == one for a in alerts) for one in Status if one}
-    data = " ".join(f"{name}={n}" for name, n in (counts | {"acknowledged": acknowledged}).items())
+    data = " ".join(f"{name}={n}" for name, n in (counts | {"acknowledged": accepted}).items())
     return f"QUORATE {health.status.name} - {_plain('; '.join(parts))} | {data}"
 
 
 def details(health: Health) -> Iterator[str]:
     """Yield each alert with its remedy, and what was not tested, as further lines of a plugin."""
     for alert in health.alerts:
-        state = "acknowledged" if alert.acknowledged else alert.status.name
+        state = "ACCEPTED" if alert.accepted else alert.status.name
         yield _plain(f"{state} [{alert.rule} {alert.subject}] {alert.text}")
-        if alert.remedy and not alert.acknowledged:
-            yield f"  {_plain(alert.remedy)}"
+        if more := alert.accepted.justification if alert.accepted else alert.remedy:
+            yield f"  {_plain(more)}"
     if checked := health.checked:
         with suppress(tools.Failed):  # that is an alert already
             for text in not_tested.limits(checked.site):
@@ -68,12 +68,9 @@ def _all_clear(health: Health) -> str:
     nodes = health.checked.site.nodes if health.checked else []
     read = [*health.checked.site.running] if health.checked else []
     only = f"; only {' and '.join(read)} {'were' if read[1:] else 'was'} read" * (read != nodes)
-    warnings = {one.rule.name for one in health.checked.of("warning")} if health.checked else set()
-    count = f"{len(warnings)} warning{'s' * (len(warnings) > 1)}"
-    design = f"; {count} about its design, see --strict" * bool(warnings)
-    if len(nodes) < 2 or any(_down(health).values()) or _doubtful(health):
-        return f"no open alert{only}{design}"
-    return f"nothing stays down if one of {len(nodes)} nodes is lost{only}{design}"
+    if len(nodes) < 2 or health.alerts or any(_down(health).values()) or _doubtful(health):
+        return f"no open alert{only}"
+    return f"nothing stays down if one of {len(nodes)} nodes is lost{only}"
 
 
 def _cuts(health: Health) -> list[forecast.Forecast]:
@@ -129,7 +126,7 @@ def _of_alerts(health: Health) -> Iterator[Sample]:
         together.setdefault((alert.rule, alert.subject), []).append(alert)
     for (rule, subject), alerts in together.items():
         first, which = alerts[0], {"rule": rule, "subject": subject}
-        yield "alert", which | {"severity": first.status.name.lower()}, int(not first.acknowledged)
+        yield "alert", which | {"severity": first.status.name.lower()}, int(not first.accepted)
         text = "; ".join(dict.fromkeys(alert.text for alert in alerts[:3]))
         yield "alert_info", which | {"text": text, "remedy": first.remedy}, 1
 

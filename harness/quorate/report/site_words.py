@@ -77,6 +77,8 @@ def result(sites: Sequence[Checked], difference: Difference | None = None) -> st
         _counted(sum(len(one.of(kind)) for one in sites), f"new {kind}" if difference else kind)
         for kind in ("error", "warning")
     )
+    if count := sum(len(one.accepted) for one in sites):
+        found += f", {_counted(count, 'accepted risk')}"
     return f"not fully checked; {found}" if any(one.not_read for one in sites) else found
 
 
@@ -98,10 +100,13 @@ def nothing(checked: Checked) -> str:
     return "none in the parts that were read" if checked.not_read else "nothing found"
 
 
-def unchecked(checked: Checked) -> list[str]:
-    """Return what was not checked, with the rules that the user has switched off."""
-    off = (f"Switched off: {f.rule.name}: {f.ignored}" for f in checked.findings if f.ignored)
-    return [*off, *checked.unchecked]
+def accepted(checked: Checked) -> list[str]:
+    """Return a line for each accepted finding, with the reason and who has accepted it."""
+    return [
+        f"{one.rule.title.rstrip('.')} [{one.rule.name} "
+        f"{' '.join(dict.fromkeys(spot.subject for spot in one.remarks))}]: {risk.justification}"
+        for one, risk in checked.accepted
+    ]
 
 
 def _counted(number: int, noun: str) -> str:
@@ -302,5 +307,5 @@ def _telling(forecast: Forecast | None) -> list[str]:
 def old_findings(difference: Difference) -> Iterator[str]:
     """Yield the rules that the cluster broke before a change."""
     for title, findings in (("Gone", difference.gone), ("Still there", difference.unchanged)):
-        if names := [f"{f.rule.name} ({f.rule.severity})" for f in findings if not f.ignored]:
+        if names := [f"{f.rule.name} ({f.rule.severity})" for f in findings if not f.accepted]:
             yield f"{title}: {', '.join(names)}"

@@ -1,14 +1,16 @@
 """`quorate check`: from paths to the findings and the forecast of each site."""
 
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import NamedTuple
 
 from quorate.errors import InputError
+from quorate.risks.file import risks_at
+from quorate.risks.risk import Risk
 from quorate.site import remedy, tools
-from quorate.site.check import subjects
+from quorate.site.check import accepted, subjects
 from quorate.site.coverage import pasted_text, unanswered_probes
 from quorate.site.coverage.not_in_files import not_in_files
 from quorate.site.forecast.forecast import Forecast, forecasts, is_possible
@@ -43,8 +45,8 @@ class BrokenRule:
 
     rule: Rule
     remarks: tuple[Spot, ...]
-    ignored: str = ""
-    """The user's reason for switching the rule off in these places."""
+    accepted: Risk | None = None
+    """The owner's entry that covers these places."""
 
     @property
     def remedies(self) -> list[str]:
@@ -70,8 +72,13 @@ class Checked:
     """What the files do not show."""
 
     def of(self, *severities: str) -> list[BrokenRule]:
-        """Return the findings of some severities, but not those that are switched off."""
-        return [one for one in self.findings if one.rule.severity in severities and not one.ignored]
+        """Return the findings of some severities, but not the accepted ones."""
+        return [f for f in self.findings if f.rule.severity in severities and not f.accepted]
+
+    @property
+    def accepted(self) -> list[tuple[BrokenRule, Risk]]:
+        """The accepted findings, each with the entry that covers it."""
+        return [(one, one.accepted) for one in self.findings if one.accepted]
 
     @property
     def not_read(self) -> list[str]:
@@ -111,9 +118,11 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
     """Return the files of each cluster: one, unless several folders or archives have a CIB.
 
     Raises:
-        InputError: a path cannot be read, or none has a configuration.
+        InputError: a path cannot be read, none has a configuration, or a risk has a mistake.
     """
     found = {path: _stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)}
+    for path, files in found.items():
+        files.risks += risks_at(path)
     whole = [path for path in found if path.is_dir() or ARCHIVE.search(path.name)]
     several = sum(bool(found[path].of(*PACEMAKER)) for path in whole) > 1
     apart = [found.pop(path) for path in whole if several]
@@ -160,7 +169,7 @@ def check(files: Files, *, forecast: bool = True) -> Checked:
     """Check one site.
 
     Raises:
-        InputError: a rule is switched off without a reason, or there is no such rule.
+        InputError: a comment accepts a risk without a reason, or there is no such rule.
     """
     return check_site(Site(files), forecast=forecast)
 
@@ -171,7 +180,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
     Raises:
         InputError: as `check`.
     """
-    ignored = [*subjects.ignored(site.files, subjects.names_in(site))]
+    risks = accepted.risks_of(site)
     checked = Checked(site, secrets_of(site))
     hide = checked.secrets.hide
     for line in (*site.failed, *unanswered_probes.failures(site), *pasted_text.not_read(site)):
@@ -185,7 +194,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
     broken.sort(key=lambda one: SEVERITIES.index(one[0].severity))
     for rule, hits in broken:
         spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
-        checked.findings += _by_reason(rule, spots, ignored, hide)
+        checked.findings += _by_risk(rule, spots, risks, checked.secrets)
     if forecast and site.cibs:
         _forecast(checked)
     checked.unchecked += map(hide, not_in_files(site, forecast=checked.now is not None))
@@ -229,14 +238,16 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     return Spot(hit.place, *map(checked.secrets.hide, texts))
 
 
-def _by_reason(
-    rule: Rule, spots: list[Spot], ignored: list[subjects.Ignored], hide: Callable[[str], str]
+def _by_risk(
+    rule: Rule, spots: list[Spot], risks: list[Risk], secrets: Secrets
 ) -> Iterator[BrokenRule]:
-    found: dict[str, list[Spot]] = {}
+    found: dict[Risk | None, list[Spot]] = {}
     for spot in spots:
-        reasons = (one.reason for one in ignored if one.covers(rule.name, spot.subject))
-        found.setdefault(next(reasons, ""), []).append(spot)
-    yield from (BrokenRule(rule, (*own,), hide(reason)) for reason, own in found.items())
+        risk, why_not = accepted.covering(risks, rule.name, spot.subject)
+        text = f"{spot.text} ({why_not})" if why_not else spot.text
+        found.setdefault(risk, []).append(spot._replace(text=text))
+    for risk, own in found.items():
+        yield BrokenRule(rule, (*own,), risk and replace(risk, reason=secrets.hide(risk.reason)))
 
 
 def secrets_of(site: Site) -> Secrets:

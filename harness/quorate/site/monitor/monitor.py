@@ -4,11 +4,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum
 
+from quorate.risks.risk import Risk
 from quorate.site.check import subjects
 from quorate.site.check.check import BrokenRule, Checked, check
 from quorate.site.collect.collect import HERE, Login, Visit, as_files, fetch
-from quorate.site.read.files import Files
-from quorate.site.read.source import Source
 from quorate.site.rules.running import not_seen
 
 
@@ -34,7 +33,7 @@ class Alert:
     subject: str
     text: str
     remedy: str = ""
-    acknowledged: bool = False
+    accepted: Risk | None = None
     is_sequel: bool = False
     """Whether it follows from another one."""
 
@@ -50,8 +49,8 @@ class Health:
 
     @property
     def open(self) -> list[Alert]:
-        """The alerts that nobody has acknowledged."""
-        return [one for one in self.alerts if not one.acknowledged]
+        """The alerts that nobody has accepted."""
+        return [one for one in self.alerts if not one.accepted]
 
     @property
     def status(self) -> Status:
@@ -65,25 +64,22 @@ def unknown(text: str) -> Health:
 
 
 def check_hosts(
-    hosts: Sequence[str], login: Login, acknowledged: Sequence[Source], *, strict: bool
+    hosts: Sequence[str], login: Login, risks: Sequence[Risk], *, strict: bool
 ) -> Health:
     """Read some hosts, or without any this node, and check them.
 
     Raises:
-        InputError: an acknowledgement has no reason, or names no rule.
+        InputError: a comment on a node accepts a risk without a reason, or names no rule.
     """
-    [*subjects.ignored(Files("", [*acknowledged]))]  # a typo shall not wait for the nodes
-    return judged(fetch(hosts or [HERE], login), acknowledged, strict=strict)
+    return judged(fetch(hosts or [HERE], login), risks, strict=strict)
 
 
-def judged(
-    visits: list[Visit], acknowledged: Sequence[Source] = (), *, strict: bool = False
-) -> Health:
-    """Return the health of the hosts that were visited. With `strict`, each warning is an alert."""
+def judged(visits: list[Visit], risks: Sequence[Risk] = (), *, strict: bool = False) -> Health:
+    """Return the health of the hosts that were visited. With `strict`, a note is an alert too."""
     health = Health(visits, alerts=[*map(_of_visit, (visit for visit in visits if visit.error))])
     if read := [visit for visit in visits if visit.files]:
         files = as_files(read, "cluster")
-        files.sources += acknowledged
+        files.risks += risks
         health.checked = checked = check(files, forecast=False)
         health.alerts += _of_files(checked, read)
         others = {*checked.site.nodes} - checked.site.running.keys()
@@ -115,17 +111,17 @@ def _of_files(checked: Checked, read: list[Visit]) -> Iterator[Alert]:
 
 def _of_finding(finding: BrokenRule, *, strict: bool) -> Iterator[Alert]:
     rule = finding.rule
-    is_outage = rule.about == "forecast"  # a warning in files, but critical on a running cluster
+    is_outage = rule.about == "forecast"  # critical also as a guess: here all files are given
     if rule.severity == "error" or is_outage:
         status = Status.CRITICAL
     elif rule.name == not_seen.name:
         status = Status.UNKNOWN
-    elif rule.severity == "warning" and (strict or rule.alerts):
+    elif rule.severity == "warning" or (strict and rule.severity == "note"):
         status = Status.WARNING
     else:
         return
     for spot in finding.remarks:
         text = f"{rule.title.rstrip('.')}: {spot.text}"
         yield Alert(
-            status, rule.name, spot.subject, text, spot.instead, bool(finding.ignored), is_outage
+            status, rule.name, spot.subject, text, spot.instead, finding.accepted, is_outage
         )

@@ -9,6 +9,8 @@ from pathlib import Path
 from typing import IO
 
 from quorate.errors import InputError
+from quorate.risks.file import NAME as RISKS
+from quorate.risks.risk import Risk
 from quorate.site.read import kinds, paste, post, reports
 from quorate.site.read.reports import ASIDE
 from quorate.site.read.source import Place, Remark, Source, decode, is_installed, typeset_lines
@@ -42,6 +44,8 @@ class Files:
     """The first word and a digest of each of the `other_lines`."""
     digests: dict[str, str] = field(default_factory=dict)
     """Of each file without a configuration, so that a gate sees that it has changed."""
+    risks: list[Risk] = field(default_factory=list)
+    """From the files of accepted risks beside them, and from options."""
     has_change: bool = False
     """Whether one of them changes Pacemaker's configuration, which reaches each node's copy."""
     _promised: dict[str, str] = field(default_factory=dict)
@@ -98,6 +102,7 @@ class Files:
         self.damaged += other.damaged
         self.states += other.states
         self.typeset += other.typeset
+        self.risks += other.risks
         self.unfollowed += other.unfollowed
         self.digests |= other.digests
         self.other_lines |= other.other_lines
@@ -221,6 +226,8 @@ def find(path: Path) -> Files:
     found = Files(str(path))
 
     def visit(file: FoundFile) -> None:
+        if Path(file.name) == path / RISKS:  # `clusters` reads it, with that of the project
+            return
         if _is_wanted(file):
             with walk.unpacked(file) as stream:
                 found.read(file.name, stream)

@@ -6,7 +6,7 @@ from quorate.site.rules.running import hits_of
 from quorate.site.site import Site
 
 
-@rule("error", alerts=True)
+@rule("error")
 def fstab_device_missing(site: Site) -> Hits:
     """A device of /etc/fstab is missing, so the node would not rejoin after a boot.
 
@@ -19,7 +19,7 @@ def fstab_device_missing(site: Site) -> Hits:
     yield from hits_of(mounts.missing_devices(site))
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def fstab_swap_missing(site: Site) -> Hits:
     """A line of /etc/fstab names swap that the node does not have.
 
@@ -34,7 +34,7 @@ def _stops_a_boot(site: Site) -> Severity:
     return "error" if mounts.stop_a_boot(site) else "warning"
 
 
-@rule("error", in_use=_stops_a_boot, alerts=True)
+@rule("error", in_use=_stops_a_boot)
 def fstab_mounts_cluster_device(site: Site) -> Hits:
     """A line of /etc/fstab mounts a device of DRBD or of the cluster at a boot.
 
@@ -46,7 +46,7 @@ def fstab_mounts_cluster_device(site: Site) -> Hits:
     yield from hits_of(mounts.of_cluster(site))
 
 
-@rule("warning", alerts=True)
+@rule("error")
 def bridge_lost_at_boot(site: Site) -> Hits:
     """A node has a bridge, a bond or a VLAN that its next boot does not make as it is.
 

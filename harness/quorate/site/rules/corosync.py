@@ -28,7 +28,7 @@ KEYS = {
 """The keys of each section, in Corosync 1 to 3."""
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def corosync_key_misspelt(site: Site) -> Hits:
     """A key or a section of corosync.conf is misspelt.
 

@@ -42,6 +42,28 @@ def drbd_does_not_fence(site: Site) -> Hits:
                 yield lack(site, link, "fencing", link["fencing"].place)
 
 
+@rule("error", "An isolated primary", stops="splits")
+def isolated_primary_writes(site: Site) -> Hits:
+    """A primary that is cut off acknowledges writes until it is fenced.
+
+    These writes are missing after the failover. `resource-only` holds no write, and DRBD's script
+    for 8.4 takes its peer for fenced although its own node has no quorum.
+
+    With DRBD 8.4, type `quorate fence-peer > FILE`, on each node `install FILE /usr/local/sbin/`,
+    and write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. Write `fencing
+    resource-and-stonith;`, and type `drbdadm adjust all` on each node.
+    """
+    one_side_acts = site.votes > 2 or bool(site.corosync.quorum["auto_tie_breaker"].number(0))
+    for drbd in (one for one in site.drbds if not replication.has_quorum_rule(one)):
+        is_8 = not replication.is_version_9(site, drbd)
+        names = {"FILE": "fence-peer" if is_8 else None}
+        for link in (link for link in replication.links(site, drbd) if link.fences):
+            if link["fencing"].value == "resource-only" and not link.two_primaries:
+                yield link["fencing"].place, link.stated("fencing"), names
+            elif is_8 and one_side_acts and link.word("fence-peer").endswith("/crm-fence-peer.sh"):
+                yield link.handler.place, link.stated("fence-peer"), names
+
+
 @rule("error", explains=["promotion"])
 def drbd_loses_quorum(site: Site) -> Hits:
     """The loss of one node takes DRBD's own quorum: one of two is no majority.
@@ -105,7 +127,7 @@ def protocol_refused(site: Site) -> Hits:
                 yield lack(site, one, "protocol", one[name].place, text)
 
 
-@rule("warning")
+@rule("error")
 def replication_asynchronous(site: Site) -> Hits:
     """DRBD acknowledges a write before it is on the peer's disk.
 
@@ -119,7 +141,7 @@ def replication_asynchronous(site: Site) -> Hits:
             yield one["protocol"].place, one.stated("protocol")
 
 
-@rule("warning")
+@rule("error", stops="nothing")
 def split_brain_discards(site: Site) -> Hits:
     """DRBD solves a split brain by throwing writes away.
 
@@ -134,14 +156,14 @@ def split_brain_discards(site: Site) -> Hits:
                 yield entry.place, f"{entry.name} {one.word(entry.name)}"
 
 
-@rule("warning")
+@rule("error")
 def flushes_off(site: Site) -> Hits:
     """DRBD does not flush the disk's cache.
 
     Unless a battery protects that cache, a power cut loses writes, and the replicas differ
     unnoticed.
 
-    Write `disk-flushes yes; md-flushes yes;` in `disk`, or switch this rule off and name the
+    Write `disk-flushes yes; md-flushes yes;` in `disk`, or accept this risk and name the
     battery.
     """
     for one, name in product(site.drbds, ("disk-flushes", "md-flushes")):
@@ -149,7 +171,7 @@ def flushes_off(site: Site) -> Hits:
             yield entry.place, f"{name} no" if entry.name == name else entry.name
 
 
-@rule("warning")
+@rule("error", stops="nothing")
 def disk_errors_passed_on(site: Site) -> Hits:
     """DRBD keeps a disk that fails.
 
@@ -184,7 +206,7 @@ def replicas_collide(site: Site) -> Hits:
     yield from shared(uses)
 
 
-@rule("note", "A disk that hangs under a secondary")
+@rule("warning", "A disk that hangs under a secondary")
 def slow_peer_holds_writes(site: Site) -> Hits:
     """A secondary whose disk hangs holds the writes of its primary for long.
 
@@ -198,7 +220,7 @@ def slow_peer_holds_writes(site: Site) -> Hits:
             yield one["ko-count"].place, one.stated("ko-count")
 
 
-@rule("note", "A resynchronisation stops")
+@rule("warning", "A resynchronisation stops")
 def resync_slow(site: Site) -> Hits:
     """A resynchronisation nearly stops while the primary writes.
 

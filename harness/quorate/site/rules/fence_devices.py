@@ -8,7 +8,7 @@ from quorate.site.rules.rule import Hits, rule
 from quorate.site.site import Site
 
 
-@rule("warning", stops="splits")
+@rule("error", stops="splits")
 def fence_race(site: Site) -> Hits:
     """Two nodes fence each other after the same delay.
 
@@ -78,7 +78,7 @@ def priority_delay_short(site: Site) -> Hits:
                 yield option.place, text, {"SECONDS": f"{2 * delay_s:.0f}"}
 
 
-@rule("warning")
+@rule("error", stops="nothing")
 def fence_device_shares_power(site: Site) -> Hits:
     """A node is fenced only by its own management controller.
 
@@ -112,7 +112,7 @@ def fence_action_parameter(site: Site) -> Hits:
             )
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def spare_fence_device_unusable(site: Site) -> Hits:
     """One of a node's fence devices or levels cannot be used. Another one can.
 
@@ -141,7 +141,7 @@ def fence_plug_by_name(site: Site) -> Hits:
             yield one.place, f"{one.id}: {one.type} has no number for {node}", {"DEVICE": one.id}
 
 
-@rule("warning")
+@rule("error")
 def fence_device_for_any_node(site: Site) -> Hits:
     """A fence device switches one machine, and Pacemaker may use it for several nodes.
 
@@ -167,7 +167,7 @@ def _may_be_used(site: Site, device: Resource, node: str) -> bool:
     return bool(others) and fencing.accepts(site, device, node)
 
 
-@rule("warning")
+@rule("error")
 def fence_cuts_one_supply(site: Site) -> Hits:
     """A node has plugs in two switched sockets, and each alone counts as its fencing.
 

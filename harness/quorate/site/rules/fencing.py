@@ -71,7 +71,7 @@ def fencing_off(site: Site) -> Hits:
         yield option.place, str(option)
 
 
-@rule("warning")
+@rule("error")
 def fencing_left_to_drbd(site: Site) -> Hits:
     """Fencing is off, and only DRBD's quorum protects the data.
 
@@ -250,7 +250,7 @@ def fence_delay_too_long(site: Site) -> Hits:
             yield one.place, one.text, of_device if own else {"SECONDS": seconds, "LIMIT": None}
 
 
-@rule("note", "A guest stays down when the fence device refuses")
+@rule("warning", "A guest stays down when the fence device refuses")
 def fencing_gives_up(site: Site) -> Hits:
     """Pacemaker gives up a fencing after ten attempts or fewer.
 
@@ -264,7 +264,7 @@ def fencing_gives_up(site: Site) -> Hits:
         yield option.place, str(option)
 
 
-@rule("warning", alerts=True)
+@rule("error")
 def startup_fencing_off(site: Site) -> Hits:
     """A node that was never seen is not fenced.
 

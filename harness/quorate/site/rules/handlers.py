@@ -116,7 +116,7 @@ def _with_drbd_9(site: Site) -> Severity:
     return "error" if refuses else "warning"
 
 
-@rule("warning", in_use=_with_drbd_9, alerts=True, explains=["promotion"])
+@rule("warning", in_use=_with_drbd_9, explains=["promotion"])
 def handler_for_drbd_8(site: Site) -> Hits:
     """A resource of DRBD 9 calls a script for DRBD 8.
 

@@ -24,7 +24,7 @@ def lacked(site: Site, *kinds: str) -> Iterator[tuple[Obstacle, Place, str]]:
             )
 
 
-@rule("error", alerts=True, explains=["file"])
+@rule("error", explains=["file"])
 def file_missing_on_node(site: Site) -> Hits:
     """A node that may run a resource lacks its file or its disk.
 
@@ -42,7 +42,7 @@ def file_missing_on_node(site: Site) -> Hits:
         yield place, text, {"FILE": file, "DISK": disk, "NODE": one.node}
 
 
-@rule("error", alerts=True, explains=["interface", "network"])
+@rule("error", explains=["interface", "network"])
 def network_missing_on_node(site: Site) -> Hits:
     """A node that may run a resource lacks its bridge, its interface or its libvirt network.
 
@@ -56,7 +56,7 @@ def network_missing_on_node(site: Site) -> Hits:
         yield place, text, {"INTERFACE": interface, "NETWORK": network, "NODE": one.node}
 
 
-@rule("error", alerts=True, explains=["fencing", "program"])
+@rule("error", explains=["fencing", "program"])
 def program_missing_on_node(site: Site) -> Hits:
     """A node lacks the agent, the unit or the daemon of a resource that it may run.
 
@@ -79,7 +79,7 @@ def program_missing_on_node(site: Site) -> Hits:
             yield defect.place, text, names | {"UNIT": None, "DAEMON": None, "ID": defect.device}
 
 
-@rule("error", alerts=True, explains=["hardware"])
+@rule("error", explains=["hardware"])
 def guest_does_not_fit_node(site: Site) -> Hits:
     """A node that may run a VM lacks its machine type, its CPU, its memory, or KVM.
 
@@ -92,7 +92,7 @@ def guest_does_not_fit_node(site: Site) -> Hits:
         yield place, text, {"NODE": one.node, "FILE": one.resource.params["config"].text}
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def migration_refused(site: Site) -> Hits:
     """A VM that may migrate live runs with something that another node lacks.
 
@@ -113,7 +113,7 @@ def migration_refused(site: Site) -> Hits:
                 yield guest.place, f"{guest.id}, to {node}: {why}", names
 
 
-@rule("error", alerts=True, explains=["not included"])
+@rule("error", explains=["not included"])
 def drbd_file_not_included(site: Site) -> Hits:
     """No `include` of drbd.conf matches a file with a resource, or with the `common` section.
 
@@ -132,7 +132,7 @@ def drbd_file_not_included(site: Site) -> Hits:
             yield one.file.entries[0].place, text, {"FILE": path}
 
 
-@rule("warning", alerts=True, explains=["lost node"])
+@rule("error", explains=["lost node"], stops="nothing")
 def resource_needs_node(site: Site) -> Hits:
     """A resource relies on one node of the cluster, wherever it runs.
 

@@ -65,7 +65,7 @@ def daemon_order_missing(site: Site) -> Hits:
             yield user.place, f"{user.id} needs {daemons[0].id}", names
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def address_apart_from_service(site: Site) -> Hits:
     """Nothing keeps an IP address and a server on one node.
 

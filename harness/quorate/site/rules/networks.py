@@ -13,7 +13,7 @@ from quorate.site.site import Site
 Network = IPv4Network | IPv6Network
 
 
-@rule("warning")
+@rule("error", stops="nothing")
 def ping_stops_everything(site: Site) -> Hits:
     """A ping rule has the score -INFINITY.
 
@@ -65,7 +65,7 @@ def ping_unused(site: Site) -> Hits:
             yield one.place, f"{one.id} sets {quotable(name)}", names | {"NAME": name}
 
 
-@rule("note")
+@rule("warning")
 def network_not_watched(site: Site) -> Hits:
     """An IP address is on a network without a ring, and nothing watches that network.
 

@@ -11,7 +11,7 @@ from quorate.site.read.cib import (
 )
 from quorate.site.read.source import Place
 from quorate.site.remedy import Code
-from quorate.site.rules.rule import Hits, rule, shared
+from quorate.site.rules.rule import Hits, Severity, rule, shared
 from quorate.site.site import Site
 from quorate.site.takeover import start_requirements
 
@@ -95,7 +95,11 @@ def guest_autostarts(site: Site) -> Hits:
     yield from ((one.place, one.name, {"GUEST": one.name}) for one in own)
 
 
-@rule("warning", alerts=True)
+def _runs_twice(site: Site) -> Severity:
+    return "error" if any(_enabled_units(site)) else "warning"
+
+
+@rule("warning", in_use=_runs_twice)
 def service_competes(site: Site) -> Hits:
     """A service of the node starts and stops what Pacemaker manages.
 
@@ -115,6 +119,10 @@ def service_competes(site: Site) -> Hits:
                 node = Code("each node with a disk")
             if node not in spared:  # nothing else brings a tiebreaker up
                 yield unit["UnitFileState"].place, name, {"UNIT": name, "NODE": node}
+    yield from _enabled_units(site)
+
+
+def _enabled_units(site: Site) -> Hits:
     for node, own in site.running.items():
         for resource in (one for one in site.resources if not one.is_clone):
             name = start_requirements.unit_of(resource)
@@ -174,7 +182,7 @@ def lvm_scans_guests(site: Site) -> Hits:
         yield from ((at, "scan_lvs = 1") for at, _ in source.matches(r".*\bscan_lvs\s*=\s*1"))
 
 
-@rule("note", "The OOM killer kills Corosync first")
+@rule("warning", "The OOM killer kills Corosync first")
 def corosync_killable(site: Site) -> Hits:
     """The OOM killer may kill Corosync when memory runs out.
 
@@ -186,7 +194,7 @@ def corosync_killable(site: Site) -> Hits:
     yield from ((value.place, str(value)) for value in values if value and value.number >= 0)
 
 
-@rule("note", "A program with many processes")
+@rule("warning", "A program with many processes")
 def cpu_weight_missing(site: Site) -> Hits:
     """Pacemaker has no CPU share of its own.
 
@@ -199,7 +207,7 @@ def cpu_weight_missing(site: Site) -> Hits:
     yield from ((value.place, str(value)) for value in values if value and not value.number)
 
 
-@rule("note", "A node without free memory")
+@rule("warning", "A node without free memory")
 def node_hangs_without_memory(site: Site) -> Hits:
     """The kernel does not protect the pages that programs are using.
 

@@ -5,7 +5,7 @@ from itertools import combinations
 from quorate.site.fencing import levels as fencing
 from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.rule import Hit, Hits, rule
 from quorate.site.site import Site
 
 LEAST_S = {
@@ -17,7 +17,7 @@ LEAST_S = {
 """Timeouts below these are far below what the agents advise."""
 
 
-@rule("warning", alerts=True)
+@rule("error", stops="nothing")
 def monitor_missing(site: Site) -> Hits:
     """A resource has no monitor.
 
@@ -25,7 +25,8 @@ def monitor_missing(site: Site) -> Hits:
 
     Add `op monitor interval=30s timeout=60s`.
     """
-    yield from ((r.place, r.id) for r in site.resources if not r.monitors and "sbd" not in r.type)
+    for one in (one for one in site.resources if not one.monitors and "sbd" not in one.type):
+        yield Hit(one.place, one.id, unless="a fencing needs none" * one.is_fence_device)
 
 
 @rule("error")
@@ -62,7 +63,7 @@ def timeout_short(site: Site) -> Hits:
             yield one.operation(names[0]).place, f"{one.id}: {times}", {"AGENT": one.agent}
 
 
-@rule("warning")
+@rule("error")
 def failed_stop_not_fenced(site: Site) -> Hits:
     """A stop that fails does not get the node fenced.
 
@@ -106,7 +107,7 @@ def failed_too_often(site: Site) -> Hits:
         yield count.place, f"{name} on {node}: {count.text}{fences}", {"ID": name}
 
 
-@rule("warning", alerts=True, explains=["unmanaged"])
+@rule("error", explains=["unmanaged"], stops="nothing")
 def not_managed(site: Site) -> Hits:
     """The cluster, a node or a resource is in maintenance, or not managed.
 
@@ -139,7 +140,7 @@ def _owner(site: Site, resource: Resource, name: str) -> str:
     return ""
 
 
-@rule("warning", alerts=True, explains=["standby"])
+@rule("error", explains=["standby"], stops="nothing")
 def node_in_standby(site: Site) -> Hits:
     """A node is in standby, and at most one is left that may run resources.
 

@@ -36,7 +36,7 @@ def _settings(site: Site) -> set[Value]:
     return {value for values in sets for value in values.values()}
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def option_misspelt(site: Site) -> Hits:
     """The name of an option is misspelt.
 
@@ -52,7 +52,7 @@ def option_misspelt(site: Site) -> Hits:
             yield value.place, f"{value.name}{question}"
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def value_invalid(site: Site) -> Hits:
     """An option has a value that Pacemaker does not know.
 

@@ -11,10 +11,12 @@ LEFT_BANS: dict[str, Reason] = {"cli-": "move", "drbd-fence-by-handler": "handle
 
 def _hit(resource: Resource, text: str, kinds: tuple[str, ...], ban: str) -> Hit:
     left = (kind for start, kind in LEFT_BANS.items() if ban.startswith(start))
-    return Hit(resource.place, text, {"ID": resource.top, "BAN": ban or None}, (*kinds, *left))
+    names = {"ID": resource.top, "BAN": ban or None}
+    unless = "unless a file of DRBD was not given" if kinds == ("unknown",) else ""
+    return Hit(resource.place, text, names, (*kinds, *left), unless)
 
 
-@rule("warning", alerts=True, about="forecast")
+@rule("error", about="forecast", stops="nothing")
 def service_stays_down(site: Site) -> Hits:
     """A service stays down after the loss of one node.
 
@@ -29,7 +31,7 @@ def service_stays_down(site: Site) -> Hits:
             yield _hit(site.cib.resources[fate.resource], text, fate.causes, fate.ban)
 
 
-@rule("warning", alerts=True, about="forecast")
+@rule("error", about="forecast", stops="nothing")
 def service_runs_nowhere(site: Site) -> Hits:
     """A service that nobody has stopped does not run.
 

@@ -16,7 +16,7 @@ SET_BY_AGENT = ("cpu", "host_memory", "hv_memory")
 """The utilization attributes that VirtualDomain gives a VM by default."""
 
 
-@rule("warning", alerts=True, explains=["move"])
+@rule("warning", explains=["move"])
 def move_not_cleared(site: Site) -> Hits:
     """A move by hand has left its constraint.
 
@@ -31,7 +31,7 @@ def move_not_cleared(site: Site) -> Hits:
             yield site.cib.at(one), one.get("id", ""), {"ID": one.get("rsc", "")}
 
 
-@rule("warning", alerts=True)
+@rule("error", stops="nothing")
 def guest_cannot_fail_over(site: Site) -> Hits:
     """A guest is banned from all nodes but one.
 
@@ -57,7 +57,7 @@ def _only_ban(site: Site, bans: list[str]) -> str:
     return bans[0] if len({*bans}) == 1 and bans[0] in site.cib.by_id else ""
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def node_unknown(site: Site) -> Hits:
     """A location or a fencing level names a node that does not exist.
 
@@ -103,7 +103,7 @@ def _followed_back(site: Site, guest: Resource) -> failback.Preference | None:
     return next((one for one in stronger if failback.draws(site, guest, one.node)), None)
 
 
-@rule("note", "Pacemaker starts a guest that does not fit")
+@rule("warning", "Pacemaker starts a guest that does not fit")
 def utilization_ignored(site: Site) -> Hits:
     """Resources state what they need, and Pacemaker ignores it.
 
@@ -121,7 +121,7 @@ def utilization_ignored(site: Site) -> Hits:
         yield option.place, f"{option}; resources need {', '.join(sorted(map(quotable, names)))}"
 
 
-@rule("warning", "Pacemaker starts a guest that does not fit", alerts=True)
+@rule("error", "Pacemaker starts a guest that does not fit")
 def utilization_missing(site: Site) -> Hits:
     """A resource needs a utilization attribute that no node has.
 
@@ -148,7 +148,7 @@ def _utilization(site: Site, resource: Resource) -> set[str]:
     return names
 
 
-@rule("warning", alerts=True)
+@rule("error")
 def memory_short(site: Site) -> Hits:
     """Without one node, the others have too little memory for all guests.
 

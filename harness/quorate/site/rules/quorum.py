@@ -19,7 +19,7 @@ def quorum_ignored(site: Site) -> Hits:
         yield option.place, f"{option} with {site.votes} votes"
 
 
-@rule("warning", stops="splits")
+@rule("error", stops="splits")
 def two_nodes_do_not_wait(site: Site) -> Hits:
     """One of two nodes starts work without having seen the other one.
 
@@ -83,7 +83,7 @@ def two_node_with_third_vote(site: Site) -> Hits:
         yield corosync.quorum["two_node"].place, f"two_node with {third}"
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def expected_votes_wrong(site: Site) -> Hits:
     """`expected_votes` is not the number of votes.
 

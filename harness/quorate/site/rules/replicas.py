@@ -64,7 +64,7 @@ def replica_on_node_without_disk(site: Site) -> Hits:
             yield one.place, f"{one.id} on {node}", names
 
 
-@rule("warning", alerts=True, explains=["promotion"])
+@rule("warning", explains=["promotion"])
 def replica_not_started(site: Site) -> Hits:
     """Pacemaker starts fewer copies of a DRBD resource than it has hosts in the cluster.
 
@@ -117,7 +117,7 @@ def drbd_holds_writes(site: Site) -> Hits:
             )
 
 
-@rule("warning", alerts=True, explains=["unknown"])
+@rule("warning", explains=["unknown"])
 def drbd_resource_unknown(site: Site) -> Hits:
     """DRBD's files lack a resource that Pacemaker manages.
 

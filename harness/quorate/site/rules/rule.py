@@ -15,6 +15,8 @@ from quorate.site.remedy import Names
 from quorate.site.site import Site
 
 Severity = Literal["error", "warning", "note", "upgrade"]
+"""`error`: one fault leaves a service down, runs it twice or loses writes. `warning`: that is only
+a guess, it takes a second fault, or a test of the twin fails. Each of both alerts in `monitor`."""
 Stops = Literal["faults", "splits", "divergence", "nothing"]
 """What it keeps from an existing cluster. `faults`: each one, if it is an error. `splits`: a cut
 after which both sides can fence. `divergence`: it has the fix for a cut that lets DRBD diverge."""
@@ -38,7 +40,7 @@ class Hit(NamedTuple):
     causes: tuple[str, ...] = ()
     """Kinds of reason. It is only a consequence of a broken rule that `explains` one of them."""
     unless: str = ""
-    """Which file that was not given may put it right. It is then at most a warning."""
+    """What the files do not show, and may put it right. It is then at most a warning."""
 
 
 Hits = Iterator[tuple[Place, str] | tuple[Place, str, Names] | Hit]
@@ -60,8 +62,6 @@ class Rule:
     find: Find
     in_use: InUse | None = None
     """Its severity with the versions that a site runs today, if that depends on them."""
-    alerts: bool = False
-    """Whether a sound cluster can get it over time. Then it alerts even as a warning."""
     stops: Stops = "faults"
     explains: tuple[Reason, ...] = ()
     about: About = "cluster"
@@ -90,18 +90,17 @@ def rule(
     manual: str = "",
     in_use: InUse | None = None,
     *,
-    alerts: bool = False,
     stops: Stops = "faults",
     explains: Iterable[Reason] = (),
     about: About = "cluster",
 ) -> Callable[[Find], Rule]:
-    """Make a rule of a function. By default only an error alerts, and it stops each fault."""
+    """Make a rule of a function. By default an error stops each fault on an existing cluster."""
 
     def make(find: Find) -> Rule:
         title, what, instead = (" ".join(p.split()) for p in (find.__doc__ or "").split("\n\n"))
         name = find.__name__.replace("_", "-")
         plain = Rule(name, severity, title, what, instead, manual, find, in_use)
-        return replace(plain, alerts=alerts, stops=stops, explains=(*explains,), about=about)
+        return replace(plain, stops=stops, explains=(*explains,), about=about)
 
     return make
 

@@ -15,7 +15,7 @@ def hits_of(drifts: Iterable[Drift]) -> Hits:
     yield from ((one.place, one.text, {"NODE": one.node, **one.names}) for one in drifts)
 
 
-@rule("warning", alerts=True, explains=["quorum"])
+@rule("warning", explains=["quorum"])
 def corosync_not_reloaded(site: Site) -> Hits:
     """Corosync runs with other values than corosync.conf has.
 
@@ -28,7 +28,7 @@ def corosync_not_reloaded(site: Site) -> Hits:
     yield from hits_of(corosync.not_loaded(site))
 
 
-@rule("error", alerts=True)
+@rule("error")
 def ring_name_unknown(site: Site) -> Hits:
     """A node cannot resolve the name of a ring in corosync.conf.
 
@@ -39,7 +39,7 @@ def ring_name_unknown(site: Site) -> Hits:
     yield from hits_of(corosync.unknown_names(site))
 
 
-@rule("error", alerts=True, explains=["quorum"])
+@rule("error", explains=["quorum"])
 def votes_not_of_nodes(site: Site) -> Hits:
     """The running Corosync expects other votes than the nodes and the quorum device have.
 
@@ -58,7 +58,7 @@ def votes_not_of_nodes(site: Site) -> Hits:
             yield tally.place, text, {"VOTES": str(wanted)}
 
 
-@rule("error", alerts=True, explains=["quorum"])
+@rule("error", explains=["quorum"])
 def quorum_device_silent(site: Site) -> Hits:
     """The quorum device gives a node no vote.
 
@@ -73,7 +73,7 @@ def quorum_device_silent(site: Site) -> Hits:
             yield tally.device_place or tally.place, text, {"NODE": node}
 
 
-@rule("warning", alerts=True, explains=["promotion"])
+@rule("warning", explains=["promotion"])
 def drbd_not_adjusted(site: Site) -> Hits:
     """DRBD runs with other options than its files have.
 
@@ -85,7 +85,7 @@ def drbd_not_adjusted(site: Site) -> Hits:
     yield from hits_of(drbd.not_loaded(site))
 
 
-@rule("warning", alerts=True)
+@rule("error")
 def replicas_unequal(site: Site) -> Hits:
     """Two replicas are up to date, and yet differ: a verification has found that.
 
@@ -97,7 +97,7 @@ def replicas_unequal(site: Site) -> Hits:
     yield from hits_of(drbd.unequal_blocks(site))
 
 
-@rule("error", alerts=True)
+@rule("error")
 def drbd_module_missing(site: Site) -> Hits:
     """The kernel that boots next lacks DRBD's module, or has another major version of it.
 
@@ -109,7 +109,7 @@ def drbd_module_missing(site: Site) -> Hits:
     yield from hits_of(boot.drbd_module(site))
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def unit_not_enabled(site: Site) -> Hits:
     """A node does not start at its boot what it needs in the cluster.
 
@@ -120,7 +120,7 @@ def unit_not_enabled(site: Site) -> Hits:
     yield from hits_of(boot.not_enabled(site))
 
 
-@rule("note")
+@rule("warning")
 def cluster_started_by_hand(site: Site) -> Hits:
     """Pacemaker starts at the boot of no node.
 
@@ -132,7 +132,7 @@ def cluster_started_by_hand(site: Site) -> Hits:
     yield from hits_of(boot.started_by_hand(site))
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def versions_differ(site: Site) -> Hits:
     """A part of the stack is older on one node than on another.
 
@@ -144,7 +144,7 @@ def versions_differ(site: Site) -> Hits:
     yield from hits_of(nodes.other_versions(site))
 
 
-@rule("error", alerts=True)
+@rule("error")
 def daemon_stopped(site: Site) -> Hits:
     """Corosync, Pacemaker or SBD does not run on a node.
 
@@ -157,7 +157,7 @@ def daemon_stopped(site: Site) -> Hits:
     yield from hits_of(nodes.stopped_daemons(site))
 
 
-@rule("error", alerts=True, explains=["fencing"])
+@rule("error", explains=["fencing"])
 def sbd_disk_unreadable(site: Site) -> Hits:
     """A node cannot read the header on a disk of SBD.
 
@@ -169,7 +169,7 @@ def sbd_disk_unreadable(site: Site) -> Hits:
     yield from hits_of(nodes.sbd_disks(site))
 
 
-@rule("warning", alerts=True)
+@rule("error")
 def sbd_timeouts_differ(site: Site) -> Hits:
     """The timeouts of SBD contradict each other.
 
@@ -181,7 +181,7 @@ def sbd_timeouts_differ(site: Site) -> Hits:
     yield from hits_of(nodes.sbd_timeouts(site))
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def disk_full(site: Site) -> Hits:
     """A file system of a node is full.
 
@@ -197,7 +197,7 @@ def _loses_disk(site: Site) -> Severity:
     return "error" if resources.lose_disks(site) else "warning"
 
 
-@rule("warning", in_use=_loses_disk, alerts=True)
+@rule("warning", in_use=_loses_disk)
 def guest_not_as_defined(site: Site) -> Hits:
     """A VM runs with other disks, networks or memory than its definition has.
 
@@ -210,7 +210,7 @@ def guest_not_as_defined(site: Site) -> Hits:
     yield from hits_of(resources.not_as_defined(site))
 
 
-@rule("warning", alerts=True, explains=["unreached"])
+@rule("error", explains=["unreached"])
 def bridge_not_connected(site: Site) -> Hits:
     """The bridge of a VM leads nowhere on one node.
 
@@ -221,7 +221,7 @@ def bridge_not_connected(site: Site) -> Hits:
     yield from hits_of(resources.loose_bridges(site))
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def file_differs_on_node(site: Site) -> Hits:
     """A server's configuration, a resource agent or Corosync's key is not the same on all nodes.
 

@@ -31,7 +31,7 @@ def _place_of(site: Site, node: str) -> Place:
     return site.cib.at(next(states, site.cib.root))
 
 
-@rule("error", alerts=True)
+@rule("error")
 def stop_failed(site: Site) -> Hits:
     """The stop of a resource has failed.
 
@@ -48,7 +48,7 @@ def stop_failed(site: Site) -> Hits:
             yield place, text, {"ID": failure.resource}
 
 
-@rule("error", alerts=True, explains=["standby"])
+@rule("error", explains=["standby"])
 def node_unclean(site: Site) -> Hits:
     """A node is unclean: it is lost or has failed, and is not fenced yet.
 
@@ -63,7 +63,7 @@ def node_unclean(site: Site) -> Hits:
         yield _place_of(site, node), f"{node}: {why}", {"NODE": node}
 
 
-@rule("error", alerts=True)
+@rule("error")
 def resource_runs_twice(site: Site) -> Hits:
     """A resource for one node is active on several.
 
@@ -80,7 +80,7 @@ def resource_runs_twice(site: Site) -> Hits:
             yield resource.place, f"{name} on {' and '.join(nodes)}"
 
 
-@rule("warning", alerts=True, explains=["quorum", "standby"])
+@rule("warning", explains=["quorum", "standby"])
 def node_offline(site: Site) -> Hits:
     """A node is offline.
 
@@ -91,7 +91,7 @@ def node_offline(site: Site) -> Hits:
     yield from ((_place_of(site, node), node) for node in _moment(site).offline)
 
 
-@rule("warning", alerts=True, explains=["quorum"])
+@rule("error", explains=["quorum"])
 def quorum_lost(site: Site) -> Hits:
     """The node that wrote this CIB has no quorum.
 
@@ -104,7 +104,7 @@ def quorum_lost(site: Site) -> Hits:
         yield site.cib.at(site.cib.root), "have-quorum is 0"
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def operation_failed(site: Site) -> Hits:
     """An operation of a resource has failed, and nobody has cleaned that up.
 
@@ -119,7 +119,7 @@ def operation_failed(site: Site) -> Hits:
             yield place, text, {"ID": failure.resource}
 
 
-@rule("warning", alerts=True, explains=["promotion"])
+@rule("error", explains=["promotion"])
 def replica_out_of_sync(site: Site) -> Hits:
     """A DRBD replica is not in sync.
 
@@ -134,7 +134,7 @@ def replica_out_of_sync(site: Site) -> Hits:
             yield copy.place, f"{ids.get(name, name)}: {copy.who} {copy.state}"
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def status_shows_trouble(site: Site) -> Hits:
     """The output of crm_mon, pcs or Corosync shows a cluster that is not healthy.
 

@@ -13,7 +13,7 @@ def _leaves_unfenced(site: Site) -> Severity:
     return "error" if is_cause else "warning"
 
 
-@rule("warning", in_use=_leaves_unfenced, alerts=True, explains=["fencing"])
+@rule("warning", in_use=_leaves_unfenced, explains=["fencing"])
 def fence_device_unreachable(site: Site) -> Hits:
     """A node that would have to fence gets no status from the fence device, or a wrong one.
 
@@ -28,7 +28,7 @@ def fence_device_unreachable(site: Site) -> Hits:
             yield answer.place, text, {"NODE": answer.asker, "DEVICE": answer.device}
 
 
-@rule("warning", alerts=True)
+@rule("warning")
 def last_fencing_failed(site: Site) -> Hits:
     """The last attempt to fence a node has failed.
 
@@ -42,7 +42,7 @@ def last_fencing_failed(site: Site) -> Hits:
             yield last.place, f"{node}, at {last.when}", {"NODE": node}
 
 
-@rule("error", alerts=True, explains=["start"])
+@rule("error", explains=["start"])
 def start_would_fail(site: Site) -> Hits:
     """A server would not start on a node that may run it.
 
@@ -55,7 +55,7 @@ def start_would_fail(site: Site) -> Hits:
         yield place, text, {"NODE": one.node, "ID": one.resource.id}
 
 
-@rule("error", alerts=True, explains=["unreached"])
+@rule("error", explains=["unreached"])
 def clients_locked_out(site: Site) -> Hits:
     """Clients would not reach a service on a node that may run it.
 

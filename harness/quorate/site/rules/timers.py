@@ -26,7 +26,7 @@ def drbd_timeouts_contradict(site: Site) -> Hits:
             yield (wait or connect or ping).place, text
 
 
-@rule("note", "Pacemaker promotes a replica before")
+@rule("warning", "Pacemaker promotes a replica before")
 def lost_peer_noticed_late(site: Site) -> Hits:
     """DRBD misses a lost peer later than Corosync does.
 
@@ -43,7 +43,7 @@ def lost_peer_noticed_late(site: Site) -> Hits:
             yield one["ping-int"].place, one.stated("ping-int")
 
 
-@rule("warning", "A guest stays down when Pacemaker is stopped")
+@rule("error", "A guest stays down when Pacemaker is stopped")
 def handler_outlasts_promotion(site: Site) -> Hits:
     """DRBD's fence-peer handler may wait for as long as a promotion may take, or longer.
 
@@ -81,7 +81,7 @@ def _fenced_after_s(site: Site) -> float:
     return _lost_after_s(site) + priority_s + max(waits, default=0)
 
 
-@rule("warning")
+@rule("error")
 def handler_ends_before_fencing(site: Site) -> Hits:
     """DRBD's fence-peer handler gives up before the peer can have been fenced.
 
@@ -98,7 +98,7 @@ def handler_ends_before_fencing(site: Site) -> Hits:
             yield one.handler.place, text, {"SECONDS": f"{needed_s + 30:.0f}"}
 
 
-@rule("warning")
+@rule("error")
 def promotion_ends_before_drbd(site: Site) -> Hits:
     """A promotion times out before DRBD misses the lost primary.
 
@@ -114,7 +114,7 @@ def promotion_ends_before_drbd(site: Site) -> Hits:
                 yield link["ping-int"].place, f"{replica.id}: {wait_s:g} s (limit {limit_s:g} s)"
 
 
-@rule("warning")
+@rule("error")
 def quorum_device_timeouts_contradict(site: Site) -> Hits:
     """Corosync does not wait long enough for the vote of the quorum device.
 

@@ -203,8 +203,8 @@ def handler_misreads_cib(site: Site) -> Hits:
     writes meanwhile, and promotes nothing. Debian 12 and 13 have drbd-utils 9.22.
 
     With DRBD 8.4, type `quorate fence-peer > FILE`, on each node `install FILE /usr/local/sbin/`,
-    and write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. With any DRBD, it is enough
-    to install drbd-utils 9.28 or later. Then test a power cut.
+    and write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. With DRBD 9, install
+    drbd-utils 9.28 or later. Then test a power cut.
     """
     for link in replication.links(site) if versions.drbd_utils(site) < READS_THEM else ():
         if link.fences and re.search(r"/crm-fence-peer(\.9)?\.sh$", link.word("fence-peer")):

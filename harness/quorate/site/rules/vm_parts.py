@@ -14,7 +14,7 @@ def _hits(parts: Iterable[Part]) -> Hits:
         yield part.place, f"{part.guest.id}: {part.label}", names
 
 
-@rule("warning", alerts=True)
+@rule("error")
 def disk_stays_behind(site: Site) -> Hits:
     """No resource moves a disk of a VM to another node.
 
@@ -22,21 +22,21 @@ def disk_stays_behind(site: Site) -> Hits:
     data, and nothing reports it.
 
     Put the disk on a DRBD volume or on a file system of the cluster, and write its new path in
-    FILE. If all nodes share this storage without Pacemaker, switch this rule off for the VM.
+    FILE. If all nodes share this storage without Pacemaker, accept this risk for the VM.
     """
     below = {disk.value for drbd in site.drbds for disk in drbd.all("disk")}  # another rule's
     parts = vm_parts.at_risk(site, "stays", "data", "file")
     yield from _hits(part for part in parts if part.need.name not in below)
 
 
-@rule("warning")
+@rule("error")
 def device_stays_behind(site: Site) -> Hits:
     """A VM uses hardware or an address of its node.
 
     After a failover the VM does not start, or it gets whichever device has that address there.
 
     Take the device out of FILE, or reach it over the network. Let a console listen on 127.0.0.1.
-    If each node has such a device at the same address, switch this rule off for the VM.
+    If each node has such a device at the same address, accept this risk for the VM.
     """
     yield from _hits(vm_parts.at_risk(site, "stays", "device"))
 
@@ -69,10 +69,10 @@ def tpm_state_deleted(site: Site) -> Hits:
 
 def _loses_keys(site: Site) -> Severity:
     parts = vm_parts.at_risk(site, "stays", "state")
-    return "warning" if any(part.need.element.tag == "tpm" for part in parts) else "note"
+    return "error" if any(part.need.element.tag == "tpm" for part in parts) else "warning"
 
 
-@rule("warning", in_use=_loses_keys)
+@rule("error", in_use=_loses_keys)
 def firmware_state_stays_behind(site: Site) -> Hits:
     """The TPM state or the UEFI variables of a VM are on one node.
 

@@ -106,7 +106,7 @@ def watchdog_margin_short(site: Site) -> Hits:
         yield option.place, f"{option}, with a token of {site.corosync.token_ms} ms", _enough(site)
 
 
-@rule("warning")
+@rule("error")
 def watchdog_before_quorum_device(site: Site) -> Hits:
     """The watchdog runs out before the quorum device must have voted.
 
@@ -126,7 +126,7 @@ def watchdog_before_quorum_device(site: Site) -> Hits:
                 yield place, f"{seconds:g} s, with a sync_timeout of {sync_s:g} s"
 
 
-@rule("warning", explains=["fencing"])
+@rule("error", explains=["fencing"])
 def sbd_outlasts_fencing(site: Site) -> Hits:
     """SBD needs as long as a fencing may take, or longer.
 

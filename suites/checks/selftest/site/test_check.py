@@ -114,18 +114,6 @@ def test_the_severity_decides_the_exit_status(tmp_path, quorate, level, status):
 
 
 @pytest.mark.parametrize(
-    "edit",
-    [
-        "mail.xml | | <!-- quorate: ignore cache-unsafe: swap -->",
-        ".quorate-ignore | | cache-unsafe: swap",
-    ],
-)
-def test_a_rule_is_switched_off_with_a_reason(tmp_path, quorate, edit):
-    done = quorate("check", "--no-forecast", edited(tmp_path, EDITS[3], edit))
-    assert (done.code, "Switched off: cache-unsafe: swap\n" in done.out) == (Exit.OK, True)
-
-
-@pytest.mark.parametrize(
     ("text", "way_out"),
     [
         ("milk, eggs", "cibadmin -Q"),

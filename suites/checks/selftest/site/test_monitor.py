@@ -13,8 +13,6 @@ from quorate.site.collect.collect import Visit, as_files
 from quorate.site.monitor import monitor
 from quorate.site.monitor.monitor import Status
 from quorate.site.remedy import filled
-from quorate.site.rules import boot, lacking, running, state, survivor
-from quorate.site.rules.rule import Rule
 from quorate.site.site import Site
 
 from suites.checks.selftest.manual import sample
@@ -105,11 +103,10 @@ def test_an_acknowledgement_covers_its_rule_and_subject_only(call, tmp_path, lin
     assert (done.code, done.out.split()[1]) == (status, Status(status).name)
 
 
-def test_only_strict_alerts_for_the_design():
-    read = visits("*/bridges/ifcfg-br-lan | ALL | STP=on")
-    health = monitor.judged(read)
-    assert (health.status, "1 warning about its design" in site_monitor.line(health)) == (0, True)
-    assert monitor.judged(read, strict=True).status == Status.WARNING
+def test_each_warning_alerts_and_with_strict_each_note():
+    assert monitor.judged(visits("*/bridges/ifcfg-br-lan | ALL | STP=on")).status == Status.WARNING
+    read = visits("*/etc/drbd.d/*.res | split-brain | # split-brain")
+    assert [monitor.judged(read, strict=one).status for one in (False, True)] == [0, 1]
 
 
 @pytest.mark.parametrize(
@@ -234,15 +231,6 @@ def test_a_name_in_a_file_is_only_an_argument_on_the_nodes():
 )
 def test_a_name_in_a_remedy_is_one_word(name, text):
     assert filled("Type `rm ID` and `edit '<x id=\"ID\"/>'`. Done.", {"ID": name}) == text
-
-
-def test_each_warning_about_the_state_of_the_nodes_alerts():
-    rules = (
-        one for module in (boot, lacking, running, state, survivor) for one in vars(module).values()
-    )
-    warnings = [one for one in rules if isinstance(one, Rule) and one.severity == "warning"]
-    assert warnings
-    assert [one.name for one in warnings if not one.alerts] == []
 
 
 def test_the_manual_shows_real_output(call):
