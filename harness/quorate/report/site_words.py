@@ -12,6 +12,7 @@ from quorate.site.forecast.simulation import State
 from quorate.site.forecast.transition import Action
 from quorate.site.pacemaker import storage_dependencies
 from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.rules.fence_devices import fence_device_shares_power
 from quorate.site.secrets import device
 from quorate.site.site import Site
 from quorate.site.takeover import vm_parts
@@ -253,14 +254,15 @@ def conclusion(checked: Checked) -> str:
         if down or cut.unfenced:
             what = f"{named(down)} will be down" if down else "nobody fences it"
             return f"If {cut.nodes[0]} loses power, {what}."
-    if errors := [one.rule.name for one in checked.of("error")]:
-        return f"Do not rely on a failover before you fix {named(errors)}."
-    if not any(fate.what in ("starts", "promoted") for cut in cuts for fate in cut.fates):
-        return "No resource changes its node when a node loses power."
     for cut in cuts:
         alarms = (line for line in outcome(replace(cut, shares_power=False)) if is_alarm(line))
         if alarm := next(alarms, ""):
             return f"The failover of {cut.nodes[0]} is at risk: {alarm}."
+    told_last = fence_device_shares_power.name
+    if errors := [one.rule.name for one in checked.of("error") if one.rule.name != told_last]:
+        return f"Do not rely on a failover before you fix {named(errors)}."
+    if not any(fate.what in ("starts", "promoted") for cut in cuts for fate in cut.fates):
+        return "No resource changes its node when a node loses power."
     if any(cut.fencing == "unknown" for cut in cuts):
         return "Each node's resources fail over if its fencing works, which the files do not show."
     if disks := [part.label for part in vm_parts.maybe_shared(checked.site)]:

@@ -13,7 +13,6 @@ from typing import Any
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.paths import project_at
-from quorate.plan import plain_yaml
 from quorate.risks.risk import Risk, never_accepted
 
 NAME = "accepted-risks.yml"
@@ -56,6 +55,8 @@ def parse_risks(text: str, name: str) -> list[Risk]:
     Raises:
         InputError: the text has a mistake.
     """
+    from quorate.plan import plain_yaml  # a check without this file starts sooner without YAML
+
     try:
         entries = plain_yaml.parse(text)
     except plain_yaml.NotPlain as error:
@@ -84,6 +85,8 @@ def append_risks(file: Path, risks: Iterable[Risk]) -> None:
 
 
 def _text_of(file: Path) -> str:
+    from quorate.plan import plain_yaml
+
     try:
         return plain_yaml.read_text(file)
     except plain_yaml.NotPlain as error:
@@ -97,6 +100,8 @@ def _entry(risk: Risk, indent: str) -> str:
 
 
 def _as_yaml(value: object) -> str:
+    from quorate.plan import plain_yaml
+
     if not isinstance(value, str):
         return str(value)
     is_plain = re.fullmatch(r"[^\W\d_][\w ,.@-]*", value) and plain_yaml.parse(value) == value

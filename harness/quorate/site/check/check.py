@@ -191,7 +191,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
             broken += _judged(checked, rule)
         except tools.Failed as error:
             checked.note_failure(error)
-    broken.sort(key=lambda one: SEVERITIES.index(one[0].severity))
+    broken.sort(key=lambda one: (SEVERITIES.index(one[0].severity), one[0].about == "forecast"))
     for rule, hits in broken:
         spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
         checked.findings += _by_risk(rule, spots, risks, checked.secrets)

@@ -41,6 +41,7 @@ COMMANDS = {
 }
 """The command behind an output, where its name does not tell."""
 UNASKED = {"volume": "its storage pool", "network disk on": "its disk on the network"}
+NOT_READ = "was not read; name it among the hosts"
 AS_ROOT = "collect as root, or with --sudo"
 
 
@@ -91,7 +92,7 @@ def gaps(site: Site) -> Iterator[Remark]:
     for node in site.nodes if site.running else ():
         if node not in site.running:
             place = site.cib.nodes.get(node, site.options).place
-            yield Remark(place, f"{node} was not read; name it among the hosts")
+            yield Remark(place, f"{node} {NOT_READ}")
             continue
         for resource in site.resources:
             unknown = [*unmet_requirements.unasked(site, resource, node)]

@@ -1,14 +1,18 @@
 """`quorate monitor`: whether a running cluster would fail over now, as one of four statuses."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
 from quorate.risks.risk import Risk
 from quorate.site.check import subjects
 from quorate.site.check.check import BrokenRule, Checked, check
 from quorate.site.collect.collect import HERE, Login, Visit, as_files, fetch
+from quorate.site.coverage import unanswered_probes
 from quorate.site.rules.running import not_seen
+from quorate.site.rules.vm_parts import vm_part_unknown
+from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
 
 
 class Status(IntEnum):
@@ -82,15 +86,22 @@ def judged(visits: list[Visit], risks: Sequence[Risk] = (), *, strict: bool = Fa
         files.risks += risks
         health.checked = checked = check(files, forecast=False)
         health.alerts += _of_files(checked, read)
-        others = {*checked.site.nodes} - checked.site.running.keys()
+        # A node alone reads no other, and a silent one has its own alert.
         is_told = any(visit.error or visit.host == HERE for visit in visits)
+        told = {*_of_unread_nodes(checked.site)} if is_told else set()
         for finding in checked.findings:
-            alerts = _of_finding(finding, strict=strict)
-            # A node alone reads no other, and a silent one has its own alert.
-            told = others if is_told and finding.rule.name == not_seen.name else set()
-            health.alerts += (one for one in alerts if one.subject not in told)
+            spots = (one for one in finding.remarks if (finding.rule.name, one.text) not in told)
+            health.alerts += _of_finding(replace(finding, remarks=(*spots,)), strict=strict)
     health.alerts.sort(key=lambda one: (ORDER.index(one.status), one.is_sequel))
     return health
+
+
+def _of_unread_nodes(site: Site) -> Iterator[tuple[str, str]]:
+    """Yield the rule and the text of each finding that only says that a node was not read."""
+    for node in {*site.nodes} - site.running.keys():
+        yield not_seen.name, f"{node} {unanswered_probes.NOT_READ}"
+        parts = (part for part in vm_parts.every(site) if part.need.probe)
+        yield from ((vm_part_unknown.name, f"{part.guest.id}: {part.label}") for part in parts)
 
 
 def _of_visit(visit: Visit) -> Alert:

@@ -109,7 +109,7 @@ def test_a_file_that_nothing_could_read_is_no_pass(tmp_path, quorate, monkeypatc
 
 @pytest.mark.parametrize(("level", "status"), [("error", 0), ("note", 1), ("never", 0)])
 def test_the_severity_decides_the_exit_status(tmp_path, quorate, level, status):
-    folder = edited(tmp_path, EDITS[2])
+    folder = edited(tmp_path, EDITS[1], EDITS[4])
     assert quorate("check", folder, "--no-forecast", f"--fail-on={level}").code == status
 
 
@@ -184,7 +184,7 @@ def test_the_page_begins_with_the_errors_and_needs_no_library_of_the_lab(tmp_pat
     assert "lxml" in imported
     assert not imported & {"libvirt", "psutil", "pytest", "ruamel", "scipy", "vl_convert", "fabric"}
     page = html.parse(file).find(".//main")
-    assert page.findtext(".//h1").startswith("Cluster example: 1 error")
+    assert page.findtext(".//h1").startswith("Cluster example: 3 errors")
     assert page.find(".//h3").text_content().startswith("Error")
     assert any(one.text.startswith("Down") for one in page.iterfind(".//b[@class='fail']"))
     assert "cibadmin -Q" in [one.text for one in page.iter("code")]

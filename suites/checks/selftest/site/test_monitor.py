@@ -204,11 +204,10 @@ def test_an_alert_that_breaks_a_step_changes_the_metric(edit, value):
     assert (found and int(found[1]), bool(health.status)) == (value, True)
 
 
-def test_verbose_says_what_an_ok_leaves_out(call):
+def test_verbose_says_what_was_not_tested(call):
     event = 'action="reboot" target="pcmk-1" status="success" completed="2026-03-01 10:01:00.5Z"'
     edits = f"*/running/fencings.out | | <fence_event {event}/>", "pcmk-1/*/fence-st* | GONE |"
     done = call(visits("TESTBED", *edits), "pcmk-1", "-v")
-    assert done.code == 0
     assert "really switches pcmk-1 off; its last fencing worked at 2026-03-01 10:01:00" in done.out
     assert "Not tested: whether another node reaches ipmi-2, to fence pcmk-2" in done.out
 

@@ -10,6 +10,7 @@ NODES, PRIMARIES = ("alpha", "bravo", "arbiter"), {"web": "alpha", "shop": "brav
 FILE = """resource {name} {{
 device minor {minor}; meta-disk internal;
 options {{ quorum majority; on-no-quorum suspend-io; }}
+net {{ ko-count 3; ping-int 1; }} disk {{ c-min-rate 30M; }}
 on alpha {{ node-id 0; disk /dev/vg_guests/{name}; address 10.77.1.11:779{minor}; }}
 on bravo {{ node-id 1; disk /dev/vg_guests/{name}; address 10.77.1.12:779{minor}; }}
 on arbiter {{ node-id 2; disk none; address 10.77.1.13:779{minor}; }}

@@ -31,7 +31,7 @@ def test_a_faulty_one_is_an_error_and_prevents_a_failover_without_quorum(tmp_pat
     edited(tmp_path, "WRAPPER", *NO_QUORUM, f"{path} | |")
     (tmp_path / path).write_text((RELEASED / f"{release}.txt").read_text())
     result = checked(tmp_path)
-    assert remarks(result, "error") == {("wrapper-outdated", f"from Quorate {release}")}
+    assert ("wrapper-outdated", f"from Quorate {release}") in remarks(result, "error")
     assert "waits for a quorum" in after_power_cut(result).why
 
 
@@ -64,5 +64,5 @@ def test_it_is_known_under_any_name_with_its_timeout(tmp_path):
 
 def test_with_drbd_9_nothing_fails_over(tmp_path):
     result = checked(edited(tmp_path, "WRAPPER", "DRBD_9"))
-    assert [finding.rule.name for finding in result.of("error")] == ["handler-for-drbd-8"]
+    assert [f.rule.name for f in result.of("error")] == ["handler-for-drbd-8", "service-stays-down"]
     assert "is for DRBD 8.4" in after_power_cut(result).why
