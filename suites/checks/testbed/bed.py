@@ -16,6 +16,11 @@ from ruamel.yaml import YAML
 from suites.checks.testbed.rack import BMC_PASSWORD, HERE, NET
 
 QUORATE = Path(sys.executable).with_name("quorate")
+USUAL = (
+    "fence-device-shares-power", "cluster-started-by-hand", "fencing-gives-up", "one-ring",
+    "corosync-killable", "cpu-weight-missing", "node-hangs-without-memory", "network-not-watched",
+)  # fmt: skip
+"""What `quorate check` finds in each cluster of the test bed."""
 AS_FOUND, NOT_AS_FOUND = "The cluster is as found", "The cluster is NOT as found"
 BAD_INCLUDE = "ssh {} 'echo Include /etc/apache2/missing.conf >>/etc/apache2/apache2.conf'"
 UNIT = """for node in pcmk-1 pcmk-2; do
@@ -80,6 +85,8 @@ class Bed:
     def __init__(self, rack, folder):
         self.rack, self.folder = rack, folder
         self.inventory = json.loads((rack.folder / "inventory.yml").read_text())
+        entries = (f"- {{rule: {rule}, reason: pcs leaves it so, by: the test}}" for rule in USUAL)
+        (folder / "accepted-risks.yml").write_text("\n".join(entries))
 
     def vary(self, *commands):
         """Change the cluster, and wait until Pacemaker has acted."""

@@ -4,7 +4,7 @@ from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.rule import Hit, Hits, rule
 from quorate.site.site import Site
 
 
@@ -37,7 +37,8 @@ def fence_race(site: Site) -> Hits:
         seconds = f"{delayed.params['pcmk_delay_base'].seconds() + 15:.0f}"
         names = {"DEVICE": delayed.id, "SECONDS": seconds} if len(devices) > 1 else {}
         for one in devices if all(map(_races, devices)) else ():
-            yield one.params["delay"].place, f"{one.id}: {max(delays):g} s", names
+            unless = "" if site.cib.whole else "unless the rest of the configuration has a delay"
+            yield Hit(one.params["delay"].place, f"{one.id}: {max(delays):g} s", names, (), unless)
 
 
 def _first_level(site: Site, node: str) -> list[Resource]:

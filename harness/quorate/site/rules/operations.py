@@ -26,7 +26,8 @@ def monitor_missing(site: Site) -> Hits:
     Add `op monitor interval=30s timeout=60s`.
     """
     for one in (one for one in site.resources if not one.monitors and "sbd" not in one.type):
-        yield Hit(one.place, one.id, unless="a fencing needs none" * one.is_fence_device)
+        unless = "" if site.cib.whole else "unless the rest of the configuration adds one"
+        yield Hit(one.place, one.id, unless="it fences without" if one.is_fence_device else unless)
 
 
 @rule("error")

@@ -7,7 +7,8 @@ from suites.checks.selftest.site.example import EXAMPLE
 
 NODES = ("east", "west")
 CRM = """
-primitive disk-{vm} ocf:linbit:drbd params drbd_resource={vm} op monitor interval=29s role=Promoted
+primitive disk-{vm} ocf:linbit:drbd params drbd_resource={vm} \\
+    op monitor interval=29s role=Promoted op promote interval=0 timeout=120s
 clone disks-{vm} disk-{vm} meta promotable=true notify=true
 primitive vm-{vm} VirtualDomain params config=/etc/guests/{vm}.xml op monitor interval=30s
 colocation {vm}-on-disk inf: vm-{vm} disks-{vm}:Promoted
@@ -31,6 +32,7 @@ def company(place, vms, *edits, node_gib=0):
     texts["crm.txt"] = "property stonith-enabled=true\nrsc_defaults resource-stickiness=200\n"
     for number, node in enumerate(NODES, start=1):
         device = f"stonith:fence_apc params ip=192.0.2.20{number} plug=1 pcmk_host_list={node}"
+        device += " pcmk_delay_base=1" * (number == 1)
         texts["crm.txt"] += f"node {number}: {node}{room}\nprimitive fence-{node} {device}\n"
     for number, (vm, gib) in enumerate(vms.items()):
         texts["crm.txt"] += CRM.format(vm=vm, node=NODES[number % 2])
