@@ -31,3 +31,8 @@ def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str, of: 
             fix = evidence.inputs.hide_known(filled(rule.instead, remark.names), site)
             return configured(text, remark.place, f"{fix} See `quorate rules {rule.name}`.")
     return Chain()
+
+
+def advised(rule: str) -> str:
+    """Return the fix of `rule` in general, for a mistake that the logs show and no file."""
+    return f"{RULES[rule].instead} See `quorate rules {rule}`."

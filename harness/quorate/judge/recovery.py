@@ -18,6 +18,14 @@ from quorate.storage.catalogue import (
 )
 
 Step = Literal["detection", "fencing", "stop", "promotion", "start", "answer"]
+STEPS: dict[str, Step] = {
+    "membership": "detection",
+    "fenced": "fencing",
+    "promoted": "promotion",
+    "started": "start",
+    "answer": "answer",
+}
+"""The step of a failover, by the moment that ends it."""
 NOWHERE = "Pacemaker's scheduler can place {guest} nowhere"
 NO_DEVICE = "no fence device covers {node}"
 """Why a wait was given up."""

@@ -7,9 +7,11 @@ import re
 import tarfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
+from shlex import quote
 
 from quorate.plan.elements import Node
 from quorate.progress import log
+from quorate.survival.drbd_handler import WRAPPER_MARK
 from quorate.target.shell import Unreachable
 from quorate.target.target import Capability, Target
 
@@ -21,6 +23,8 @@ for guest in $(virsh list --name); do
 done"""
 """Shows three times where the processor of each guest is, and whether it is idle (HLT=1)."""
 
+WRAPPER = "/usr/local/sbin/fence-peer"
+
 # The last commands may hang in a broken cluster. A node is given up at its first time-out.
 COMMANDS = {
     "kernel": "dmesg",
@@ -28,6 +32,7 @@ COMMANDS = {
     "journal": "journalctl --no-pager -o short-precise -n 4000",
     "drbd": "cat /proc/drbd; ! grep -qs '^version: 9' /proc/drbd || drbdsetup status --verbose",
     "drbd-conf": "drbdadm dump 2>/dev/null | grep -v shared-secret",
+    "fence-peer": f"! grep -qs {quote(WRAPPER_MARK)} {WRAPPER} || cat {WRAPPER}",
     "corosync-conf": "grep -v '^[[:space:]]*key:' /etc/corosync/corosync.conf",
     "corosync-cmapctl": (
         r"corosync-cmapctl | grep -E '^(totem|quorum|nodelist)\.' | grep -v '^totem\.key '"

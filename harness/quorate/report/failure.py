@@ -8,22 +8,20 @@ from pathlib import Path
 from quorate.errors import Unmet, one_line
 from quorate.incident.chain import Chain
 from quorate.incident.trial.cause import Inquiry
-from quorate.incident.trial.injected import beyond_faults, faults_behind, used_up
+from quorate.incident.trial.delays import slow_step
+from quorate.incident.trial.injected import beyond_faults, faults_behind
 from quorate.incident.trial.own_vm import inside
 from quorate.incident.trial.recorded_evidence import evidence_of
 from quorate.incident.trial.running_state import broken_rules, differences, running_site
 from quorate.incident.trial.unmet import stays, unmet_of
-from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.known_gaps import only_closed
-from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.recovery import Recovery, Step, recovery
 from quorate.record.finding import Finding
-from quorate.record.journal_lines import confirmations
 from quorate.record.overload import hangs
 from quorate.record.timeline import Damaged, Record, read
-from quorate.report.limits import STEPS, missed
+from quorate.report.limits import missed
 from quorate.report.verdicts import told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import TIMELINE
@@ -31,7 +29,7 @@ from quorate.site.forecast.what_if import Scheduler
 from quorate.storage.catalogue import promoted
 
 GRAVEST = (
-    "I5 I1 I2 I7.copies I6 I3 I4 I10 I13 I12 assertion unended.reads expected I11 "
+    "I5 I1 I2 I7.copies I6 I3 I4 I10 I13 I12 assertion unended.reads unended.writes expected I11 "
     "limit.reads limit.writes limit"
 )
 """The order in which broken promises lead a statement. The later ones often follow from it."""
@@ -92,19 +90,19 @@ def state(
         cause = inquiry.of_outage(at)
         at = at if inquiry.shows(at) else None
         what = [*_still_out(judged), _stopped(record, at) if at else ""]
-    elif slow := _slow_step(judged, record, lead):
-        at, what = slow[0], [_broken(judged, lead, unmet), slow[1]]
-        cause = inquiry.of_delay(at)
+    elif slow := slow_step(judged, record, lead):
+        at, cause = slow.at, inquiry.of_delay(slow)
+        what = [_broken(judged, lead, unmet), "" if lead.is_of("limit.phase") else str(slow)]
     else:
         what = [_broken(judged, lead, unmet), *_suffered(judged, lead)]
         cause = inquiry.of_promise(lead)
-    faults, cause = faults_behind(record, lead), inside(record, judged, lead, cause)
-    lack = inquiry.overfull(lead) or used_up(record, lead, evidence, test) or inquiry.delayed(lead)
-    cause = beyond_faults(lack or _beyond_lead(cause, lead), faults, evidence)
+    faults, lack = faults_behind(record, lead), inquiry.overriding(lead, test)
+    cause = lack or _beyond_lead(inside(record, judged, lead, cause), lead)
+    cause = beyond_faults(cause, faults, evidence)
     noted = "" if cause or stay else next(_noted(judged, record, lead), "")
     is_own_reason = lead.is_of("expected") and not unmet
     return Statement(
-        what=one_line(" ".join(filter(None, what))),
+        what=one_line(" ".join(filter(None, [*what, *inquiry.stayed_down()]))),
         step=at.step if at else "",
         fault=one_line("; ".join(dict.fromkeys(one.fault for one in faults))),
         cause=one_line(cause.sentence if cause else noted),
@@ -182,7 +180,7 @@ def _still_out(judged: Judgement) -> Iterator[str]:
         if one.is_of("unended.reads"):
             yield f"{one.subject} did not come back within {length_s:.0f} s."
         else:
-            yield f"{guest} took no writes for {length_s:.0f} s."
+            yield f"{guest} took no writes for {length_s:.0f} s, and that outage never ended."
 
 
 def _suffered(judged: Judgement, lead: Finding) -> Iterator[str]:
@@ -203,29 +201,6 @@ def _stopped(record: Record, at: Recovery) -> str:
     if at.fenced:
         return f"{at.fenced} was fenced{', but' if at.step == 'promotion' else ' and'} {text}."
     return f"{re.sub('^the ', 'The ', text)}."
-
-
-def _slow_step(judged: Judgement, record: Record, lead: Finding) -> tuple[Recovery, str] | None:
-    """Return the step of a late recovery that missed its own limit, or else the longest one."""
-    service = (judged.writes if lead.is_of("limit.writes") else judged.reads).get(lead.subject)
-    timed = lead.is_of("limit.reads", "limit.writes", "limit.phase")
-    if not (timed and service and service.phases and (lead.value or 0) > (lead.limit or 0)):
-        return None
-    guest = guest_of(lead.subject)
-    lengths_s = {phase.phase.rpartition(" ")[2]: phase.length_s for phase in service.phases}
-    runs = sorted(running(record, guest), key=lambda span: span.first_s)
-    if not runs or sum(lengths_s.values()) <= (lead.limit or 0):
-        return None  # a later outage has missed the limit
-    boot_s = allowed_restart_s(lead)
-    unexcused_s = {end: s - boot_s if end == "answer" else s for end, s in lengths_s.items()}
-    late = [str(one.facts.get("phase")) for one in judged.broken if one.subject == guest]
-    end = max([one for one in late if one in lengths_s] or unexcused_s, key=unexcused_s.__getitem__)
-    if end not in STEPS or (end == "answer" and "started" not in lengths_s):
-        return None
-    step, lost = STEPS[end], [node for _, node in confirmations(record)]
-    node = (lost or [runs[0].node])[0] if step in ("detection", "fencing") else runs[-1].node
-    text = "" if lead.is_of("limit.phase") else f"The {step} took {lengths_s[end]:.1f} s."
-    return Recovery(guest, step, node), text
 
 
 def _noted(judged: Judgement, record: Record, lead: Finding) -> Iterator[str]:

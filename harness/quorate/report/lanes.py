@@ -6,11 +6,12 @@ from quorate.judge.measures.outage import Outage, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
 from quorate.judge.measures.spans import Span, primary, running
 from quorate.judge.measures.write_loss import stores_of
+from quorate.judge.recovery import STEPS
 from quorate.record.journal_lines import members_of, memberships, quorum_changes
 from quorate.record.power import off, suspended
 from quorate.record.timeline import Record
 from quorate.report.bars import Bar, Lanes
-from quorate.report.limits import STEPS, WHAT
+from quorate.report.limits import WHAT
 from quorate.storage.catalogue import promoted
 
 

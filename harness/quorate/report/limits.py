@@ -3,19 +3,10 @@
 from typing import NamedTuple, cast
 
 from quorate.judge.allowances import allowed_restart_s
-from quorate.judge.recovery import Step
 from quorate.record.finding import Finding
 from quorate.record.rules.promises import beside, with_restart
 from quorate.report.sentences import sentence
 
-STEPS: dict[str, Step] = {
-    "membership": "detection",
-    "fenced": "fencing",
-    "promoted": "promotion",
-    "started": "start",
-    "answer": "answer",
-}
-"""The step of a failover, by the moment that ends it."""
 WHAT = {
     "limit.reads": "longest outage",
     "limit.echoes": "longest time without a ping reply",

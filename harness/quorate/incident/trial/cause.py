@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
+from pathlib import Path
 
 from quorate.incident import words
 from quorate.incident.chain import Chain, configured, logged, not_found
@@ -9,19 +10,18 @@ from quorate.incident.course import outcomes
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.causes import why_late
 from quorate.incident.messages import Kind
-from quorate.incident.mistakes import mistake
 from quorate.incident.pacemaker.placement import why_down, why_kept
 from quorate.incident.ranking.novel import novel
 from quorate.incident.symptoms import chains
 from quorate.incident.trial.consoles import console_lines
-from quorate.incident.trial.drbd_causes import (
-    early_promotion,
-    early_start,
-    waiting_handler,
-)
+from quorate.incident.trial.delays import Delay, moved_back, why_detected_late
+from quorate.incident.trial.drbd_causes import early_promotion, early_start
+from quorate.incident.trial.handler_waits import waiting_handler
+from quorate.incident.trial.injected import used_up
 from quorate.incident.trial.mistakes import Mistakes, has_name, promise_text
 from quorate.incident.trial.recorded_evidence import RECORD
 from quorate.incident.trial.unmet import Stay, injected
+from quorate.incident.trial.usual import unusual_lines, without_usual
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery
@@ -31,8 +31,6 @@ from quorate.record.timeline import Record
 from quorate.site.forecast.what_if import needed_by
 from quorate.site.site import Site
 
-OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
-"""These log the test's own commands."""
 STOPS = (Kind.PLANNED, Kind.FAILED, Kind.NOT_FENCED)
 """The last of these is where a recovery has stopped."""
 
@@ -70,17 +68,25 @@ class Inquiry:
             cause = self._mistakes.mistake(
                 "monitor-missing role-not-monitored not-managed", at.guest
             )
-        if not cause and at.step == "promotion":
-            cause = waiting_handler(self.record, self.evidence, at) or cause
         return (
-            cause
+            without_usual(cause, self.evidence)
             or self._about(at.guest)
             or self._mistakes.unfenced()
             or self.diagnosed(at.guest)
+            or self._mistakes.preventing(at)
             or cause
         )
 
-    def overfull(self, broken: Finding) -> Chain:
+    def overriding(self, broken: Finding, test: Path) -> Chain:
+        """Return a cause that accounts for `broken` in whichever step the recovery was."""
+        return (
+            self._overfull(broken)
+            or used_up(self.record, broken, self.evidence, test)
+            or self._delayed(broken)
+            or waiting_handler(self.record, self.evidence, broken)
+        )
+
+    def _overfull(self, broken: Finding) -> Chain:
         """Return that a node's VMs did not fit into its memory, unless a fault has taken that."""
         record, may_follow = self.record, broken.is_of("unended", "limit", "expected", "I9", "I11")
         if not may_follow or any("memory" in str(fault.form) for fault in record.faults):
@@ -93,7 +99,7 @@ class Inquiry:
             return logged(f"{text}, so its OOM killer killed a VM", kill, fix)
         return Chain()
 
-    def delayed(self, broken: Finding) -> Chain:
+    def _delayed(self, broken: Finding) -> Chain:
         """Return a start-delay that is as long as a recovery was late, or longer."""
         guest = self.record.topology.guests.get(guest_of(broken.subject))
         is_late = broken.is_of("limit.reads", "limit.writes", "limit.echoes", "limit.phase")
@@ -126,12 +132,22 @@ class Inquiry:
         stops_s = (fact.at_s for kind in kinds for fact in evidence.all(kind, zero_s))
         broken_s = broken.until_s or broken.from_s or record.end_s
         at_s = cause.begin_s or max(stops_s, default=broken_s)
-        lines = [line for node in record.topology.nodes for line in evidence.lines(node)]
-        own = [line for line in lines if not line.program.startswith(OF_HARNESS)]
+        own = [*unusual_lines(record, evidence)]
         return [
             f"{line.at_s - zero_s:+.1f} s {line.node} {line.program}: {words.safe(evidence, line)}"
             for line in novel(own, (), replace(cause, silent_s=at_s), cause.links)
         ]
+
+    def stayed_down(self) -> list[str]:
+        """Return a sentence for each node whose Pacemaker had ended for good when the test did."""
+        last = {
+            line.node: line.text
+            for node in self.record.topology.nodes
+            for line in self.evidence.lines(node, until_s=self.record.observed_until_s)
+            if line.program == "pacemakerd"
+        }
+        down = (node for node, text in last.items() if "staying down" in text)
+        return [f"Pacemaker on {node} stopped, and stayed down." for node in down]
 
     def diagnosed(self, subject: str, node: str | None = None) -> Chain:
         """Return what was found on the nodes about a guest or a node, while the failure lasted."""
@@ -140,17 +156,16 @@ class Inquiry:
                 return configured(one.cause, RECORD, one.fix)
         return Chain()
 
-    def of_delay(self, at: Recovery) -> Chain:
+    def of_delay(self, delay: Delay) -> Chain:
         """Return why a step took too long."""
-        evidence, from_s = self.evidence, self.record.settled_s
+        evidence, from_s, at = self.evidence, self.record.settled_s, delay.at
         if at.step == "fencing" and (done := evidence.first(Kind.FENCED, from_s, node=at.node)):
             return why_late(evidence, done, from_s)
-        token = evidence.first(Kind.TOKEN_LOST, from_s)
-        if at.step == "detection" and token and "timed out" in token.line.text:
-            effect = words.quoted(evidence, token.line, "Lower `token` in corosync.conf.")
-            return effect.because(
-                mistake(evidence, self.running, "corosync-not-reloaded", of="token|consensus")
-            )
+        if at.step == "detection":
+            timers = why_detected_late(self.record, evidence, self.running, delay.took_s)
+            return timers or self._about(at.guest)
+        if back := moved_back(self.record, evidence, at.guest):
+            return back
         late = at.step == "answer" and (
             self._of_answer(at) or early_start(self.record, evidence, at)
         )
@@ -197,7 +212,8 @@ class Inquiry:
         record = self.record
         ends_s = [*filter(None, map(record.lifted_s, record.faults[-1:])), record.end_s]
         found = (c for end_s in ends_s for c in chains(self.evidence, record.settled_s, end_s))
-        return [chain for chain in found if not chain.intended and (chain.cause or chain.fix)]
+        own = (without_usual(chain, self.evidence) for chain in found if not chain.intended)
+        return [chain for chain in own if chain.cause or chain.fix]
 
     def _of_answer(self, at: Recovery) -> Chain:
         waits = [

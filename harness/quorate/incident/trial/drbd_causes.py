@@ -28,7 +28,6 @@ PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-l
 HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
 GONE = (Kind.OFF, Kind.FENCED, Kind.SHUTDOWN)
 INSTALL_HANDLER = "Install the script of `quorate fence-peer` there, and make it executable."
-CALLED = r"helper command: \S+ fence-peer \S+$"
 
 
 def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
@@ -55,18 +54,6 @@ def untrue_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
             )
             return logged(text, line, INSTALL_HANDLER)
     return Chain()
-
-
-def waiting_handler(record: Record, evidence: Evidence, at: Recovery) -> Chain:
-    """Return that a promotion has waited for DRBD's fence-peer handler until the test's end."""
-    name = f"drbd {record.topology.guests[at.guest].volume}: helper command: "
-    lines = [e for e in evidence.lines(at.node, until_s=record.observed_until_s) if name in e.text]
-    if not (lines and re.search(CALLED, lines[-1].text)):
-        return Chain()
-    waited_s = record.observed_until_s - lines[-1].at_s
-    text = f"DRBD's fence-peer handler on {at.node} had not ended after {waited_s:.0f} s"
-    fix = "Give the handler a shorter `--timeout`. See `quorate rules handler-outlasts-promotion`."
-    return logged(text, lines[-1], fix) if waited_s > NOTICE_S else Chain()
 
 
 def writes_wait_for_fencing(

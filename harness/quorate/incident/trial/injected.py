@@ -12,6 +12,7 @@ from quorate.incident.messages import Kind
 from quorate.incident.node.deaths import WHAT_ENDED
 from quorate.incident.resources.operations import CHECK_DEVICE
 from quorate.incident.trial.recorded_evidence import RECORD
+from quorate.incident.trial.usual import without_usual
 from quorate.incident.troubles import Trouble
 from quorate.record.events import FaultInjecting
 from quorate.record.expected_lines import Alarm
@@ -79,7 +80,7 @@ def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evid
                 if search in cause.fix:
                     fix = cause.fix.replace(search, instead.format(node=node)).strip()
                     cause = replace(cause, fix=fix, fetch="")
-    return cause
+    return without_usual(cause, evidence)
 
 
 def used_up(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:

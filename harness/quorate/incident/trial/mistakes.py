@@ -28,10 +28,12 @@ from quorate.incident.trial.libvirt_causes import destroyed_by_agent, started_by
 from quorate.incident.trial.recorded_evidence import RECORD
 from quorate.judge.measures.defaults import stayed_slow
 from quorate.judge.measures.spans import running
+from quorate.judge.recovery import Recovery
 from quorate.record.effects import effects_of
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 from quorate.site.forecast.what_if import needed_by
+from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
 from quorate.storage.drbd import EARLY_PROMOTION
 
@@ -54,6 +56,8 @@ LOADED = {
     "resync-slow": r"with (resync|c-\w+)-rate",
 }
 """The options with which a running DRBD makes the same mistake, though its files are right."""
+PREVENTS = {"fencing": "fencing quorum", "promotion": "promotion handler quorum"}
+"""The reasons of the forecast by the step of a recovery that they prevent."""
 
 
 @dataclass(frozen=True)
@@ -209,6 +213,13 @@ class Mistakes:
         known = self.record.topology.guests.get(guest)
         names = (*known.resources, known.volume, known.domain) if known else ()
         return mistake(self.evidence, self.evidence.inputs.present, rules, *names)
+
+    def preventing(self, at: Recovery) -> Chain:
+        """Return an error of `check` that prevents the step at which a recovery has stopped."""
+        site, reasons = self.evidence.inputs.present, {*PREVENTS.get(at.step, "").split()}
+        rules = (rule for rule in RULES.values() if reasons & {*rule.explains})
+        errors = (r.name for r in rules if site and r.on(site).severity == "error")
+        return self.mistake(" ".join(name for name in errors if name != "wrapper-outdated"))
 
     def _panic(self, node: str, guest: str) -> Chain:
         own = console_lines(self.record, node, guest)

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from io import BytesIO
 from pathlib import Path
 
 from quorate.incident.evidence import Evidence
@@ -14,6 +15,7 @@ from quorate.record.events import ConsoleLine, JournalLine
 from quorate.record.power import off
 from quorate.record.timeline import Record
 from quorate.runs.store import TIMELINE
+from quorate.site.drbd.installed_wrappers import PATH
 from quorate.site.forecast.what_if import Scheduler
 from quorate.site.read.files import Files, find
 from quorate.site.read.source import Place
@@ -60,4 +62,7 @@ def _configuration(test: Path) -> Files:
     files = Files(test.name, states=[*votes(test)])
     for path in paths:
         files.join(find(path))
+    for path in sorted(test.glob("*-fence-peer.txt")):
+        if script := path.read_bytes():
+            files.read(f"{path.name.removesuffix('-fence-peer.txt')}{PATH}", BytesIO(script))
     return files

@@ -1,0 +1,42 @@
+"""What each healthy failover logs. It is never the cause of a failed test."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.incident.chain import Chain
+from quorate.incident.evidence import Evidence
+from quorate.incident.line import Line
+from quorate.incident.messages import Kind
+from quorate.incident.ranking.weights import of_boot
+from quorate.record.timeline import Record
+
+OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
+"""These log the test's own commands."""
+OF_A_LOST_NODE = re.compile(
+    r"PingAck did not arrive|meta connection shut down by peer|sock was shut down by peer"
+    r"|-> (NetworkFailure|BrokenPipe)|^DRBD on \S+ lost the connection of|^\S+ left the cluster$"
+    r"|Token has not been received|A processor failed|Failed to receive the leave message"
+    r"|link: \d+ is down|has no active links|state is now lost|Our peer on the DC"
+    r"|waiting for reply from controller API|Command failed: Resource temporarily unavailable"
+    r"|st_notify_fence notification|Support for the Master role"
+)
+"""What the others log about a node that is gone, and the links that say the same."""
+
+
+def without_usual(cause: Chain, evidence: Evidence) -> Chain:
+    """Return `cause` without the last links that only tell of a node which a fault has taken."""
+    links = [*cause.links]
+    while links and evidence.all(Kind.FAULT) and OF_A_LOST_NODE.search(links[-1].text):
+        links.pop()
+    return cause if len(links) == len(cause.links) else replace(Chain(), links=tuple(links))
+
+
+def unusual_lines(record: Record, evidence: Evidence) -> Iterator[Line]:
+    """Yield the lines of all nodes but those of a boot, of the harness, and of a lost node."""
+    lines = [line for node in record.topology.nodes for line in evidence.lines(node)]
+    is_of_boot, has_lost = of_boot(lines), bool(evidence.all(Kind.FAULT))
+    for line in lines:
+        is_usual = is_of_boot(line) or (has_lost and OF_A_LOST_NODE.search(line.text))
+        if not (is_usual or line.program.startswith(OF_HARNESS)):
+            yield line
