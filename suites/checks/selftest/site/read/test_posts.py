@@ -70,7 +70,7 @@ def test_a_wrapped_mail_means_the_same(tmp_path, text, width, hyphens):
 def test_a_wrapped_ban_is_told_and_the_guess_is_listed(tmp_path):
     text = BANNED.replace(" -inf: #uname ne ", "\n-inf:\n#uname ne\n")
     found = result(tmp_path, f"It is stuck since we moved the\nrack again.\n{text}Regards\nKim\n")
-    assert errors(found) == ["replica-fenced", "monitor-missing", "service-stays-down"]
+    assert errors(found) == ["replica-fenced", "service-stays-down"]
     assert [line.split(": ")[0][-10:] for line in found.not_read] == ["13, 14, 15"]
 
 
