@@ -114,6 +114,8 @@ def _of_losses(health: Health) -> Iterator[Sample]:
     """While something was not read, or a service is down already, no failover is known to work."""
     rules = "node-silent", "service-runs-nowhere"
     is_blind = any(one.status == Status.UNKNOWN or one.rule in rules for one in health.open)
+    errors = health.checked.of("error") if health.checked else []
+    is_blind |= any(one.rule.is_unread or one.rule.about == "refusal" for one in errors)
     for node, down in _down(health).items():
         if down or not (is_blind or node in _doubtful(health)):
             yield "failover_ok", {"node": node}, int(not down)

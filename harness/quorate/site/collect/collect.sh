@@ -48,8 +48,26 @@ handlers() {
         sort -u
 }
 
+is_wrapper() { grep -qs "^# DRBD's fence-peer handler: runs crm-fence-peer" "$1"; }
+
+# Runs no handler. A script needs its interpreter, whose name a Windows line end would lengthen.
+can_run() {
+    [ -f "$1" ] && [ -x "$1" ] && [ -s "$1" ] || return
+    [ -r "$1" ] && [ "$(head -c 2 "$1")" = '#!' ] || return 0
+    read -r shell argument _ <<END
+$(sed '1s/^..//; q' "$1")
+END
+    [ "${shell##*/}" != env ] || case $argument in -*) ;; *) shell=$(command -v "$argument") ;; esac
+    [ -x "$shell" ] && grep -qvE '^\s*(#|$)' "$1" || return
+    case $shell in */sh | */dash) "$shell" -n "$1" ;; */bash) "$shell" -O extglob -n "$1" ;; esac
+}
+
 missing_handlers() {
-    handlers | while read -r program; do [ -x "$program" ] || echo "$program"; done
+    handlers | while read -r program; do can_run "$program" || echo "$program"; done
+}
+
+own_handlers() {
+    handlers | while read -r program; do is_wrapper "$program" || echo "$program"; done
 }
 
 output node uname -n
@@ -77,9 +95,9 @@ done
 output missing-handlers.txt missing_handlers
 # Only the script of `quorate fence-peer`: another handler may hold a password.
 handlers 2>/dev/null | while read -r program; do
-    grep -qs "^# DRBD's fence-peer handler: runs crm-fence-peer" "$program" &&
-        output "handlers/${program##*/}" cat "$program"
+    is_wrapper "$program" && output "handlers/${program##*/}" cat "$program"
 done
+output running/own-handlers.out own_handlers
 output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \
     --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec
 true

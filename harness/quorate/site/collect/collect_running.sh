@@ -40,6 +40,36 @@ packages() {
     fi | grep ''
 }
 
+# parse NAME COMMAND...: prints its status, and the line that it names. Its words may be a secret.
+parse() {
+    program=$1
+    shift
+    said=$(soon "$@" 2>&1)
+    status=$?
+    [ $status -lt 124 ] || return
+    echo "$program $status $(printf '%s\n' "$said" | grep -oE '[^ :]+\.\w+:[0-9]+' | head -n 1)"
+}
+
+# Without DRBD's module, drbdadm would guess the version whose syntax it wants.
+drbd_parser() {
+    [ -e /etc/drbd.conf ] && { [ -e /proc/drbd ] || modinfo drbd >/dev/null; } || return 0
+    parse drbdadm drbdadm sh-resources || return
+    [ $status != 0 ] || printf '%s\n' "$said" | tail -n 1 | sed 's/^/resources /'
+}
+
+# The test would log that Corosync is exiting, so it gets logs of its own.
+corosync_parser() {
+    [ -e /etc/corosync/corosync.conf ] && command -v corosync >/dev/null || return 0
+    soon unshare --mount true && parse corosync unshare --mount sh -c '
+        [ ! -e /dev/log ] || mount -n --bind /dev/null /dev/log
+        for logs in /var/log/corosync /var/log/cluster; do
+            [ ! -d $logs ] || mount -n -t tmpfs tmpfs $logs
+        done
+        exec corosync -t'
+}
+
+parsers() { [ "$(id -u)" = 0 ] && drbd_parser && corosync_parser; }
+
 what_runs() {
     daemons=$(daemons 2>/dev/null)
     answer running/daemons.out printf %s "$daemons"
@@ -53,6 +83,7 @@ what_runs() {
         answer running/drbd-version.out head -n 1 /proc/drbd
         answer running/drbdsetup-show.out soon drbdsetup show all --show-defaults
     fi
+    answer running/parsers.out parsers
     answer running/packages.out packages
     answer running/pacemakerd-features.out soon pacemakerd --features
     answer running/df.out whatever_status df -Pk / /var/lib/pacemaker /var/log /run /dev/shm

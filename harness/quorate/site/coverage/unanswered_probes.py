@@ -18,6 +18,7 @@ COMMANDS = {
     "corosync-cfgtool": "corosync-cfgtool -s",
     "drbdsetup-show": "drbdsetup show",
     "drbd-version": "cat /proc/drbd",
+    "parsers": "drbdadm sh-resources` or `corosync -t",
     "kernels": "modinfo drbd",
     "packages": "dpkg-query` or `rpm",
     "pacemakerd-features": "pacemakerd --features",

@@ -13,7 +13,15 @@ from quorate.risks.file import NAME as RISKS
 from quorate.risks.risk import Risk
 from quorate.site.read import kinds, paste, post, reports
 from quorate.site.read.reports import ASIDE
-from quorate.site.read.source import Place, Remark, Source, decode, is_installed, typeset_lines
+from quorate.site.read.source import (
+    Place,
+    Remark,
+    Source,
+    decode,
+    is_installed,
+    refused_encoding,
+    typeset_lines,
+)
 from quorate.site.read.walk import ARCHIVE, PACKED, FoundFile, Walk
 
 HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
@@ -40,6 +48,8 @@ class Files:
     """The files with a status of DRBD, Pacemaker or Corosync, as a whole."""
     typeset: list[Remark] = field(default_factory=list)
     """The typographic characters in scripts and installed files."""
+    encodings: list[Remark] = field(default_factory=list)
+    """The installed files of DRBD and Corosync whose encoding only Quorate takes."""
     unfollowed: list[Remark] = field(default_factory=list)
     """The first word and a digest of each of the `other_lines`."""
     digests: dict[str, str] = field(default_factory=dict)
@@ -102,6 +112,7 @@ class Files:
         self.damaged += other.damaged
         self.states += other.states
         self.typeset += other.typeset
+        self.encodings += other.encodings
         self.risks += other.risks
         self.unfollowed += other.unfollowed
         self.digests |= other.digests
@@ -130,6 +141,8 @@ class Files:
     def _keep(self, name: str, text: str, data: bytes) -> None:
         is_wrapper = text.startswith("#!") and kinds.WRAPPER.search(text)
         kind = "wrapper" if is_wrapper else kinds.by_name(name, kinds.BY_NAME)
+        if Path(name).name == "drbd.conf" and _is_comment(text):
+            kind = "drbd"  # it includes nothing
         if kind:
             found = paste.Split([Source(name, kind, text)], [])
         else:
@@ -146,6 +159,9 @@ class Files:
                 self.unfollowed.append(
                     Remark(Place(name, number), f"{word} {_digest(lines[number])}")
                 )
+            is_parsed = {one.kind for one in found.sources} <= {"drbd", "corosync", "wrapper"}
+            if is_parsed and is_installed(name, text) and (why := refused_encoding(data)):
+                self.encodings.append(Remark(Place(name), f"{Path(name).name} {why}"))
             if not kind and is_installed(name, text):
                 self.typeset += typeset_lines(name, data)
         elif found.has_status and not kinds.by_name(name, kinds.EXPECTED):
@@ -156,8 +172,7 @@ class Files:
     def pass_over(self, name: str, text: str) -> None:
         """Note a file without a configuration. That is an error if it was meant to have one."""
         expected = "cib" if kinds.FAILURE.match(text) else kinds.by_name(name, kinds.EXPECTED)
-        is_empty = not text.strip()
-        is_comment = not is_empty and not re.sub("#.*", "", text).strip()
+        is_empty, is_comment = not text.strip(), _is_comment(text)
         is_meant = is_empty and (name == self.name or name.endswith((".xml", "config.txt")))
         what = "it is empty" if is_empty else "it has no configuration that can be read"
         way_out = "save the output of `cibadmin -Q`" if expected == "cib" else "copy it again"
@@ -175,6 +190,7 @@ class Files:
         self.sources = [source for source in self.sources if source.name not in strays]
         self.states = [source for source in self.states if source.name not in strays]
         self.typeset = [remark for remark in self.typeset if remark.place.file not in strays]
+        self.encodings = [remark for remark in self.encodings if remark.place.file not in strays]
         self.damaged = [line for line in self.damaged if line.partition(": ")[0] not in strays]
         for name in sorted(strays):
             self.other_lines.pop(name, None)
@@ -190,6 +206,10 @@ class Files:
             path = Path(name)
             if not (path.parent in with_cib and re.fullmatch(OF_REPORT, path.name)):
                 self.damaged.append(message)
+
+
+def _is_comment(text: str) -> bool:
+    return bool(text.strip()) and not re.sub("#.*", "", text).strip()
 
 
 def _digest(text: str) -> str:

@@ -97,6 +97,15 @@ def typeset_lines(name: str, data: bytes) -> Iterator[Remark]:
             yield Remark(Place(name, number), unicodedata.name(found[0][0]).lower())
 
 
+def refused_encoding(data: bytes) -> str:
+    """Return what an editor has added to a file that its program then refuses, or ""."""
+    if _encoding(data).startswith("utf-16"):
+        return "is in UTF-16"
+    if data.startswith(codecs.BOM_UTF8):
+        return "begins with a byte-order mark"
+    return "has Windows line ends" if data.startswith(b"#!") and b"\r\n" in data else ""
+
+
 def decode(data: bytes, name: str = "") -> str:
     """Return a file's text without what an editor or a terminal has added. No line moves."""
     text = data.decode(_encoding(data), errors="replace")

@@ -19,6 +19,7 @@ from quorate.site.rules import (
     operations,
     options,
     outages,
+    parsers,
     placement,
     quorum,
     refusals,
@@ -38,6 +39,7 @@ from quorate.site.site import Site
 MODULES = (
     files,
     refusals,
+    parsers,
     values,
     state,
     lacking,

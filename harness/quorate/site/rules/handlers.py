@@ -4,7 +4,7 @@ import re
 from itertools import product
 
 from quorate.site import versions
-from quorate.site.drbd import installed_wrappers, replication
+from quorate.site.drbd import broken_handlers, installed_wrappers, replication
 from quorate.site.read.source import Place
 from quorate.site.rules.drbd import lack
 from quorate.site.rules.rule import Hits, Severity, rule
@@ -13,7 +13,7 @@ from quorate.site.site import Site
 
 @rule("error", stops="divergence", explains=["promotion"])
 def fence_handler_missing(site: Site) -> Hits:
-    """DRBD has a fencing policy, but no program for it.
+    """DRBD has a fencing policy, but no program for it that runs.
 
     When the peer is lost, writes stay held, or the survivor is not promoted.
 
@@ -24,8 +24,8 @@ def fence_handler_missing(site: Site) -> Hits:
     for one in replication.links(site):
         if one.fences and one.tells("fence-peer") and not one.handler:
             yield lack(site, one, "fence-peer", one["fencing"].place)
-    for source in site.files.of("missing"):
-        yield from ((at, f"{found[0]} cannot be run") for at, found in source.matches(".+"))
+    for place, node, program, why in broken_handlers.every(site):
+        yield place, f"{program}{f' on {node}' * bool(node)} {why}"
 
 
 @rule("error")

@@ -20,9 +20,10 @@ a guess, it takes a second fault, or a test of the twin fails. Each of both aler
 Stops = Literal["faults", "splits", "divergence", "nothing"]
 """What it keeps from an existing cluster. `faults`: each one, if it is an error. `splits`: a cut
 after which both sides can fence. `divergence`: it has the fix for a cut that lets DRBD diverge."""
-About = Literal["cluster", "forecast", "copies", "syntax", "reading"]
+About = Literal["cluster", "forecast", "copies", "syntax", "refusal", "reading"]
 """`forecast`: an outage, whatever its cause. `copies`: the files of two nodes differ. `syntax`: a
-program refuses its file. `reading`: Quorate does not understand a line."""
+program refuses its file. `refusal`: so it does, but Quorate has read the file.
+`reading`: Quorate does not understand a line."""
 Reason = Literal[
     "fencing", "quorum", "promotion", "unmanaged", "standby", "failures", "move", "handler",
     "file", "program", "interface", "network", "hardware", "start", "unreached", "not included",

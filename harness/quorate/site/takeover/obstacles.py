@@ -8,12 +8,12 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Literal, NamedTuple
 
 from quorate.site.corosync import votes
-from quorate.site.drbd import installed_wrappers, replica_states, replication
+from quorate.site.drbd import broken_handlers, installed_wrappers, replica_states, replication
 from quorate.site.names import nearest, quotable
 from quorate.site.once import once
 from quorate.site.pacemaker import node_dependencies, storage_dependencies
 from quorate.site.read.cib import Resource
-from quorate.site.read.drbd import Drbd, Options
+from quorate.site.read.drbd import Drbd
 from quorate.site.read.source import Place
 from quorate.site.site import Site
 from quorate.site.takeover import unmet_requirements
@@ -183,21 +183,9 @@ def _unfenced(
     for link in (replication.in_effect(site, one, node) for one in replication.links(site, drbd)):
         if host in link.hosts and gone & {*link.hosts} and link.fences:
             handler = replication.handler_of(site, link, node)
-            handler = handler if _has_handler(site, link, host) else handler._replace(command="")
+            if not broken_handlers.can_run(site, link.word("fence-peer"), node):
+                handler = handler._replace(command="")
             if fault := handler.fault(user.timeout_s("promote")):
                 yield fault
             if in_minority and installed_wrappers.needs_quorum_on(site, link, host):
                 yield "calls an old fence-peer wrapper, which waits for a quorum"
-
-
-def _has_handler(site: Site, link: Options, host: str) -> bool:
-    return bool(link.handler) and link.word("fence-peer") not in _missing_programs(site)[host]
-
-
-@once
-def _missing_programs(site: Site) -> dict[str, set[str]]:
-    found = {}
-    for host in {host for drbd in site.drbds for host in drbd.hosts}:
-        lists = (one for one in site.files.on_node(host) or () if one.kind == "missing")
-        found[host] = {path for one in lists for path in one.text.split()}
-    return found
