@@ -1,5 +1,6 @@
 """The settings of a cluster as one flat table, so that two versions can be compared."""
 
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
@@ -7,6 +8,7 @@ from quorate.site.read import sections
 from quorate.site.read.source import Source
 from quorate.site.read.xml import FROM_FILE, Element
 from quorate.site.site import Site
+from quorate.survival.durations import seconds_in
 from quorate.text import named
 
 OWNERS = ("primitive", "clone", "master", "group", "node", "rsc_defaults", "op_defaults", "alert")
@@ -14,6 +16,7 @@ AREAS = {"drbd": "replica", "VirtualDomain": "vm", "ping": "ping", "pingd": "pin
 """By resource agent."""
 UNSAID = ("id", "description", FROM_FILE)
 """Attributes that are no setting."""
+TIME = re.compile(r"(?<!\S)\d+(ms|s|sec|m|min|h)?$")
 OF_A_VM = ("vm", "replica", "drbd")
 IDENTITY = """agent config drbd_resource device disk meta-disk address node-id hosts target-role
     cpu hv_memory host_memory"""
@@ -98,7 +101,19 @@ def differing(old: Table, new: Table) -> Changed:
         return own if key.area in ("corosync", "drbd") else sorted(own)
 
     both = {key: (values(old, key), values(new, key)) for key in new | old}
-    return {key: (was, now) for key, (was, now) in both.items() if was != now}
+    return {
+        key: (was, now)
+        for key, (was, now) in both.items()
+        if _meaning(key, was) != _meaning(key, now)
+    }
+
+
+def _meaning(key: Setting, values: list[str]) -> list[str]:
+    """Return `values` with each time of Pacemaker in seconds. An interval of 0 is none."""
+    if key.area in ("plan", "corosync", "drbd") or not re.search("(interval|timeout)$", key.name):
+        return values
+    own = (TIME.sub(lambda time: f"{seconds_in(time[0]):g}", value) for value in values)
+    return sorted(one for one in own if one != "0" or not key.name.endswith(" interval"))
 
 
 def of_plan(values: Mapping[str, object], within: str = "") -> Table:

@@ -135,7 +135,7 @@ def completed(new: Files, old: Files) -> Files:
     is_part = not _replaces(new, old)
     kinds = kinds - {*PACEMAKER} if is_part else kinds | {*PACEMAKER}
     rest = [source for source in old.sources if source.kind not in kinds]
-    whole = Files(new.name, has_change=is_part and bool(new.of(*PACEMAKER)))
+    whole = Files(new.name)
     whole.join(replace(old, sources=rest))
     whole.join(new)
     return whole

@@ -8,6 +8,7 @@ from quorate.site.once import once
 from quorate.site.read.draft import NOT_CREATED
 from quorate.site.read.files import STATUS
 from quorate.site.read.gaps import HIDDEN
+from quorate.site.read.script import GUESSED
 from quorate.site.read.source import Place, Remark, Source
 from quorate.site.site import Site
 from quorate.text import named
@@ -51,8 +52,9 @@ def left_out(site: Site) -> Iterator[str]:
 
 
 def is_excused(site: Site, unread: Remark) -> bool:
-    """Return whether a line is not understood because it is in a post, or in a part."""
-    return unread.place.file in _posts(site) or (site.read.is_part and NOT_CREATED in unread.text)
+    """Return whether a line is not understood because of a post, a part, or a condition."""
+    is_in_part = site.read.is_part and NOT_CREATED in unread.text
+    return unread.place.file in _posts(site) or is_in_part or GUESSED in unread.text
 
 
 def lacks_sections(site: Site) -> bool:

@@ -126,6 +126,19 @@ def handler_of(site: Site, link: Options, node: str = "") -> Handler:
     )
 
 
+def lacks_clone(site: Site, link: Options) -> bool:
+    """Return whether the handler of a connection looks in vain for its resource in the CIB."""
+    command = link.handler.value if link.fences and site.cib.whole else ""
+    asks_cib = "crm-fence-peer" in command or (command and installed_wrappers.is_called(site, link))
+    is_told = "master-id" in command or " -i " in command
+    return bool(asks_cib) and not is_told and link.name not in _in_cib(site)
+
+
+@once
+def _in_cib(site: Site) -> set[str]:
+    return {one.param("drbd_resource") for one in site.replicas}
+
+
 def misreads_cib(site: Site, link: Options) -> bool:
     """Return whether DRBD's script is too old for the node states of the site's Pacemaker."""
     return handler_of(site, link).misreads_cib

@@ -159,3 +159,8 @@ def gets_name_for_number(device: Resource, node: str) -> bool:
 def is_doubtful(site: Site, device: Resource, node: str) -> bool:
     """Return whether a device probably fails for a node, though the files do not prove it."""
     return node not in targets(site, device) or gets_name_for_number(device, node)
+
+
+def as_services(site: Site) -> list[Resource]:
+    """Return the resources with a fence agent that lack the class `stonith`."""
+    return [one for one in site.resources if one.agent.startswith("ocf:heartbeat:fence_")]

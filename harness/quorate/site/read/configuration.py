@@ -16,7 +16,7 @@ from quorate.site.read.draft import Draft, Step
 from quorate.site.read.drbd_files import with_loose_lines
 from quorate.site.read.drbd_includes import not_included, without_unread
 from quorate.site.read.files import Files
-from quorate.site.read.joined import Fragment, finished, join
+from quorate.site.read.joined import Fragment, by_copy, finished, joined, without_changes
 from quorate.site.read.kinds import FAILURE
 from quorate.site.read.membership import Membership
 from quorate.site.read.pcs import text as pcs_text
@@ -56,8 +56,8 @@ class Configuration:
         parts = self._parts()
         self.corosyncs = [*map(Corosync, self._each(self._sections, "corosync"))]
         self.cibs.sort(key=_age, reverse=True)
-        if parts:
-            self._join(parts)
+        self.copies = self._join(parts) if parts else self.cibs
+        """Like `cibs`, but before a script has changed the first."""
         given = [*self._each(self._sections, "drbd")]
         self.not_included = [*not_included(given)]
         """DRBD's files that drbdadm does not read."""
@@ -103,6 +103,7 @@ class Configuration:
             self.in_vain += script.in_vain
             self.unfollowed += script.unfollowed
             self.unchecked += script.unchecked
+            self.failed += script.not_read
             has_failed = any(map(FAILURE.match, source.text.splitlines()))
             if not script.steps and (has_failed or len(self._sources + self._files.states) == 1):
                 raise Unreadable("none of its commands configures a cluster; add `pcs cluster cib`")
@@ -113,11 +114,13 @@ class Configuration:
             return []
         return [Step(xml.place_of(source.name, one), "XML", partial(_insert, one)) for one in tops]
 
-    def _join(self, parts: list[Fragment]) -> None:
-        """Parts beside a CIB change it. The other nodes' copies of it are then not compared."""
+    def _join(self, parts: list[Fragment]) -> list[Cib]:
+        """Apply the parts to a CIB beside them, or join them. Return the copies to compare."""
         base = self.cibs[0] if self.cibs else None
         before = etree.tostring(base.root) if base else b""
-        drafts = join(parts, base)
+        copies = by_copy(parts, base)
+        unchanged = without_changes(copies, base) if copies[1:] or self.cibs[1:] else None
+        drafts = [joined(own, None if number else base) for number, own in enumerate(copies)]
         self._follow(drafts[0].membership)
         self.moves = drafts[0].moves
         members = [name_of(node) for one in self.corosyncs[:1] for node in one.nodes]
@@ -127,12 +130,11 @@ class Configuration:
             self.unread += draft.problems
             if base and not number:
                 if etree.tostring(base.root) != before:
-                    self.cibs = [finished(draft, members)]
+                    self.cibs[0] = finished(draft, members)
                     self.unchecked.append(f"{base.file} as it is: other files were applied to it")
             elif draft.root.find("configuration/*/*") is not None:
                 self.cibs.append(finished(draft, members))
-        if self._files.has_change:
-            del self.cibs[1:]
+        return [finished(unchanged, members), *self.cibs[1:]] if unchanged else self.cibs
 
     def _follow(self, membership: Membership) -> None:
         """Take from pcs what no file of Corosync or SBD says."""

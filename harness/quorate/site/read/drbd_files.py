@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from quorate.site import tools
-from quorate.site.read.sections import Directive
+from quorate.site.read.sections import Directive, has_wrong_address
 from quorate.site.read.source import Remark
 
 LOOSE = "(loose lines)"
@@ -17,6 +17,23 @@ NEWER = re.compile(
     r"|resync-without-replication|drbd8-compat-mode|discard-granularity"
 )
 """Options of DRBD 9.2 and later, which the installed drbdadm may not know."""
+CHOICES = {
+    "protocol": "A|B|C",
+    "fencing": "dont-care|resource-only|resource-and-stonith",
+    "on-io-error": "detach|pass_on|call-local-io-error",
+    "on-no-data-accessible": "io-error|suspend-io",
+    "on-congestion": "block|pull-ahead|disconnect",
+    "after-sb-0pri": "disconnect|discard-zero-changes|discard-least-changes|discard-younger-primary"
+    "|discard-older-primary|discard-local|discard-remote",
+    "after-sb-1pri": "disconnect|consensus|discard-secondary|call-pri-lost-after-sb|violently-as0p",
+    "after-sb-2pri": "disconnect|call-pri-lost-after-sb|violently-as0p",
+    "rr-conflict": "disconnect|call-pri-lost|violently|retry-connect|auto-discard",
+}
+"""The drbdadm of DRBD 8.4 leaves most of these to drbdsetup, so its `dump` takes any word."""
+NUMBERS = re.compile(
+    r"(c-m\w\w-|resync-)?rate|([\w-]*wfc-|ping-)?timeout|(ping|connect)-int|ko-count"
+)
+"""drbdadm names no line if such a value is no number."""
 SYNTAX = {
     r"out of range|Value is too": "the value is out of range",
     r"Missing \";\"|Parse error: ';' expected": "a `;` is missing here or in the line before",
@@ -70,6 +87,20 @@ def strays(file: Directive) -> Iterator[Remark]:
     for entry in (one for section in file.all("global") for one in section.entries):
         if not entry.is_ended or " " in entry.value:
             yield Remark(entry.place, "a `;` is missing")
+    sections = file.all("resource", "common")
+    for _, entry in (one for section in sections for one in section.walk()):
+        if not entry.is_section and (wanted := _wanted(entry)):
+            yield Remark(entry.place, f"{entry.name} must be {wanted}")
+
+
+def _wanted(entry: Directive) -> str:
+    word, choices = entry.value.partition(" ")[0], CHOICES.get(entry.name, "")
+    if choices and not re.fullmatch(f"{choices}|discard-node-.+", word, re.IGNORECASE):
+        return choices.replace("|", " or ")
+    if NUMBERS.fullmatch(entry.name) and not re.fullmatch(r"-?(\d+|0x\w+)[kKmMgGs]?", word):
+        return "a number, at most with K, M or G after it"
+    is_address = entry.name == "address" and has_wrong_address(entry)
+    return "an IP address and a port" if is_address else ""
 
 
 def refusal(common: Directive, resources: Sequence[Directive], host: str) -> Remark | None:

@@ -29,6 +29,7 @@ HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
 500 resources has 2 MiB."""
 OF_REPORT = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
 FOREIGN = "no part of a cluster's configuration"
+DOCUMENT = "a document with a configuration, which may be an example; name the file to read it"
 STATUS = "a status, not the configuration; type `pcs cluster cib > cib.xml`"
 AUTOMATION = "files of Ansible are not read; give the output of `cibadmin -Q` instead"
 
@@ -56,8 +57,6 @@ class Files:
     """Of each file without a configuration, so that a gate sees that it has changed."""
     risks: list[Risk] = field(default_factory=list)
     """From the files of accepted risks beside them, and from options."""
-    has_change: bool = False
-    """Whether one of them changes Pacemaker's configuration, which reaches each node's copy."""
     _promised: dict[str, str] = field(default_factory=dict)
     _size: int = 0
 
@@ -251,6 +250,10 @@ def find(path: Path) -> Files:
         if _is_wanted(file):
             with walk.unpacked(file) as stream:
                 found.read(file.name, stream)
+        elif reports.DOCUMENT.search(file.inner) and not file.is_special:
+            with walk.unpacked(file) as stream:
+                has_part = post.split(file.name, decode(stream.read(HEAD), file.name)).sources
+            found.skip(file.name, DOCUMENT if has_part else FOREIGN)
         else:
             found.skip(file.name)
 

@@ -1,6 +1,7 @@
 """Pacemaker's configuration from several files. Parts are joined, and copies are kept apart."""
 
 from collections.abc import Sequence
+from copy import deepcopy
 from pathlib import PurePath
 from typing import NamedTuple
 
@@ -44,8 +45,8 @@ class Fragment(NamedTuple):
         return own or {f"{self.source.kind} {PurePath(self.source.name).name}"}
 
 
-def join(parts: Sequence[Fragment], base: Cib | None) -> list[Draft]:
-    """Return a draft for each copy. With a CIB, the first is that CIB and what changes it."""
+def by_copy(parts: Sequence[Fragment], base: Cib | None) -> list[list[Fragment]]:
+    """Return the parts of each copy. With a CIB, the first are those that change it."""
     groups: list[tuple[set[str], set[str], list[Fragment]]] = []
     if base:
         groups.append(({*base.resources, "the properties"}, {*base.nodes}, []))
@@ -59,7 +60,22 @@ def join(parts: Sequence[Fragment], base: Cib | None) -> list[Draft]:
                 break
         else:
             groups.append((claims, nodes, [part]))
-    return [_joined(group[2], None if n else base) for n, group in enumerate(groups)]
+    return [members for _, _, members in groups]
+
+
+def without_changes(copies: list[list[Fragment]], base: Cib | None) -> Draft | None:
+    """Return the first copy without the commands that only it has got; None if there are none."""
+    names = {PurePath(part.source.name).name for parts in copies[1:] for part in parts}
+    kept = [
+        part
+        for number, part in enumerate(copies[0])
+        if not (number or base)
+        or part.source.kind not in ("crm", "pcs-script")
+        or PurePath(part.source.name).name in names
+    ]
+    if len(kept) == len(copies[0]):
+        return None
+    return joined(kept, base and Cib(deepcopy(base.root), base.file, whole=base.whole))
 
 
 def _rank(part: Fragment) -> tuple[bool, ...]:
@@ -72,7 +88,8 @@ def _rank(part: Fragment) -> tuple[bool, ...]:
     return not is_whole(part.alone), not is_printed, only_changes
 
 
-def _joined(parts: list[Fragment], base: Cib | None) -> Draft:
+def joined(parts: list[Fragment], base: Cib | None) -> Draft:
+    """Return the draft of one copy. It changes `base`."""
     if len(parts) == 1 and not base:
         return parts[0].alone
     draft = Draft(base.file, base.root) if base else Draft(parts[0].source.name)

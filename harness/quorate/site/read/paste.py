@@ -24,6 +24,9 @@ CALL = re.compile(
     r"|=\S{0,40}\b(?:pcs|crm_attribute|crm_resource|cibadmin)\b)",
     re.MULTILINE,
 )
+HANDLER = re.compile(r"(^|/)(handlers|resource\.d)/")
+CALLED = re.compile(r"\$\{?(DRBD_PEERS?\b|OCF_RESKEY_|CRM_alert_)")
+"""Shows a program that DRBD or Pacemaker calls. Its commands are no change by an administrator."""
 PROSE = re.compile(r"[A-Z][^\s=:{};]*(?: [^\s=:{};]+)*:?|[A-Z][\w-]+: [^={};]*")
 SENTENCE = re.compile(r"[A-Z][\w']*,? [a-z][^=:{};]*[:.?!] *")
 RULER = re.compile(r"[-=*_]{2,}|(?:==>|[-=]{3}) .*[-=]")
@@ -72,7 +75,10 @@ def split(name: str, text: str) -> Split:
     kinds = {line.begins for line in lines} - {""}
     is_log = any(line.typed for line in lines) and not text.startswith("#!")
     has_fences = not is_run(name, text) and any(prose.FENCE.fullmatch(one.text) for one in lines)
-    if not is_log and not has_fences and _is_script(text, kinds):
+    if is_run(name, text) and (HANDLER.search(name) or CALLED.search(text)):
+        return Split([], [])
+    writes_files = is_run(name, text) and "<<" in text and kinds - {"status"}
+    if not is_log and not has_fences and (writes_files or _is_script(text, kinds)):
         return Split([Source(name, "pcs-script", text)], [])
     if not kinds and (name.endswith(".crm") or ONLY_GROUPS.fullmatch(text)) and text.strip():
         return Split([Source(name, "crm", text)], [])

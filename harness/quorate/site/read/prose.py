@@ -16,6 +16,8 @@ QUOTED_COMMAND = re.compile(
     rf"(?:[^`=]{{0,200}}:[* ]*|[ \t]*+(?:[-*] +|\d+[.)] +)?)"
     rf"`+(?:[$#] )?((?:sudo )?(?:{PCS}|crm )[^`<]*)`+[. ]*"
 )
+HEADERS = re.compile(r"^(?:[A-Z][\w-]*:.*\n(?:[ \t]+\S.*\n)*+)++(?=[ \t]*$)", re.MULTILINE)
+OF_MAIL = re.compile(r"^(?:From|Subject|Content-[Tt]ype): ", re.MULTILINE)
 WORDS = re.compile(
     r"(?i)(?<!\S)(?:the|is|are|was|were|i|we|you|our|my|your|it|this|that|has|have|does|but|when"
     r"|why|how|should|would|will|can|please|thanks|here|\w+n't)(?![^\s,.?!:])"
@@ -46,8 +48,13 @@ def unwrapped(text: str) -> str:
 
 
 def blanked(text: str) -> tuple[str, list[int]]:
-    """Return a text without its sentences and log lines, and their numbers."""
-    lines, numbers = text.split("\n"), []
+    """Return a text without its sentences, log lines and mail headers, and their numbers."""
+    lines, numbers = text.split("\n"), list[int]()
+    for block in HEADERS.finditer(text) if OF_MAIL.search(text) else ():
+        first, count = text.count("\n", 0, block.start()), block[0].count("\n")
+        if OF_MAIL.search(block[0]):
+            lines[first : first + count] = [""] * count
+            numbers += range(first + 1, first + count + 1)
     for number, line in enumerate(lines):
         is_continued = number and lines[number - 1].rstrip().endswith("\\")
         if not is_continued and (LOG.match(line) or is_sentence(line)) and not FAILURE.match(line):

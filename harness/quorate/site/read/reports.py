@@ -12,6 +12,7 @@ ASIDE = re.compile(
     r"|sos_commands/\w+/pcs_(?!config$|status(_--full)?$)"
 )
 """Logs, earlier versions and documents. A fence-peer handler may be below /usr/local."""
+DOCUMENT = re.compile(r"^(?!(.*/)?usr/).*(\.(md|rst|html)|\bREADME(\.txt)?)$")
 ONLY_STATE = re.compile(r"(^|/)drbd_info\.txt$")
 """crm_report mixes DRBD's state there with settings in a form of their own."""
 ROOT = re.compile(r"(.*?/|)(?:sos_commands/.*|collector|report\.summary|sysinfo\.txt)")

@@ -21,7 +21,8 @@ REST = re.compile(r"(op|meta|clone|promotable|master|setoptions|rule|monitor)(\s
 CHANGES = re.compile(
     rf"(?!echo|printf|logger|[A-Z]).*\b{CHANGING_TOOL}"
     r"|crm_shadow .*(-C|--commit)|crm_node .*(-R|--remove)"
-    r"|(?!echo|printf|[A-Z])(\S+ ){0,6}(resource (create|update|meta|group|clone)|property set"
+    r"|(?!echo|printf|linstor|drbdmanage|az |[A-Z])(\S+ ){0,6}"
+    r"(resource (create|update|meta|group|clone)|property set"
     r"|stonith (create|update|level)|constraint (location|order|colocation)|cluster setup) "
     r"|(?!echo|printf).*\bpcs (-f \S+ )?[a-z]+ (.*=|(disable|delete|remove|ban|standby|master) \S)"
 )
@@ -40,6 +41,9 @@ ACTS = re.compile(
 MAY_BE_UNKNOWN = re.compile(rf"([\w-]*{SECRET}|login|user(name)?|description)=", re.IGNORECASE)
 BEFORE_0_11 = re.compile(r"\bresource master | --master\b|cluster setup .*--name |resource show\b")
 UNSET = "has a value that the file does not give, or an open quote; write the value out"
+COLLECT = "`quorate collect` fetches what the cluster has"
+UNFILLED = f"the file that it writes has values that only a run gives, and was not read; {COLLECT}"
+GUESSED = "depends on a condition"
 
 
 class Script:
@@ -57,6 +61,10 @@ class Script:
         self.written: list[Source] = []
         """The files that it writes from here-documents."""
         self.unchecked: list[str] = []
+        self.not_read: list[str] = []
+        """The here-documents that only a run would complete."""
+        self._done: dict[str, tuple[object, ...]] = {}
+        """The conditions under which each change was last read."""
         self._is_old = bool(BEFORE_0_11.search(source.text))
         self._has_copy = bool(re.search(r"^[^#\n]*\bCIB_(file|shadow)=", source.text, re.MULTILINE))
         calls = shell.calls(_continued(source.text))
@@ -79,7 +87,8 @@ class Script:
         if ACTS.match(text) or (program not in readers and (writes or not only_looks)):
             self.unfollowed.append(Remark(place, f"{text} {command.output}"))
         if program in readers:
-            if not (before and command.after == "||"):  # the first one is taken to succeed
+            is_other_way = before and command.after == "||"  # the first one is taken to succeed
+            if not (is_other_way or self._is_repeated(call)):
                 readers[program](place, call)
         elif before and command.after == ";" and re.match(r"[\w.-]+:\S", command.words[0]):
             self._refuse(place, "the command", "ends at a `;` in a value; put the value in quotes")
@@ -90,13 +99,19 @@ class Script:
         elif program not in QUIET:
             self._other(place, command)
 
+    def _is_repeated(self, call: shell.Call) -> bool:
+        """Return whether another condition has led to the same command. Only one may hold."""
+        own = "\n".join([*call.command.words, call.command.document])
+        earlier, self._done[own] = self._done.get(own), call.conditions
+        return bool(earlier and call.conditions and earlier != call.conditions)
+
     def _other(self, place: Place, command: Command) -> None:
         text = "\n" * (command.document_line - 1) + command.document
         sources = paste.split(self._file, text).sources if command.document else []
         if not sources:
             self.others.append(command.line)
         elif UNKNOWN in text:
-            self._refuse(place, "the here-document", UNSET)
+            self.not_read.append(f"{place}: {UNFILLED}")
         else:
             self.written += sources
 
@@ -113,7 +128,8 @@ class Script:
             self._refuse(place, label, UNSET)
         if not any(UNKNOWN in word.partition("=")[0] for word in unknown):
             known = replace(given, words=[word for word in given.words if word not in unknown])
-            step = Step(place, label, lambda draft: change(draft, known))
+            apply = partial(_guessing, change) if call.conditions else change
+            step = Step(place, label, lambda draft: apply(draft, known))
             self._pushes.add(step, given.flags.get("f", ""), in_cib=commands.is_in_cib(label))
 
     def _as_its_version(self, place: Place, given: Arguments) -> Arguments:
@@ -166,7 +182,7 @@ class Script:
     def _is_taken(self, place: Place, label: str, call: shell.Call) -> bool:
         self._last_change = call.command
         if call.branch and self._taken.setdefault(*call.branch) != call.branch[1]:
-            self._refuse(place, label, "depends on a condition; only the first branch was read")
+            self._refuse(place, label, f"{GUESSED}, and only the first branch was read; {COLLECT}")
             return False
         return True
 
@@ -176,6 +192,16 @@ class Script:
 
 def _is_unknown(word: str) -> bool:
     return OPEN_QUOTE in word or (UNKNOWN in word and not MAY_BE_UNKNOWN.match(word))
+
+
+def _guessing(change: commands.Change, draft: Draft, given: Arguments) -> None:
+    """Follow a command that a run may skip, so that nobody knows whether pcs would refuse it."""
+    try:
+        change(draft, given)
+    except NotUnderstood as error:
+        if "a second time" not in str(error):
+            raise
+        raise NotUnderstood(f"{GUESSED}, and an earlier one was read; {COLLECT}") from None
 
 
 def _raise(why: str, _: Draft) -> None:

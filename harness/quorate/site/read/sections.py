@@ -55,6 +55,12 @@ class Directive:
         return int(self.value) if re.fullmatch(r"[0-9]{1,18}", self.value) else default
 
 
+def has_wrong_address(entry: Directive) -> bool:
+    """Return whether an entry has an IPv4 address with a number above 255, or with a netmask."""
+    found = re.search(r"(?<!\S)(\d{1,4}(?:\.\d{1,4}){3})(/|:|$)", entry.value)
+    return bool(found and (found[2] == "/" or max(map(int, found[1].split("."))) > 255))
+
+
 def parse(source: Source, unread: list[Remark]) -> Directive:
     """Return a file as one section. Add to `unread` what makes no sense.
 

@@ -53,6 +53,8 @@ class Call(NamedTuple):
     command: Command
     branch: tuple[int, int] | None = None
     """If it depends on a condition: the line of that, and the number of the branch."""
+    conditions: tuple[object, ...] = ()
+    """Tells apart the ways that lead to it through `if`, `case`, `&&` and `||`."""
 
 
 def calls(text: str) -> list[Call]:
@@ -111,6 +113,7 @@ class _Script:
         self.variables = Variables()
         self.functions: dict[str, list[Block]] = {}
         self.count = 0
+        self.conditions: tuple[object, ...] = ()
 
     def follow(self, blocks: list[Block], branch: Branch, depth: int) -> Iterator[Call]:
         for head, body in blocks:
@@ -126,15 +129,21 @@ class _Script:
                 case [word, *_] if word in ENDS or word in LEADING:
                     yield from self._branches(Block(head, body), branch, depth + 1)
                 case _:
+                    outer = self.conditions
+                    self.conditions += (head.line,) * (head.after in ("&&", "||"))
                     yield from self._simple(head, branch, depth + 1)
+                    self.conditions = outer
 
     def _branches(self, block: Block, outer: Branch, depth: int) -> Iterator[Call]:
         forks = [one.head.words[0] in ("else", "elif") for one in block.body]
-        number = 0
+        number, around = 0, self.conditions
         for one, is_fork in zip(block.body, forks, strict=True):
             number += is_fork
             branch = (block.head.line, number) if any(forks) else None
+            if block.head.words[0] in ("if", "case"):
+                self.conditions = (*around, (block.head.line, number))
             yield from self.follow([one], branch or outer, depth)
+        self.conditions = around
 
     def _simple(self, command: Command, branch: Branch, depth: int) -> Iterator[Call]:
         for own in SUBSTITUTED.findall(" ".join(w for w in command.words if w[0] != "'")):
@@ -154,7 +163,8 @@ class _Script:
                 yield from self.follow(_parsed(document, command.document_line), branch, depth)
             else:
                 output = self.variables.text(command.output)
-                yield Call(replace(command, words=words, document=document, output=output), branch)
+                filled = replace(command, words=words, document=document, output=output)
+                yield Call(filled, branch, self.conditions)
 
     def _assign(self, words: list[str], *, sure: bool) -> list[str]:
         """Follow the assignments of a command, and return its other words."""

@@ -104,7 +104,7 @@ def fence_device_missing(site: Site) -> Hits:
     names = {name.lower() for name in (*site.nodes, *site.cib.nodes, *site.cib.resources)}
     astray = [one for one in fencing.devices(site) if {*fence_device.listed(one)} - names]
     for node, own in fencing.of_each(site).items() if site.cib.whole else ():
-        if own.works or own.defects:
+        if own.works or own.defects or fencing.as_services(site):
             continue
         shared = [d for d in fencing.devices(site) if not fence_device.is_for_one_machine(d)]
         named = [one for one in fencing.devices(site) if short(node) in one.id.lower()]

@@ -1,6 +1,7 @@
 """Files that are damaged, or that contradict each other."""
 
 import re
+from itertools import product
 from typing import NamedTuple
 
 from quorate.site import tools
@@ -22,7 +23,9 @@ OF_THE_MOMENT = ("dc-version", "last-lrm-refresh")
 DUMPED = re.compile(r"^# resource \S+ on \S+: .*stacked", re.MULTILINE)
 """Marks the output of `drbdadm dump`. It rewrites settings, so it is compared only with dumps."""
 SAID_BY_OTHERS = re.compile(
-    r"stonith|fenc|did not pass|invalid value|same.*interval", re.IGNORECASE
+    r"^(?!Using default value(?!.*watchdog)|Resetting 'requires'.*not valid)"
+    r".*(stonith|fenc|did not pass|invalid value|same.*interval)",
+    re.IGNORECASE,
 )
 """Errors of crm_verify for which there is a rule with a line number."""
 
@@ -89,9 +92,11 @@ def crm_verify_error(site: Site) -> Hits:
     Fix what the message names; `crm_verify --live-check -V` shows it on a node.
     """
     for error in tools.verify(prepared(site, with_state=False)) if site.cib.whole else ():
-        named = [site.cib.by_id[w] for w in re.findall(r"[\w.-]+", error) if w in site.cib.by_id]
+        words = re.findall(r"[\w.-]+", error)
+        places = [site.options[word].place for word in words if word in site.options]
+        places += [site.cib.at(site.cib.by_id[word]) for word in words if word in site.cib.by_id]
         if not SAID_BY_OTHERS.search(error):
-            yield site.cib.at(named[0] if named else site.cib.root), error
+            yield places[0] if places else site.cib.at(site.cib.root), error
 
 
 @rule("error", about="copies")
@@ -103,8 +108,8 @@ def files_differ(site: Site) -> Hits:
 
     Copy the right file to all nodes. Check different clusters as folders of their own.
     """
-    for cib in site.cibs[1:]:
-        yield from _difference("Pacemaker", cib.file, site.cib.file, *_comparable(site, cib))
+    for first, cib in product(site.read.copies[:1], site.read.copies[1:]):
+        yield from _difference("Pacemaker", cib.file, first.file, *_comparable(site, cib, first))
     copies = [("Corosync", one.file.place.file, _of(one.file)) for one in site.corosyncs]
     dumps = {source.name for source in site.files.of("drbd") if DUMPED.search(source.text)}
     for drbd in site.drbd_copies:
@@ -142,15 +147,15 @@ def _of(section: Directive) -> Facts:
     }
 
 
-def _comparable(site: Site, cib: Cib) -> tuple[Facts, Facts]:
+def _comparable(site: Site, cib: Cib, other: Cib) -> tuple[Facts, Facts]:
     """Return the facts of a copy and of the first one, as far as both forms would show them."""
-    own, first = _of_cib(cib), _of_cib(site.cib)
-    kinds = {one.kind for one in site.files.of(*PACEMAKER) if one.name in (cib.file, site.cib.file)}
+    own, first = _of_cib(cib), _of_cib(other)
+    kinds = {one.kind for one in site.files.of(*PACEMAKER) if one.name in (cib.file, other.file)}
     is_other_form = len(kinds) > 1 and kinds & {"pcs", "pcs-script"}
     if is_other_form:
         shared = {fact[:2] for fact in first} | {(name, "") for name in cib.resources}
         own = {f: at for f, at in own.items() if f[:2] in shared or f.owner == "option"}
-    if is_other_form or cib.whole < site.cib.whole:
+    if is_other_form or cib.whole < other.whole:
         named = {fact[:2] for fact in own}
         first = {fact: at for fact, at in first.items() if fact[:2] in named}
     return own, first

@@ -187,5 +187,7 @@ def _unfenced(
                 handler = handler._replace(command="")
             if fault := handler.fault(user.timeout_s("promote")):
                 yield fault
+            if replication.lacks_clone(site, link):
+                yield "calls a fence-peer handler that finds no clone of its resource"
             if in_minority and installed_wrappers.needs_quorum_on(site, link, host):
                 yield "calls an old fence-peer wrapper, which waits for a quorum"

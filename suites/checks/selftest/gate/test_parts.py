@@ -7,12 +7,16 @@ from quorate.compare.answer import last_screen
 from quorate.compare.comparison import compare as table
 from quorate.gate import checked
 from quorate.gate.concerns import concerns_of
+from quorate.gate.settings import differing_files
 from quorate.gate.twins import of_difference
 from quorate.judge.limits import DEFAULT
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
+from quorate.site.read.files import find
+from quorate.site.site import Site
 
 from suites.checks.selftest.gate.company import company
+from suites.checks.selftest.site.example import edited
 
 pytestmark = pytest.mark.programs
 VMS = {"shop": 8, "mail": 4}
@@ -56,6 +60,13 @@ def test_a_fixed_port_passes_only_if_no_other_vm_has_it(gate, port, rows):
         device("shop", console.format(port)), both=[device("mail", console.format(6001))]
     )
     assert [name for name in open_texts(found) if name.startswith("part:")] == rows
+
+
+@pytest.mark.parametrize(("timeout", "rows"), [("180s", 0), ("181", 1)])
+def test_a_time_in_other_words_is_no_change(tmp_path, timeout, rows):
+    edit = f"crm.txt | interval=0 timeout=3min | interval=0s timeout={timeout}"
+    old, new = (Site(find(edited(tmp_path / str(len(own)), *own))) for own in ([], [edit]))
+    assert len(differing_files(old, new)) == rows
 
 
 def test_a_hint_for_windows_passes_but_not_the_loss_of_acpi(gate):
