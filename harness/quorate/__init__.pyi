@@ -112,4 +112,4 @@ from quorate.services.catalogue import add_service as add_service
 from quorate.services.connection import RefusedError as RefusedError
 from quorate.services.guest_service import GuestService as GuestService
 from quorate.trial.outcome import Outcome as Outcome
-from quorate.waiting import wait_until as wait_until
+from quorate.waiting import Timeout as Timeout, wait_until as wait_until

@@ -31,7 +31,7 @@ class Exit(IntEnum):
     NOT_SETTLED = 4
     """For `status`: the cluster is not settled."""
     INVALID = 10
-    """No test failed, but at least one stayed invalid."""
+    """No test failed, but at least one stayed invalid, or all were skipped."""
     LAB = 11
     """The lab or this machine failed."""
     OUT_OF_TIME = 12

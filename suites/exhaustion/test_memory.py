@@ -25,13 +25,6 @@ def test_guest_starts_again_when_the_kernel_ends_it_to_free_memory(
     host = cluster.host_of(guest)
     probe.require(objectives.guest_crash.hit)
     bystander.require(objectives.guest_crash.bystander)
-    cluster.known_gap(
-        "I8",
-        "Pacemaker started the guest again, and keeps the failure of its monitor",
-        "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
-        subject=rf"(fail-count-)?{guest.resource}[_#]monitor.*",
-        evidence=r"^kernel: Out of memory: Killed process \d+ \(qemu",
-    )
     for other in cluster.guests:
         if other != guest and other.kind == "vm" and cluster.host_of(other) == host:
             cluster.run(host, SPARE.format(other.domain))

@@ -56,35 +56,11 @@ def test_nothing_moves_when_a_daemon_of_the_dc_is_killed(
         client.require(objectives.unaffected)
         client.require(objectives.lost_daemon.hit)
     ends_controller = program == "pacemaker-schedulerd"
-    if ends_controller:
-        cluster.known_gap(
-            "limit.reads limit.writes",
-            "the controller of a DC ends with its scheduler, and the next DC fences its node",
-            "none; the guests fail over as after the loss of the controller",
-            subject=r"unaffected \S+",
-            evidence=rf"^pacemaker-fenced: .*Requesting peer fencing .*targeting {dc}\b",
-            strict=False,
-        )
 
     with inject(KilledProcess(dc, program)):
         cluster.holds(nobody_fenced_but(dc) if ends_controller else nobody_fenced_but())
         for client in clients.values():
             client.wait_until_answered()
-
-
-def expect_failed_device(cluster, node, *, strict):
-    """State that a fence device may fail on the node for want of its fencer, and nothing else."""
-    names = "|".join(cluster.topology.fencing.devices)
-    cluster.known_gap(
-        "I8.failure I8.fail_count",
-        "Pacemaker counts the lost connection to its fencer as a failure of each fence device that "
-        "the fencer monitored",
-        "crm_resource --cleanup; failure-timeout forgets it after ten minutes",
-        subject=rf"({names})_monitor_\d+ on {node}: Lost connection to fencer"
-        rf"|fail-count-({names})#monitor_\d+ on {node}: 1",
-        evidence=r"^pacemaker-execd: .*Connection to fencer lost",
-        strict=strict,
-    )
 
 
 @pytest.mark.parametrize("act", [KilledProcess, StoppedProcess], ids=["killed", "stopped"])
@@ -97,11 +73,6 @@ def test_nothing_moves_when_the_fencer_is_lost(cluster, guest, clients, inject, 
     host = cluster.host_of(guest)
     for client in clients.values():
         client.require(objectives.unaffected)
-    has_device = any(
-        resource.name in cluster.topology.fencing.devices and host.name in resource.nodes
-        for resource in cluster.last_seen.view.resources
-    )
-    expect_failed_device(cluster, host, strict=has_device)
 
     with inject(act(host, "pacemaker-fenced")):
         cluster.holds(nobody_fenced_but() & runs_on(guest, host), throughout=REPLACED)
@@ -120,17 +91,6 @@ def test_guest_stays_when_the_attribute_daemon_is_killed(
     probe.require(objectives.unaffected)
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.unaffected)
-    cluster.known_gap(
-        "limit.reads limit.echoes limit.writes",
-        "the other nodes delete all transient attributes of a node whose attribute daemon is gone "
-        "(pacemaker#3102), so DRBD's promotion score is lost and the replica is demoted",
-        "maintenance mode before an upgrade or restart of the daemons",
-        subject=rf"unaffected {guest}(\..+)?",
-        evidence=rf"Actions: \w+ +{guest.disk.resource}:\d+ +\( *Promoted",
-        lengthens="restart",
-        most=objectives.lost_daemon.hit.limits.writes.longest_s,
-        strict=not guest.live,  # it may migrate without an outage
-    )
 
     with inject(KilledProcess(host, "pacemaker-attrd")):
         cluster.holds(nobody_fenced_but())
@@ -145,8 +105,6 @@ def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, out
     and the other guest keeps running (its writes wait for the fencing).
     """
     host = cluster.host_of(guest)
-    if program == "pacemaker-based":  # the fencer ends with it
-        expect_failed_device(cluster, host, strict=False)
     cluster.expects(
         rf"^pacemaker-controld: .*(Node {host} did not send cancel result"
         rf"|In-flight resource op \S+_monitor_\d+ +on {host} )",
@@ -156,20 +114,6 @@ def test_guest_recovers_when_the_controller_of_its_node_ends(cluster, guest, out
     )
 
     outcome.verify(KilledProcess(host, program))
-
-
-def expect_monitor_timeout(cluster, node):
-    """State that a monitor of DRBD may time out on the node, and that nothing else may fail."""
-    names = "|".join(volume.resource for volume in cluster.topology.volumes.values())
-    one = rf"({names})_monitor_\d+ on {node}: [^/;]*(not complete|Timed .ut)[^/;]*"
-    cluster.known_gap(
-        "expected",
-        "DRBD's monitor waits for the attribute daemon, which Pacemaker replaces only after 35 s",
-        "crm_resource --cleanup; a longer timeout of the monitor prevents it",
-        subject=rf"not in \d+ s: nothing has failed; [^;]*, failed: {one}(/ {one})*;.*",
-        evidence=r"^pacemakerd: .*pacemaker-attrd\S* is unresponsive",
-        strict=False,
-    )
 
 
 @pytest.mark.parametrize("program", [*RECOVERS, *ENDS_CONTROLLER, "pacemaker-attrd"])
@@ -186,8 +130,6 @@ def test_guest_recovers_when_a_daemon_stands_still(
     host = cluster.host_of(guest)
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.lost_daemon.bystander)
-    if program == "pacemaker-attrd" and cluster.topology.storage == "drbd":
-        expect_monitor_timeout(cluster, host)
 
     with inject(StoppedProcess(host, program)):
         cluster.holds(nobody_fenced_but(host), throughout=REPLACED)

@@ -47,19 +47,6 @@ def test_guest_stays_when_libvirt_hangs(cluster, guest, probe, bystander, inject
     probe.require(objectives.unaffected)
     probe.require(objectives.lost_daemon.hit)
     bystander.require(objectives.unaffected)
-    why = "VirtualDomain's monitor waits for libvirt, though the guest's process runs"
-    evidence = rf"Result of monitor operation for {guest.resource} on {host}: (?i:timed out)"
-    cluster.known_gap(
-        "limit",
-        why,
-        "a longer timeout of the monitor",
-        subject=rf"unaffected {guest}(\..+)?",
-        evidence=evidence,
-        lengthens="restart",
-        most=objectives.lost_daemon.hit.limits.writes.longest_s,
-    )
-    failure = rf"(fail-count-)?{guest.resource}[_#]monitor.*"
-    cluster.known_gap("I8", why, "crm_resource --cleanup", subject=failure, evidence=evidence)
 
     with inject(StoppedProcess(host, "libvirtd")):
         cluster.holds(runs_on(guest, host) & nobody_fenced_but(), throughout=timed_out)

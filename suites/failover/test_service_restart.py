@@ -5,9 +5,6 @@ from quorate import Condition, RestartedService, nobody_fenced_but, stopped_on
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.process]
 
-PROBES_S = 30
-"""The probes of a node took 21 s in emulation."""
-
 
 @pytest.mark.returns
 @pytest.mark.needs("one peer")
@@ -25,27 +22,6 @@ def test_guest_moves_when_corosync_is_restarted_on_its_node(
     bystander.require(objectives.planned_move.bystander)
     peer = cluster.peer_of(host)
     moved = Condition(f"{guest} has moved to {peer}", lambda s: peer.name in s.running(guest.name))
-    back = rf"State transition S_PENDING -> |probe operation for \S+ on {host}\b"
-    remedy = "put the node into standby before an upgrade, and let its guests move first"
-    cluster.known_gap(
-        "expected",
-        "a stopped guest has no stickiness, so it starts on its old node if that is back in time",
-        remedy,
-        subject=f"did not hold: {moved.sentence}",
-        evidence=back,
-        lengthens="start",
-        strict=False,
-    )
-    cluster.known_gap(
-        "limit.reads limit.writes",
-        "Pacemaker starts no guest until it has probed a node that has returned",
-        remedy,
-        subject=rf"planned_move\.hit {guest}(\..+)?",
-        evidence=back,
-        lengthens="start",
-        most=objectives.planned_move.hit.limits.writes.longest_s + PROBES_S,
-        strict=False,
-    )
 
     with inject(RestartedService(host, "corosync")):
         cluster.wait_until(stopped_on(guest, host))

@@ -1,12 +1,10 @@
 """What Pacemaker logs when the fence device does not do what it asks."""
 
-import re
-from collections.abc import Collection
+from contextlib import suppress
 from datetime import timedelta
-from functools import partial
 from math import ceil
 
-from quorate import Cluster, FaultyFenceAgent, NodePlan
+from quorate import Cluster, Condition, FaultyFenceAgent, Timeout
 
 PORT = 1229
 """TCP port of the fence device on the management network (fence_virt.conf(5))."""
@@ -31,29 +29,12 @@ def expect_failed_fencing(cluster: Cluster) -> None:
     )
 
 
-def expect_failed_start(cluster: Cluster, lost: NodePlan, *, cut_off: Collection[NodePlan]) -> None:
-    """Declare what is left of a fence device that fails on a node which cannot reach it.
-
-    That is certain only if the lost node runs a device that has another node to move to, and all
-    nodes are cut off: else the fault may be over before the start has failed. The templates keep a
-    device from the node that it fences; a twin may have any constraint.
-    """
-    devices = cluster.topology.fencing.devices
-    moving = (r.name for r in cluster.last_seen.view.resources if lost.name in r.nodes)
-    left = {node.name for node in cluster.nodes} - {lost.name}
-    moves = any(left - {*devices[name].targets} for name in moving if name in devices)
-    is_certain = moves and left <= {node.name for node in cut_off}
-    gap = partial(
-        cluster.known_gap,
-        why="Pacemaker does not start a fence device again on a node where its start has failed "
-        "(start-failure-is-fatal)",
-        remedy="crm_resource --cleanup; failure-timeout forgets it after ten minutes",
+def let_devices_start(cluster: Cluster) -> None:
+    """Give each fence device the time to start again. One that stays stopped breaks I7."""
+    devices = {*cluster.topology.fencing.devices}
+    started = Condition(
+        "each fence device runs",
+        lambda s: all(one.nodes for one in s.view.resources if one.name in devices),
     )
-    gap(
-        "I8",
-        subject=rf"(fail-count-)?({'|'.join(devices)}).+",
-        strict=is_certain and cluster.topology.from_templates,
-    )
-    for name in map(re.escape, devices):  # it stays stopped if no other node may run it
-        failed = rf"Setting fail-count-{name}#start_0\[\S+\].*: \S+ -> INFINITY"
-        gap("I7.roles", subject=name, evidence=failed, strict=False)
+    with suppress(Timeout):
+        cluster.wait_until(started)

@@ -17,7 +17,7 @@ from quorate import (
     stopped_on,
 )
 from quorate.suites.fencing.failed_fencing import expect_failed_fencing, failover_time
-from quorate.suites.fencing.own_fencing import expect_to_stay_out
+from quorate.suites.fencing.own_fencing import expect_stop_of_fenced_node
 
 pytestmark = [
     pytest.mark.one_guest,
@@ -26,8 +26,6 @@ pytestmark = [
     pytest.mark.needs("fence device"),
 ]
 
-MOST_S = 200.0
-"""Longest outage of a guest that was stopped and started again; 89 s were seen."""
 FIRMWARE = "echo 20 >/etc/quorate-booted && sync"
 """The next boot waits like a server's. Else an emulated node may be back before a slow failover has
 ended, and then takes its guest again, as in test_quick_return.py."""
@@ -76,27 +74,6 @@ def test_nothing_runs_twice_when_a_frozen_node_goes_on_before_it_is_fenced(
         alarms="failed_handler",
         on=[host],
     )
-    cluster.known_gap(
-        "limit.reads limit.writes I11.stopped",
-        "a node that goes on after a freeze deletes the transient attributes of all others",
-        "a fence device that acts at once",
-        subject=rf"fence_retry\.\S+ \S+|(?!{guest}$)\w+",
-        evidence=rf"Actions: \w+ +(?!{guest.disk.resource}:)\S+ +\( *Promoted",
-        lengthens="restart",
-        most=MOST_S,
-        strict=False,
-    )
-    # Only what the test injects is taken off: the freeze, and the delay of the device.
-    for lengthens, evidence in (("fault", ""), ("fencing", FaultyFenceAgent.DELAY)):
-        cluster.known_gap(
-            "limit.reads limit.writes",
-            "a node that goes on after a freeze is fenced all the same, so clients wait twice",
-            "a fence device that acts at once",
-            subject=r"fence_retry\.hit \S+|fence_retry\.bystander \S+\.\S+",
-            evidence=evidence,
-            lengthens=lengthens,
-            strict=False,
-        )
     delay_s = cluster.timers.slow_fencing_s
     cluster.run(host, FIRMWARE)
 
@@ -141,8 +118,8 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
 ):
     """Given a fence device that confirms each request after two thirds of the STONITH timeout,
     when the host of a guest loses power, and has it again before its fencing is confirmed,
-    then it should join when the guest has failed over. Its Pacemaker stays stopped: when the
-    confirmation comes, the node takes it for a fencing of this boot.
+    then it joins when the guest has failed over, and does not take the confirmation for a fencing
+    of this boot.
     """
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     others = tuple(node for node in cluster.nodes if node != host)
@@ -150,9 +127,7 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
     timings = cluster.timings
     confirmation_s = timings.stonith_timeout_s * 2 // 3
     expect_failed_fencing(cluster)
-    remedy = "a fence agent that confirms as soon as the power is off"
-    expect_to_stay_out(cluster, host, remedy, strict=True)
-    expect_held_writes(cluster, objectives, host, confirmation_s)
+    expect_stop_of_fenced_node(cluster, host)
 
     with inject(FaultyFenceAgent(others, "slow to confirm", delay_s=confirmation_s)):
         with inject(PowerOff(host)):
@@ -161,21 +136,3 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         probe.wait_until_answered()
         cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)
-
-
-def expect_held_writes(cluster, objectives, host, confirmation_s):
-    """State a gap if the usual wait and the late confirmation can exceed the bystander's limit."""
-    limit_s = objectives.fence_retry.bystander.limits.writes.longest_s
-    held_s = cluster.timers.held_writes_s + confirmation_s
-    if held_s > limit_s:
-        cluster.known_gap(
-            "limit.writes",
-            "DRBD holds the writes of a guest whose peer is lost until its fencing is confirmed, "
-            "or the peer is back",
-            "a fence agent that confirms as soon as the power is off",
-            subject=r"fence_retry\.bystander \S+",
-            evidence=rf"^pacemaker-fenced: .* targeting {host}\b",
-            lengthens="fencing",
-            most=held_s,
-            strict=confirmation_s > limit_s,
-        )

@@ -2,7 +2,6 @@
 
 import pytest
 from quorate import Fencing
-from quorate.suites.fencing.own_fencing import expect_second_fencing
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.common, pytest.mark.fencing]
 
@@ -14,6 +13,4 @@ def test_guest_moves_when_a_person_fences_its_node(cluster, guest, outcome):
     then the other data node runs the guest in time, no acknowledged write is lost, and the other
     guest keeps running (its writes wait for the fencing).
     """
-    victim = cluster.host_of(guest)
-    expect_second_fencing(cluster, victim)
-    outcome.verify(Fencing(victim))
+    outcome.verify(Fencing(cluster.host_of(guest)))

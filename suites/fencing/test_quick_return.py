@@ -2,7 +2,7 @@
 
 import pytest
 from quorate import Fencing, fenced, nobody_fenced_but, online
-from quorate.suites.fencing.own_fencing import expect_second_fencing, expect_to_stay_out
+from quorate.suites.fencing.own_fencing import expect_stop_of_fenced_node
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.returns]
 
@@ -22,9 +22,7 @@ def test_guest_serves_again_when_its_fenced_node_returns_at_once(
     victim = cluster.host_of(guest)
     probe.require(objectives.planned_move.hit)
     bystander.require(objectives.power_cut.bystander)
-    expect_second_fencing(cluster, victim)
-    if cluster.plan.twin:  # the lab's own cluster has the remedy
-        expect_to_stay_out(cluster, victim, "delay the start of Corosync at boot", strict=False)
+    expect_stop_of_fenced_node(cluster, victim)
     cluster.run(victim, BOOT_AT_ONCE)
 
     with inject(Fencing(victim)):

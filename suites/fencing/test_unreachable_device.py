@@ -4,12 +4,7 @@ from contextlib import ExitStack
 
 import pytest
 from quorate import DroppedTraffic, PowerOff, fenced, not_fenced, runs_on, stopped_on
-from quorate.suites.fencing.failed_fencing import (
-    PORT,
-    expect_failed_fencing,
-    expect_failed_start,
-    failover_time,
-)
+from quorate.suites.fencing.failed_fencing import PORT, expect_failed_fencing, failover_time
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.fencing, pytest.mark.needs("fence device")]
 
@@ -28,7 +23,6 @@ def test_host_is_fenced_by_the_node_that_reaches_the_device(
     bystander.require(objectives.fence_retry.bystander)
     expect_failed_fencing(cluster)
     node = cluster.arbitrator if cut_off == "arbitrator" else cluster.peer_of(host)
-    expect_failed_start(cluster, host, cut_off=[node])
     unreachable = DroppedTraffic(node, ("mgmt",), "out", ports=(PORT,))
 
     with inject(unreachable), inject(PowerOff(host)):
@@ -47,7 +41,6 @@ def test_guest_stays_down_until_the_fence_device_can_be_reached(cluster, guest, 
     host, peer = cluster.host_of(guest), cluster.peer_of(cluster.host_of(guest))
     expect_failed_fencing(cluster)
     others = [node for node in cluster.nodes if node != host]
-    expect_failed_start(cluster, host, cut_off=others)
 
     with ExitStack() as unreachable:
         for node in others:

@@ -34,16 +34,6 @@ def test_one_data_node_survives_when_they_do_not_hear_each_other(
 
     for client in clients.values():
         client.require(objectives.isolation.hit)
-    cluster.known_gap(
-        "limit.phase limit.reads limit.writes I4.stayed",
-        "Corosync forms one membership after the other while the arbitrator hears both sides, and"
-        " Pacemaker fences only when one of them lasts",
-        "switch one of the data nodes off",
-        evidence=r"^corosync: +\[TOTEM \]",
-        lengthens="fencing",
-        most=LONGEST_S,
-        strict=False,
-    )
     cluster.expects(
         WAITS_LONG,
         "DRBD's handler waits for the fencing, for more than 120 s",

@@ -28,13 +28,6 @@ def test_guests_stay_when_the_backplane_loses_large_packets(cluster, clients, in
     large_ping = f"{FULL_PACKET} {cluster.data_nodes[1].addresses[backplane]}"
     for client in clients.values():
         client.require(objectives.replication_loss.hit)
-    cluster.known_gap(
-        "limit.writes",
-        "small packets pass, so DRBD connects again at once and waits for the same block",
-        f"set the same MTU on the whole link; {FULL_PACKET} ADDRESS tests it",
-        subject=r"replication_loss\.hit .+",
-        lengthens="fault",
-    )
     cluster.expects(NO_BLOCK, "no block arrives")
     assert cluster.succeeds(node, large_ping)
 

@@ -4,7 +4,7 @@ from contextlib import ExitStack
 
 import pytest
 from quorate import CarrierLoss, every, not_rebooted, settled, stopped_on
-from quorate.suites.quorum.held_writes import LOST, expect_failed_stop, expect_late_stop
+from quorate.suites.quorum.held_writes import LOST, expect_failed_stop
 
 pytestmark = [pytest.mark.network, pytest.mark.minutes, pytest.mark.needs("third vote", "drbd")]
 
@@ -23,7 +23,6 @@ def test_every_guest_stops_when_all_nodes_are_apart(cluster, clients, inject):
         [stopped_on(guest, cluster.peer_of(cluster.host_of(guest))) for guest in guests],
     )
     expect_failed_stop(cluster, *cluster.data_nodes)
-    expect_late_stop(cluster)
     nobody_fenced = not_rebooted(cluster.status())
 
     with ExitStack() as apart:

@@ -13,12 +13,7 @@ from quorate import (
     settled,
     stopped_on,
 )
-from quorate.suites.fencing.failed_fencing import (
-    PORT,
-    expect_failed_fencing,
-    expect_failed_start,
-)
-from quorate.suites.quorum.held_writes import expect_late_stop
+from quorate.suites.fencing.failed_fencing import PORT, expect_failed_fencing, let_devices_start
 
 pytestmark = [pytest.mark.network, pytest.mark.needs("drbd", "fence device")]
 
@@ -65,10 +60,8 @@ def test_all_guests_serve_again_after_all_networks_stall(cluster, clients, injec
     """
     peers = {guest: cluster.peer_of(cluster.host_of(guest), guest) for guest in cluster.guests}
     nothing_starts = every("no guest starts", [stopped_on(*one) for one in peers.items()])
-    expect_failed_stop(cluster, *cluster.data_nodes, surely=False)
-    expect_late_stop(cluster)
+    expect_failed_stop(cluster, *cluster.data_nodes)
     expect_failed_fencing(cluster)
-    expect_failed_start(cluster, cluster.nodes[0], cut_off=())
     nobody_fenced = not_rebooted(cluster.status())
 
     with inject(*stall(cluster)):
@@ -76,3 +69,4 @@ def test_all_guests_serve_again_after_all_networks_stall(cluster, clients, injec
     cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()
+    let_devices_start(cluster)

@@ -9,6 +9,7 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.storage, pytest.mark.needs("drb
 
 STALL = timedelta(seconds=100)
 """Longer than the limit for writes, and shorter than the 120 s after which a kernel complains."""
+TIMED_OUT = r"^kernel: (block )?drbd[^:]*: (Local backing device failed to meet|Local IO failed)"
 
 
 @pytest.mark.returns
@@ -37,22 +38,14 @@ def test_guest_waits_for_the_stalled_disk_of_its_primary(
 ):
     """Given a guest with a replica on each data node,
     when the disk under its primary accepts no I/O,
-    then the guest should write again in time on the other replica. It does not: nothing notices the
-    stall, and its writes are held until the disk works again. No write is lost, and the other guest
-    is not disturbed.
+    then the guest writes again in time on the other replica, no write is lost, nobody is fenced,
+    and the other guest is not disturbed.
     """
     host = cluster.host_of(guest)
     probe.require(objectives.stalled_disk.hit)
     bystander.require(objectives.unaffected)
-    cluster.known_gap(
-        "limit.writes",
-        "DRBD waits for its own disk without a limit, and no monitor of Pacemaker writes",
-        "DRBD's disk-timeout, whose risks drbd.conf(5) describes, or a monitor that writes",
-        subject=rf"stalled_disk\.hit {guest}\..+",
-        lengthens="fault",
-        most=STALL.total_seconds() + objectives.stalled_disk.hit.limits.writes.longest_s,
-    )
+    cluster.expects(TIMED_OUT, "`disk-timeout` drops the disk", alarms="io_error", on=[host])
 
     with inject(StalledReplica(host, guest)):
-        cluster.holds(runs_on(guest, host) & nobody_fenced_but(), throughout=STALL)
+        cluster.holds(nobody_fenced_but(), throughout=STALL)
     probe.wait_until_answered()

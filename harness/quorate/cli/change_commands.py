@@ -19,7 +19,7 @@ def compare_runs(
 ) -> None:
     """Compare two stored runs: before a change, and after it.
 
-    Exits with 1 if a promise is broken newly or further, or if all repeats meet a new known gap or
+    Exits with 1 if a promise is broken newly or further, or if most repeats meet a new limit or
     log a new error. Exits with 10 if a difference is close, or if a test has no valid runs at one
     clock rate on both sides. For the run of a gate, its check counts too.
     """

@@ -23,6 +23,7 @@ from quorate.pytest_plugin.settings import settings, sides
 from quorate.record.events import FaultStep
 from quorate.record.timeline import Damaged, read
 from quorate.report.ending import leading
+from quorate.report.joined import counted_verdicts
 from quorate.runs.pytest_process import JUDGED, Ended, run_module
 from quorate.runs.run_folder import runs
 from quorate.runs.store import TIMELINE, judged_tests, read_verdict
@@ -110,7 +111,7 @@ class Exploration:
             command = shlex.join(["quorate", "test", str(file), *self._options])
             yield f"FAIL {steps}"
             yield from (f"  {line}" for line in (*lines, command.replace(" --quorate-", " --")))
-        counts = ", ".join(f"{search.verdicts[verdict]} {verdict}" for verdict in Verdict)
+        counts = counted_verdicts(search.verdicts, Verdict)
         goes_on = any(entry.unfinished for entry in store.entries.values())
         more = " The same command finishes the last one." if goes_on else ""
         yield f"Schedules with seed {seed}: {counts}.{more}"

@@ -1,6 +1,7 @@
 """The night: all suites without a person, and the run that it is compared with."""
 
 import time
+from collections import Counter
 from datetime import datetime, timedelta
 from math import inf
 from typing import Annotated
@@ -15,6 +16,7 @@ from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
 from quorate.project.launch import Launch, launch
 from quorate.project.options import parse_options
+from quorate.report.joined import counted_verdicts
 from quorate.runs import night as nights
 from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.results import verdicts
@@ -90,7 +92,7 @@ def accept(runs: Runs) -> None:
     for run in runs:
         nights.accept(run)
         found = [judged.verdict for judged in verdicts(run).values()]
-        counts = ", ".join(f"{found.count(verdict)} {verdict}" for verdict in Verdict)
+        counts = counted_verdicts(Counter(found), Verdict)
         write(f"accepted: {run.resolve()} ({counts})")
 
 

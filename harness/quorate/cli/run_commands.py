@@ -1,5 +1,6 @@
 """Commands for stored runs, and the list of labs and runs."""
 
+from contextlib import suppress
 from pathlib import Path
 from typing import Annotated
 
@@ -8,7 +9,7 @@ from rich.console import Console
 
 from quorate.cli.options import LAB_DIR, LATEST, REPORTS, Json, LabDir, Page, Run, app
 from quorate.cli.output import print_json, write
-from quorate.errors import Exit, InputError
+from quorate.errors import Exit, InputError, LabError
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State, labs
 from quorate.report.ending import brief, leading, new_lines
@@ -17,8 +18,16 @@ from quorate.report.page import write_report
 from quorate.report.verdicts import describe, reasons
 from quorate.runs.junit import durations, summary
 from quorate.runs.results import WORST, Result, by_name, results
-from quorate.runs.run_folder import advice, check_run, runs
-from quorate.runs.store import as_stored, changes, judged_anew, judged_tests, other_version
+from quorate.runs.run_folder import PAGE, advice, check_run, runs
+from quorate.runs.store import (
+    CORRECTED,
+    as_stored,
+    changes,
+    correct,
+    judged_anew,
+    judged_tests,
+    other_version,
+)
 from quorate.runs.test_file import missing_shards, read_selection
 
 WIDTH = 200
@@ -32,12 +41,12 @@ def judge_again(run: Run = LATEST, as_json: Json = False) -> None:
     """Judge a stored run again, from its records.
 
     Needs no lab. Exits with 1 if a stored verdict is missing, damaged, or different from the new
-    one. The verdict of a record that another version of Quorate wrote stands as it was stored.
+    one, which then counts on all pages. The verdict of a record in an unknown format stands.
     """
     check_run(run)
     tests = {}
     for name, folder in judged_tests(run).items():
-        verdict, other = judged_anew(folder), other_version(folder)
+        verdict, other = correct(folder) or judged_anew(folder), other_version(folder)
         lines = changes(folder, verdict)
         tests[name] = {"judged": as_stored(verdict), "differences": lines}
         if not as_json:
@@ -46,6 +55,9 @@ def judge_again(run: Run = LATEST, as_json: Json = False) -> None:
             write(name, *leading(verdict, folder), *describe(verdict), *notes)
     if not tests:
         raise InputError(f"{run}: no test in it; {advice(run)}")
+    if (run / PAGE).exists() and any(run.glob(f"*/{CORRECTED}")):
+        with suppress(LabError, OSError):  # the run may be another user's
+            write_report(by_name([run]), run / PAGE, [])
     if as_json:
         print_json(tests)
     if any(test["differences"] for test in tests.values()):
@@ -66,6 +78,8 @@ def report(
     joined = joined or [LATEST]
     for run in joined:
         check_run(run)
+        for folder in judged_tests(run).values() if page else ():
+            correct(folder)
     by_run = by_name(joined)
     found = results(by_run)
     empty = {name: run for name, run in by_run.items() if all(r.run != name for r in found)}

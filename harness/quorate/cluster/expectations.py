@@ -74,30 +74,30 @@ class Expectations:
         *,
         subject: str = "",
         most: float | None = None,
-        strict: bool = True,
+        strict: bool = True,  # noqa: ARG002
         evidence: str = "",
         lengthens: Lengthened | None = None,
     ) -> None:
-        """State a promise that the stack under test cannot keep in this test.
+        """State a promise that no setting of the stack can keep in this test.
 
-        `rule` names the findings that belong to it, as `record/rules/` lists them:
-        `I8.failure`, or `I8` for all of I8; several are separated by spaces. `subject` is a regular
-        expression for the whole name of the guest, store or action, and may begin with the name of
-        the objective. `most` is the largest value. Such a finding is reported as a known gap, and
-        does not fail the test. If the cluster returns without one, the test fails: the gap has
-        closed. For a race that the stack loses only in some runs, give `strict=False`. A second
-        copy of a guest, a second primary and a lost write are never known gaps.
-        `evidence` is a regular expression for the journal lines that show the cause: without such
-        a line there is no gap. `lengthens` names the phase that the cause lengthens: only that time
-        is taken off, and all limits stand. docs/reference/judging.md explains the phases.
+        A test that breaks it does not pass. With `evidence`, and with `most` or `lengthens`, its
+        verdict is LIMIT. Without them it is ACCEPTED, as a risk that your project accepts. A cause
+        with a known fix, a VM that ran twice and a lost write fail all the same.
 
-        `why` is the fact of the stack behind it, `remedy` what the administrator can do.
+        `rule` names the findings, as `I8.failure`, or `I8` for all of I8; several are separated by
+        spaces. `subject` is a regular expression for the whole name of the guest, store or action,
+        and may begin with the name of the objective. `evidence` is one for the journal lines that
+        show the cause. `most` is the largest value. `lengthens` names the only phase that the cause
+        lengthens, see docs/reference/judging.md. `why` is the fact of the stack behind it, `remedy`
+        what helps. `strict` has no effect.
 
         Example:
             cluster.known_gap(
-                "I4.stayed",
-                "a guest whose writes DRBD holds does not shut down",
-                "a shorter timeout of its stop operation shortens it",
+                "limit.writes",
+                "the backup locks the database",
+                "run it at night",
+                evidence="^backup: ",
+                most=90,
             )
 
         Raises:
@@ -112,7 +112,6 @@ class Expectations:
             rule=rule,
             subject=subject,
             most=most,
-            strict=strict,
             evidence=evidence,
             lengthens=lengthens,
             why=why,

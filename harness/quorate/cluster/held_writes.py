@@ -1,7 +1,5 @@
 """What follows when a guest must stop whose writes DRBD holds."""
 
-from collections.abc import Collection
-from datetime import timedelta
 from functools import partial
 
 from quorate.cluster.cluster import Cluster
@@ -14,19 +12,17 @@ BLOCKED = (
 )
 """The cluster's daemons and the node's own file systems do not wait for DRBD."""
 NO_DEVICE = r"^pacemaker-fenced: .* 'reboot' targeting .*: Error occurred \(No fence device"
-WITHOUT_QUORUM = timedelta(seconds=60)
-"""How long a test leaves a node without quorum."""
 WHY = "a QEMU process whose writes DRBD holds cannot be killed, so its stop fails"
 
 
-def expect_failed_stop(cluster: Cluster, *nodes: Node, surely: bool = True) -> None:
-    """Declare that the stop of a guest fails on these nodes, and that they are fenced for that.
+def expect_failed_stop(cluster: Cluster, *nodes: Node, surely: bool = True) -> None:  # noqa: ARG001
+    """Declare that the stop of a guest may fail on these nodes, and that they are fenced for that.
 
     A primary that has lost its peer and the quorum holds its writes. QEMU then waits in the kernel
     and does not even die by SIGKILL ("Failed to terminate process", seen with libvirt 11.3). After
     two minutes, the kernels of the node and of the guest name each task that waits. These lines
     can come long after the revert: in emulation the stop times out after six minutes.
-    Without `surely`, the stop may also succeed.
+    `surely` has no effect.
 
     Example:
         expect_failed_stop(cluster, peer)
@@ -38,20 +34,3 @@ def expect_failed_stop(cluster: Cluster, *nodes: Node, surely: bool = True) -> N
     expect(NO_DEVICE, alarms="failed_fencing")
     for node in nodes:
         cluster.allow_fencing(node, WHY, when="a stop fails")
-    guests = "|".join(guest.resource for guest in cluster.topology.guests.values())
-    cluster.known_gap(
-        "I4.stayed",
-        WHY,
-        "no-quorum-policy=suicide with a watchdog; no write is acknowledged meanwhile",
-        evidence=rf"^pacemaker-controld: .* stop operation (for )?({guests})[ _]",
-        lengthens="stop",
-        most=(cluster.timings.rejoin_patience + WITHOUT_QUORUM).total_seconds(),
-        strict=surely and _holds_writes(cluster, nodes),
-    )
-
-
-def _holds_writes(cluster: Cluster, nodes: Collection[Node]) -> bool:
-    """Return whether a VM must stop on one of the nodes, and its DRBD waits for a fencing."""
-    waits = cluster.topology.settings.get("drbd.fencing") == ("resource-and-stonith",)
-    stops = cluster.topology.quorum.policy == "stop"
-    return waits and stops and any(cluster.host_of(vm) in nodes for vm in cluster.plan.vms)

@@ -4,11 +4,12 @@ from collections.abc import Callable, Iterator
 
 from quorate import lab_time
 from quorate.cluster.status import ClusterStatus
+from quorate.judge.breaches import may_tolerate_outage
 from quorate.judge.measures.slowness import allowance
 from quorate.judge.measures.write_loss import guest_of
 from quorate.plan.elements import Guest
 from quorate.plan.topology import Topology
-from quorate.record.events import KnownGap, OutageObjective, Read, Settled, Write
+from quorate.record.events import OutageObjective, Read, Settled, Write
 from quorate.record.timeline import Timeline
 
 GRACE_S = 20
@@ -23,14 +24,14 @@ def overdue(
 ) -> str | None:
     """Return why a guest is down for longer than its limit, or None. `look` takes a snapshot.
 
-    A known gap may allow a longer outage, and a slow machine may explain one.
+    A known cause or an accepted risk needs all of the outage, and a slow machine may explain it.
     """
-    if not timeline.knows(Settled) or timeline.knows(KnownGap):
+    if not timeline.knows(Settled):
         return None
     late = [
         (limit, out_s) for limit, out_s in _outages(timeline) if out_s > limit.longest_s + GRACE_S
     ]
-    if not late:
+    if not late or may_tolerate_outage(timeline.record()):
         return None
     status, slowness = look(), allowance(timeline.record())
     for limit, out_s in late:

@@ -1,4 +1,4 @@
-"""Spares a twin's test the wait for a resync that is a known gap.
+"""Spares a twin's test the wait for a resync at DRBD's default rate.
 
 At DRBD's default rate, the 16 MiB after a power cut take 65 s of the lab, which can be twelve real
 minutes. Once a resync was seen to advance at that rate, the rate is raised until the cluster has

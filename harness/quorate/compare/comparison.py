@@ -13,7 +13,6 @@ from quorate.compare.clock_rates import matching
 from quorate.compare.effect import Measure, compared
 from quorate.compare.margins import Margin, margins
 from quorate.compare.one_test import (
-    NewGap as NewGap,
     Outcome as Outcome,
     earlier,
     outcome_of,
@@ -53,13 +52,10 @@ class Comparison:
         return replace(self, rows=tuple(accepting([*rows, *self.rows], accepted)))
 
 
-def compare(
-    pairs: Sequence[Pair], *, once: bool = False, old_gaps: Collection[str] = ()
-) -> Comparison:
+def compare(pairs: Sequence[Pair], *, once: bool = False) -> Comparison:
     """Compare the stored verdicts of these runs.
 
-    With `once`, tests have run before the change only to explain a result after it. A known
-    gap with a reason in `old_gaps` needs no such run.
+    With `once`, tests have run before the change only to explain a result after it.
 
     Raises:
         InputError: only one run of a pair has the timers of production.
@@ -76,7 +72,6 @@ def compare(
     seen, outcomes = lines_of(chain(*old.values())), {}
     for test in sorted(new if once else names):
         before = earlier(test, after := new.get(test, []), old)
-        after = after if before else [_without_gaps(one, old_gaps) for one in after]
         outcomes[test] = outcome_of(names[test], before, after, seen, once=once)
     shared = {test: names[test] for test, one in outcomes.items() if one.comparable and test in old}
     without_fault = {REPEAT.sub("", test) for run in afters for test in served(run)}
@@ -93,10 +88,6 @@ def compare(
         tuple(new_warnings(shared, [one for one, _ in pairs if one], [one for _, one in pairs])),
         tuple(one for pair in pairs[-1:] for one in packages_of(*pair)),
     ).with_rows((_with_cause(row, pairs) for row in rows), ())
-
-
-def _without_gaps(judged: Judgement, reasons: Collection[str]) -> Judgement:
-    return judged.model_copy(update={"gaps": tuple(g for g in judged.gaps if g.why not in reasons)})
 
 
 def _with_cause(row: Row, pairs: Sequence[Pair]) -> Row:

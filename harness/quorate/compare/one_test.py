@@ -8,8 +8,8 @@ from math import isfinite
 from zlib import crc32
 
 from quorate.compare.clock_rates import matching, mismatch
-from quorate.compare.promises import Growth, Promise, Promises, Reading, growth, guests_of
-from quorate.judge.judgement import Judgement, Verdict
+from quorate.compare.promises import Growth, Promise, Promises, Reading, guests_of
+from quorate.judge.judgement import Breach, Judgement, Verdict
 from quorate.record.finding import Finding
 from quorate.record.rules.catalogue import sentence
 from quorate.runs.repeats import lines_of_all, plain_name, valid
@@ -25,18 +25,9 @@ THRASHES = (
     "first apply `quorate rules node-hangs-without-memory`"
 )
 OUTAGES = ("limit.reads", "limit.writes")
+NEW_LIMIT = "limit newly met"
 NEW_LINE = "new error in the log: "
 CLEAN = Judgement(verdict=Verdict.PASS)
-
-
-@dataclass(frozen=True)
-class NewGap:
-    """A known gap that only the changed cluster meets, or that has grown."""
-
-    finding: Finding
-    why: str
-    times: int
-    repeats: int
 
 
 @dataclass(frozen=True)
@@ -52,7 +43,6 @@ class Outcome:
     """Whether both sides have a verdict about the cluster, at the same clock rate."""
     rates: str = ""
     """The clock rates of both sides, if repeats were left out because of them."""
-    gaps: tuple[NewGap, ...] = ()
     new_lines: tuple[str, ...] = ()
     """Errors in the logs of all repeats after the change, and of no test before it."""
     rows: tuple[Row, ...] = ()
@@ -99,7 +89,7 @@ def outcome_of(
 ) -> Outcome:
     """Compare the runs of a test. `seen` are the error lines of all tests before the change.
 
-    With `once`, a pass without a known gap and without such a line needs no run before it.
+    With `once`, a run without a limit of the stack, a failure or such a line needs none before it.
     """
     old, new = (tuple(one.verdict for one in side) for side in (before, after))
     if once and not valid(before) and all(map(_is_clean, valid(after))):
@@ -110,11 +100,11 @@ def outcome_of(
         row = unknown(test, ": ".join([why, *doubts[:1]]))
         return Outcome(test, old, new, comparable=False, rows=(row,))
     both = _Both(test, valid(before), valid(after))
-    promises, gaps = [*both.promises()], [*both.gaps()]
+    promises = [*both.promises()]
     lines = sorted(lines_of_all(after) - {*seen})
     if all(map(_ended_early, both.before)):  # they never came to where these would show
-        gaps, lines = [], []
-    rows = [*(row for row, _ in promises), *(row for row, _ in gaps), *map(both.line, lines)]
+        lines = []
+    rows = [*(row for row, _ in promises), *map(both.line, lines)]
     rows += both.replicas()
     return Outcome(
         test,
@@ -123,7 +113,6 @@ def outcome_of(
         tuple(finding for row, finding in promises if row.standing is Standing.WORSE),
         comparable=bool(both.timed),
         rates=mismatch(before, after),
-        gaps=tuple(gap for _, gap in gaps),
         new_lines=tuple(lines),
         rows=(*rows, both.evidence()),
     )
@@ -139,8 +128,14 @@ def pooled_rows(outcomes: Collection[Outcome], served: Collection[str] = ()) -> 
         valid_runs = (len(side) - side.count(Verdict.INVALID) for side in (one.before, one.after))
         runs.update(dict.fromkeys(one.new_lines, min(valid_runs)))
     sure = {f"{NEW_LINE}{line}" for line, count in runs.items() if count >= RUNS_FOR_A_RACE}
-    for row in (row for one in outcomes for row in one.rows):
+    for row in (row for one in outcomes for row in _told(one.rows)):
         yield replace(row, may_be_chance=False) if row.text in sure else row
+
+
+def _told(rows: Sequence[Row]) -> list[Row]:
+    """Return the `rows` of a test. If one is open, none calls the whole test not worse."""
+    is_open = any(row.is_open for row in rows)
+    return [row for row in rows if row.is_open or not (is_open and row.name.startswith("test:"))]
 
 
 def _grown(was_s: float, now: Finding) -> str:
@@ -149,9 +144,8 @@ def _grown(was_s: float, now: Finding) -> str:
 
 
 def _is_clean(judged: Judgement) -> bool:
-    return judged.verdict is Verdict.PASS and not (
-        judged.gaps or judged.new_lines or judged.differing
-    )
+    has_limit = any(one.verdict is Verdict.LIMIT for one in judged.breaches)
+    return judged.verdict.is_green and not (has_limit or judged.new_lines or judged.differing)
 
 
 def _has_thrashed(judged: Judgement) -> bool:
@@ -199,15 +193,36 @@ class _Both:
         """Yield each promise that is broken after the change. Times need one clock rate."""
         for promise in dict.fromkeys(promise for one in self.new for promise in one.readings):
             runs = self.new if promise.rule.startswith(("I", "limit.lost")) else self.timed
-            broken = (one for one in runs if any(own.is_broken for own in one.of(promise)))
-            if found := [one.against(self.old, promise) for one in broken]:
+            broken = [one for one in runs if any(own.is_broken for own in one.of(promise))]
+            if not (found := [one.against(self.old, promise) for one in broken]):
+                continue
+            if all(promise in one.tolerated for one in broken):
+                breaches = [one.tolerated[promise] for one in broken]
+                yield self._tolerated(promise, found, len(runs), breaches)
+            else:
                 yield self._promise(promise, found, len(runs))
+
+    def _tolerated(
+        self, promise: Promise, found: list[tuple[Growth, Reading]], runs: int, met: list[Breach]
+    ) -> tuple[Row, Finding]:
+        """Most limits are races, so only most runs make one worse. An accepted risk is not."""
+        reading = max(found, key=lambda one: one[0])[1]
+        limits = [one for one in met if one.verdict is Verdict.LIMIT]
+        times, first = sum(bool(grown) for grown, _ in found), (limits or met)[0]
+        standing, label = Standing.NOT_WORSE, "limit as before" if limits else "accepted risk"
+        if limits and times and not all(map(_ended_early, self.before)):
+            standing = Standing.WORSE if 2 * times > runs else Standing.UNKNOWN
+            label = f"{NEW_LIMIT}, in {times} of {runs}"
+        text = f"{label}: {sentence(reading.finding)}; {first.risk or first.why}"
+        needed = 0 if standing is Standing.NOT_WORSE else RUNS_FOR_A_RACE
+        return self._row(promise, standing, text, needed), reading.finding
 
     def _promise(
         self, promise: Promise, found: list[tuple[Growth, Reading]], runs: int
     ) -> tuple[Row, Finding]:
         most, reading = max(found, key=lambda one: one[0])
         is_usual = 2 * sum(bool(grown) for grown, _ in found) > runs
+        was = [own for one in self.old for own in one.of(promise)]
         standing, needed = Standing.WORSE, RUNS_FOR_A_TIME
         if most is Growth.CLEAR:
             needed = RUNS_FOR_A_RACE if promise.rule == "I9" else 0
@@ -215,7 +230,6 @@ class _Both:
             standing, needed = Standing.NOT_WORSE, 0
         elif most is Growth.CLOSE and self._runs < needed:
             standing = Standing.UNKNOWN
-        was = [own for one in self.old for own in one.of(promise)]
         label = "broken further" if any(one.is_broken for one in was) else "newly broken"
         if standing is not Standing.WORSE:
             label = f"close, in {len(found)} of {runs} runs" if most else "broken as before"
@@ -229,31 +243,6 @@ class _Both:
             text = f"{sentence(reading.finding)}; {THRASHES}"
         return self._row(promise, standing, text, needed), reading.finding
 
-    def gaps(self) -> Iterator[tuple[Row, NewGap]]:
-        """Yield each known gap that is new or has grown. It is worse if all runs show that."""
-        met: dict[str, dict[Promises, NewGap]] = {}
-        for run, gap in ((one, own) for one in self.timed for own in one.judged.gaps):
-            why, reading = run.general(gap.why), run.read(gap.finding, is_broken=True)
-            if all(growth(old, reading) for old in self._like(why, run.about(gap.finding))):
-                met.setdefault(why, {}).setdefault(run, NewGap(reading.finding, gap.why, 0, 0))
-        for why, runs in met.items():
-            first, times, repeats = next(iter(runs.values())), len(runs), len(self.timed)
-            seen = "; ".join(filter(None, (sentence(first.finding), first.why)))
-            text = f"known gap newly met, in {times} of {repeats}: {seen}"
-            standing = Standing.WORSE if times == repeats else Standing.NOT_WORSE
-            row = self._row(Promise("gap", "", why), standing, text, RUNS_FOR_A_RACE)
-            yield row, NewGap(first.finding, first.why, times, repeats)
-
-    def _like(self, why: str, promise: Promise) -> Iterator[Reading]:
-        """Yield the earlier readings of a gap. Version 0.1.0 has its reason in the sentence."""
-        for run in self.old:
-            yield from (one._replace(is_broken=True) for one in run.of(promise))
-            for gap in run.judged.gaps:
-                if why in run.general(gap.why or str(gap.finding.facts.get("text"))):
-                    reading = run.read(gap.finding, is_broken=True)
-                    is_alike = run.about(gap.finding).rule == promise.rule
-                    yield reading if is_alike else reading._replace(size=float("inf"))
-
     def replicas(self) -> Iterator[Row]:
         """Yield that the replicas of an own VM differ, if they were equal in each earlier run."""
         compared = [one for one in self.before if one.invariants.get("I7", "").startswith("held")]
@@ -262,8 +251,8 @@ class _Both:
             if any(guest in one.differing for one in self.before):
                 continue
             standing = Standing.WORSE if compared else Standing.UNKNOWN
-            if times < len(self.after):
-                standing = Standing.NOT_WORSE
+            if 2 * times <= len(self.after):
+                standing = Standing.UNKNOWN
             text = f"the replicas of {guest} newly differ, in {times} of {len(self.after)} runs"
             yield self._row(Promise("replicas", "", ""), standing, text, RUNS_FOR_A_RACE)
 

@@ -99,15 +99,13 @@ def plain(comparison: Comparison) -> dict[str, Any]:
 
 
 def _plain_outcome(outcome: Outcome) -> dict[str, Any]:
-    gaps = [asdict(gap) | {"finding": sentence(gap.finding)} for gap in outcome.gaps]
-    released = {"broken": [*map(sentence, outcome.broken)], "gaps": gaps}
-    return asdict(outcome) | released
+    return asdict(outcome) | {"broken": [*map(sentence, outcome.broken)]}
 
 
 def conclusions(comparison: Comparison) -> Iterator[str]:
     """Yield what the comparison means, one line each: broken promises first, then the rest."""
     for row in comparison.rows:
-        is_told = row.standing is not Standing.NOT_WORSE or row.name.startswith("gap:")
+        is_told = row.standing is not Standing.NOT_WORSE
         if row.test and is_told and not row.name.startswith("test:"):
             yield f"{row.text} ({row.test})"
     for outcome in comparison.outcomes:
@@ -128,7 +126,7 @@ def _remarks(outcome: Outcome) -> Iterator[str]:
     if outcome.comparable and Verdict.FAIL in outcome.before and not outcome.broken:
         if Verdict.FAIL in outcome.after:
             yield f"still fails, also with the change: {outcome.test}"
-        elif Verdict.PASS not in outcome.before:  # else it may have passed by chance
+        elif not any(one.is_green for one in outcome.before):  # else it may have passed by chance
             yield f"fixed, fails only without the change: {outcome.test}"
     if outcome.rates:
         how = "partly" if outcome.comparable else "not"

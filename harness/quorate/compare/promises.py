@@ -60,6 +60,12 @@ class Promises:
         name = rf"(?<![^\W_])(?:{names})(?![^\W_])"
         self._names = re.compile(rf"{name}(?:(?:, | and ){name})*")
         broken = judged.broken if judged.verdict is Verdict.FAIL else ()
+        tolerated = {self.about(one.finding): one for one in judged.tolerated}
+        self.tolerated = {
+            key: tolerated[key] for key in tolerated.keys() - {*map(self.about, broken)}
+        }
+        """The promises that it has broken only as a limit of the stack, or as an accepted risk."""
+        broken += tuple(one.finding for one in judged.tolerated)
         measured = [one for one in judged.limits if one.value is not None]
         each = [self.read(one, is_broken=False) for one in measured]
         each += (self.read(one, is_broken=True) for one in broken)

@@ -26,6 +26,7 @@ from quorate.waiting import Timeout, wait_for, wait_until
 
 VIRSH = "virsh --quiet --connect qemu:///system"
 PAUSED = f"{VIRSH} domstate $domain | grep -qx paused"
+WAS_PAUSED = "/run/quorate.paused-$guest"
 RESETS = "/run/quorate.reboot-$guest"
 """Holds what libvirt reports: a reset by the guest is a reboot (virsh(1))."""
 ASK = """timeout 5 bash -c '
@@ -106,10 +107,11 @@ class PausedGuest(GuestFault):
     kind: Literal["paused_guest"] = "paused_guest"
 
     NAME = "pause of $guest on $node"
-    INJECT = f"{VIRSH} suspend $domain"
-    BITES = PAUSED
-    GONE = f"! {{ {PAUSED}; }}"
-    LIFT = f"! {{ {PAUSED}; }} || {VIRSH} resume $domain"
+    INJECT = f"{VIRSH} suspend $domain && {PAUSED} && touch {WAS_PAUSED}"
+    BITES = f"test -e {WAS_PAUSED}"
+    """A cluster that notices the pause ends it."""
+    GONE = f"! test -e {WAS_PAUSED} && ! {{ {PAUSED}; }}"
+    LIFT = f"rm -f {WAS_PAUSED}; ! {{ {PAUSED}; }} || {VIRSH} resume $domain"
 
 
 @dataclass(frozen=True)

@@ -260,8 +260,6 @@ class FaultyFenceAgent(ShellFault):
 
     ERRORS = FAILED_FENCING
     """What Pacemaker logs about any fencing that fails, for `cluster.expects`."""
-    DELAY = r"^fence_virt: injected delay (begins|ends)$"
-    """What a slow agent logs, as the `evidence` of a known gap."""
     features = ("fence device",)
     disturbs_guests = False
 

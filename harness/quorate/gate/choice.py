@@ -1,7 +1,7 @@
 """The choice of tests for a change: those that decide, the project's own, and what else fits."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain, zip_longest
 from math import ceil
@@ -71,8 +71,6 @@ class Choice:
     untestable: Sequence[Row] = ()
     peers: Mapping[str, str] = field(default_factory=dict)
     """For each new VM, an old one to compare it with."""
-    old_gaps: Collection[str] = ()
-    """The reasons of the known gaps that the change has no part in."""
 
     @property
     def seconds(self) -> float:
@@ -121,7 +119,7 @@ def choose(
             seconds -= test.seconds if fits else 0
     others = [one for one in able if one.is_usual and one.fault not in faults]
     rows = [*untestable(tests, concerns)]
-    return Choice(chosen, late, others, [*must], rows, concerns.peers, concerns.old_gaps)
+    return Choice(chosen, late, others, [*must], rows, concerns.peers)
 
 
 def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, str]:

@@ -1,7 +1,7 @@
 """What a change concerns: its topics, each with its VMs and nodes, and what nobody can tell."""
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.build.sides import Sides
@@ -11,7 +11,6 @@ from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
 from quorate.site.site import Site
 from quorate.site.twin.make import read_back
-from quorate.storage.catalogue import storage_of
 from quorate.text import named
 
 NO_SETTING = (
@@ -57,8 +56,6 @@ class Concerns:
     """The parts of which it is not known what they concern."""
     peers: dict[str, str] = field(default_factory=dict)
     """For each new VM, an old one; of the same node if there is one."""
-    old_gaps: Collection[str] = ()
-    """The reasons of a twin's known gaps whose settings the change does not touch."""
 
     @property
     def only_moves(self) -> bool:
@@ -101,8 +98,7 @@ def concerns_of(sides: Sides, moved: Sequence[str] = ()) -> Concerns:
     peers = {name: homes.get(plan.guests[name].prefers, next(iter(old))) for name in new}
     keys = (one.name for one in changed if is_blind(one))
     blind = [*acts(sides), *("packages" if re.match(PACKAGES, key) else key for key in keys)]
-    gaps = () if blind or new else _old_gaps(plan, {one.broad.topic for one in found.values()})
-    return Concerns([*found.values()], [*dict.fromkeys(blind)], peers, gaps)
+    return Concerns([*found.values()], [*dict.fromkeys(blind)], peers)
 
 
 def _use(plan: Plan, setting: Setting, was: list[str], now: list[str]) -> Use:
@@ -112,15 +108,6 @@ def _use(plan: Plan, setting: Setting, was: list[str], now: list[str]) -> Use:
     return (
         Use("fencing") if is_of_device and setting.area != "stonith" else use_of(setting, was, now)
     )
-
-
-def _old_gaps(plan: Plan, topics: set[str]) -> list[str]:
-    storage = storage_of(plan.topology)
-    causes = {
-        storage.early_promotion.why: {"replication", "token", "rings", "quorum", "fencing"},
-        storage.slow_resync.why: {"replication", "resync", "disks"},
-    }
-    return [why for why, own in causes.items() if why and not own & topics]
 
 
 def changed_settings(sides: Sides) -> Changed:

@@ -16,6 +16,7 @@ from quorate.runs.results import skipped
 from quorate.runs.rows import Row, Standing, has_failed, to_repeat
 
 UNCHANGED, CHANGED = "unchanged", "changed"
+GREEN = {verdict for verdict in Verdict if verdict.is_green}
 MOVE_FAILS = "this move fails on the twin; the report of its test says why"
 
 
@@ -53,7 +54,7 @@ class Rounds:
         return found.with_rows(self._missing(found), self.accepted)
 
     def _compared(self) -> Comparison:
-        found = compare(self.pairs, once=bool(self.choice.chosen), old_gaps=self.choice.old_gaps)
+        found = compare(self.pairs, once=bool(self.choice.chosen))
         failed = (one.test for one in found.outcomes if Verdict.FAIL in one.after)
         moves = (unknown(test, MOVE_FAILS) for test in failed if self.choice.is_the_change(test))
         rows = (replace(row, standing=Standing.WORSE) for row in moves)
@@ -73,9 +74,9 @@ class Rounds:
     def _once(self, tests: Sequence[str]) -> list[str]:
         """Run the tests until one fails. Return those that are left, unless it is worse."""
         after = self._run(tests, *self._first_failure, changed=True)
-        found = compare([(None, after)], once=True, old_gaps=self.choice.old_gaps).outcomes
+        found = compare([(None, after)], once=True).outcomes
         red = [one.test for one in found if Verdict.FAIL in one.after]
-        unclear = [one.test for one in found if not one.comparable and Verdict.PASS in one.after]
+        unclear = [one.test for one in found if not one.comparable and GREEN & {*one.after}]
         unclear += skipped([after])
         groups = [own for own in ([red + unclear] if self.runs_all else [red, unclear]) if own]
         if not groups:
@@ -85,7 +86,7 @@ class Rounds:
             self.pairs.append((self._run(group, changed=False), after))
             if self._is_over:
                 return []
-        has_stopped = any({*one.after} - {Verdict.PASS} for one in found)
+        has_stopped = any({*one.after} - GREEN for one in found)
         return process.not_run(tests, [after]) if has_stopped else []
 
     @property

@@ -12,14 +12,14 @@ from math import inf
 from quorate.judge import objectives
 from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.beyond_load import is_beyond_load, setbacks_s
+from quorate.judge.breaches import needs_journals, tolerated_s
 from quorate.judge.doubts.load import CLIENT_STALL_S
 from quorate.judge.doubts.slowness import too_slow
-from quorate.judge.known_gaps import gap_s, needs_journals
+from quorate.judge.measures.defaults import throttled_s
 from quorate.judge.measures.restart import slower_s
 from quorate.judge.measures.slowness import slowness
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import is_dead_end
-from quorate.judge.twin_gaps import resync_gap_s
 from quorate.record.boots import AGENT
 from quorate.record.effects import effects_of
 from quorate.record.events import ClusterView, FaultStep, HostLoad
@@ -65,8 +65,10 @@ def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool
     blind = (part for doubt in doubts for part in doubt.blinds)
     if needs_journals(record, finding) and any(part.startswith("journals") for part in blind):
         return True
-    if taken_s := resync_gap_s(record, finding):  # a slow machine may explain the rest
-        return (finding.value or 0) - taken_s <= (finding.limit or 0) * slowness(record)
+    if finding.is_of("limit.redundant") and (taken_s := throttled_s(record, finding.subject)):
+        rest_s, limit_s = (finding.value or 0) - taken_s, finding.limit or 0
+        is_accepted = needs_journals(record, finding)  # then a slow machine may explain the rest
+        return is_accepted and rest_s <= limit_s * slowness(record)
     if finding.is_of("limit") and By.LOAD in explained_by(finding):
         excused = partial(_excused_s, record, finding, doubts)
         return objectives.met_without(record, finding, excused, slow=True)
@@ -183,8 +185,8 @@ def _delay_s(record: Record, doubt: Doubt, finding: Finding) -> float:
 
 
 def _excused_s(record: Record, missed: Finding, doubts: Sequence[Doubt], period: Stretch) -> float:
-    """Return how many seconds of an outage or a phase are those of the lab, or of a known gap."""
-    excused_s = gap_s(record, missed, period)
+    """Return how many seconds of an outage or a phase are those of the lab, or are tolerated."""
+    excused_s = tolerated_s(record, missed, period)
     if missed.is_of("limit.phase"):  # it may include a phase whose end was not seen
         unseen = (d for d in doubts if d.subject == missed.subject and "phase" in d.facts)
         return excused_s + sum(doubt.limit or 0.0 for doubt in unseen)

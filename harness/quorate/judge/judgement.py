@@ -21,6 +21,18 @@ class Verdict(StrEnum):
     """The cluster broke a promise."""
     INVALID = "invalid"
     """The lab could not run an honest test, so the result says nothing about the cluster."""
+    LIMIT = "limit"
+    """It broke only promises that no setting of the stack can keep, and within their bounds."""
+    ACCEPTED = "accepted"
+    """It broke a promise, and the cluster's owner has accepted that risk."""
+
+    @property
+    def is_green(self) -> bool:
+        """Whether it lets a run exit with 0. Only PASS counts as passed."""
+        return self not in (Verdict.FAIL, Verdict.INVALID)
+
+
+WORST = (Verdict.FAIL, Verdict.INVALID, Verdict.ACCEPTED, Verdict.LIMIT, Verdict.PASS)
 
 
 class Stored(BaseModel):
@@ -78,30 +90,44 @@ class Service(Stored):
     """The phases of the outage that the fault caused, if any."""
 
 
-class Gap(Stored):
-    """A known gap of the stack, and the broken promise that belongs to it."""
+class Breach(Stored):
+    """A broken promise, with its known cause and what follows from it."""
 
     finding: Finding
-    why: str
-    remedy: str
+    verdict: Verdict
+    """INVALID if a doubt can explain it."""
+    cause: str = ""
+    """Its name in the table of known causes."""
+    why: str = ""
+    fix: str = ""
+    """Of a limit: what helps."""
+    subject: str = ""
+    """The names of which an accepted risk may have some, with commas between them."""
+    risk: str = ""
+    """Why and by whom it is accepted. If it fails: why the risk that names it does not count."""
+
+    @property
+    def rule(self) -> str:
+        """The rule by which the cluster's owner accepts it."""
+        return self.cause or self.finding.rule
 
 
 class Judgement(Stored):
     """The verdict of a test with its reasons and measures."""
 
     format: int = 4
-    """That of the record, from 4 on. Before 4, verdicts have sentences instead of findings."""
+    """That of the release that judged, or before 10 of the record. Before 4, it has sentences."""
     verdict: Verdict
     broken: tuple[Finding, ...] = ()
-    """Promises that the cluster broke; first those that no doubt explains."""
+    """The broken promises that are not `tolerated`; first those that no doubt explains."""
     doubts: tuple[Doubt, ...] = ()
     """What disturbed the test or blinded its observers."""
     untested: tuple[Finding, ...] = ()
     """What the test did not see, because it ended early or its target cannot show it."""
-    gaps: tuple[Gap, ...] = ()
-    """Known gaps of the stack under test. They do not fail the test."""
+    breaches: tuple[Breach, ...] = ()
+    """Each broken promise with its own verdict. Since format 10."""
     causes: tuple[Finding, ...] = ()
-    """Known causes of what went wrong."""
+    """What was out of order at the end."""
     new_lines: tuple[Finding, ...] = ()
     """Error lines that are neither alarms nor known, each text once."""
     fallbacks: tuple[Finding, ...] = ()
@@ -138,6 +164,11 @@ class Judgement(Stored):
     """Each objective, with the measured value and whether it was met."""
     performance: tuple[Performance, ...] = ()
     """Under each fault, in order."""
+
+    @property
+    def tolerated(self) -> list[Breach]:
+        """The broken promises that are limits of the stack, or accepted."""
+        return [breach for breach in self.breaches if breach.verdict.is_green]
 
     @property
     def differing(self) -> list[str]:

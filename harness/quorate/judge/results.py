@@ -7,6 +7,7 @@ from functools import partial
 
 from quorate.judge.allowances import Limit, limit_for
 from quorate.judge.measures.defaults import spared_s
+from quorate.judge.measures.injected import injected_delays
 from quorate.judge.measures.migration import in_force
 from quorate.judge.measures.outage import Outage, echoes, read_samples, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
@@ -86,12 +87,16 @@ def _of_outages(
         if outages is None:
             return _result(rule(subject, objective=objective.name), None)
         own = [o for o in outages if from_s < o.ended_s <= until_s]
-        rest = (replace(o, ended_s=o.ended_s - excused(Stretch(o.began_s, o.ended_s))) for o in own)
+        delays = injected_delays(record, rule(subject, objective=objective.name))
+        periods = ((o, Stretch(o.began_s, o.ended_s)) for o in own)
+        rest = (
+            replace(o, ended_s=o.ended_s - excused(p) - p.covered_s(delays)) for o, p in periods
+        )
         counting = [o for o in rest if o.length > timedelta()]
         limit_of = partial(_limit_of, record, objective, own)
         apart = _against(objective, limit_of, rule, subject, counting)
         if apart.met or objective.name != STARVED:
-            return apart
+            return _with_delays(apart, own, delays)
         whole = _against(objective, limit_of, rule, subject, _silent_until_fenced(record, counting))
         return whole if whole.met else apart
 
@@ -118,6 +123,15 @@ def _of_outages(
         yield against(promises.writes, store, outages if asked else None)
     if not stores:
         yield against(promises.writes, guest, None)
+
+
+def _with_delays(rest: Measured, outages: Sequence[Outage], delays: Sequence[Stretch]) -> Measured:
+    """Return the result of an outage with the delays that the test injected, in value and limit."""
+    for whole in (Stretch(o.began_s, o.ended_s) for o in outages if o.began_s == rest.from_s):
+        if delay_s := whole.covered_s(delays):
+            value, limit = (rest.value or 0.0) + delay_s, round((rest.limit or 0.0) + delay_s, 1)
+            return rest.model_copy(update={"value": value, "limit": limit, **whole._asdict()})
+    return rest
 
 
 def _silent_until_fenced(record: Record, outages: Sequence[Outage]) -> list[Outage]:

@@ -1,10 +1,11 @@
-"""The verdict of a test from its record alone: pass, fail or invalid, and why."""
+"""The verdict of a test from its record alone: pass, fail, limit, accepted or invalid."""
 
 import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from quorate.judge import objectives
+from quorate.judge.breaches import breach_of
 from quorate.judge.causes import causes
 from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import stores_unread
@@ -13,8 +14,7 @@ from quorate.judge.explanation import explained, forbids_pass
 from quorate.judge.invariants.catalogue import violations
 from quorate.judge.invariants.fallbacks import fallbacks
 from quorate.judge.invariants.log_errors import known_lines, new_lines, retried_promotions
-from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Verdict
-from quorate.judge.known_gaps import closed, gap_of, only_closed
+from quorate.judge.judgement import WORST, Judgement, Outage, Phase, Service, Verdict
 from quorate.judge.measures import outage
 from quorate.judge.measures.at_stake import at_stake
 from quorate.judge.measures.clock import mean_rate
@@ -23,49 +23,55 @@ from quorate.judge.measures.phases import detections_s, phases
 from quorate.judge.measures.shortage import shortages
 from quorate.judge.measures.write_loss import acknowledged_after, guest_of, losses
 from quorate.judge.untested import states_of_invariants, untested
-from quorate.record.events import Failure, StoreRead, StoreUnread, Write
+from quorate.record.events import FORMAT, Failure, Opened, StoreRead, StoreUnread, Write
 from quorate.record.events.client import ServiceRemark
-from quorate.record.finding import Doubt, Finding
+from quorate.record.finding import Finding
 from quorate.record.inferred_power import with_power
 from quorate.record.observers import ECHOES, pinged
 from quorate.record.rules import disturbed, promises
 from quorate.record.timeline import Damaged, Record, read
+from quorate.risks.risk import Risk
 
 WAITED = re.compile(r"not in (\d+) s: ")
 
 
-def judge(record: Record) -> Judgement:
-    """Judge a record. Both a run and `quorate judge` call this function."""
-    record = with_power(record)
-    found = [*_broken(record), *violations(record), *retried_promotions(record)]
-    gaps = [(finding, gap) for finding in found if (gap := gap_of(record, finding))]
-    known = [finding for finding, _ in gaps]
-    broken = [*(f for f in found if f not in known), *closed(record, found)]
+def judge(record: Record, risks: Sequence[Risk] = ()) -> Judgement:
+    """Judge a record, in a run or for `quorate judge`. `risks` count beside those that it has."""
+    record = with_power(_with_risks(record, risks) if risks else record)
+    seen = (*_broken(record), *violations(record), *retried_promotions(record))
+    known = (breach_of(record, finding) for finding in seen)
+    breaches = [breach for breach in known if breach.verdict is not Verdict.PASS]
+    broken = [breach.finding for breach in breaches if breach.verdict is Verdict.FAIL]
     reasons = [*doubts(record), *(too_slow(record, broken) if broken else ())]
-    if not broken and not record.ended_well:  # a known gap kept the cluster from it
+    if not broken and not record.ended_well:  # a limit or an accepted risk has ended the test
         reasons += stores_unread(record)
     sure = [finding for finding in broken if not explained(record, finding, reasons)]
     if broken and not sure and not reasons:  # a slow machine explains a limit that was just missed
         reasons += too_slow(record, [Finding(rule="test")], least=1.0)
-    verdict = _verdict(sure, broken, reasons)
+    unsure, invalid = [one for one in broken if one not in sure], {"verdict": Verdict.INVALID}
+    breaches = [
+        one.model_copy(update=invalid) if one.finding in unsure else one for one in breaches
+    ]
+    least = Verdict.INVALID if any(map(forbids_pass, reasons)) else Verdict.PASS
+    verdict = min([least, *(breach.verdict for breach in breaches)], key=WORST.index)
     stores = record.opened.stores
     # An inventory has one probe for each service, which may be neither TCP nor ping.
     guests = pinged(record) if record.offers(ECHOES.name) else ()
     return Judgement(
-        format=max(record.opened.format, 4),
+        format=FORMAT,
         verdict=verdict,
-        broken=(*sure, *(finding for finding in broken if finding not in sure)),
+        broken=(*sure, *unsure),
         doubts=tuple(reasons),
         untested=tuple(untested(record)),
-        gaps=tuple(Gap(finding=f, why=gap.why, remedy=gap.remedy) for f, gap in gaps),
-        causes=() if verdict is Verdict.PASS or only_closed(broken) else tuple(causes(record)),
+        breaches=tuple(breaches),
+        causes=() if verdict.is_green else tuple(causes(record)),
         new_lines=tuple(new_lines(record)),
         fallbacks=tuple(fallbacks(record)),
         known_lines=known_lines(record),
         clock_rate=record.opened.clock_rate,
         mean_clock_rate=mean_rate(record),
         fault_s=record.faults[0].at_s if record.faults else record.settled_s,
-        invariants=states_of_invariants(record, found),
+        invariants=states_of_invariants(record, [breach.finding for breach in breaches]),
         reads={
             s: _service(record, outage.reads(record, s), guest_of(s))
             for s in outage.read_subjects(record)
@@ -86,18 +92,15 @@ def judge(record: Record) -> Judgement:
     )
 
 
-def _verdict(
-    sure: Sequence[Finding], broken: Sequence[Finding], reasons: Sequence[Doubt]
-) -> Verdict:
-    if sure:
-        return Verdict.FAIL
-    return Verdict.INVALID if broken or any(map(forbids_pass, reasons)) else Verdict.PASS
+def _with_risks(record: Record, risks: Sequence[Risk]) -> Record:
+    more = {"risks": (*record.opened.risks, *risks)}
+    return Record(e.model_copy(update=more) if isinstance(e, Opened) else e for e in record.events)
 
 
-def judge_file(file: Path) -> Judgement:
+def judge_file(file: Path, risks: Sequence[Risk] = ()) -> Judgement:
     """Judge a stored record. A damaged record is invalid."""
     try:
-        return judge(read(file))
+        return judge(read(file), risks)
     except Damaged as damage:
         return unjudged(str(damage))
 

@@ -108,7 +108,7 @@ def _left_out(plan: NightPlan, night: nights.Night, history: History) -> list[st
         return []
     since = max(map(nights.begun, history.accepted), default=None)
     results = valid_results(plan.request.reports, night.cluster)
-    covered = {test for test, point in results.items() if point.verdict is Verdict.PASS}
+    covered = {test for test, point in results.items() if point.verdict.is_green}
     covered |= {test for test in history.accepted_reds if test in results}
     covered |= {test.id for test in plan.project.candidates(returns=False)}
     earlier = (test for test, (began, _) in history.judged.items() if not since or began >= since)

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from quorate.compare.clock_rates import same
 from quorate.compare.comparison import by_test
-from quorate.compare.one_test import CLEAN, earlier, outcome_of, unknown
+from quorate.compare.one_test import CLEAN, NEW_LIMIT, earlier, outcome_of, unknown
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.stored import read_run
 from quorate.runs.night import accepted, all_runs, begun, nights, runs_on
@@ -32,7 +32,6 @@ class Point(NamedTuple):
     outages_s: dict[str, float]
     """The longest outage of each service, as `web reads`. An invalid test has none."""
     clock_rate: float | None = None
-    has_gap: bool = False
     judged: Judgement = CLEAN
     """Of the test whose fault has served it."""
 
@@ -90,8 +89,8 @@ class History:
         """Return the results of an accepted run. A later pass takes the place of a failure."""
         found, since = self._points([run]), begun(run)
         for results in (own for began, own in self.nights.items() if began > since):
-            reds = (test for test in results if test in found and found[test].verdict != "pass")
-            found |= {test: results[test] for test in reds if results[test].verdict == "pass"}
+            reds = (test for test in results if test in found and not found[test].verdict.is_green)
+            found |= {test: results[test] for test in reds if results[test].verdict.is_green}
         return found
 
     def forget_removed(self) -> None:
@@ -129,7 +128,7 @@ class History:
         return self._is_worse(test, old, self.last[test])
 
     def _is_worse(self, test: str, old: Point, new: Point) -> bool:
-        if new.verdict is not Verdict.FAIL or old.verdict is Verdict.PASS:
+        if new.verdict is not Verdict.FAIL or old.verdict.is_green:
             return new.verdict is Verdict.FAIL
         return bool(outcome_of(test, [old.judged], [new.judged]).broken)
 
@@ -149,7 +148,7 @@ class History:
     def rows(self) -> list[Row]:
         """The tests of the last night against those of the good nights.
 
-        Further runs count only to tell whether a known gap or a logged error is chance.
+        Further runs count only to tell whether a limit of the stack or a logged error is chance.
         """
         tonight = {self._of_run[run].cluster for run in self.runs}
         old = {name: [*own] for name, own in self._good.items()}
@@ -159,7 +158,7 @@ class History:
             for name, own in by_test([dict(read_run(run).verdicts)]).items():
                 (new if is_new else old).get(name, []).extend(own if is_new else _passes(own))
         good = {n.cluster for r, n in self._of_run.items() if n.is_good or r in self.accepted}
-        is_same = bool(tonight & good - {""})  # then a gap can only be chance
+        is_same = bool(tonight & good - {""})  # then a new limit can only be chance
         seen, rows = lines_of(one for own in old.values() for one in own), []
         for test in dict.fromkeys(
             REPEAT.sub("", one) for one in self.last if one not in self.served
@@ -169,7 +168,7 @@ class History:
         rows += (unknown(test, "not run") for test in self.left)
         lost = (test for test in sorted(self.skipped) if self._good.get(plain_name(test)))
         rows += (unknown(test, "skipped, but it ran on the last good cluster") for test in lost)
-        return [row for row in rows if not (is_same and row.name.startswith("gap:"))]
+        return [row for row in rows if not (is_same and row.text.startswith(NEW_LIMIT))]
 
     @property
     def left(self) -> list[str]:
@@ -232,7 +231,7 @@ def _skipped(runs: Iterable[Path]) -> set[str]:
 
 
 def _passes(runs: Iterable[Judgement]) -> list[Judgement]:
-    return [one for one in runs if one.verdict is Verdict.PASS]
+    return [one for one in runs if one.verdict.is_green]
 
 
 def _rows(
@@ -257,8 +256,7 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
         results, others = (stored := read_run(run)).verdicts, stored.served
         for test, judged in results.items():
             whole = results.get(others.get(test, test), judged)
-            has_gap = bool(judged.gaps) and judged.verdict is Verdict.PASS
-            new = Point(run, judged.verdict, _outages_s(judged), judged.clock_rate, has_gap, whole)
+            new = Point(run, judged.verdict, _outages_s(judged), judged.clock_rate, whole)
             old = found.get(test, new)
             old = new if old.verdict is Verdict.INVALID else old
             found[test] = min(old, new, key=lambda one: WORST.index(one.verdict))

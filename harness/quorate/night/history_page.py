@@ -74,7 +74,8 @@ def _suites(history: History) -> Iterator[tuple[str, ...]]:
     """Yield the rows of a table with the counts of each suite in the last night."""
     columns = {
         "Passed": history.having(Verdict.PASS),
-        "With a known gap": [test for test, point in history.last.items() if point.has_gap],
+        "Limit": history.having(Verdict.LIMIT),
+        "Accepted": history.having(Verdict.ACCEPTED),
         "Failed": history.having(Verdict.FAIL),
         "Invalid": history.having(Verdict.INVALID),
         NOT_RUN: history.left,

@@ -78,15 +78,14 @@ def headline(
     history: History, problems: Sequence[str], context: NightContext = UNKNOWN
 ) -> tuple[Verdict, str]:
     """Return the verdict of the last night, and its sentence. `problems` are not of a test."""
-    passed, failed, invalid = (len(history.having(verdict)) for verdict in Verdict)
+    passed, failed, invalid, limits, accepted = (len(history.having(one)) for one in Verdict)
     left = len(history.left)
     counts = f"{passed} passed, {failed} failed, {invalid} invalid, {left} not run"
     if history.waiting:
         counts += f", {len(history.waiting)} waiting"
     if history.skipped:
         counts += f", {len(history.skipped)} skipped"
-    if gaps := sum(point.has_gap for point in history.last.values()):
-        counts += f", {gaps} with a known gap"
+    counts += f", {limits} limit" * bool(limits) + f", {accepted} accepted" * bool(accepted)
     rows = context.table(history)
     if lines := {row.text for row in rows if row.is_open and row.name.startswith("log:")}:
         counts += f", {len(lines)} new in the log"
@@ -98,7 +97,7 @@ def headline(
     counts += f"; {count} NEW" if count else "; nothing new"
     if answer(rows) is Exit.FAILED:
         return Verdict.FAIL, f"Failed: {counts}"
-    if answer(rows) or problems or context.stale or not (passed or failed):
+    if answer(rows) or problems or context.stale or not (passed or failed or limits or accepted):
         return Verdict.INVALID, f"Incomplete: {counts}"
     return Verdict.PASS, f"Passed: {counts}{', the failures are accepted' * bool(failed)}"
 

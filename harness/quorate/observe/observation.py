@@ -2,8 +2,8 @@
 
 import gc
 import time
-from collections.abc import Callable, Iterable
-from datetime import timedelta
+from collections.abc import Callable, Iterable, Sequence
+from datetime import datetime, timedelta
 from threading import Thread
 from typing import cast
 
@@ -28,6 +28,7 @@ from quorate.record.events import Failure, ObservationEnds, Opened, Watching, Wr
 from quorate.record.events.client import Terms
 from quorate.record.observers import COPIES, FINAL_STATE, OBSERVERS, POWER_LOG, READS, WRITES
 from quorate.record.timeline import Timeline
+from quorate.risks.risk import Risk
 from quorate.services.catalogue import stores_of
 from quorate.target.target import Capability, Target
 from quorate.waiting import wait_until
@@ -99,7 +100,7 @@ class Observation:
         """The limits of each observer."""
         return {one.name: one.watching for one in (*self._observers, *self._power)}
 
-    def opened(self, test: str, *, fail_on_new_lines: bool) -> Opened:
+    def opened(self, test: str, *, fail_on_new_lines: bool, risks: Sequence[Risk] = ()) -> Opened:
         """Return the first event of a record: what is observed, and how."""
         target, page = self._target, adaptive_page()
         return Opened(
@@ -124,6 +125,8 @@ class Observation:
             topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab
             unoffered=self.unoffered,
             twin=bool(target.plan.twin),
+            risks=tuple(risks),
+            day=datetime.now().astimezone().date(),
         )
 
     def begin(self, verify: Callable[[], None]) -> None:

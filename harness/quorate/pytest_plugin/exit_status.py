@@ -3,8 +3,9 @@
 import pytest
 
 from quorate.errors import Exit
+from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.reruns import tests_ended
-from quorate.pytest_plugin.stash import is_invalid, is_lab_failure
+from quorate.pytest_plugin.stash import RUN, is_invalid, is_lab_failure
 
 
 @pytest.hookimpl(trylast=True)
@@ -14,6 +15,9 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
     A lab that fails after that, for instance when it is taken down, does not hide the failed test.
     """
     terminal = session.config.pluginmanager.get_plugin("terminalreporter")
+    if exitstatus == Exit.OK and terminal and _has_only_skipped(session, terminal):
+        terminal.write_line("\nIncomplete: each test was skipped; `-rs` shows why")
+        session.exitstatus = Exit.INVALID
     if exitstatus not in {Exit.FAILED, Exit.LAB} or terminal is None:
         return
     left = _name_tests_left(session, terminal)
@@ -24,6 +28,18 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
         session.exitstatus = Exit.INVALID if all(map(is_invalid, failures)) else Exit.LAB
     elif _out_of_time(session) and exitstatus == Exit.FAILED:
         session.exitstatus = Exit.OUT_OF_TIME if left else Exit.OK
+
+
+def _has_only_skipped(session: pytest.Session, terminal: pytest.TerminalReporter) -> bool:
+    """Return whether a run for a cluster has no result. A part of a larger run may have none."""
+    option = session.config.getoption
+    is_part = option(destination("shard"), None) or option("quorate_name_run", None)
+    kinds = {kind for kind, found in terminal.stats.items() if found} - {
+        "",
+        "deselected",
+        "warnings",
+    }
+    return RUN in session.config.stash and kinds == {"skipped"} and not is_part
 
 
 def _out_of_time(session: pytest.Session) -> bool:

@@ -22,7 +22,8 @@ class Served(NamedTuple):
     """The test in which a guest was judged."""
 
     name: str
-    has_passed: bool
+    has_failed: bool
+    tolerance: str
 
 
 RESULTS = pytest.StashKey[dict[Key, Served]]()
@@ -54,8 +55,10 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> bool | None:
     """Give a test the result of the one that has served it. Else note where the guests run."""
     if served := pyfuncitem.stash.get(SERVED, None):
-        if not served.has_passed:
+        if served.has_failed:
             pytest.fail(f"the same fault failed in {served.name}", pytrace=False)
+        if served.tolerance:
+            pytest.xfail(served.tolerance)
         return True
     guest, cluster = guest_of(pyfuncitem), pyfuncitem.funcargs.get("cluster")
     if guest and pyfuncitem.get_closest_marker("per_node") and isinstance(cluster, Cluster):
@@ -70,8 +73,9 @@ def pytest_runtest_makereport(
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     """Keep the result for the neighbours. An invalid test serves nobody."""
     report = yield
-    if call.when == "call" and TRIAL in item.stash and not report.skipped:
+    tolerance = getattr(report, "wasxfail", "")
+    if call.when == "call" and TRIAL in item.stash and (tolerance or not report.skipped):
         results = item.config.stash.setdefault(RESULTS, {})
         for guest in () if is_lab_failure(report) else item.stash.get(NEIGHBOURS, []):
-            results[_key(item, guest)] = Served(item.name, report.passed)
+            results[_key(item, guest)] = Served(item.name, report.failed, tolerance)
     return report

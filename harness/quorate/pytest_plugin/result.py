@@ -22,6 +22,7 @@ from quorate.pytest_plugin.stash import (
     about,
     folder_of,
     is_invalid,
+    tolerated_as,
 )
 from quorate.pytest_plugin.use import RECORDED
 from quorate.record.events import FaultInjecting
@@ -90,6 +91,8 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
             _report(item, trial)
     if settings(item.config).evidence:
         _collect_evidence(item)
+    if trial and trial.tolerance:
+        pytest.xfail(trial.tolerance)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -123,7 +126,7 @@ def _has_injected(item: pytest.Item) -> bool:
 
 
 def _failed(item: pytest.Item, trial: Observed, error: BaseException) -> bool:
-    """Judge a test that ended with an error. Return False if a known gap explains it."""
+    """Judge a test that ended with an error. Return False if it is a limit, or accepted."""
     item.add_report_section("call", "story", trial.describe()["story"])
     return trial.failed(_translate(error))
 
@@ -187,7 +190,9 @@ def pytest_runtest_makereport(
     if invalid:
         item.user_properties.append(INVALID)
     report = yield
-    if call.excinfo is not None:
+    if verdict := tolerated_as(report):
+        item.user_properties.append(("verdict", verdict))
+    elif call.excinfo is not None:
         _blame(report, call.excinfo)
         if report.failed and not invalid and RUN in item.config.stash:
             _word_failure(item, report, call.excinfo)
@@ -237,7 +242,9 @@ def _blame(report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException]
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_report_teststatus(report: pytest.TestReport) -> tuple[str, str, str] | None:
-    """Count an invalid test as an error, with the word INVALID."""
+    """Count an invalid test as an error, with the word INVALID. LIMIT and ACCEPTED count apart."""
+    if verdict := tolerated_as(report):
+        return verdict, verdict[0].upper(), verdict.upper()
     if report.failed and is_invalid(report):
         return "error", "I", "INVALID"
     return None

@@ -203,8 +203,6 @@ def pytest_terminal_summary(
         statements = {test: "\n".join(leading(judged[test], folders[test])) for test in judged}
         with suppress(LabError):  # the file then keeps pytest's own messages
             correct(Path(junit), statements)
-    if judged:
-        _count_gaps(terminalreporter, judged)
     if judged and not _is_brief(config):
         terminalreporter.section("verdicts")
         for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):
@@ -213,13 +211,6 @@ def pytest_terminal_summary(
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)
             reporter.console.print(table(spread(repeats)))
-
-
-def _count_gaps(terminal: pytest.TerminalReporter, judged: dict[str, Judgement]) -> None:
-    """Let pytest's closing line say how many of the passed tests met a known gap."""
-    passed = terminal.stats.get("passed", [])
-    if gaps := [test for test in passed if test.nodeid in judged and judged[test.nodeid].gaps]:
-        terminal._add_stats("with a known gap", gaps)
 
 
 def _verdicts(

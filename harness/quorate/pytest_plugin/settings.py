@@ -14,7 +14,7 @@ from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.judge.limits import check as check_objectives
 from quorate.lab.state import State
-from quorate.paths import IN_CHECKOUT, given_path, project_at
+from quorate.paths import FIXTURES, IN_CHECKOUT, given_path, project_at
 from quorate.plan.load import Overlay, load
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import content
@@ -24,8 +24,11 @@ from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.shards import Shard
 from quorate.pytest_plugin.use import home
 from quorate.pytest_plugin.workers import lab_of
+from quorate.risks.file import NAME, read_risks, risk_files
+from quorate.risks.risk import Risk
 from quorate.target.inventory import load_inventory
 
+OF_REFERENCE = (FIXTURES / NAME).resolve()
 PLAN = pytest.StashKey[Plan]()
 SIDES = pytest.StashKey[Sides]()
 
@@ -129,6 +132,19 @@ def settings(config: pytest.Config) -> Settings:
     )
 
 
+def risks_of(config: pytest.Config) -> list[Risk]:
+    """Return the accepted risks: of the project, beside the plan or inventory, of the reference.
+
+    Raises:
+        InputError: a file has a mistake.
+    """
+    options = settings(config)
+    is_reference = not (options.inventory or plan_of(config).twin)
+    files = {*risk_files(home(config), options.inventory or options.plan_file)}
+    files = files | {OF_REFERENCE} if is_reference else files - {OF_REFERENCE}
+    return [risk for file in sorted(files) for risk in read_risks(file)]
+
+
 def plan_of(config: pytest.Config) -> Plan:
     """Return the plan from which this run builds its cluster. It is read once.
 
@@ -171,6 +187,7 @@ def check(config: pytest.Config) -> None:
         options = settings(config)
         plan_of(config)
         check_objectives(options.objectives)
+        risks_of(config)
         if _given(config, "shard") or _given(config, "shard-by"):
             config.pluginmanager.register(Shard(config))
         _check_existing(config, options)

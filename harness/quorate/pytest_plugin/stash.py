@@ -8,7 +8,7 @@ from typing import Protocol
 import pytest
 
 from quorate.runs.confirmation import PREFIX
-from quorate.runs.junit import INVALID
+from quorate.runs.junit import INVALID, tolerated
 from quorate.runs.test_file import About
 from quorate.target.target import Target
 
@@ -37,13 +37,17 @@ class Observed(Protocol):
     def real_time(self) -> timedelta:
         """Time from the settled cluster to the recovered one."""
 
+    @property
+    def tolerance(self) -> str:
+        """`LIMIT: ` or `ACCEPTED: ` with the reasons, if that is the verdict; else ""."""
+
     def passed(self) -> None:
-        """Judge a test whose body passed. Raises if the verdict is not `pass`."""
+        """Judge a test whose body passed. Raises if it fails, or is invalid."""
 
     def failed(self, error: BaseException) -> bool:
         """Judge a failed test, after its evidence is collected. Raises Invalid for an unfit lab.
 
-        Returns False if a known gap explains the failure.
+        Returns False if the failure is a limit of the stack, or accepted.
         """
 
     def amend(self, error: BaseException) -> None:
@@ -89,6 +93,11 @@ def about(item: pytest.Item) -> About:
 def is_invalid(report: pytest.TestReport) -> bool:
     """Return whether the test is invalid."""
     return INVALID in getattr(report, "user_properties", [])
+
+
+def tolerated_as(report: pytest.TestReport) -> str:
+    """Return `limit` or `accepted` if that is the test's verdict, else ""."""
+    return tolerated(getattr(report, "wasxfail", "")) or ""
 
 
 def is_lab_failure(report: pytest.TestReport) -> bool:

@@ -16,19 +16,16 @@ from quorate.report.entry import Entry, parts, title_of
 from quorate.report.overview import Overview
 from quorate.report.rendering import render
 from quorate.report.steps import steps
+from quorate.report.verdicts import tolerance
 from quorate.runs.results import Result, by_name
 from quorate.runs.store import TIMELINE, NoVerdict, read_verdict
 from quorate.runs.test_file import About
 
-GAP = "Known gap: "
 CATEGORIES = [
     {"name": "Failed: the cluster broke a promise", "matchedStatuses": ["failed"]},
     {"name": "Invalid: says nothing about the cluster", "matchedStatuses": ["broken"]},
-    {
-        "name": "Known gap: passed, but for what the stack cannot do",
-        "matchedStatuses": ["passed"],
-        "messageRegex": f"{GAP}.*",
-    },
+    {"name": "Limit: no setting of the stack keeps the promise", "messageRegex": "LIMIT: .*"},
+    {"name": "Accepted: the cluster's owner bears the risk", "messageRegex": "ACCEPTED: .*"},
 ]
 LABELS = {
     "began": "From",
@@ -94,13 +91,12 @@ def _steps(record: Record, epoch_ms: EpochMs) -> Iterator[model2.TestStepResult]
 
 
 def _message(entry: Entry) -> str:
-    """Return why a test did not pass, or the known gaps of one that did."""
+    """Return why a test did not pass."""
     if entry.judged.verdict is Verdict.INVALID:
         return "".join(map(entry.sentence_of, entry.judged.reasons[:1]))
     if entry.statement:
         return "\n".join(entry.statement.lines)
-    gaps = dict.fromkeys(gap.why for gap in entry.judged.gaps)
-    return GAP + "; ".join(gaps) if gaps and entry.judged.verdict is Verdict.PASS else ""
+    return tolerance(entry.judged)
 
 
 def _logs(folder: Path, attach: Attach) -> Iterator[model2.Attachment]:

@@ -3,14 +3,14 @@
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.judgement import Judgement
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.finding import Finding
 from quorate.record.rules.promises import with_restart
 from quorate.report.entry import Longest, allowed_losses, damaged_stores, longest, unread_stores
-from quorate.report.failure import statement_of
+from quorate.report.failure import promise_not_kept, statement_of
 from quorate.report.sentences import sentence
-from quorate.report.verdicts import known_gap, told
+from quorate.report.verdicts import explanation, told
 from quorate.runs.confirmation import how_often
 
 MOST_NEW = 3
@@ -23,7 +23,7 @@ OF_OWN_VM = ("untested.copies", "untested.resync")
 def brief(test: str, judged: Judgement, folder: Path) -> Iterator[str]:
     """Yield the lines of a test."""
     head = f"{judged.verdict.upper()} {test.rpartition('::')[2].removeprefix('test_')}"
-    if judged.verdict is Verdict.PASS:
+    if judged.verdict.is_green:
         yield f"{head}: {', '.join(figures(judged))}"
         yield from (f"  {line}" for line in remarks(judged))
     elif statement := statement_of(folder, judged):
@@ -71,13 +71,15 @@ def figures(judged: Judgement) -> Iterator[str]:
 
 
 def remarks(judged: Judgement) -> Iterator[str]:
-    """Yield the lines that follow the figures of a passed test."""
+    """Yield the lines that follow the figures of a test that is not red."""
+    worst = sorted(judged.tolerated, key=lambda one: one.finding.value or 0)
+    for text, breach in {explanation(one): one for one in worst}.items():
+        yield f"not kept: {promise_not_kept(judged, breach.finding)}"
+        yield text
     if damaged_stores(judged):
         yield from (f"lost within its limit: {loss}" for loss in allowed_losses(judged))
     if untested := [*_untested(judged)]:
         yield f"not tested: {'; '.join(untested)}"
-    gaps = (f"{gap.why}. Fix: {gap.remedy}" if gap.why else known_gap(gap) for gap in judged.gaps)
-    yield from (f"known gap: {gap}" for gap in dict.fromkeys(gaps))
     yield from map(sentence, judged.fallbacks)
     if count := len(judged.new_lines):
         yield f"{count} new in the log"

@@ -133,14 +133,14 @@ class Entry:
 
     @property
     def not_kept(self) -> list[str]:
-        """The promises that a known gap excuses: each invariant, and the worst of each limit."""
+        """The promises that are limits or accepted: each invariant, and the worst of each limit."""
         found: dict[str, str] = {}
-        for gap in sorted(self.judged.gaps, key=lambda gap: gap.finding.value or 0):
-            number = gap.finding.rule.partition(".")[0]
+        for breach in sorted(self.judged.tolerated, key=lambda breach: breach.finding.value or 0):
+            number = breach.finding.rule.partition(".")[0]
             if words := "; ".join(rule.sentence for rule in CATALOGUE if rule.number == number):
                 found[number] = f"{number} ({words})"
             else:
-                found[gap.finding.rule] = self.plain_sentence_of(gap.finding)
+                found[breach.finding.rule] = self.plain_sentence_of(breach.finding)
         return [found[rule] for rule in sorted(found)]
 
     @property

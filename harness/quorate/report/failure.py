@@ -15,16 +15,15 @@ from quorate.incident.trial.recorded_evidence import evidence_of
 from quorate.incident.trial.running_state import broken_rules, differences, running_site
 from quorate.incident.trial.unmet import stays, unmet_of
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.judge.known_gaps import only_closed
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.recovery import Recovery, Step, recovery
 from quorate.record.finding import Finding
 from quorate.record.overload import hangs
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.limits import missed
-from quorate.report.verdicts import told
+from quorate.report.verdicts import explanation, told
 from quorate.runs.statement import Statement, read_statement
-from quorate.runs.store import TIMELINE
+from quorate.runs.store import CORRECTED, TIMELINE
 from quorate.site.forecast.what_if import Scheduler
 from quorate.storage.catalogue import promoted
 
@@ -57,22 +56,42 @@ def statement_of(test: Path, judged: Judgement) -> Statement | None:
     """Return the statement of a failed test. That of an earlier release is made from its folder."""
     if judged.verdict is not Verdict.FAIL or not judged.broken:
         return None
-    if stored := read_statement(test):
+    if not (test / CORRECTED).exists() and (stored := read_statement(test)):
         return stored
     if not judged.reads:  # nobody observed it, so pytest has said all
         return None
     with suppress(Damaged, OSError):
         return state(judged, read(test / TIMELINE), test)
     lead = _lead(judged, None)
-    return Statement(what=_broken(judged, lead, unmet_of(None, lead)))
+    return _with_known_causes(Statement(what=promise_not_kept(judged, lead)), judged, lead)
 
 
 def state(
     judged: Judgement, record: Record, test: Path, schedule: Scheduler | None = None
 ) -> Statement:
     """Make the statement of a failed test. `test` is the folder with its evidence."""
-    if only_closed(judged.broken):
-        return Statement(what=" ".join(f"{told(judged, one)}." for one in judged.broken))
+    lead, found = _lead(judged, record), _diagnosed(judged, record, test, schedule)
+    return _with_known_causes(found, judged, lead)
+
+
+def promise_not_kept(judged: Judgement, finding: Finding) -> str:
+    """Return the sentence of a broken promise, without the state of the whole cluster."""
+    return _broken(judged, finding, unmet_of(None, finding))
+
+
+def _with_known_causes(found: Statement, judged: Judgement, lead: Finding) -> Statement:
+    """Return `found` with the known cause and fix of `lead`, and with those of other failures."""
+    failing = [one for one in judged.breaches if one.verdict is Verdict.FAIL]
+    for own in (one for one in failing if one.finding == lead and one.cause):
+        known = {"cause": f"{own.why} ({own.cause}).", "fix": own.fix}
+        found = found.model_copy(update={**known, "fetch": "", "new_before": []})
+    others = (one for one in failing if one.risk or (one.cause and one.fix != found.fix))
+    return found.model_copy(update={"known": [*dict.fromkeys(map(explanation, others))]})
+
+
+def _diagnosed(
+    judged: Judgement, record: Record, test: Path, schedule: Scheduler | None
+) -> Statement:
     lead = _lead(judged, record)
     evidence, unmet = evidence_of(record, test, schedule), unmet_of(record, lead)
     inquiry = Inquiry(record, evidence, running_site(test, evidence.inputs.present))

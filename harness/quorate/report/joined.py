@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from rich.markup import escape
 from rich.table import Table
 
-from quorate.judge.judgement import Service
+from quorate.judge.judgement import Service, Verdict
 from quorate.runs.junit import Case
 from quorate.runs.results import WORST, Result, worst
 
@@ -27,10 +27,14 @@ def count(results: Sequence[Result]) -> str:
     """Return how many tests passed in all runs, and how many did not in at least one."""
     verdicts = worst(results)
     counts = Counter(verdicts.values())
-    parts = ", ".join(f"{counts[verdict]} {verdict}" for verdict in reversed(WORST))
     tests = "1 test," if len(verdicts) == 1 else f"{len(verdicts)} tests, each"
-    gaps = len({result.test for result in results if result.judged.gaps and not result.ran_again})
-    return f"{tests} by its worst run: {parts}{f'; {gaps} with a known gap' if gaps else ''}"
+    return f"{tests} by its worst run: {counted_verdicts(counts, reversed(WORST))}"
+
+
+def counted_verdicts(counts: Counter[Verdict], order: Iterable[Verdict]) -> str:
+    """Return `2 pass, 0 fail, 0 invalid`, with `limit` and `accepted` only if a test has them."""
+    rare = (Verdict.LIMIT, Verdict.ACCEPTED)
+    return ", ".join(f"{counts[one]} {one}" for one in order if counts[one] or one not in rare)
 
 
 def _verdict(result: Result) -> str:

@@ -206,7 +206,7 @@ class Overview:
 
     @property
     def not_kept(self) -> dict[str, list[Entry]]:
-        """Each promise that was not kept under a known gap, with its tests; invariants first."""
+        """Each promise that is a limit or accepted, with its tests; invariants first."""
         found: dict[str, list[Entry]] = {}
         for entry in self.valid:
             for promise in entry.not_kept:

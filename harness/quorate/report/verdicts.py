@@ -8,7 +8,7 @@ from statistics import median
 from rich.markup import escape
 from rich.table import Table
 
-from quorate.judge.judgement import Gap, Judgement, Outage, Service
+from quorate.judge.judgement import Breach, Judgement, Outage, Service, Verdict
 from quorate.judge.measures.performance import Latency, Performance
 from quorate.record.finding import Finding
 from quorate.report.sentences import limit, losses, sentence
@@ -88,7 +88,7 @@ def performed(under: Performance) -> Iterator[str]:
 
 
 def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
-    """Yield what explains a verdict: broken promises, doubts, known gaps, causes, what is open.
+    """Yield what explains a verdict: broken promises, doubts, known causes, what is open.
 
     A summary shows `most` findings of each rule, and counts the others.
     """
@@ -103,9 +103,8 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
         yield from (f"{title}: {told(judged, one)}" for one in shown)
         if more := len(found) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
-    for gap in judged.gaps:
-        shifted = gap.model_copy(update={"finding": from_fault(judged, gap.finding)})
-        yield f"known gap: {known_gap(shifted)}"
+    yield from (f"{one.verdict}: {told(judged, one.finding)}" for one in judged.tolerated)
+    yield from dict.fromkeys(explanation(one) for one in judged.breaches if one.why or one.risk)
     yield from map(sentence, judged.fallbacks)
     yield from (f"new in the log: {sentence(one)}" for one in judged.new_lines)
     yield from (f"not tested: {sentence(one)}" for one in judged.untested)
@@ -138,10 +137,25 @@ def why(judged: Judgement) -> str:
     return "; ".join(told(judged, one) for one in _distinct(judged, judged.reasons))
 
 
-def known_gap(gap: Gap) -> str:
-    """Return a known gap. That of an earlier release has its reason in the sentence."""
-    text = sentence(gap.finding)
-    return f"{text} ({gap.why}; {gap.remedy})" if gap.why else text
+def explanation(breach: Breach) -> str:
+    """Return the known cause of a broken promise, its fix, and who has accepted it."""
+    cause = f"{breach.why} ({breach.cause})" if breach.cause else breach.why
+    is_limit, is_accepted = breach.verdict is Verdict.LIMIT, breach.verdict is Verdict.ACCEPTED
+    parts = {
+        "Accepted" if is_accepted else "Not accepted": breach.risk,
+        "Limit of the stack" if is_limit else "Cause": "" if cause in breach.risk else cause,
+        "What helps" if is_limit else "Fix": breach.fix,
+    }
+    return " ".join(f"{label}: {text.rstrip('.')}." for label, text in parts.items() if text)
+
+
+def tolerance(judged: Judgement) -> str:
+    """Return `LIMIT: ` or `ACCEPTED: ` with the reasons, if that is the verdict; else ""."""
+    if judged.verdict not in (Verdict.LIMIT, Verdict.ACCEPTED):
+        return ""
+    worst = sorted(judged.tolerated, key=lambda one: one.verdict is not judged.verdict)
+    _, _, reasons = " ".join(dict.fromkeys(map(explanation, worst))).partition(": ")
+    return f"{judged.verdict.upper()}: {reasons}"
 
 
 def _losses(judged: Judgement, store: str) -> str:

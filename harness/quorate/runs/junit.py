@@ -103,6 +103,12 @@ def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
     write_bytes(file, etree.tostring(tree, encoding="utf-8", xml_declaration=True))
 
 
+def tolerated(reason: str) -> Verdict | None:
+    """Return the verdict with which the `reason` of an xfail begins, which JUnit calls skipped."""
+    word = reason.partition(": ")[0]
+    return Verdict(word.lower()) if word in ("LIMIT", "ACCEPTED") else None
+
+
 def _joined(found: Iterable[Case]) -> list[Case]:
     """Join the two cases that pytest writes for a test that failed before its teardown did."""
     joined: list[Case] = []
@@ -125,13 +131,14 @@ def _read(file: Path, ids: Mapping[str, str]) -> Iterator[Case]:
         # The test of a lost worker has no teardown, in which pytest would write its properties.
         was_lost = any(one.get("message", "").startswith(PREFIX) for one in case.iter("skipped"))
         invalid = was_lost or INVALID in properties.items()
+        skip = "".join(map(_first_line, case.iterfind("skipped")))
         yield Case(
             ids.get(folder_name(name), unknown),
             whole_s=float(case.get("time") or 0),
             cluster_s=None if cluster_s is None else float(cluster_s),
             result=_result(case, invalid=invalid),
             runs_again=invalid and case.find("skipped") is not None,
-            skipped="".join(map(_first_line, case.iterfind("skipped"))),
+            skipped="" if tolerated(skip) else skip,
             judged_in=properties.get("judged_in") or "",
         )
 
@@ -157,6 +164,8 @@ def _result(case: etree._Element, *, invalid: bool) -> Judgement | None:
         return unjudged(_first_line(error))
     if (skipped := case.find("skipped")) is None:
         return Judgement(verdict=Verdict.PASS)
+    if verdict := tolerated(_first_line(skipped)):
+        return Judgement(verdict=verdict)
     return unjudged(_first_line(skipped)) if invalid else None
 
 

@@ -4,9 +4,19 @@ import json
 import re
 from collections.abc import Iterable
 
-from pydantic import Field
+from pydantic import Field, TypeAdapter
 
-from quorate.judge.judgement import Gap, Judgement, Outage, Phase, Service, Stored, Verdict
+from quorate.judge.judgement import (
+    WORST,
+    Breach,
+    Judgement,
+    Outage,
+    Phase,
+    Service,
+    Stored,
+    Verdict,
+)
+from quorate.judge.known_causes import TABLE
 from quorate.judge.measures.performance import Latency, Load, Performance
 from quorate.judge.results import Measured
 from quorate.record.finding import Doubt, Finding
@@ -19,6 +29,17 @@ LIMIT = re.compile(
 """The line of an objective with a time limit, as in `power_cut.hit web reads: longest 12.1 s of 25
 s, 0 further of 1`."""
 SERVICES = ("reads", "echoes", "writes")
+
+
+class _Gap(Stored):
+    """A broken promise that did not keep a test from passing, up to version 0.8.0."""
+
+    finding: Finding
+    why: str = ""
+    remedy: str = ""
+
+
+_GAPS = TypeAdapter(list[_Gap])
 
 
 class _Performance(Stored):
@@ -85,14 +106,40 @@ def read_judgement(content: bytes) -> Judgement:
         keys = json.loads(content)
     except (ValueError, RecursionError):
         keys = None
+    if isinstance(keys, dict) and "doubts" in keys:
+        keys.pop("unfit", None)  # it only repeats them
+        gaps = _GAPS.validate_json(json.dumps(keys.pop("gaps", [])))
+        return _with_gaps(Judgement.model_validate_json(json.dumps(keys)), gaps)
     if isinstance(keys, dict) and "unfit" in keys:
-        if "doubts" in keys:  # it only repeats them
-            del keys["unfit"]
-            return Judgement.model_validate_json(json.dumps(keys))
-        return _of_third(_Third.model_validate_json(content))
+        old = _Third.model_validate_json(content)
+        return _with_gaps(_of_third(old), (_Gap(finding=one) for one in _findings(old.gaps)))
     if isinstance(keys, dict) and "reasons" in keys:
         return _of_first(_First.model_validate_json(content))
     return Judgement.model_validate_json(content)
+
+
+def _with_gaps(judged: Judgement, gaps: Iterable[_Gap]) -> Judgement:
+    """Return `judged` with the verdicts of its gaps, as far as they are known without a record."""
+    breaches = tuple(one for one in map(_breach, gaps) if one.verdict is not Verdict.PASS)
+    broken = [one for one in judged.broken if one.rule != "gap_closed"]
+    has_closed = judged.verdict is Verdict.FAIL and judged.broken and not broken
+    verdicts = [Verdict.PASS if has_closed else judged.verdict, *(one.verdict for one in breaches)]
+    broken += (one.finding for one in breaches if one.verdict is Verdict.FAIL)
+    worst = judged.verdict if judged.verdict is Verdict.INVALID else min(verdicts, key=WORST.index)
+    return judged.model_copy(
+        update={"verdict": worst, "broken": (*broken,), "breaches": breaches or judged.breaches}
+    )
+
+
+def _breach(gap: _Gap) -> Breach:
+    why = gap.why or str(gap.finding.facts.get("text"))
+    same = [cause for cause in TABLE if cause.why in why]
+    same.sort(key=lambda one: (not gap.finding.is_of(*one.rules.split()), bool(one.faults)))
+    for cause in same[:1]:
+        known = {"cause": cause.name, "why": cause.why, "fix": cause.fix}
+        return Breach(finding=gap.finding, verdict=cause.verdict, **known)
+    risk = f"{why} (known_gap in the test)"
+    return Breach(finding=gap.finding, verdict=Verdict.ACCEPTED, why=why, fix=gap.remedy, risk=risk)
 
 
 def _of_third(old: _Third) -> Judgement:
@@ -101,7 +148,6 @@ def _of_third(old: _Third) -> Judgement:
         format=3,
         broken=_findings(old.broken),
         doubts=_doubts(old.unfit),
-        gaps=tuple(Gap(finding=f, why="", remedy="") for f in _findings(old.gaps)),
         causes=_findings(old.causes),
         losses={**old.losses},
         limits=tuple(map(_limit, old.limits)),

@@ -7,14 +7,12 @@ from datetime import datetime
 from math import nan
 from pathlib import Path
 
-from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.judgement import WORST as WORST, Judgement, Verdict
 from quorate.runs.junit import Case, cases
 from quorate.runs.night import night_of
 from quorate.runs.run_folder import FACTS, read_values
 from quorate.runs.store import NoVerdict, judged_tests, read_verdict, stored
 from quorate.runs.test_file import folder_name
-
-WORST = (Verdict.FAIL, Verdict.INVALID, Verdict.PASS)
 
 
 @dataclass(frozen=True)

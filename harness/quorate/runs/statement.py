@@ -23,6 +23,8 @@ class Statement(BaseModel):
     fetch: str = ""
     """What may show the cause, if none was found."""
     fix: str = ""
+    known: list[str] = []
+    """The known causes of its other broken promises, each with its fix."""
     new_before: list[str] = []
     """Rare lines of the nodes' logs before the cause, or before the failure. No rule took them."""
     differences: list[str] = []
@@ -38,6 +40,7 @@ class Statement(BaseModel):
             "Cause": self._from_fault if self.fault else self.cause,
             "Cause not found": f"fetch {self.fetch}." if self.fetch and not self.fault else "",
             "Fix": self.fix,
+            "Also": " ".join(self.known),
             "Not as in the files": differences and f"{differences}.",
         }
         return {label: text for label, text in parts.items() if text}

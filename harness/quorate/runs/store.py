@@ -2,7 +2,7 @@
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import chain
 from pathlib import Path
@@ -10,12 +10,13 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from quorate.errors import InputError, Invalid, one_line
+from quorate.errors import InputError, Invalid, LabError, one_line
 from quorate.files import write_text
-from quorate.judge.judgement import Judgement
+from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import judge_file, unjudged
 from quorate.record.events import FORMATS
 from quorate.record.rules.first_wording import first_wording
+from quorate.risks.risk import Risk, never_accepted
 from quorate.runs import test_file
 from quorate.runs.junit import durations
 from quorate.runs.old_verdicts import read_judgement
@@ -24,6 +25,10 @@ from quorate.runs.run_folder import FACTS, interruption, read_values, unfinished
 VERDICT = "verdict.json"
 WHOLE = "judgement.json"
 """The verdict as objects, if verdict.json has the sentences of version 0.1.0."""
+CORRECTED = "corrected.json"
+"""The verdict that counts, if the record gives another one than the run has stored."""
+WITH_GAPS = re.compile(rb'"gaps": ?\[\s*[{"]|"gap_closed"')
+"""In a verdict up to version 0.8.0 that called a broken promise a pass, or a kept one a failure."""
 TIMELINE = "timeline.jsonl"
 FORMAT = re.compile(rb'"format": ?(\d+)')
 """In the first line of a record. The first format has no number, but names a source there."""
@@ -55,11 +60,9 @@ def judged_tests(run: Path) -> dict[str, Path]:
     return dict(sorted(found.items(), key=lambda test: test[1]))
 
 
-def write_verdict(test: Path, judgement: Judgement) -> None:
+def write_verdict(test: Path, judgement: Judgement, name: str = VERDICT) -> None:
     """Store a judgement in its test's folder."""
-    write_text(
-        test / VERDICT, json.dumps(as_stored(judgement), indent=1, ensure_ascii=False) + "\n"
-    )
+    write_text(test / name, json.dumps(as_stored(judgement), indent=1, ensure_ascii=False) + "\n")
 
 
 def as_stored(judgement: Judgement) -> dict[str, Any]:
@@ -68,13 +71,43 @@ def as_stored(judgement: Judgement) -> dict[str, Any]:
 
 
 def read_verdict(test: Path) -> Judgement:
-    """Read the verdict in a test's folder.
+    """Return the verdict that counts for a test. One with known gaps is judged anew, once.
 
     Raises:
         NoVerdict: there is none, or it is damaged.
     """
+    if (test / CORRECTED).exists():
+        return _read(test / CORRECTED)
+    judged = _as_run(test)
+    has_gaps = judged.format < 10 and WITH_GAPS.search(_file_of_run(test).read_bytes())
+    return (correct(test, always=True) if has_gaps else None) or judged
+
+
+def correct(test: Path, *, always: bool = False) -> Judgement | None:
+    """Judge a test anew, and store that beside the run's verdict if it differs, or `always`.
+
+    Returns None if the record cannot be judged. The run's verdict then stands.
+    """
+    now = judged_anew(test)
+    if other_version(test) or any(doubt.is_of("damaged") for doubt in now.doubts):
+        return None
+    with suppress(NoVerdict, LabError, OSError):  # the run may be another user's
+        if always or (test / CORRECTED).exists() or _as_run(test).verdict is not now.verdict:
+            write_verdict(test, now, CORRECTED)
+    return now
+
+
+def _file_of_run(test: Path) -> Path:
+    return test / (WHOLE if (test / WHOLE).exists() else VERDICT)
+
+
+def _as_run(test: Path) -> Judgement:
+    return _read(_file_of_run(test))
+
+
+def _read(file: Path) -> Judgement:
+    test = file.parent
     try:
-        file = test / (WHOLE if (test / WHOLE).exists() else VERDICT)
         return _with_fault(read_judgement(file.read_bytes()), test)
     except FileNotFoundError:
         raise NoVerdict(f"no verdict was stored{_cut_off(test)}") from None
@@ -98,7 +131,7 @@ def _cut_off(test: Path) -> str:
 
 def _with_fault(judged: Judgement, test: Path) -> Judgement:
     """Add the time of the first fault from the record, if version 0.2.0 stored reasons."""
-    if judged.format >= 4 and judged.fault_s is None and (judged.reasons or judged.gaps):
+    if judged.format >= 4 and judged.fault_s is None and (judged.reasons or judged.breaches):
         with suppress(OSError, ValueError, KeyError), (test / TIMELINE).open("rb") as lines:
             for line in (line for line in lines if b'"kind":"fault_injecting"' in line):
                 return judged.model_copy(update={"fault_s": float(json.loads(line)["at_s"])})
@@ -128,15 +161,20 @@ def _is_trial(test: Path) -> bool:
     return first is None or b'"opened"' in first
 
 
-def judged_anew(test: Path) -> Judgement:
-    """Judge the record in a test's folder. A damaged record is invalid.
+def judged_anew(test: Path, risks: Sequence[Risk] = ()) -> Judgement:
+    """Judge the record in a test's folder, with further accepted `risks`.
 
-    If another version wrote a format that the judge does not read, the stored verdict stands.
+    A damaged record is invalid. So is a test in which the run ended, unless it shows a harm that
+    nobody can accept. Of a format that the judge does not read, the stored verdict stands.
     """
     if not (other := other_version(test)):
-        return judge_file(test / TIMELINE)
+        judged = judge_file(test / TIMELINE, risks)
+        harms = (one for one in judged.breaches if never_accepted(one.finding.rule))
+        is_sure = any(harm.verdict is Verdict.FAIL for harm in harms)
+        cut_off = "" if is_sure or (test / VERDICT).exists() else _cut_off(test)
+        return unjudged(f"no verdict was stored{cut_off}") if cut_off else judged
     try:
-        return read_verdict(test)
+        return _as_run(test)
     except NoVerdict as missing:
         return unjudged(f"{missing}; {other}")
 
@@ -164,7 +202,7 @@ def _first_line(test: Path) -> bytes | None:
 def changes(test: Path, now: Judgement) -> list[str]:
     """Return the differences between the stored verdict of a test and a new one, one line each."""
     try:
-        return differences(read_verdict(test), now)
+        return differences(_as_run(test), now)
     except NoVerdict as missing:
         return [str(missing)]
 

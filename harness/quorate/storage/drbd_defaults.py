@@ -10,19 +10,8 @@ from quorate.record.boots import life_of
 from quorate.record.events import JournalLine
 from quorate.record.journal_lines import confirmations, requested
 from quorate.record.timeline import Record
-from quorate.storage.kind import Absence, Resync, Retry, Weakness
+from quorate.storage.kind import Absence, Resync, Retry
 
-EARLY_PROMOTION = Weakness(
-    "lost-peer-noticed-late: with this `ping-int`, Pacemaker can promote a replica before DRBD "
-    "misses its peer, and has to try again",
-    "write `ping-int 1;` in `net`",
-)
-SLOW_RESYNC = Weakness(
-    "resync-slow: while a VM writes, DRBD resynchronises at `c-min-rate`. At the default of 250 "
-    "KiB/s, a real disk needs up to 5.6 hours after a power cut, and five days for all of 100 GiB",
-    "for a link of 1 Gbit/s, write `c-min-rate 30M;` in `disk`",
-)
-"""After a power cut it copies its activity log: by default up to 1237 extents of 4 MiB."""
 SLOW_FLOORS_KIB = range(250, 1024)
 NOT_OUTDATED = "Refusing to be Primary while peer is not outdated"
 TOO_EARLY = f"(?:{NOT_OUTDATED}|Multiple primaries not allowed by config)"

@@ -18,16 +18,6 @@ CONNECTED, HOLDING = "connected", "holding"
 """What keeps two primaries equal: each write reaches the peer, or none is completed."""
 
 
-class Weakness(NamedTuple):
-    """What a default of the storage causes. The words name no guest, so runs can be compared."""
-
-    why: str = ""
-    remedy: str = ""
-
-
-NO_WEAKNESS = Weakness()
-
-
 class Retry(NamedTuple):
     """A promotion that was refused because the peer was only then missed, and that succeeded."""
 
@@ -102,10 +92,8 @@ class Storage:
     """Prefixes of the ids of the constraints that it creates."""
     split_brains: Callable[[Record], set[str]] = lambda _: set()
 
-    early_promotion: Weakness = NO_WEAKNESS
     retries: Callable[[Record], Iterable[Retry]] = lambda _: ()
     """Returns the promotions that its settings have delayed."""
-    slow_resync: Weakness = NO_WEAKNESS
     slow_floors_kib: Container[int] = ()
     """The values of `Topology.resync_floors_kib` that are slow, but no slower than its default."""
     last_resync: Callable[[Record, Volume], Resync | None] = lambda *_: None

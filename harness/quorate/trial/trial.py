@@ -2,7 +2,7 @@
 
 import shutil
 import uuid
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
@@ -27,7 +27,8 @@ from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Recover
 from quorate.report.drawing import draw_levels
 from quorate.report.failure import state
 from quorate.report.story import story
-from quorate.report.verdicts import describe, why
+from quorate.report.verdicts import describe, tolerance, why
+from quorate.risks.risk import Risk
 from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
 from quorate.target.target import Capability
@@ -49,19 +50,20 @@ class Trial:
         until_broken: Collection[str] = (),
         fail_on_new_lines: bool = False,
         observers: Observers = all_observers,
+        risks: Sequence[Risk] = (),
     ) -> None:
         """Prepare the observers. `folder` receives the record and the verdict.
 
         With `freeze`, the lab of a failed test is frozen. With `returns`, a test whose body has
         passed waits until the cluster is as before. A violation of one of the invariants in
         `until_broken` ends the test at once. With `fail_on_new_lines`, an unknown error in a log
-        fails it.
+        fails it. `risks` are those that the cluster's owner has accepted.
         """
         self.folder = folder
         self._name = f"{folder.parent.name}/{folder.name}"
         self._freeze = freeze
         self._fail_on_new_lines = fail_on_new_lines
-        self._returns = returns
+        self._returns, self._risks = returns, risks
         self._cluster = cluster
         self._watch = ViolationWatch(cluster.timeline, until_broken) if until_broken else None
         self._timeline = cluster.timeline
@@ -100,7 +102,9 @@ class Trial:
             ClusterError: the cluster acknowledges no writes, or does not answer.
         """
         test, strict = self.folder.name, self._fail_on_new_lines
-        self._timeline.note(self._observation.opened(test, fail_on_new_lines=strict))
+        self._timeline.note(
+            self._observation.opened(test, fail_on_new_lines=strict, risks=self._risks)
+        )
         self._observation.begin(self._verify)
         for client in self.clients.values() if self._baseline else ():
             client.hopeless = self._overdue
@@ -172,7 +176,7 @@ class Trial:
     def failed(self, error: BaseException) -> bool:
         """Judge a test whose body or recovery failed, after its evidence is collected.
 
-        Returns False if a known gap of the stack explains the failure.
+        Returns False if the failure is a limit of the stack, or accepted.
 
         Raises:
             Invalid: the verdict is `invalid`, so the failure proves nothing about the cluster.
@@ -221,6 +225,11 @@ class Trial:
             self._judgement = judge(self._timeline.record())
             write_verdict(self.folder, self._judgement)
         return self._judgement
+
+    @property
+    def tolerance(self) -> str:
+        """`LIMIT: ` or `ACCEPTED: ` with the reasons, if that is the verdict; else ""."""
+        return tolerance(self._judgement) if self._judgement else ""
 
     def describe(self) -> dict[str, str]:
         """Return the texts for the report: `story`, and `verdict` after the judgement."""

@@ -7,7 +7,7 @@ import pytest
 from quorate.compare import page as comparison
 from quorate.compare.comparison import compare
 from quorate.incident.explain import explain
-from quorate.judge.judgement import Gap, Verdict
+from quorate.judge.judgement import Verdict
 from quorate.night.history import History
 from quorate.night.history_page import write_history
 from quorate.report.incidents import write_incidents
@@ -21,6 +21,7 @@ from suites.checks.selftest.doctored import CAPTURED
 from suites.checks.selftest.incident.logs import unpack_incidents
 from suites.checks.selftest.report.test_page import MARKUP, NOWHERE, store
 from suites.checks.selftest.site.example import checked, edited
+from suites.checks.selftest.verdicts import tolerated
 
 pytestmark = pytest.mark.slow
 PAGES = ("report", "comparison", "history", "check", "incidents")
@@ -40,7 +41,7 @@ def pages(tmp_path_factory):
             "broken": (NOWHERE,),
         },
         "test_invalid": {"verdict": Verdict.INVALID},
-        "test_gap": {"gaps": (Gap(finding=NOWHERE, why=MARKUP, remedy="wait"),)},
+        "test_limit": tolerated(NOWHERE, why=MARKUP),
     }
     for name, changed in changes.items():
         about = About(id=f"{FILE}::{name}", promise=MARKUP, marks=("power",))

@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+from quorate.judge.judgement import Breach, Verdict
 from quorate.judge.verdict import judge_file
 from quorate.record.events import Event
 from quorate.record.timeline import Timeline
@@ -58,6 +59,12 @@ def verdict_of_reads(length_s, **changed):
     phase = PHASE | {"phase": "fault → answer", "length_s": length_s}
     reads = {"web": service(outage(length_s), phases=[phase])}
     return verdict(**{"reads": reads, "writes": {}} | changed)
+
+
+def tolerated(finding, verdict=Verdict.LIMIT, why="a race", **more):
+    """Return what a judgement with one limit of the stack or one accepted risk has."""
+    breach = Breach(finding=finding, verdict=verdict, why=why, **more)
+    return {"verdict": verdict, "breaches": (breach,)}
 
 
 def store_record(folder):

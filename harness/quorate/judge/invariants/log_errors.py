@@ -29,7 +29,7 @@ BESIDE_S = 5.0
 PROBED = re.compile(r"error(,| on) dev (sd|nvme|mmcblk)\w+, .*(\(READ\)|page read)")
 """A failed read of a drive. An empty card reader or a passive path of a SAN has one at boot."""
 AS_AT_FIRST = "the kernel also logged this when the healthy node first booted and started its guest"
-RETRIED = "the promotion was repeated in time, which is a known gap of this twin"
+RETRIED = "the promotion was repeated in time, which is a finding of its own"
 
 
 def nothing_unexpected(record: Record) -> Iterator[Finding]:
@@ -48,7 +48,7 @@ def nothing_unexpected(record: Record) -> Iterator[Finding]:
 
 
 def retried_promotions(record: Record) -> Iterator[Finding]:
-    """Yield each timely retry of a twin as one finding, unless the test expects its lines."""
+    """Yield each timely retry as one finding, unless the test expects its lines."""
     lines = [line for line, why in _with_reasons(record) if why == RETRIED]
     names = {disk.name: name for name, disk in record.topology.disks.items()}
     for retry in timely_retries(record):

@@ -1,4 +1,4 @@
-"""What the defaults of a twin's storage have cost in a test, within their bounds."""
+"""What the defaults of the storage have cost in a test, within their bounds."""
 
 from quorate.plan.topology import Topology
 from quorate.record.events import ResyncSpedUp
@@ -16,18 +16,18 @@ RAISE_S = 10.0
 
 @once
 def timely_retries(record: Record) -> list[Retry]:
-    """Return the refused promotions of a twin that succeeded as soon as its timers allow.
+    """Return the refused promotions that succeeded as soon as its timers allow.
 
     If Pacemaker did not wait for the fencing, only the storage has prevented a second primary.
     """
-    found = storage_of(record.topology).retries(record) if record.opened.twin else ()
+    found = storage_of(record.topology).retries(record)
     return [
         one for one in found if one.is_fenced and one.promoted_s - one.lines[0].at_s <= one.limit_s
     ]
 
 
 def slow_floor_kib(topology: Topology, volume: str) -> int:
-    """Return the lowest rate of a volume's resync if that can be a known gap, and else 0."""
+    """Return the lowest rate of a volume's resync if that is as slow as the default, else 0."""
     kib = topology.resync_floors_kib.get(volume, 0)
     return kib if kib in storage_of(topology).slow_floors_kib else 0
 
@@ -77,7 +77,7 @@ def _raises(record: Record, guest: str, resync: Resync) -> list[ResyncSpedUp]:
 def _resync(record: Record, guest: str) -> tuple[Resync, int] | None:
     """Return the resync that ended after the last fault, and its lowest rate, if that is slow."""
     topology = record.topology
-    disk = topology.disks.get(guest) if record.opened.twin and record.lifts_s else None
+    disk = topology.disks.get(guest) if record.lifts_s else None
     if not disk or not (floor_kib := slow_floor_kib(topology, disk.name)):
         return None
     resync = storage_of(topology).last_resync(record, disk)

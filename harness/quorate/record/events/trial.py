@@ -1,5 +1,6 @@
 """Progress of a test, actions of the harness, and the objectives of the test."""
 
+from datetime import date
 from typing import Literal
 
 from pydantic import AliasChoices, Field, JsonValue
@@ -10,6 +11,7 @@ from quorate.record.events.base import FORMAT, Access, Blame, Event, Part, Step
 from quorate.record.events.client import Terms
 from quorate.record.events.effects import Effects
 from quorate.record.expected_lines import Alarm
+from quorate.risks.risk import Risk
 
 Lengthened = Literal["fault", "fencing", "stop", "start", "restart"]
 Occasion = Literal["quorum returns", "a stop fails"]
@@ -28,7 +30,7 @@ class Opened(Event):
     """The first event: the test, the cluster, and the settings that the judge needs."""
 
     kind: Literal["opened"] = "opened"
-    format: Literal[3, 4, 5, 6, 7, 8, 9] = FORMAT
+    format: Literal[3, 4, 5, 6, 7, 8, 9, 10] = FORMAT
     test: str
     run: str
     """Unique name of this trial. Every write carries it."""
@@ -63,7 +65,11 @@ class Opened(Event):
     unoffered: tuple[str, ...] = ()
     """The observers that the target cannot offer. What needs them is not tested."""
     twin: bool = False
-    """Whether the cluster is a twin, with the known gaps of one. Stated since format 8."""
+    """Whether the cluster is a twin. No verdict depends on it. Stated since format 8."""
+    risks: tuple[Risk, ...] = ()
+    """What the cluster's owner had accepted when the test began. Since format 10."""
+    day: date | None = None
+    """The day of the test, on which `risks` count or have expired."""
 
     @property
     def data_nodes(self) -> tuple[str, ...]:
@@ -207,12 +213,12 @@ class KnownGap(Event):
     """The fact of the stack behind it."""
     remedy: str
     """What a person can do about it."""
-    strict: bool = True
-    """Whether each run meets it. A race that the stack loses only in some runs is not strict."""
+    strict: bool = False
+    """No verdict depends on it since format 10."""
     evidence: str = ""
     """Regular expression for the journal lines that show its cause, searched in `who: text`."""
     lengthens: Lengthened | None = None
-    """The phase that it lengthens. Only that time is taken off (`judge/known_gaps.py`)."""
+    """The phase that it lengthens. Only that time is taken off (`judge/breaches.py`)."""
 
 
 class FencingAllowed(Event):
@@ -292,7 +298,7 @@ class RedundancyObjective(Event):
     guest: str
     longest_s: float = Field(gt=0)
     stated: bool = False
-    """Whether the user has written this limit. No known gap of a twin excuses it then."""
+    """Whether the user has written this limit. No test speeds the resync up then."""
 
 
 class ResyncSpedUp(Event):

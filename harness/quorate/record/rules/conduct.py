@@ -11,11 +11,11 @@ def line(f: Finding, *, machines: list[str], text: str, alarm: str | None = None
     return f"{both(machines)}{times}: {f.subject}: {text}"
 
 
-line_about_data = rule("I9.line.data", By.GAP)(line.write)
+line_about_data = rule("I9.line.data", By.CAUSE)(line.write)
 more_lines = rule("I9.more", TIMING, period="repeated")(says("and {value:.0f} more"))
 
 
-@rule("I9.retried", By.GAP)
+@rule("I9.retried", By.CAUSE)
 def retried(f: Finding, *, node: str) -> str:
     refused = f"the promotion of {f.subject} on {node} was refused"
     return f"{refused}, and succeeded {f.length_s:.1f} s later"

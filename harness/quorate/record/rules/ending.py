@@ -37,13 +37,13 @@ def not_resynced(f: Finding, *, node: str) -> str:
     )
 
 
-@rule("I7.changed", By.GAP | By.FAULT_LEFT)
+@rule("I7.changed", By.CAUSE | By.FAULT_LEFT)
 def changed(f: Finding, *, how: str, nodes: list[str]) -> str:
     verb = how if how == "changed" else f"is {how}"
     return f"configuration of {', '.join(nodes)}: {f.subject} {verb}"
 
 
-@rule("I7.unequal", By.GAP | By.FAULT_LEFT)
+@rule("I7.unequal", By.CAUSE | By.FAULT_LEFT)
 def unequal(f: Finding, *, nodes: list[str]) -> str:
     return f"configuration: {f.subject} is not the same on {', '.join(nodes)}"
 

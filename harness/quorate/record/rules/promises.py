@@ -55,7 +55,7 @@ echoes = rule("limit.echoes", TIMING, period="lasted")(reads.write)
 writes = rule("limit.writes", TIMING, period="lasted")(reads.write)
 
 
-@rule("limit.lost_writes", By.GAP)
+@rule("limit.lost_writes")
 def lost_writes(f: Finding, *, objective: str, stores: dict[str, int] | None = None) -> str:
     subject = f"{objective} {f.subject} lost writes"
     if f.value is None:
@@ -100,11 +100,6 @@ no_write = rule("no_write", TIMING)(
 @rule("unread", TIMING)
 def unread(f: Finding, *, problem: str) -> str:
     return f"{f.subject}: cannot be read at the end ({problem})"
-
-
-@rule("gap_closed", By.LAB | By.LOAD)
-def gap_closed(f: Finding, *, why: str) -> str:
-    return f"a known gap has closed, remove it from the test: {why}"
 
 
 def _service(f: Finding) -> str:

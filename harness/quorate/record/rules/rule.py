@@ -31,8 +31,8 @@ class By(Flag):
     """What can explain a finding, besides that all its witnesses were blind."""
 
     NOTHING = 0
-    GAP = auto()
-    """A known gap that the test states."""
+    CAUSE = auto()
+    """A known cause (`judge/known_causes.py`)."""
     LAB = auto()
     """A lab that failed, or injected no fault."""
     LOAD = auto()
@@ -45,7 +45,7 @@ class By(Flag):
     """A fault that was not proved, or came late."""
 
 
-DELIBERATE = By.GAP | By.LAB
+DELIBERATE = By.CAUSE | By.LAB
 """What a cluster or an administrator decides, or has set up. Lack of time only delays it."""
 TIMING = DELIBERATE | By.LOAD | By.FAILOVER
 

@@ -27,7 +27,7 @@ ABOUT_LIMITS = """\
 # Limits in seconds: those of the reference plan, plus what your timers and fence delays add.
 # Write what you promise instead. `quorate twin` keeps this file once you have edited it.
 # `hit` is the VM on the failed node, `bystander` one on the other.
-# A resync that DRBD's default slows is a known gap, unless you add `redundant_again_s` to `hit`.
+# To promise a time until both replicas are good again, add `redundant_again_s` to `hit`.
 """
 
 

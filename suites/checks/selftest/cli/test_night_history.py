@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 import pytest
 from lxml import html
-from quorate.judge.judgement import Gap
+from quorate.judge.judgement import Verdict
 from quorate.night.history import History
 from quorate.night.history_page import write_history
 from quorate.night.summary import news, summary
@@ -16,7 +16,7 @@ from quorate.runs.results import by_name, results, worst
 from quorate.runs.statement import Statement
 
 from suites.checks.selftest.stored_runs import run
-from suites.checks.selftest.verdicts import verdict_of_reads as reads
+from suites.checks.selftest.verdicts import tolerated, verdict_of_reads as reads
 
 FAILED, INVALID = reads(20, verdict="fail"), reads(900, verdict="invalid")
 
@@ -87,10 +87,12 @@ def test_the_summary_has_each_fix_once(tmp_path):
     ]
 
 
-def test_only_a_test_that_has_passed_counts_as_one_with_a_known_gap(tmp_path):
-    gap = {"gaps": (Gap(finding=Finding(rule="I4.late"), why="it hangs", remedy="wait"),)}
-    stored(tmp_path, 1, a=reads(20).model_copy(update=gap), b=INVALID.model_copy(update=gap))
-    assert ", 1 with a known gap" in next(summary(History(tmp_path, day(1)), []))
+@pytest.mark.parametrize("verdict", [Verdict.LIMIT, Verdict.ACCEPTED])
+def test_a_limit_and_an_accepted_risk_are_not_counted_as_passed(tmp_path, verdict):
+    met = reads(20).model_copy(update=tolerated(Finding(rule="I4.late"), verdict))
+    stored(tmp_path, 1, a=met, b=reads(20))
+    subject = next(summary(History(tmp_path, day(1)), []))
+    assert f"Passed: 1 passed, 0 failed, 0 invalid, 0 not run, 1 {verdict}" in subject
 
 
 def test_a_night_of_many_tests_is_told_by_suite(tmp_path):
@@ -109,7 +111,7 @@ def test_a_night_of_many_tests_is_told_by_suite(tmp_path):
     assert [*summary(history, [])][-1] == "Not run: 43 tests (3 of links, 40 of rejoin)"
     write_history(history, [], tmp_path / "page.html")
     page = html.parse(tmp_path / "page.html")
-    assert page.xpath("//tr[td='links']/td/text()") == ["links", *"200030"]
+    assert page.xpath("//tr[td='links']/td/text()") == ["links", *"2000030"]
     assert page.xpath("//details[@open]//h3/code/text()") == ids("failover", 30)[-1:]
     assert len(page.xpath("//h3")) == 32
 

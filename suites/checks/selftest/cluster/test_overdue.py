@@ -8,6 +8,7 @@ from quorate.record.events import KnownGap, OutageObjective, Read, Settled, Writ
 from quorate.record.status import Fencing, Pacemaker
 from quorate.record.timeline import Timeline
 
+from suites.checks.selftest.records import opened
 from suites.checks.selftest.views import healthy, seen
 
 LIMIT_S = 85
@@ -17,6 +18,7 @@ LIMIT_S = 85
 def ask(plan, clock, monkeypatch):
     """Ask so long after the last answer of web."""
     timeline = Timeline()
+    timeline.note(opened())
     timeline.note(Settled())
     limit = {"longest_s": LIMIT_S, "further": 0, "further_s": 0}
     timeline.note(OutageObjective(name="power_cut.hit", guest="web", service="reads", **limit))

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from lxml import etree
 from quorate.errors import Exit
-from quorate.judge.judgement import Gap, Judgement, Service, Verdict
+from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.judge.measures.performance import Load, Performance
 from quorate.judge.results import Measured
 from quorate.record.finding import Finding
@@ -17,6 +17,8 @@ from quorate.runs import test_file
 from quorate.runs.night import night_of
 from quorate.runs.request import RunRequest
 from quorate.runs.run_folder import make_run, point_latest
+
+from suites.checks.selftest.verdicts import tolerated
 
 VMS = ("shop", "mail", "dns")
 SKIPPED = "skipped"
@@ -59,8 +61,8 @@ def thrashing(*found):
     return judged(*found, performance=(level,))
 
 
-def gap(finding):
-    return judged(gaps=(Gap(finding=finding, why="a default of DRBD", remedy="set it"),))
+def limit(finding, verdict=Verdict.LIMIT):
+    return judged().model_copy(update=tolerated(finding, verdict))
 
 
 PASSED = judged()

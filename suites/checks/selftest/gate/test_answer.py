@@ -15,8 +15,8 @@ from suites.checks.selftest.gate.stand_in import (
     PASSED,
     STUCK,
     VMS,
-    gap,
     judged,
+    limit,
     lost,
     outage,
     refused,
@@ -74,9 +74,16 @@ def test_one_close_miss_is_unknown_and_runs_again():
     assert (row.standing, row.may_be_chance) == (Standing.UNKNOWN, True)
 
 
-def test_a_fix_is_not_blamed_for_a_gap_that_the_broken_cluster_never_reached():
-    assert not rank([STUCK], [gap(resync(96))])
-    assert rank([judged()], [gap(resync(96))])
+def test_a_fix_is_not_blamed_for_a_limit_that_the_broken_cluster_never_reached():
+    assert not rank([STUCK], [limit(resync(96))])
+    assert rank([judged()], [limit(resync(96))])
+
+
+@pytest.mark.parametrize("after", [judged(resync(71)), judged(outage(99)), STUCK])
+def test_a_test_that_passed_before_and_fails_now_has_no_row_that_is_not_worse(after):
+    before = judged(resync(69))
+    assert all(row.is_open for row in pooled_rows([outcome_of("a", [before], [after])]))
+    assert [row.is_open for row in pooled_rows([outcome_of("a", [before], [before])])] == [False]
 
 
 def test_an_error_that_is_new_in_three_tests_needs_no_repeat():
@@ -156,9 +163,9 @@ def test_the_worse_rows_of_one_test_are_accepted_by_one_name():
         (judged(outage(44)), judged(outage(46)), 2),
         (PASSED, judged(refused("shop")), 3),
         (PASSED, LOGGED, 3),
-        (PASSED, gap(resync(96)), 3),
+        (PASSED, limit(resync(96)), 3),
     ],
-    ids=["a loss", "far longer", "longer", "a close miss", "an alarm", "an error", "a gap"],
+    ids=["a loss", "far longer", "longer", "a close miss", "an alarm", "an error", "a limit"],
 )
 def test_how_many_runs_on_each_side_rule_out_chance(before, after, needed):
     for old, new in ((1, 1), (1, 3), (3, 1), (2, 2), (3, 3)):

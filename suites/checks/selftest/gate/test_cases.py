@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from quorate.judge.judgement import Verdict
 from quorate.runs import pytest_process
 from quorate.runs.night import night_of
 
@@ -18,8 +19,8 @@ from suites.checks.selftest.gate.stand_in import (
     PASSED,
     SKIPPED,
     STUCK,
-    gap,
     judged,
+    limit,
     lost,
     outage,
     refused,
@@ -106,9 +107,11 @@ CASES = {
     "lost writes that grow": both(1, "I5:", [lost(1)], [lost(500)]),
     "a refusal in each run": both(1, "", [PASSED], [refused("shop")]),
     "a refusal on both sides": both(0, "", [refused("shop")], [refused("dns")]),
-    "a new gap in each run": both(1, "gap:", [PASSED], [gap(refused("shop"))]),
-    "a gap by chance": both(0, "", [PASSED], [gap(refused("shop")), PASSED]),
-    "a gap that grows": both(1, "gap:", [gap(resync(96))], [gap(resync(300))]),
+    "a new limit in each run": both(1, "", [PASSED], [limit(refused("shop"))]),
+    "a new limit in some runs": both(10, "", [PASSED], [limit(refused("shop")), PASSED, PASSED]),
+    "a limit on both sides": both(0, "", [limit(refused("shop"))], [limit(refused("shop"))]),
+    "an accepted risk": both(0, "", [PASSED], [limit(refused("shop"), Verdict.ACCEPTED)]),
+    "a limit that grows": both(1, "", [limit(resync(96))], [limit(resync(300))]),
     "a new error in each run": both(1, "log:", [PASSED], [LOGGED]),
     "a close miss by chance": both(0, "", [resync(69)], [resync(71), resync(68)], at_night=1),
     "a close miss in each run": both(1, "", [resync(69)], [resync(71)]),

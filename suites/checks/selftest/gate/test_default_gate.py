@@ -6,12 +6,19 @@ from pathlib import Path
 
 import pytest
 from quorate.errors import Exit
-from quorate.judge.judgement import Gap
+from quorate.judge.judgement import Verdict
 from quorate.record.rules import promises
-from quorate.storage.drbd import STORAGE
 
 from suites.checks.selftest.gate.company import company
-from suites.checks.selftest.gate.stand_in import INVALID, SKIPPED, STUCK, judged, outage, resync
+from suites.checks.selftest.gate.stand_in import (
+    INVALID,
+    SKIPPED,
+    STUCK,
+    judged,
+    limit,
+    outage,
+    resync,
+)
 
 pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
@@ -276,15 +283,11 @@ def test_the_tests_go_on_after_an_invalid_one(quorate, lab):
     assert quorate("gate", "corosync.token_ms=2000").code == Exit.FAILED
 
 
-@pytest.mark.parametrize(("change", "runs"), [("stop", 1), ("rate", 2)])
-def test_a_twins_gap_runs_without_the_change_only_if_that_touches_it(quorate, lab, change, runs):
-    gap = Gap(finding=resync(96), why=STORAGE.slow_resync.why, remedy="")
-    lab.before = lab.after = {"its_node_loses_power": [judged(gaps=(gap,))]}
-    edits = {
-        "stop": ("crm.txt", "dns.xml op", "dns.xml op stop interval=0 timeout=240s op"),
-        "rate": ("drbd.res", "net {", "disk { c-max-rate 200M; } net {"),
-    }
-    new = company(Path("new"), VMS, edits[change], node_gib=32)
+@pytest.mark.parametrize(("verdict", "runs"), [(Verdict.ACCEPTED, 1), (Verdict.LIMIT, 2)])
+def test_an_accepted_risk_needs_no_run_without_the_change(quorate, lab, verdict, runs):
+    lab.before = lab.after = {"its_node_loses_power": [limit(resync(96), verdict)]}
+    edit = ("drbd.res", "net {", "disk { c-max-rate 200M; } net {")
+    new = company(Path("new"), VMS, edit, node_gib=32)
     assert (quorate("gate", new, "--against", "today").code, len(lab.runs)) == (Exit.OK, runs)
 
 

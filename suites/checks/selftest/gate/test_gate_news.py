@@ -1,4 +1,4 @@
-"""What the gate and the nightly run make of known gaps, new log lines and clock rates."""
+"""What the gate and the nightly run make of limits of the stack, new log lines and clock rates."""
 
 import json
 import signal
@@ -6,19 +6,18 @@ from datetime import UTC, datetime
 
 import pytest
 from quorate.compare.comparison import compare
-from quorate.compare.one_test import outcome_of
 from quorate.compare.page import conclusions
 from quorate.errors import Exit, InputError
 from quorate.gate.choice import Choice
 from quorate.gate.rounds import Rounds
-from quorate.judge.judgement import Gap, Verdict
+from quorate.judge.judgement import Verdict
 from quorate.night.history import History
 from quorate.night.summary import summary
 from quorate.record.finding import Finding
 from quorate.runs import night, pytest_process
 
 from suites.checks.selftest.stored_runs import run
-from suites.checks.selftest.verdicts import verdict_of_reads
+from suites.checks.selftest.verdicts import tolerated, verdict_of_reads
 
 LATE = Finding(rule="expected", facts={"reason": "65 s of 45 s"})
 FACTS = {"machines": ["alpha"], "text": "error 7", "key": "cron: error #"}
@@ -30,7 +29,7 @@ def judged(length_s=29, **changed):
 
 
 PLAIN, SLOW = judged(), judged(12, clock_rate=0.4)
-GAP = judged(65, gaps=(Gap(finding=LATE, why="a race", remedy="wait"),))
+LIMIT = judged(65, **tolerated(LATE))
 LOGGED = judged(new_lines=(LINE,))
 RED = judged(new_lines=(LINE,), verdict=Verdict.FAIL, broken=(LATE,))
 
@@ -45,9 +44,11 @@ def pair(folder, *sides):
 @pytest.mark.parametrize(
     ("before", "after", "status", "words"),
     [
-        ([PLAIN], [GAP, GAP], Exit.FAILED, "known gap newly met, in 2 of 2: 65 s of 45 s; a race"),
-        ([PLAIN], [GAP, PLAIN], Exit.OK, "known gap newly met, in 1 of 2"),
-        ([PLAIN, GAP], [GAP, GAP], Exit.OK, "no outage or phase differs"),
+        ([PLAIN], [LIMIT, LIMIT], Exit.FAILED, "limit newly met, in 2 of 2: 65 s of 45 s; a race"),
+        ([PLAIN], [LIMIT, PLAIN], Exit.INVALID, "limit newly met, in 1 of 2"),
+        ([PLAIN] * 3, [LIMIT, PLAIN, LIMIT], Exit.FAILED, "limit newly met, in 2 of 3"),
+        ([LIMIT] * 3, [PLAIN] * 3, Exit.OK, ""),
+        ([PLAIN, LIMIT], [LIMIT, LIMIT], Exit.OK, "no outage or phase differs"),
         ([PLAIN], [LOGGED, LOGGED], Exit.FAILED, "new error in the log: cron: error #"),
         ([PLAIN], [LOGGED, judged(verdict=Verdict.INVALID)], Exit.FAILED, "new error in the log"),
         ([PLAIN], [LOGGED, PLAIN], Exit.OK, "no outage or phase differs"),
@@ -131,9 +132,3 @@ def test_a_stopped_service_lets_its_run_clean_up(tmp_path):
         pytest_process.run_module("child", [], cwd=tmp_path)
     assert (tmp_path / "cleaned").exists()
     assert signal.getsignal(signal.SIGTERM) is before
-
-
-@pytest.mark.parametrize(("why", "is_new"), [("a race", False), ("a slow disk", True)])
-def test_a_gap_is_old_if_the_first_release_has_stored_it_with_the_same_reason(why, is_new):
-    old = judged(gaps=verdict_of_reads(65, gaps=[f"65 s of 45 s ({why}; wait)"]).gaps)
-    assert outcome_of("test_cut", [old], [GAP]).worse is is_new

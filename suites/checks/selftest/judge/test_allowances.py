@@ -1,11 +1,8 @@
 """A known gap, load, a lifted fault and an allowed fencing cover their cause, and nothing else."""
 
-from types import SimpleNamespace
-
 import pytest
-from quorate.cluster.expectations import Expectations
+from quorate.judge.breaches import breach_of
 from quorate.judge.invariants.fencing import only_intended_nodes_lose_power
-from quorate.judge.known_gaps import gap_of
 from quorate.record.events import Failure, FencingAllowed, KnownGap
 from quorate.record.events.effects import Effects
 from quorate.record.rules import safety
@@ -18,30 +15,29 @@ from suites.checks.selftest.judge.test_excuses import beside, unexplained
 from suites.checks.selftest.judge.test_kinds import both, busy
 from suites.checks.selftest.node_events import fenced, journal, line, members, power, quorum
 from suites.checks.selftest.records import cut, fault, record, step
-from suites.fencing.own_fencing import expect_second_fencing
 
 TOTEM = r"^corosync: +\[TOTEM \]"
 STOP = " notice: Requesting local execution of stop operation for web on bravo"
 
 
 def gap(rule="limit", **more):
-    return KnownGap(at_s=1, rule=rule, why="so", remedy="none", strict=False, **more)
+    return KnownGap(at_s=1, rule=rule, why="so", remedy="none", **more)
 
 
 @pytest.mark.parametrize(
     ("lengthens", "evidence", "limit_s", "expected"),
     [
-        ("fencing", TOTEM, 25, "pass"),
+        ("fencing", TOTEM, 25, "limit"),
         ("fencing", TOTEM, 21, "limit.reads"),
         ("fencing", "nobody logs this", 25, "limit.reads"),
         ("fencing", "probe operation", 25, "limit.reads"),
         ("fencing", "", 20, "pass"),
         ("fencing", "", 16, "limit.reads"),
-        ("start", "Actions: ", 24, "pass"),
+        ("start", "Actions: ", 24, "limit"),
         ("start", "Actions: ", 16, "limit.reads"),
-        ("restart", "Actions: ", 10, "pass"),
+        ("restart", "Actions: ", 10, "limit"),
         ("restart", "Actions: ", 5, "limit.reads"),
-        ("fault", "", 1, "pass"),
+        ("fault", "", 1, "accepted"),
     ],
 )
 def test_a_gap_takes_off_only_the_phase_that_its_evidence_shows(
@@ -60,7 +56,7 @@ def test_a_gap_about_one_outage_covers_no_others(how):
     assert unexplained(beside(drops, gap(**how))) == "limit.reads"
 
 
-@pytest.mark.parametrize(("evidence", "expected"), [(TOTEM, "pass"), ("probe op", "expected")])
+@pytest.mark.parametrize(("evidence", "expected"), [(TOTEM, "limit"), ("probe op", "expected")])
 def test_a_start_on_the_wrong_node_is_a_gap_only_if_its_cause_came_first(evidence, expected):
     stayed = Failure(at_s=at(30), reason="did not hold: web has moved", blame="cluster")
     stated = gap("expected", lengthens="start", evidence=evidence)
@@ -76,7 +72,10 @@ def test_a_guest_may_stay_without_quorum_only_while_its_stop_hangs(stop_s, wrote
     stated = gap("I4.stayed", lengthens="stop", evidence="stop operation")
     stop = line(stop_s, "bravo", "pacemaker-controld", STOP)
     held = record(stated, cut(3, "alpha"), stop, write(wrote_s, 1))
-    assert bool(gap_of(held, safety.stayed("web", (10, 65), 55, 30, node="bravo"))) is covered
+    assert (
+        breach_of(held, safety.stayed("web", (10, 65), 55, 30, node="bravo")).verdict.is_green
+        is covered
+    )
 
 
 def test_no_load_explains_a_split_brain():
@@ -142,21 +141,19 @@ def test_a_fencing_may_be_allowed_only_after_a_stop_that_did_not_succeed(texts, 
 
 
 @pytest.mark.parametrize(
-    ("resets_s", "reason", "is_gap"),
+    ("resets_s", "reason", "is_limit"),
     [
         ([11, 18], "External Fencing Operation", True),
         ([11, 18], "Stonith failed", False),
         ([11, 18, 30], "External Fencing Operation", False),
     ],
 )
-def test_one_more_reset_is_a_gap_if_the_dc_was_faster_than_a_persons_fencing(
-    resets_s, reason, is_gap
+def test_one_more_reset_is_a_limit_if_the_dc_was_faster_than_a_persons_fencing(
+    resets_s, reason, is_limit
 ):
-    cluster, gaps = Expectations(), []
-    cluster.timeline = SimpleNamespace(note=gaps.append)
-    expect_second_fencing(cluster, SimpleNamespace(name="bravo"))
+    by_hand = fault(10, "bravo").model_copy(update={"form": {"kind": "fencing"}})
     told = line(18, "arbiter", "pacemaker-controld", f" notice: Transition 6 aborted: {reason}")
     resets = [[power(at_s, "bravo"), power(at_s + 1, "bravo", "started")] for at_s in resets_s]
-    read = record(gaps[0].model_copy(update={"at_s": 1}), fault(10, "bravo"), told, *resets)
+    read = record(by_hand, told, *resets)
     [finding] = only_intended_nodes_lose_power(read)
-    assert (gap_of(read, finding) is not None) == is_gap
+    assert breach_of(read, finding).verdict == ("limit" if is_limit else "fail")

@@ -3,7 +3,7 @@
 from math import inf
 
 import pytest
-from quorate.judge.known_gaps import gap_of, gap_s
+from quorate.judge.breaches import breach_of, tolerated_s
 from quorate.record.events import KnownGap
 from quorate.record.power import Stretch
 from quorate.record.rules import promises, safety
@@ -15,6 +15,10 @@ from suites.checks.selftest.records import cut, record
 
 def gap(rule, **more):
     return KnownGap(at_s=1, rule=rule, why="so", remedy="none", **more)
+
+
+def covers(read, finding):
+    return breach_of(read, finding).verdict.is_green
 
 
 def outage(**others):
@@ -35,7 +39,7 @@ def outage(**others):
 )
 def test_a_gap_covers_only_its_rule_and_its_subject(rule, subject, is_covered):
     stated = gap(rule, subject=subject)
-    assert gap_of(record(stated), outage()) == (stated if is_covered else None)
+    assert covers(record(stated), outage()) is is_covered
 
 
 @pytest.mark.parametrize(
@@ -47,7 +51,7 @@ def test_a_gap_of_one_long_outage_leaves_the_limits_of_the_others(
     most, further, further_s, is_covered
 ):
     missed = outage(further=further, most_further=2, further_s=further_s, most_further_s=4)
-    assert bool(gap_of(record(gap("limit.reads", most=most)), missed)) is is_covered
+    assert (covers(record(gap("limit.reads", most=most)), missed)) is is_covered
 
 
 @pytest.mark.parametrize(
@@ -65,7 +69,7 @@ def test_a_gap_of_one_long_outage_leaves_the_limits_of_the_others(
 )
 def test_no_gap_covers_a_guest_that_writes_without_quorum(written, is_covered):
     stayed = safety.stayed("web", (10, 65), 55, 30, node="bravo")
-    assert bool(gap_of(record(gap("I4.stayed"), written), stayed)) is is_covered
+    assert (covers(record(gap("I4.stayed"), written), stayed)) is is_covered
 
 
 @pytest.mark.parametrize("lengthens", ["fencing", "start"])
@@ -79,4 +83,7 @@ def test_a_wait_counts_from_its_first_evidence_to_the_last_before_its_end(
         events += [fenced(5, "arbiter"), fenced(end_s, "alpha")]
     elif end_s < inf:
         events += node_samples(end_s, end_s + 2, "bravo", runs="web", born_s=end_s)
-    assert gap_s(record(stated, cut(10, "alpha"), events), outage(), Stretch(10, 60)) == expected_s
+    assert (
+        tolerated_s(record(stated, cut(10, "alpha"), events), outage(), Stretch(10, 60))
+        == expected_s
+    )

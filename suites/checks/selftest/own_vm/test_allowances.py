@@ -2,8 +2,8 @@
 
 import pytest
 from hypothesis import example, given, settings, strategies
+from quorate.judge.breaches import breach_of
 from quorate.judge.invariants.placement import only_with_quorum
-from quorate.judge.known_gaps import closed, gap_of
 from quorate.judge.limits import CLASSES
 from quorate.judge.objectives import measured, met_without, missed
 from quorate.judge.verdict import judge
@@ -148,14 +148,12 @@ def gap(rule, **more):
 def unexcused(record):
     record = plus(record, recovered(record.end_s))
     found = [*missed(record), *only_with_quorum(record)]
-    left = [*(one for one in found if not gap_of(record, one)), *closed(record, found)]
-    return {one.rule for one in left}
+    return {one.rule for one in found if not breach_of(record, one).verdict.is_green}
 
 
-@pytest.mark.parametrize(("ran_s", "rules"), [(80, set()), (200, set()), (20, {"gap_closed"})])
-def test_the_gap_of_a_failed_stop_closes_only_if_the_vm_stops_in_time(ran_s, rules):
-    stated = gap("I4.stayed", lengthens="stop", evidence="stop operation for web", most=400)
-    assert unexcused(own(without_quorum(ran_s, pacemaker(12), stated))) == rules
+@pytest.mark.parametrize("ran_s", [20, 80, 200])
+def test_a_vm_whose_stop_hangs_does_not_fail(ran_s):
+    assert unexcused(own(without_quorum(ran_s, pacemaker(12)))) == set()
 
 
 def test_the_gap_of_a_paused_vm_stays_open():
@@ -168,12 +166,12 @@ def test_the_gap_of_a_paused_vm_stays_open():
 def test_the_most_of_a_gap_leaves_out_its_boot(idle_s, is_met):
     stated = gap("limit.reads limit.writes", lengthens="restart", most=50)
     record = requiring(moved(5, idle_s, 100, more=[stated]), SHIPPED.unaffected, 120)
-    assert unexcused(record) == (set() if is_met else {*BOTH, "gap_closed"})
+    assert unexcused(record) == (set() if is_met else BOTH)
 
 
 @pytest.mark.parametrize(("idle_s", "rules"), [(MOVE_S - 5, set()), (MOVE_S + 40, BOTH)])
 def test_a_stop_within_a_gap_is_taken_off_once(idle_s, rules):
-    more = [gap("limit", lengthens="fault", strict=False), step(100, "lifted")]
+    more = [gap("limit", lengthens="fault"), step(100, "lifted")]
     assert unexcused(requiring(moved(90, idle_s, 10, more=more), MOVE, 120)) == rules
 
 

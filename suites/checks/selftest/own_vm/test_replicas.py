@@ -3,7 +3,6 @@
 import pytest
 from quorate.compare.one_test import outcome_of
 from quorate.judge.invariants.copies import copies_equal
-from quorate.judge.judgement import Gap
 from quorate.judge.verdict import judge
 from quorate.record.events import (
     CopiesCompared,
@@ -21,7 +20,7 @@ from quorate.report.failure import state
 from quorate.runs.rows import Standing
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, outcome, unacknowledged
-from suites.checks.selftest.judge.test_twin_gaps import slow, sped_up, twin
+from suites.checks.selftest.judge.test_drbd_defaults import slow, sped_up, twin
 from suites.checks.selftest.node_events import power
 from suites.checks.selftest.own_vm.doctored_vm import SHIPPED, own, plus, requiring
 from suites.checks.selftest.report.test_page import page_of, store, text
@@ -122,12 +121,9 @@ def test_a_resync_with_a_limit_is_tested():
 
 
 def test_the_first_line_has_the_writes_of_the_vm_that_was_hit(tmp_path):
-    gaps = [Gap(finding=Finding(rule="I8"), why=why * 200, remedy="wait") for why in "ab"]
-    judged = judge(unwritten()).model_copy(update={"gaps": gaps})
-    first, untested, *known = brief("test_cut", judged, tmp_path)
+    first, untested = brief("test_cut", judge(unwritten()), tmp_path)
     assert first.endswith(" s (limit 45 s), writes not tested")
     assert untested.startswith("  not tested: writes to web; ")
-    assert known == [f"  known gap: {why * 200}. Fix: wait" for why in "ab"]
 
 
 @pytest.mark.parametrize(("length", "count"), [(110, 1), (111, 2)])
@@ -166,7 +162,9 @@ def runs():
     ("before", "after", "standings"),
     [
         ("===", "ddd", [Standing.WORSE]),
-        ("===", "d=d", [Standing.NOT_WORSE]),
+        ("===", "d=d", [Standing.WORSE]),
+        ("===", "d===", [Standing.UNKNOWN]),
+        ("===", "d=", [Standing.UNKNOWN]),
         ("???", "ddd", [Standing.UNKNOWN]),
         ("=d=", "ddd", []),
         ("888", "ddd", []),

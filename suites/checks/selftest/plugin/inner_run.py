@@ -15,6 +15,7 @@ from quorate.pytest_plugin.stash import EVIDENCE, TRIAL
 
 class Trial:
     real_time = timedelta(seconds=5)
+    tolerance = ""
 
     def passed(self):
         print("judged")
@@ -23,7 +24,8 @@ class Trial:
         print(f"failed: {type(error).__name__}: {error}")
         if isinstance(error, Invalid):
             raise Invalid(str(error)) from None
-        return "known gap" not in str(error)
+        self.tolerance = str(error).splitlines()[0] * str(error).startswith(("LIMIT", "ACCEPTED"))
+        return not self.tolerance
 
     def amend(self, error):
         print(f"amended: {type(error).__name__}: {error}")

@@ -4,6 +4,7 @@ import json
 
 import pytest
 from quorate.errors import Exit
+from quorate.runs.junit import cases
 
 from suites.checks.selftest.plugin.inner_run import STASH, UNFIT, run
 
@@ -52,10 +53,19 @@ def test_after_a_passing_body_the_record_is_judged(suite):
     result.stdout.no_fnmatch_line("*evidence*")
 
 
-def test_a_failure_that_a_known_gap_explains_is_none(suite):
-    result = run(suite, f"{STASH}\ndef test_it(): assert False, 'known gap'", "-s", "-q")
-    result.assert_outcomes(passed=1)
-    result.stdout.fnmatch_lines(["failed: AssertionError: known gap*"])
+@pytest.mark.parametrize("word", ["LIMIT", "ACCEPTED"])
+def test_a_limit_and_an_accepted_risk_are_counted_apart_and_exit_with_0(suite, word):
+    code = f"{STASH}\ndef test_it(): assert False, '{word}: a race'\ndef test_sound(): pass"
+    result = run(suite, code, "-v", "--junitxml=junit.xml")
+    assert (result.ret, result.parseoutcomes()) == (0, {"passed": 1, word.lower(): 1})
+    result.stdout.fnmatch_lines([f"{word} (*"])
+    assert [(one.result.verdict, one.skipped) for one in cases(suite.path)] == [
+        (word.lower(), ""),
+        ("pass", ""),
+    ]
+    junit = (suite.path / "junit.xml").read_text()
+    assert f'<skipped type="pytest.xfail" message="{word}: a race"' in junit
+    assert f'<property name="verdict" value="{word.lower()}"' in junit
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from urllib.parse import unquote
 
 import pytest
 from lxml import html
-from quorate.judge.judgement import Gap, Verdict
+from quorate.judge.judgement import Verdict
 from quorate.judge.measures.write_loss import Losses
 from quorate.judge.verdict import judge
 from quorate.plan.load import load, resolve
@@ -26,6 +26,7 @@ from quorate.runs.store import write_verdict
 
 from suites.checks.selftest.doctored import CAPTURED, edited, honest, without
 from suites.checks.selftest.stored_runs import rounds
+from suites.checks.selftest.verdicts import tolerated
 
 CUT = files.About(id="a.py::test_cut[web]", promise="It\n  moves.\n\n a sketch", marks=("power",))
 OTHER = files.About(id="a.py::test_other_fault")
@@ -119,7 +120,7 @@ def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path
         ({"losses": {}}, "Not measured. In 1 test, a store could not be checked"),
         ({"limits": ()}, "no limit stated"),
         ({"untested": (Finding(rule="untested.end"),)}, "The return to normal after 1 test"),
-        ({"gaps": (Gap(finding=NOWHERE, why="a", remedy="b"),)}, "1 of 1 test, with known gaps"),
+        (tolerated(NOWHERE), "passed 0 of 1 test; 1 met a limit of the stack"),
     ],
 )
 def test_the_first_screen_hides_nothing(tmp_path, changed, words):

@@ -1,7 +1,7 @@
 """The page to sign, and the terminal, claim no more than was shown."""
 
 import pytest
-from quorate.judge.judgement import Gap, Verdict
+from quorate.judge.judgement import Verdict
 from quorate.record.finding import Doubt, Finding
 from quorate.runs.test_file import About, Selection, write_selection
 
@@ -14,9 +14,9 @@ from suites.checks.selftest.report.test_page import (
     store,
     text,
 )
+from suites.checks.selftest.verdicts import tolerated
 
-pytest_plugins = ["pytester"]
-GAP = Gap(finding=Finding(rule="I4.late", facts={"text": "late"}), why="it hangs", remedy="wait")
+LATE = Finding(rule="I4.late", facts={"text": "late"})
 
 
 def test_the_first_screen_counts_the_tests_that_were_not_named(tmp_path):
@@ -28,27 +28,23 @@ def test_the_first_screen_counts_the_tests_that_were_not_named(tmp_path):
     assert "Power and whole machines: 1 of 2 tests" in header
 
 
-def test_a_promise_under_a_known_gap_is_on_the_first_screen_and_counted(tmp_path, quorate):
-    store(tmp_path, gaps=(GAP,))
+@pytest.mark.parametrize(
+    ("verdict", "risk", "words"),
+    [
+        (Verdict.LIMIT, "", "Limit of the stack: a race. What helps: wait."),
+        (Verdict.ACCEPTED, "rare (Ann)", "Accepted: rare (Ann). Cause: a race. Fix: wait."),
+    ],
+)
+def test_a_promise_that_was_not_kept_is_no_pass(tmp_path, quorate, verdict, risk, words):
+    store(tmp_path, **tolerated(LATE, verdict, fix="wait", risk=risk))
     page = page_of(tmp_path)
-    assert "Not kept Under a known gap: I4 (" in text(page)
-    assert page.xpath("//header/@class") == ["gap"]
-    first, *more, last = quorate("report", tmp_path).out.splitlines()
-    assert first.startswith("PASS cut[web]: outage")
-    assert "  known gap: it hangs. Fix: wait" in more
-    assert last.endswith("1 with a known gap")
-
-
-def test_the_closing_line_of_a_run_counts_the_known_gaps(pytester, tmp_path):
-    verdict = store(tmp_path, gaps=(GAP,)) / "verdict.json"
-    pytester.makepyfile(f"""
-        import shutil
-        from quorate.pytest_plugin.stash import folder_of
-
-        def test_gap(timeline, request): shutil.copy({str(verdict)!r}, folder_of(request.node))
-        def test_other(timeline): pass
-    """)
-    pytester.runpytest().stdout.fnmatch_lines(["*= 2 passed, *1 with a known gap in *"])
+    assert "Not kept Limits and accepted risks: I4 (" in text(page)
+    assert page.xpath("//header/@class") == [verdict]
+    assert words in text(page, "//*[@id='signature']")
+    first, promise, why, *_, last = quorate("report", tmp_path).out.splitlines()
+    assert first.startswith(f"{verdict.upper()} cut[web]: outage")
+    assert (promise, why) == ("  not kept: late.", f"  {words}")
+    assert f"0 pass, 1 {verdict}, 0 invalid, 0 fail" in last
 
 
 def test_the_wait_of_the_other_guest_stands_beside_the_promise(tmp_path):

@@ -77,11 +77,12 @@ def test_a_failure_of_the_cluster_is_judged_by_its_first_line(begun, stage, erro
     assert not stage.timeline.knows(Recovered)
 
 
-def test_a_failure_that_a_known_gap_explains_is_none(freezing, stage):
+def test_a_failure_that_a_known_gap_explains_is_accepted(freezing, stage):
     gap = KnownGap(pattern="^web is nowhere", why="it is slow", remedy="wait")
     stage.timeline.note(gap)
     assert freezing.failed(AssertionError("web is nowhere")) is False
-    assert stored(freezing)[0] == "pass"
+    assert stored(freezing)[0] == "accepted"
+    assert freezing.tolerance.startswith("ACCEPTED: it is slow (known_gap in the test).")
     assert not any(call.startswith("freeze") for call in stage.done)
 
 

@@ -1,7 +1,6 @@
 """Limits, tests and broken clusters fit the timers of production."""
 
 from functools import cache
-from types import SimpleNamespace
 
 import pytest
 from quorate.changes.change import load_change
@@ -13,7 +12,6 @@ from quorate.plan.plan import Acceleration
 from quorate.plan.timers import Timers
 
 from suites.failover.test_slow_replication import delay_ms
-from suites.fencing.test_faulty_agent import expect_held_writes
 
 shipped = cache(limits.load)
 
@@ -77,16 +75,6 @@ def test_a_broken_cluster_waits_for_a_share_of_the_plans_time(plan):
 def test_a_shorter_token_takes_nothing_from_the_wait_for_a_quorum_device():
     short = load(profiles=["qdevice"], settings=["corosync.token_ms=1000"]).topology.timers
     assert limits_of(short)["power_cut"]["hit"]["reads"]["longest_s"] == 24 + 9.8
-
-
-def test_a_late_confirmation_adds_to_the_usual_wait_of_a_bystander(plan):
-    gaps = []
-    cluster = SimpleNamespace(
-        timers=plan.topology.timers, known_gap=lambda *_, **gap: gaps.append(gap)
-    )
-    for confirmation_s in (30, 40):
-        expect_held_writes(cluster, shipped(), "alpha", confirmation_s)
-    assert [(gap["most"], gap["strict"]) for gap in gaps] == [(pytest.approx(52.2), False)]
 
 
 def test_a_fencing_that_is_tried_again_waits_for_its_delay_twice():

@@ -1,4 +1,4 @@
-"""DRBD's defaults are known gaps of a twin, and hide no harm. The record is a real power cut."""
+"""Two defaults of DRBD fail a test, each with its fix. The record is a real power cut."""
 
 import pytest
 from quorate.judge.verdict import judge
@@ -15,15 +15,15 @@ from quorate.record.events import (
 )
 from quorate.record.timeline import Record
 from quorate.report.failure import state
+from quorate.report.sentences import sentence
 from quorate.report.story import story
-from quorate.report.verdicts import known_gap
+from quorate.risks.risk import Risk
 
 from suites.checks.selftest.doctored import (
     at,
     edited,
     honest,
     logging,
-    outcome,
     running,
     unanswered,
 )
@@ -59,13 +59,11 @@ def unlogged(record, words):
     return edited(record, JournalLine, lambda e: {"text": e.text.replace(words, "")})
 
 
-def slow(record, *, began_s=35, kib=7500, limit_s=20, stated=False):
+def slow(record, *, began_s=35, kib=7500, limit_s=20):
     """alpha has power again 29 s after the fault, and the resync of web ends after 65 s."""
     line = f"block drbd1: Began resync as SyncSource (will sync {kib} KB [{kib // 4} bits set])."
     record = logging(unlogged(record, "Began resync"), "bravo", began_s, "kernel", line, priority=6)
-    limit = RedundancyObjective(
-        at_s=at(0), name="cut", guest="web", longest_s=limit_s, stated=stated
-    )
+    limit = RedundancyObjective(at_s=at(0), name="cut", guest="web", longest_s=limit_s)
     return plus(record, limit)
 
 
@@ -86,31 +84,48 @@ def refenced(record, words):
     return edited(record, JournalLine, reworded, who="pacemaker-fenced")
 
 
-def only_gap(record):
+BOTH = [Risk(rule=rule, reason="soon") for rule in ("lost-peer-noticed-late", "resync-slow")]
+
+
+def only_cause(record):
     judged = judge(record)
-    assert (judged.verdict, judged.new_lines) == ("pass", ())
-    [gap] = judged.gaps
-    return gap
+    assert (judged.verdict, judged.new_lines) == ("fail", ())
+    assert judge(record, BOTH).verdict == "accepted"
+    [breach] = judged.breaches
+    return breach
 
 
-def test_a_twin_that_meets_neither_gap_passes_without_one():
+def test_a_twin_that_meets_neither_passes():
     judged = judge(twin())
-    assert (judged.verdict, judged.gaps) == ("pass", ())
+    assert (judged.verdict, judged.breaches) == ("pass", ())
+
+
+@pytest.mark.parametrize("harm", [refused, slow])
+def test_a_twin_and_the_reference_are_judged_alike(harm):
+    assert only_cause(harm(twin())) == only_cause(harm(twin(is_twin=False)))
+
+
+def test_one_replica_for_70_minutes_fails_with_the_fix(tmp_path):
+    record = sped_up(twin(), left_kib=2**20)
+    judged = judge(record)
+    assert (judged.verdict, round(judged.broken[0].value / 60)) == ("fail", 70)
+    assert "Fix: For a link of 1 Gbit/s, write `c-min-rate 30M;` in `disk`." in (
+        state(judged, record, tmp_path).lines
+    )
 
 
 @pytest.mark.parametrize("why", [NOT_OUTDATED, "(-1) Multiple primaries not allowed by config"])
-def test_a_promotion_that_is_repeated_in_time_is_one_gap_with_its_fix(why):
-    gap = only_gap(refused(refused(twin(), 12, why=why)))
-    assert known_gap(gap).startswith(
+def test_a_promotion_that_is_repeated_in_time_is_one_finding_with_its_fix(why):
+    breach = only_cause(refused(refused(twin(), 12, why=why)))
+    assert sentence(breach.finding).startswith(
         "I9: the promotion of web on bravo was refused, and succeeded 2.5 s later"
     )
-    assert gap.finding.rule == "I9.retried"
-    assert "`ping-int 1;`" in gap.remedy
-    assert "web" not in gap.why
+    assert breach.finding.rule == "I9.retried"
+    assert "`ping-int 1;`" in breach.fix
+    assert "web" not in breach.why
 
 
 NO_RETRY = {
-    "no twin": lambda: refused(twin(is_twin=False)),
     "the fix is there": lambda: refused(twin(ping_int_s=1)),
     "later than the timers allow": lambda: refused(twin(ping_int_s=2), 2),
     "never promoted": lambda: refused(twin(), vm="shop"),
@@ -130,15 +145,16 @@ NO_RETRY = {
 
 @pytest.mark.parametrize("case", NO_RETRY)
 def test_any_other_refusal_fails(case):
-    assert outcome(NO_RETRY[case]()) == ("fail", {"I9.line"})
+    judged = judge(NO_RETRY[case](), BOTH)
+    assert (judged.verdict, {one.rule for one in judged.broken}) == ("fail", {"I9.line"})
 
 
-def test_a_promotion_right_after_the_fencing_is_the_gap():
-    assert only_gap(refused(asked(twin(), 9.3), 9.5)).finding.rule == "I9.retried"
+def test_a_promotion_right_after_the_fencing_has_that_cause():
+    assert only_cause(refused(asked(twin(), 9.3), 9.5)).finding.rule == "I9.retried"
 
 
-def test_the_fencing_of_another_node_makes_no_gap():
-    assert judge(refused(refenced(twin(), "targeting arbiter"))).gaps == ()
+def test_the_fencing_of_another_node_shows_no_known_cause():
+    assert not judge(refused(refenced(twin(), "targeting arbiter")), BOTH).tolerated
 
 
 def test_a_promotion_before_the_fencing_is_not_blamed_on_ping_int(tmp_path):
@@ -148,36 +164,35 @@ def test_a_promotion_before_the_fencing_is_not_blamed_on_ping_int(tmp_path):
     assert "ping-int" not in found.fix
 
 
-def test_a_refusal_that_fails_has_both_timers_and_the_fix(tmp_path):
-    record = refused(twin(is_twin=False))
-    found = state(judge(record), record, tmp_path)
-    assert "DRBD needs up to 20.5 s for that, and Corosync 6.6 s" in found.cause
-    assert "ping-int 1;" in found.fix
+def test_a_refusal_that_fails_has_its_cause_and_the_fix(tmp_path):
+    record = logging(refused(twin()), "bravo", 11, "kernel", BACK, priority=6)
+    assert "ping-int" not in state(judge(record), record, tmp_path).fix
+    found = state(judge(refused(twin())), refused(twin()), tmp_path)
+    assert found.cause.endswith("and has to try again (lost-peer-noticed-late).")
+    assert found.fix == "Write `ping-int 1;` in `net`."
 
 
-def test_a_resync_at_the_default_rate_is_a_gap_with_its_fix():
-    gap = only_gap(slow(twin()))
-    assert gap.finding.rule == "limit.redundant"
-    assert "`c-min-rate 30M;`" in gap.remedy
-    assert "a real disk" in gap.why
+def test_a_resync_at_the_default_rate_fails_with_its_fix():
+    breach = only_cause(slow(twin()))
+    assert breach.finding.rule == "limit.redundant"
+    assert "`c-min-rate 30M;`" in breach.fix
+    assert "a real disk" in breach.why
 
 
 def test_a_resync_that_was_sped_up_counts_as_long_as_it_would_have_taken():
     record = sped_up(twin())
-    gap = only_gap(record)
-    assert gap.finding.value == pytest.approx(60 + 14000 / 250 - 29, abs=2)
-    assert "51 s are calculated" in known_gap(gap)
+    breach = only_cause(record)
+    assert breach.finding.value == pytest.approx(60 + 14000 / 250 - 29, abs=2)
+    assert "51 s are calculated" in sentence(breach.finding)
     assert any("resync of web: sped up by the test" in line for line in story(record))
 
 
 @pytest.mark.parametrize(("began_s", "left_kib"), [(30, 13000), (48, 2200)])
 def test_after_the_raise_it_needs_half_of_the_time_or_a_few_seconds(began_s, left_kib):
-    assert only_gap(sped_up(twin(), began_s=began_s, left_kib=left_kib, limit_s=30))
+    assert only_cause(sped_up(twin(), began_s=began_s, left_kib=left_kib, limit_s=30))
 
 
 NO_SLOW_RESYNC = {
-    "no twin": lambda: slow(twin(is_twin=False)),
-    "a stated limit": lambda: slow(twin(), stated=True),
     "the fix is there": lambda: slow(twin(floor_kib=30720)),
     "a rate below the default": lambda: slow(twin(floor_kib=100), kib=3000),
     "it stands still for a while": lambda: slow(twin(), kib=2000),
@@ -191,7 +206,9 @@ NO_SLOW_RESYNC = {
 
 @pytest.mark.parametrize("case", NO_SLOW_RESYNC)
 def test_any_other_late_redundancy_fails(case):
-    assert outcome(NO_SLOW_RESYNC[case]()) == ("fail", {"limit.redundant"})
+    judged = judge(NO_SLOW_RESYNC[case](), BOTH)
+    assert judged.verdict == "fail"
+    assert [one.rule for one in judged.breaches] == ["limit.redundant"]
 
 
 def test_a_resync_that_stays_slow_is_not_blamed_on_c_min_rate(tmp_path):
@@ -206,7 +223,7 @@ def longer_outage(record):
     record = plus(
         record, OutageObjective(at_s=at(0), name="cut", guest="web", service="reads", **limits)
     )
-    assert outcome(record) == ("pass", set())
+    assert judge(record, BOTH).verdict == "accepted"
     return Record(map(unanswered("web", 0, 45), record.events))
 
 
@@ -221,11 +238,11 @@ HARMS = {
 
 
 @pytest.mark.parametrize("rule", HARMS)
-def test_the_gaps_hide_no_harm(rule):
-    judged = judge(HARMS[rule](refused(sped_up(twin()))))
+def test_their_acceptance_hides_no_harm(rule):
+    judged = judge(HARMS[rule](refused(sped_up(twin()))), BOTH)
     assert judged.verdict == "fail"
     assert any(one.is_of(rule) for one in judged.broken)
-    assert {gap.finding.rule for gap in judged.gaps} == {"I9.retried", "limit.redundant"}
+    assert {one.finding.rule for one in judged.tolerated} == {"I9.retried", "limit.redundant"}
 
 
 @pytest.mark.parametrize(("missed_s", "is_cause"), [(0, False), (18, True)])

@@ -1,15 +1,13 @@
-"""Where the known gaps of a twin begin and end."""
+"""How much of a late redundancy the cause `resync-slow` explains."""
 
 import pytest
+from quorate.judge.breaches import breach_of, needs_journals
 from quorate.judge.explanation import explained
-from quorate.judge.known_gaps import needs_journals
 from quorate.judge.measures.defaults import keeps_floor, spared_s, stayed_slow, throttled_s
-from quorate.judge.twin_gaps import resync_gap_s, twin_gap_of
 from quorate.record.events import (
     FaultStep,
     JournalLine,
     Recovered,
-    RedundancyObjective,
     ResyncSpedUp,
 )
 from quorate.record.rules import promises
@@ -17,11 +15,11 @@ from quorate.record.timeline import Record
 
 from suites.checks.selftest.doctored import edited
 from suites.checks.selftest.judge.slow_nodes import REFERENCE, load
-from suites.checks.selftest.judge.test_twin_gaps import plus, twin
+from suites.checks.selftest.judge.test_drbd_defaults import BOTH, plus, twin
 from suites.checks.selftest.records import cut, recovered
 
 
-def resync(from_s=40, until_s=80, **settings):
+def resync(from_s=40, until_s=80, risks=(), **settings):
     """The fault is lifted at 30 s. At its lowest rate, the resync of web takes 40 s."""
     real = twin(**settings)
     texts = {
@@ -32,7 +30,7 @@ def resync(from_s=40, until_s=80, **settings):
     lines = (kernel.model_copy(update={"at_s": s, "text": text}) for s, text in texts.items())
     fault = cut(10, "alpha")
     lifted = FaultStep(at_s=30, fault=fault.fault, step="lifted")
-    opened = real.opened.model_copy(update=REFERENCE | {"at_s": 0})
+    opened = real.opened.model_copy(update=REFERENCE | {"at_s": 0, "risks": risks})
     return Record([opened, fault, lifted, *lines, recovered(200)])
 
 
@@ -52,11 +50,9 @@ def test_a_resync_counts_after_the_fault_if_its_length_fits_its_rate(from_s, unt
     assert throttled_s(resync(from_s, until_s), "web") == expected_s
 
 
-@pytest.mark.parametrize("settings", [{"is_twin": False}, {"floor_kib": 30720}], ids=str)
-def test_only_a_twin_with_a_slow_rate_gets_any_seconds(settings):
-    record = resync(**settings)
+def test_only_a_slow_rate_gets_any_seconds():
+    record = resync(floor_kib=30720)
     assert (throttled_s(record, "web"), spared_s(record, "web")) == (0, 0)
-    assert not needs_journals(record, redundant(50))
 
 
 @pytest.mark.parametrize(
@@ -78,26 +74,17 @@ def test_a_higher_rate_halves_the_rest_or_ends_it_in_ten_seconds(left_kib, after
     assert stayed_slow(plus(resync(40, 50 + after_s), raised), "web") == is_slow
 
 
-def test_the_gap_covers_no_more_than_the_resync():
-    record = resync()
-    gaps = {s: twin_gap_of(record, redundant(s)) for s in (None, 20, 20.5, 60, 60.5)}
-    assert [after_s for after_s, gap in gaps.items() if gap] == [20.5, 60]
-    assert (gaps[60].rule, gaps[60].strict) == ("limit.redundant", False)
-    assert needs_journals(record, redundant(60))
+def test_it_explains_no_more_than_the_resync():
+    causes = {s: breach_of(resync(), redundant(s)).cause for s in (None, 20, 20.5, 60, 60.5)}
+    assert [after_s for after_s, cause in causes.items() if cause] == [20.5, 60]
 
 
-def test_a_slow_machine_may_explain_the_rest():
-    record = plus(resync(), load(50, 1.5))
-    assert [explained(record, redundant(s), ()) for s in (70, 70.5)] == [True, False]
-
-
-@pytest.mark.parametrize(
-    ("name", "guest", "expected_s"), [("cut", "web", 0), ("cut", "shop", 40), ("move", "web", 40)]
-)
-def test_a_stated_limit_closes_only_its_own_gap(name, guest, expected_s):
-    stated = RedundancyObjective(at_s=10, name=name, guest=guest, longest_s=20, stated=True)
-    assert resync_gap_s(plus(resync(), stated), redundant(50)) == expected_s
+@pytest.mark.parametrize("risks", [BOTH, ()], ids=["accepted", "not accepted"])
+def test_a_slow_machine_or_a_blind_journal_matters_only_if_it_is_accepted(risks):
+    record = plus(resync(risks=risks), load(50, 1.5))
+    assert [explained(record, redundant(s), ()) for s in (70, 70.5)] == [bool(risks), False]
+    assert needs_journals(record, redundant(60)) is bool(risks)
 
 
 def test_a_cluster_that_has_not_recovered_has_no_slow_resync():
-    assert resync_gap_s(edited(resync(), Recovered, None), redundant(50)) == 0
+    assert breach_of(edited(resync(), Recovered, None), redundant(50)).cause == ""

@@ -1,0 +1,312 @@
+"""A known cause explains its own findings under its own fault, and no others.
+
+The record is a real power cut of alpha, web's host. Each case gives its fault another form.
+"""
+
+import re
+from datetime import date
+from typing import NamedTuple
+
+import pytest
+import quorate as q
+from quorate.faults.block_device import StalledReplica
+from quorate.faults.fault import as_json
+from quorate.faults.guest import PausedGuest
+from quorate.faults.operations import FaultyFenceAgent
+from quorate.faults.packets import DroppedTraffic
+from quorate.judge.breaches import breach_of, may_tolerate_outage
+from quorate.judge.known_causes import TABLE
+from quorate.judge.objectives import missed
+from quorate.judge.verdict import judge
+from quorate.paths import FIXTURES
+from quorate.plan.load import load
+from quorate.record.events import (
+    Failure,
+    FaultInjecting,
+    JournalLine,
+    Opened,
+    OutageObjective,
+    StoreRead,
+)
+from quorate.record.finding import Finding
+from quorate.record.rules import ending, promises
+from quorate.record.timeline import Record
+from quorate.report.failure import state
+from quorate.risks.file import NAME, read_risks
+from quorate.risks.risk import Risk
+
+from suites.checks.selftest.doctored import at, edited, honest, logging, running
+
+PLAN = load()
+ALPHA, BRAVO, ARBITER = PLAN.nodes["alpha"], PLAN.nodes["bravo"], PLAN.nodes["arbiter"]
+WEB = PLAN.guests["web"]
+REAL_EVIDENCE = "is unresponsive|Actions: "
+TEST = "suites.failover.test_a.py.test_cut[web]"
+
+
+def under(*faults, line="", limits=(), base=None, **opened):
+    """Return the record with these faults, which end after 29 s, and with a line after 8 s."""
+    real = base or honest()
+    update = {"topology": PLAN.topology, "test": TEST, **opened}
+    record = edited(real, Opened, lambda _: update)
+    record = edited(record, JournalLine, lambda e: {"text": re.sub(REAL_EVIDENCE, "", e.text)})
+    record = logging(record, "bravo", 8, *line.split(": ", 1), priority=6) if line else record
+    first, more = real.faults[0], []
+    for number, fault in enumerate(faults):
+        own = {"form": as_json(fault), "victims": tuple(node.name for node in fault.victims)}
+        if number:
+            more.append(first.model_copy(update={**own, "fault": fault.name}))
+        else:
+            record = edited(record, FaultInjecting, lambda _, own=own: own)
+    for name, service, limit_s in limits:
+        most = {"longest_s": limit_s, "further": 1, "further_s": 5}
+        more.append(OutageObjective(at_s=at(-1), name=name, guest="web", service=service, **most))
+    return Record([*record.events, *more])
+
+
+def waited(reason):
+    return promises.expected(when=(at(10), at(70)), reason=reason)
+
+
+class Case(NamedTuple):
+    faults: tuple[object, ...]
+    line: str = ""
+    finding: Finding | None = None
+    """By default the first limit, which is missed."""
+    limits: tuple[tuple[str, str, float], ...] = ()
+
+    def breach(self, **changed):
+        case = self._replace(**changed)
+        record = under(*case.faults, line=case.line, limits=case.limits)
+        return breach_of(record, case.finding or missed(record)[0])
+
+
+MONITOR = ending.failure("web_monitor_10000 on alpha: Not running")
+NO_START = ending.failure("fence-alpha_start_0 on arbiter: Timed Out", (at(5), at(7)))
+NO_FENCER = "fence-bravo_monitor_0 on alpha: Lost connection to fencer"
+TIMED_OUT = "drbd-web_monitor_10000 on alpha: Resource agent did not complete within 20s"
+ALLEGEDLY = "pacemaker-controld: crit: We were allegedly just fenced by bravo for arbiter!"
+STAYS_OUT = "not in 300 s: alpha is online; last seen: DC arbiter"
+DEMOTED = "pacemaker-schedulerd:  notice: Actions: Demote  drbd-{}:0   ( Promoted -> Unpromoted"
+HANGS = "pacemaker-controld:  error: Result of monitor operation for web on alpha: Timed Out"
+PROBED = "pacemaker-controld:  notice: Initiating probe operation for web on alpha"
+STOP = "pacemaker-controld:  notice: Requesting local execution of stop operation for web on bravo"
+BARRED = "pacemaker-attrd:  notice: Setting fail-count-fence-alpha#start_0[{}]: (unset) -> INFINITY"
+STOPPED = ending.roles("fence-alpha", was={"Started": 1}, is_={})
+CUT_OFF = DroppedTraffic(ARBITER, ("mgmt",), "out", ports=(1229,))
+BOTH_LIMITS = (("unaffected", "reads", 10), ("lost_daemon.hit", "reads", 60))
+MOVE = (("planned_move.hit", "reads", 24),)
+
+
+def nothing_failed(*failures):
+    return waited(
+        f"not in 120 s: nothing has failed; last seen: DC, failed: {'/ '.join(failures)};"
+    )
+
+
+CASES = {
+    "killed-for-memory": Case(
+        (q.Stress(ALPHA, "protected_memory"),),
+        "kernel: Out of memory: Killed process 9 (qemu-system-x86)",
+        MONITOR,
+    ),
+    "monitor-of-a-paused-vm": Case((PausedGuest(ALPHA, WEB),), "", MONITOR),
+    "monitor-without-libvirt": Case(
+        (q.StoppedProcess(ALPHA, "libvirtd"),),
+        HANGS,
+        ending.fail_count("fail-count-web#monitor_10000 on alpha: 1", node="alpha"),
+    ),
+    "device-without-fencer": Case(
+        (q.KilledProcess(ALPHA, "pacemaker-based"),),
+        "pacemaker-execd:  warning: Connection to fencer lost (any pending operations",
+        ending.failure(NO_FENCER),
+    ),
+    "device-cut-off": Case((CUT_OFF,), "", NO_START),
+    "fencing-confirmed-late": Case(
+        (FaultyFenceAgent((BRAVO,), "slow to confirm"),), ALLEGEDLY, waited(STAYS_OUT)
+    ),
+    "fenced-node-returns-early": Case((), ALLEGEDLY, waited(STAYS_OUT)),
+    "paused-vm-unnoticed": Case((PausedGuest(ALPHA, WEB),), limits=(("a.hit", "reads", 10),)),
+    "stalled-disk-unnoticed": Case((StalledReplica(ALPHA, WEB),), limits=(("a", "writes", 10),)),
+    "monitor-waits-for-attrd": Case(
+        (q.StoppedProcess(ALPHA, "pacemaker-attrd"),),
+        "pacemakerd:  warning: pacemaker-attrd[7] is unresponsive to IPC after 5 attempts",
+        nothing_failed(TIMED_OUT, TIMED_OUT.replace("web", "shop")),
+    ),
+    "fence-device-stays-stopped": Case((CUT_OFF,), BARRED.format("arbiter"), STOPPED),
+    "dc-ends-with-its-scheduler": Case(
+        (q.KilledProcess(ARBITER, "pacemaker-schedulerd"),),
+        "pacemaker-fenced:  notice: Requesting peer fencing (reboot) targeting arbiter",
+        limits=BOTH_LIMITS,
+    ),
+    "attributes-lost-with-attrd": Case(
+        (q.KilledProcess(ALPHA, "pacemaker-attrd"),), DEMOTED.format("web"), limits=BOTH_LIMITS
+    ),
+    "monitor-waits-for-libvirt": Case(
+        (q.StoppedProcess(ALPHA, "libvirtd"),), HANGS, limits=BOTH_LIMITS
+    ),
+    "start-on-the-old-node": Case(
+        (q.RestartedService(ALPHA, "corosync"),),
+        PROBED,
+        waited("did not hold: web has moved to bravo"),
+    ),
+    "fenced-twice": Case(
+        (q.Fencing(ALPHA),),
+        "pacemaker-controld:  notice: Transition 6 aborted: External Fencing Operation",
+        Finding(rule="I6.power", subject="alpha", value=2),
+    ),
+    "attributes-lost-after-a-freeze": Case(
+        (q.FrozenNode(ALPHA), FaultyFenceAgent((BRAVO,), "slow")),
+        DEMOTED.format("shop"),
+        limits=(("fence_retry.hit", "reads", 10),),
+    ),
+    "memberships-do-not-last": Case(
+        (DroppedTraffic(ALPHA, way="in", peer=BRAVO),), limits=(("isolation.hit", "reads", 25),)
+    ),
+    "large-packets-lost": Case(
+        (DroppedTraffic(ALPHA, ("backplane",), larger_than=1200),),
+        "kernel: block drbd1: Remote failed to finish a request within 6000ms",
+        limits=(("replication_loss.hit", "writes", 5),),
+    ),
+    "stop-outlasts-the-lost-quorum": Case(
+        (q.CarrierLoss(ALPHA), q.CarrierLoss(BRAVO)), STOP, MONITOR
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_a_cause_explains_its_finding_only_with_its_faults_and_its_evidence(name):
+    case, [cause] = CASES[name], [one for one in TABLE if one.name == name]
+    found = case.breach()
+    assert (found.cause, found.verdict, found.fix) == (name, cause.verdict, cause.fix)
+    assert not case.line or case.breach(line="").cause != name
+    assert not case.faults or case.breach(faults=case.faults[:-1]).cause != name
+
+
+@pytest.mark.parametrize(
+    ("name", "changed"),
+    [
+        ("killed-for-memory", {"finding": ending.failure("shop_monitor_10000 on bravo: Error")}),
+        ("killed-for-memory", {"finding": ending.failure("web_start_0 on alpha: Error")}),
+        ("monitor-of-a-paused-vm", {"faults": (PausedGuest(ALPHA, PLAN.guests["shop"]),)}),
+        ("device-without-fencer", {"finding": ending.failure(NO_FENCER.replace("alpha", "bravo"))}),
+        ("device-without-fencer", {"finding": ending.failure("fence-bravo_start_0 on alpha: x")}),
+        ("device-cut-off", {"finding": ending.failure("fence-alpha_start_0 on bravo: Error")}),
+        ("device-cut-off", {"finding": ending.failure(NO_START.subject, (at(60), at(62)))}),
+        ("device-cut-off", {"finding": ending.failure(NO_START.subject, (at(-9), at(-1)))}),
+        ("device-cut-off", {"faults": (DroppedTraffic(ARBITER),)}),
+        ("fence-device-stays-stopped", {"line": BARRED.format("bravo")}),
+        ("fence-device-stays-stopped", {"finding": ending.roles("fence-bravo", was={}, is_={})}),
+        ("fenced-node-returns-early", {"finding": waited("not in 9 s: web runs; seen: is online")}),
+        ("stalled-disk-unnoticed", {"faults": (StalledReplica(BRAVO, WEB),)}),
+        ("monitor-waits-for-attrd", {"finding": nothing_failed(TIMED_OUT, "web_start_0 on a: b")}),
+        ("monitor-waits-for-attrd", {"finding": nothing_failed("web_start_0 on a: b", TIMED_OUT)}),
+        ("attributes-lost-with-attrd", {"limits": BOTH_LIMITS[:1]}),
+        ("attributes-lost-with-attrd", {"line": DEMOTED.format("shop")}),
+        ("attributes-lost-after-a-freeze", {"line": DEMOTED.format("web")}),
+        ("memberships-do-not-last", {"limits": (("isolation.hit", "reads", 20),)}),
+        ("memberships-do-not-last", {"faults": (DroppedTraffic(ALPHA, way="in"),)}),
+        ("fenced-twice", {"finding": Finding(rule="I6.power", subject="alpha", value=3)}),
+    ],
+)
+def test_what_only_looks_like_it_fails_without_a_cause(name, changed):
+    found = CASES[name].breach(**changed)
+    assert (found.verdict, found.cause) == ("fail", "")
+
+
+@pytest.mark.parametrize(("value", "verdict"), [(54, "limit"), (54.5, "fail")])
+def test_the_probes_of_a_node_may_cost_half_a_minute(value, verdict, monkeypatch):
+    monkeypatch.setattr("quorate.judge.breaches.met_without", lambda *_: True)
+    late = promises.reads("web", (at(0), at(value)), value, 24, objective="planned_move.hit")
+    case = CASES["start-on-the-old-node"]
+    assert case.breach(finding=late).verdict == verdict
+
+
+def test_each_limit_has_evidence_and_a_bound_and_each_failure_a_fix():
+    for cause in TABLE:
+        has_bound = cause.lengthens or cause.most or cause.within or cause.subject.endswith(": 1")
+        assert cause.verdict != "limit" or (cause.evidence and has_bound), cause.name
+        assert cause.verdict != "fail" or cause.fix, cause.name
+
+
+def test_the_reference_accepts_only_causes_that_have_a_fix():
+    fixable = {cause.name for cause in TABLE if cause.verdict == "fail"}
+    assert {risk.rule for risk in read_risks(FIXTURES / NAME)} < fixable
+
+
+@pytest.mark.parametrize("is_twin", [True, False])
+def test_a_fenced_node_that_stays_out_fails_with_the_fix(tmp_path, is_twin):
+    failure = Failure(at_s=at(72), reason=STAYS_OUT, blame="cluster")
+    record = Record([*under(line=ALLEGEDLY, twin=is_twin).events, failure])
+    judged = judge(record)
+    assert (judged.verdict, judge(under(twin=is_twin)).verdict) == ("fail", "pass")
+    lines = state(judged, record, tmp_path).lines
+    assert any(line.startswith("Fix: Delay the start of Corosync at boot") for line in lines)
+
+
+def paused(limit_s=10, **opened):
+    return under(PausedGuest(ALPHA, WEB), limits=[("guest_crash.hit", "reads", limit_s)], **opened)
+
+
+def risk(rule="paused-vm-unnoticed", **more):
+    return Risk(rule=rule, reason="nobody pauses it", by="Ann", **more)
+
+
+def test_a_paused_vm_fails_if_it_is_late_and_passes_if_it_is_back_in_time():
+    assert [judge(paused(limit_s)).verdict for limit_s in (10, 50)] == ["fail", "pass"]
+    assert judge(paused(50, risks=(risk(),))).breaches == ()
+
+
+@pytest.mark.parametrize(
+    ("accepted", "verdict", "words"),
+    [
+        (risk(), "accepted", "nobody pauses it (Ann)"),
+        (risk("limit.reads", subject="web,test_cut"), "accepted", "nobody pauses it (Ann)"),
+        (risk(bound=30), "accepted", "nobody pauses it (Ann, up to 30)"),
+        (risk(until=date(2001, 1, 2)), "accepted", "nobody pauses it (Ann, until 2001-01-02)"),
+        (risk(until=date(2001, 1, 1)), "fail", "the risk was accepted only until 2001-01-01"),
+        (risk(bound=20), "fail", "the risk is accepted only up to 20"),
+        (risk(subject="shop"), "fail", ""),
+        (risk("resync-slow"), "fail", ""),
+    ],
+)
+def test_a_risk_counts_for_its_subject_within_its_bound_on_the_day_of_the_test(
+    accepted, verdict, words
+):
+    record = paused(risks=(accepted,), day=date(2001, 1, 2))
+    found = breach_of(record, missed(record)[0])
+    assert (found.verdict, found.risk, found.subject) == (verdict, words, "web,test_cut")
+
+
+def test_no_risk_accepts_a_lost_write_or_a_vm_that_ran_twice():
+    lost = edited(honest(), StoreRead, lambda e: {"found": e.found[:3] + e.found[4:]})
+    twice = Record([*honest().events, *running("bravo", ["web", "shop"], -0.9, -0.1)])
+    for record in (lost, twice):
+        each = [risk(one.rule) for one in judge(record).breaches]
+        assert judge(record, each).verdict == "fail"
+
+
+def test_a_failure_names_the_fix_of_each_known_cause_and_the_risk_that_has_expired(tmp_path):
+    failure = Failure(at_s=at(72), reason=STAYS_OUT, blame="cluster")
+    record = logging(
+        paused(risks=(risk(until=date(2001, 1, 1)),)), "alpha", 60, "p", ALLEGEDLY[19:]
+    )
+    record = Record([*record.events, failure])
+    parts = state(judge(record), record, tmp_path).parts
+    assert parts["Fix"].startswith("Delay the start of Corosync")
+    assert parts["Also"].startswith("Not accepted: the risk was accepted only until 2001-01-01. ")
+    assert "Fix: Set `monitor_scripts`" in parts["Also"]
+
+
+@pytest.mark.parametrize(
+    ("record", "may"),
+    [
+        (under, False),
+        (paused, True),
+        (lambda: under(risks=(risk(),)), False),
+        (lambda: under(risks=(risk("limit.writes"),)), True),
+        (lambda: under(*CASES["large-packets-lost"].faults), True),
+    ],
+)
+def test_a_wait_may_end_early_only_if_no_long_outage_can_have_a_known_cause(record, may):
+    assert may_tolerate_outage(record()) is may
