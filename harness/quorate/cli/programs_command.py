@@ -8,7 +8,7 @@ import typer
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.files import write_text
+from quorate.files import write_bytes
 from quorate.programs import COMMANDS, node_files
 
 _FOLDER = typer.Argument(help="For example /usr/local/sbin on a node. It is made if it is missing.")
@@ -30,8 +30,8 @@ def programs(folder: Annotated[str, _FOLDER]) -> None:
 
 def write_programs(folder: Path) -> None:
     """Write each file that a node needs into a folder."""
-    for name, source in node_files().items():
+    for name, content in node_files().items():
         file = folder / name
         file.parent.mkdir(parents=True, exist_ok=True)
-        write_text(file, source.read_text(encoding="utf-8"))
+        write_bytes(file, content)
         file.chmod(0o755 if name in COMMANDS else 0o644)

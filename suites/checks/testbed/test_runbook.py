@@ -5,6 +5,7 @@ import shlex
 import pytest
 from quorate.fixtures.operations.runbook import CHECK, END, PAGE, START, sections
 from quorate.fixtures.pages import as_pasted, steps_of
+from quorate.programs import quorate_safe
 
 pytestmark = pytest.mark.slow
 
@@ -19,13 +20,14 @@ FIRST, SECOND, THIRD = (f"pcmk-{number}.example.test" for number in (1, 2, 3))
 
 
 @pytest.mark.parametrize("bed", ["three"], indirect=True)
-def test_a_node_is_taken_out_only_if_the_others_are_well(bed):
+def test_a_node_is_taken_out_only_if_the_others_are_well(bed, tmp_path):
     """A third node in standby is refused, until an attribute says that it only votes."""
 
     def check(options=""):
         return bed.rack.sh(f"ssh pcmk-2 quorate-safe {options} 2>&1 | tail -n 1").strip()
 
-    bed.rack.sh(PREPARE, str(CHECK))
+    (tmp_path / CHECK).write_bytes(quorate_safe())
+    bed.rack.sh(PREPARE, str(tmp_path / CHECK))
     assert check("--wait 60") == "safe"
     bed.vary(f"pcs node standby {THIRD}")
     assert check() == f"not safe: {THIRD}: standby"

@@ -10,6 +10,11 @@ from xml.etree.ElementTree import Element, tostring
 
 from .hosts import Refusal
 
+HERE = Path(__file__).resolve().parent
+SOURCE = HERE.parents[2] if HERE.with_name("safe").is_dir() else HERE / "quorate-safe"
+"""Where the code of quorate-safe is: in Quorate's package, or in the archive of a node's copy."""
+START = f"import sys; sys.path[0] = {str(SOURCE)!r}; import quorate.programs.safe.__main__"
+
 
 def require_harmless(vm: str, without: Element) -> None:
     """Refuse unless all other resources stay as they are. `without` is the new configuration."""
@@ -23,16 +28,10 @@ def require_harmless(vm: str, without: Element) -> None:
 def _ask(vm: str, without: Element) -> dict[str, Any]:
     with NamedTemporaryFile(buffering=0) as file:
         file.write(tostring(without))
-        command = [sys.executable, _program(), "--json", "--if", "remove", vm, file.name]
+        command = [sys.executable, "-c", START, "--json", "--if", "remove", vm, file.name]
         done = subprocess.run(command, input="", capture_output=True, text=True, check=False)
     try:
         return dict(json.loads(done.stdout))
     except ValueError:
         last = "".join(done.stderr.splitlines()[-1:])
         return {"unknown": f"{last}; replace the programs with those of `quorate programs`"}
-
-
-def _program() -> str:
-    """A copy on a node has its own. In Quorate's package, it is in the folder above."""
-    own = Path(__file__).with_name("quorate-safe")
-    return str(own if own.exists() else own.parents[1] / own.name)

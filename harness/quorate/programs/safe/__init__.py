@@ -1,7 +1,7 @@
 """The source of quorate-safe, and its question for the harness.
 
 It needs only the standard library of Python 3.9. People copy the program alone to their nodes, so
-`python -m quorate.programs.one_file` joins these modules into the file `quorate-safe`.
+`quorate programs` packs these modules and those of `survival` into one file.
 """
 
 from quorate.programs.safe.aftermath import Aftermath, Harm

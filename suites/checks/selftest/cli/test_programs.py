@@ -1,7 +1,7 @@
 """`quorate programs`. test_installed.py runs what it writes."""
 
 import pytest
-from quorate.programs import COMMANDS
+from quorate.programs import COMMANDS, quorate_safe
 
 
 def test_an_older_program_is_replaced_and_a_link_is_not_followed(quorate, tmp_path):
@@ -12,7 +12,7 @@ def test_an_older_program_is_replaced_and_a_link_is_not_followed(quorate, tmp_pa
     done = quorate("programs", str(tmp_path))
 
     assert done.out.splitlines()[:3] == [str(tmp_path / name) for name in COMMANDS]
-    assert (tmp_path / "quorate-safe").read_bytes() == COMMANDS["quorate-safe"].read_bytes()
+    assert (tmp_path / "quorate-safe").read_bytes() == quorate_safe()
     assert other.read_text() == "old"
 
 

@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 
 from quorate.fixtures.operations.runbook import CHECK
+from quorate.programs import quorate_safe
 from quorate.programs.safe import Unanswered, forecast
 
 from suites.checks.selftest.runbook import outputs
@@ -85,7 +86,8 @@ class Paper:
         self.environment |= {"PATH": os.environ["PATH"], "FIRST": "--map-root-user"}
         for name, script in COMMON.items():
             self.program("", name, script)
-        shutil.copy(CHECK, folder / "bin")
+        (folder / "bin" / CHECK).write_bytes(quorate_safe())
+        (folder / "bin" / CHECK).chmod(0o755)
         (folder / "changes").touch()
         for node in nodes:
             for each in ("etc", "run", "var/lib", "var/log", "var/cache", "proc"):

@@ -87,7 +87,7 @@ def new_alpha(three):
     """bravo has the volume web, and charlie the volume shop. Both have SBD and a quorum device."""
     three.start().corosync({"quorum.device.model": "net"})
     three.change("", "cib.xml", 'uname="alpha" in_ccm="true"', 'uname="alpha" in_ccm="false"')
-    three.program("bravo", CHECK.name, "echo safe")
+    three.program("bravo", CHECK, "echo safe")
     for node, volume, size in (("bravo", "web", 512), ("charlie", "shop", 1024)):
         for path in ("corosync/authkey", "drbd.conf", f"drbd.d/{volume}", "lvm/a.conf", "guests/a"):
             three.write(node, f"/etc/{path}", "")
@@ -99,7 +99,7 @@ def new_alpha(three):
     volumes = {"sh-ll-dev": "echo /dev/vg/web /dev/vg/shop", "dump-xml": "cat ~/files"}
     three.answers("", "drbdadm", volumes)
     three.prints("alpha", "blockdev", "4096")
-    three.program("alpha", CHECK.name, f'[ "$1" = --wait ] || exec $PAPER/bin/{CHECK.name} "$@"')
+    three.program("alpha", CHECK, f'[ "$1" = --wait ] || exec $PAPER/bin/{CHECK} "$@"')
     for program in ("sbd", "corosync-qdevice", "vgchange"):
         three.program("alpha", program, RECORD)
     for path in ("/run/sbd", "/run/dog", "/run/disk", "/var/lib/pacemaker/cib/cib.xml"):
@@ -160,7 +160,7 @@ def test_a_replacement_that_would_harm_the_others_is_refused(new_alpha, node, pa
 
 
 def test_a_new_node_is_not_given_the_name_of_another(new_alpha):
-    (new_alpha.folder / "bravo/bin" / CHECK.name).unlink()
+    (new_alpha.folder / "bravo/bin" / CHECK).unlink()
     output = paste(new_alpha, "Replace a node", NODE="charlie").output
     assert "Pacemaker's name of alpha is alpha, not charlie" in output
 
@@ -294,7 +294,7 @@ def test_a_replica_is_discarded_only_after_it_is_saved(two):
     two.prints("alpha", "blockdev", str(2**20))
     two.prints("alpha", "journalctl", "12:00 drbd web: conn( Connected -> NetworkFailure )\n")
     two.program("alpha", "dd", 'exec /usr/bin/dd "$1" "$2" "$3" "$5"')  # tmpfs has no direct I/O
-    two.program("alpha", CHECK.name, f'[ "$1" = --wait ] || exec $PAPER/bin/{CHECK.name} "$@"')
+    two.program("alpha", CHECK, f'[ "$1" = --wait ] || exec $PAPER/bin/{CHECK} "$@"')
 
     two.ask("truncate -s 1M /var/lib/other")
     assert "is no copy of DRBD web" in paste(two, "Discard a replica", COPY="/var/lib/other").output

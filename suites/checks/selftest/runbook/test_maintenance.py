@@ -17,7 +17,7 @@ VM = primitive("web", pairs("instance_attributes", "web", config="/etc/web.xml")
 
 def is_out(paper):
     """Skip the check of the peer, which other tests have."""
-    paper.program("bravo", CHECK.name, "echo safe")
+    paper.program("bravo", CHECK, "echo safe")
     return paper
 
 
@@ -34,7 +34,7 @@ def test_each_step_is_one_block_that_begins_with_the_check_and_has_its_undoing()
 
 @pytest.mark.parametrize("heading", [*sections(), "Prepare", "Confirm that a node is off"])
 def test_a_block_ends_at_a_refusal_and_the_shell_stays_open(two, heading):
-    two.program("", CHECK.name, "echo not safe >&2; exit 1")
+    two.program("", CHECK, "echo not safe >&2; exit 1")
     for name in ("rm", "tar", "dd", "find", "lvextend", "drbdadm", "virsh", "crm_attribute"):
         two.program("", name, RECORD)
     assert (paste(two, heading), two.changes) == ((1, "not safe"), [])

@@ -1,12 +1,14 @@
 """quorate-safe, with captured answers of a healthy cluster, and with one thing wrong in them."""
 
 import ast
+import io
 import re
 import sys
+import zipfile
 from pathlib import Path
 
 import pytest
-from quorate.programs import one_file
+from quorate.programs import quorate_safe
 from quorate.programs.safe import cli, shell
 
 from suites.checks.selftest.runbook.outputs import drbd_9
@@ -55,13 +57,18 @@ def take_out(answers):
     answers.change("bravo", r" +1 +1 alpha.*\n", "")
 
 
-def test_the_file_that_people_copy_is_current_and_needs_only_python_3_9():
-    text = one_file.PROGRAM.read_text()
-    assert text == one_file.joined(), "run `python -m quorate.programs.one_file`"
-    body = ast.parse(text, feature_version=(3, 9)).body
-    assert set(re.findall(r"(?m)^(?:from|import) (\w+)", text)) <= sys.stdlib_module_names
-    names = [each.name for each in body if hasattr(each, "name")] + re.findall(r"\n(\w+) =", text)
-    assert len(names) == len(set(names)), "two modules have a name in common"
+def test_the_file_that_people_copy_needs_only_python_3_9():
+    with zipfile.ZipFile(io.BytesIO(quorate_safe())) as archive:
+        texts = [archive.read(name).decode() for name in archive.namelist() if name.endswith(".py")]
+    assert all(ast.parse(text, feature_version=(3, 9)) for text in texts)
+    used = re.findall(
+        r"(?m)^(?:from|import) (?!quorate\.(?:survival|programs\.safe))(\w+)", "".join(texts)
+    )
+    assert set(used) <= sys.stdlib_module_names
+
+
+def test_it_is_the_same_file_each_time():
+    assert quorate_safe.__wrapped__() == quorate_safe()
 
 
 @pytest.mark.parametrize("without", ["", "alpha"])
