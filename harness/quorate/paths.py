@@ -1,6 +1,7 @@
 """Folders of Quorate, and paths that a person gives."""
 
 import os
+from importlib.util import find_spec
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent
@@ -48,3 +49,8 @@ def given_path(text: str | Path) -> Path:
     if not str(text):
         raise ValueError("an empty path; name a file or a folder")
     return Path(os.path.realpath(text))
+
+
+def lacks_lab() -> bool:
+    """Return whether this is the light installation."""
+    return find_spec("vagrant") is None

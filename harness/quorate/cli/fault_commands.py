@@ -24,7 +24,6 @@ if TYPE_CHECKING:
 
 faults = App(
     cls=Group,
-    help="Inject faults by hand into a lab that is up, and revert them.",
     no_args_is_help=True,
 )
 app.add_typer(faults, name="fault")
@@ -33,6 +32,11 @@ Words = Annotated[
 ]
 All = Annotated[bool, typer.Option("--all", help="Revert every fault in place.")]
 Name = Annotated[str | None, typer.Argument(help="A fault in place, as `quorate status` names it.")]
+
+
+@faults.callback()
+def fault_group() -> None:
+    """Inject faults by hand into a lab that is up, and revert them."""
 
 
 @faults.command(name="list")

@@ -1,7 +1,10 @@
 """The help of `quorate`: commands in groups, plain usage, and an example for each."""
 
+import ast
 import re
 from collections.abc import Callable
+from functools import cache
+from pathlib import Path
 from typing import Any, TypeVar
 
 import typer
@@ -24,6 +27,32 @@ GROUPS = {
     "Read the results": ("list", "report", "compare", "judge", "accept"),
     BY_HAND: ("up", "status", "ssh", "console", "fault", "thaw", "down"),
 }
+FUNCTIONS = {
+    "check": "site_commands.check_files",
+    "collect": "site_commands.collect",
+    "fence-peer": "site_commands.fence_peer",
+    "monitor": "monitor_command.monitor",
+    "explain": "explain_command.explain_incidents",
+    "rules": "rules_command.rules",
+    "programs": "programs_command.programs",
+    "inventory": "inventory_command.inventory",
+    "init": "project_commands.init",
+    "test": "project_commands.run_tests",
+    "twin": "twin_command.twin",
+    "gate": "gate_command.gate",
+    "night": "night_commands.night",
+    "accept": "night_commands.accept",
+    "explore": "explore_command.explore",
+    "list": "run_commands.list_all",
+    "report": "run_commands.report",
+    "judge": "run_commands.judge_again",
+    "compare": "change_commands.compare_runs",
+    "status": "status_command.status",
+    "console": "console_command.console",
+    "fault": "fault_commands.fault_group",
+    **{name: f"lab_commands.{name}" for name in ("doctor", "up", "ssh", "thaw", "down")},
+}
+"""The module in `cli/` and the function of each command. A call imports only its own."""
 EXAMPLES = (
     "check cluster/ --page check.html",
     "check new.xml --against cluster/",
@@ -59,7 +88,7 @@ EXAMPLES = (
     "thaw RUN/TEST",
     "down",
 )
-"""A new command needs one here, and a place in a group."""
+"""A new command needs one here, and a place in both tables above."""
 VALUES = {"str": "TEXT", "int": "NUMBER", "float": "NUMBER"}
 
 
@@ -98,11 +127,9 @@ class Group(TyperGroup):
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
         """Write the commands, by their groups."""
-        left = {
-            name: " ".join((one.help or "").partition("\n\n")[0].split())
-            for name, one in self.commands.items()
-            if not one.hidden
-        }
+        helps = {name: one.help or "" for name, one in self.commands.items() if not one.hidden}
+        texts = helps or {name: _docstring(function) for name, function in FUNCTIONS.items()}
+        left = {name: " ".join(text.partition("\n\n")[0].split()) for name, text in texts.items()}
         for title, names in () if ctx.parent else GROUPS.items():
             _section(formatter, title, [(f"{n:10}", left.pop(n)) for n in names if n in left])
         _section(formatter, "Commands", [*left.items()])
@@ -114,6 +141,19 @@ class App(typer.Typer):
     def command(self, name: str | None = None, **settings: Any) -> Callable[[Function], Function]:
         """Return the decorator that adds a command."""
         return super().command(name, cls=Command, **settings)
+
+
+def _docstring(function: str) -> str:
+    """Read it from the source: to import all commands takes four times as long as the help."""
+    module, _, name = function.partition(".")
+    [found] = (one for one in _functions(module) if one.name == name)
+    return ast.get_docstring(found) or ""
+
+
+@cache
+def _functions(module: str) -> list[ast.FunctionDef]:
+    tree = ast.parse(Path(__file__).with_name(f"{module}.py").read_bytes())
+    return [one for one in tree.body if isinstance(one, ast.FunctionDef)]
 
 
 def _section(formatter: Any, title: str, rows: list[tuple[str, str]]) -> None:

@@ -2,7 +2,6 @@
 
 import os
 from collections.abc import Sequence
-from importlib.util import find_spec
 from pathlib import Path
 
 from quorate.cli.help import BY_HAND, GROUPS
@@ -10,18 +9,13 @@ from quorate.errors import InputError, LabError
 from quorate.host.tree.common import VENV, TreeError
 from quorate.host.tree.installed import command_in
 from quorate.host.where import Where, where
-from quorate.paths import HOME
+from quorate.paths import HOME, lacks_lab
 from quorate.project.options import Options, with_project
 
 STARTS_LAB = ("test", "gate", "night", "explore", "up")
 """Only these build the tree."""
 USES_LAB = (*STARTS_LAB, *GROUPS[BY_HAND], "doctor", "twin")
 ONLY_ASKS = {"-h", "--help", "--collect-only", "--co", "--setup-plan"}
-
-
-def lacks_lab() -> bool:
-    """Return whether this is the light installation."""
-    return find_spec("vagrant") is None
 
 
 def hand_over(words: Sequence[str]) -> None:

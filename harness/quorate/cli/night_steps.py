@@ -5,7 +5,6 @@ import re
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from copy import copy
 from dataclasses import replace
 from pathlib import Path
 from typing import Self
@@ -56,11 +55,10 @@ class NightProject(Collecting):
         found.is_narrowed = selects or request.has_marks or not request.has_suites
         return found
 
-    def on_twin(self, twin: Path) -> Self:
-        """Return the project with the times of another twin."""
-        other = copy(self)
-        other.estimate = replace(self.estimate, plan=self.settings.read_plan(file=twin))
-        return other
+    def on_twin(self, twin: Path, request: Request) -> Self | None:
+        """Return the project with the tests of another twin."""
+        arguments = [*request.arguments, f"--quorate-plan={twin}"]
+        return self.of(self.start, replace(request, arguments=arguments))
 
     def stop_lab(self) -> None:
         """Take the project's lab down."""

@@ -9,13 +9,11 @@ from typing import Annotated
 
 import typer
 
-from quorate.cli.in_tree import lacks_lab
 from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.files import write_bytes, write_text
-from quorate.paths import IN_CHECKOUT, PACKAGE, project_at
-from quorate.plan import schema
+from quorate.paths import FIXTURES, IN_CHECKOUT, PACKAGE, lacks_lab, project_at
 from quorate.project.folder import shipped_suites
 from quorate.project.launch import launch
 from quorate.project.upgrade import upgrade_files
@@ -24,7 +22,7 @@ EXAMPLES = PACKAGE / "examples"
 """In a checkout, it is a link to `examples/`."""
 IGNORED = "/.lab/\n/reports/\n/results/\n__pycache__/\n"
 NO_EXAMPLES = {"project", "__pycache__"}
-SCHEMA = "plan.schema.json"
+SCHEMA, SHIPPED_SCHEMA = "plan.schema.json", FIXTURES / "lab.schema.json"
 _UPGRADE = typer.Option(
     "--upgrade", help="Renew the examples and the schema of a project, and keep the former ones."
 )
@@ -75,7 +73,7 @@ def _copy(files: dict[str, Path], folder: Path) -> None:
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         write_bytes(folder / name, file.read_bytes())
         shutil.copymode(file, folder / name)
-    for name, text in {".gitignore": IGNORED, SCHEMA: schema.FILE.read_text()}.items():
+    for name, text in {".gitignore": IGNORED, SCHEMA: SHIPPED_SCHEMA.read_text()}.items():
         if not os.path.lexists(folder / name):
             write_text(folder / name, text)
 
@@ -88,7 +86,7 @@ def _upgrade(folder: Path) -> None:
     if not _is_project(folder):
         way_out = "name the folder with its pytest.ini, or leave out --upgrade for a new one"
         raise InputError(f"{folder}: is no project of Quorate; {way_out}")
-    done = upgrade_files(folder, _examples() | {SCHEMA: schema.FILE})
+    done = upgrade_files(folder, _examples() | {SCHEMA: SHIPPED_SCHEMA})
     if done.added:
         write("Added:", *done.added)
     if done.replaced:

@@ -4,39 +4,21 @@ import io
 import os
 import sys
 import traceback
+from collections.abc import Iterable
 from contextlib import nullcontext, suppress
 from importlib import import_module
 
 import typer
 
-from quorate.cli.help import GROUPS
+from quorate.cli.help import FUNCTIONS
 from quorate.cli.options import app
 from quorate.errors import AS_ROOT, Exit, InputError, LabError, one_line
-from quorate.paths import IN_CHECKOUT
+from quorate.paths import IN_CHECKOUT, lacks_lab
 from quorate.signals import signals_interrupt
 
-MODULES = (
-    "site_commands",
-    "rules_command",
-    "explain_command",
-    "programs_command",
-    "monitor_command",
-    "change_commands",
-    "gate_command",
-    "console_command",
-    "explore_command",
-    "fault_commands",
-    "inventory_command",
-    "lab_commands",
-    "night_commands",
-    "project_commands",
-    "run_commands",
-    "status_command",
-    "twin_command",
-)
-"""Each adds its commands to `app` when it is imported."""
 OF_SITE = {"check", "collect", "explain", "fence-peer", "monitor", "programs", "rules"}
-"""Commands that need only the first five modules. The others take longer than a check."""
+"""Commands that never need the Debian tree."""
+OF_NO_COMMAND = {"-h", "--help", "--version"}
 OF_RUNS = {"gate", "night", "explore"}
 """Commands that start several runs. They clean up after a signal between two runs too."""
 LIGHT = (
@@ -45,16 +27,16 @@ LIGHT = (
 )
 
 
-def load() -> None:
-    """Import the commands.
+def load(names: Iterable[str] = FUNCTIONS) -> None:
+    """Import the modules of the commands `names`. Each adds its commands to `app`.
 
     Raises:
         ModuleNotFoundError: a library is missing. The commands that do not need it are imported.
     """
     missing = []
-    for name in MODULES[:5] if OF_SITE & {*sys.argv[1:2]} else MODULES:
+    for name in names:
         try:
-            import_module(f"quorate.cli.{name}")
+            import_module(f"quorate.cli.{FUNCTIONS[name].partition('.')[0]}")
         except ModuleNotFoundError as error:
             missing.append(error)
     if missing:
@@ -62,11 +44,14 @@ def load() -> None:
 
 
 def load_installed() -> Exit:
-    """Import the commands. In a light installation, the help has only those that work there."""
+    """Import what this call needs. In a light installation, the help has only what works there."""
+    word = "".join(sys.argv[1:2]) or "--help"
+    if word in OF_NO_COMMAND and (word == "--version" or not lacks_lab()):
+        return Exit.OK
     try:
-        load()
+        load([word] if word in FUNCTIONS else FUNCTIONS)
     except ModuleNotFoundError as error:
-        if {*sys.argv[1:2]} & {name for names in GROUPS.values() for name in names} - {"init"}:
+        if word in FUNCTIONS:
             return _explain(error)
     return Exit.OK
 

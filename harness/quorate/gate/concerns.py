@@ -5,7 +5,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.build.sides import Sides
-from quorate.gate.settings import OF_A_VM, Changed, Setting, differing, differing_files, of_plan
+from quorate.gate.settings import (
+    OF_A_VM,
+    Changed,
+    Setting,
+    differing,
+    differing_files,
+    names_in,
+    of_plan,
+)
 from quorate.gate.topics import INSIDE, MOVE, Use, use_of
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
@@ -81,7 +89,7 @@ def concerns_of(sides: Sides, moved: Sequence[str] = ()) -> Concerns:
         found[MOVE] = Concern(MOVE, what := [f"the move of {named(moved)}"], guests, what)
     alike: dict[tuple[str, ...], list[str]] = {}
     for setting, (was, now) in changed.items():
-        names = _names(setting, was + now)
+        names = names_in(setting, was + now)
         guests = [guest for name in names for guest in known.get(name, ())]
         is_own = setting.area in OF_A_VM and setting.name != "resource"
         if is_blind(setting) or (guests and {*guests} <= {*new} and not is_own):
@@ -104,7 +112,7 @@ def concerns_of(sides: Sides, moved: Sequence[str] = ()) -> Concerns:
 def _use(plan: Plan, setting: Setting, was: list[str], now: list[str]) -> Use:
     if setting.name == f"guests.{plan.own_vm}.memory_mib":
         return Use(f"{INSIDE} memory")
-    is_of_device = plan.topology.fencing.devices.keys() & {*_names(setting, was + now)}
+    is_of_device = plan.topology.fencing.devices.keys() & {*names_in(setting, was + now)}
     return (
         Use("fencing") if is_of_device and setting.area != "stonith" else use_of(setting, was, now)
     )
@@ -138,13 +146,6 @@ def acts(sides: Sides) -> Iterator[str]:
 def is_blind(setting: Setting) -> bool:
     """Return whether a setting may concern anything, as a package does."""
     return setting.area == "plan" and bool(re.match(BLIND, setting.name))
-
-
-def _names(setting: Setting, values: list[str]) -> list[str]:
-    """Return the names that a setting is about. A constraint's node is only its destination."""
-    if setting.area != "constraint":
-        return [setting.owner]
-    return re.findall(r"(?:^| )(?:rsc|with-rsc|first|then|resource) (\S+)", " ".join(values))
 
 
 def _guests_by_name(plan: Plan) -> dict[str, list[str]]:

@@ -17,6 +17,7 @@ LACKS = "a twin does not have it"
 DIFFER = "the nodes' definitions differ, and a twin has only one"
 OF_THE_VM = ("clock", "sysinfo", "genid", "tuning", "hyperv", "pae")
 """These concern neither a node nor a failover."""
+IN_A_TWIN = ("memory", "currentMemory", "cache", "error_policy")
 TUNING = ("discard", "detect_zeroes", "io", "queues")
 Elements = dict[str, dict[str, Element | None]]
 """By tag: each element in words, and the element itself if it is a device."""
@@ -46,7 +47,8 @@ def edits(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
                 why = "" if is_known else LACKS
                 if len({frozenset(one) for one in after.values()}) > 1:
                     why = DIFFER
-                yield Edit([name, tag], f"<{tag}> of {name}{where}", gone, came, why)
+                like = f"<{tag}> {came}" if tag == "cache" else ""
+                yield Edit([name, tag], f"<{tag}> of {name}{where}", gone, came, why, like)
 
 
 def _copies(site: Site, name: str) -> dict[str, Elements]:

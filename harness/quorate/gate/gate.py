@@ -16,11 +16,18 @@ from quorate.gate.choice import Choice, choose
 from quorate.gate.gating import Gating
 from quorate.gate.request import BLIND_MINUTES, MINUTES, ROUNDS, Request
 from quorate.gate.twins import Twins, of_difference
+from quorate.gate.vms import few_vms
+from quorate.plan.load import profile_file
+from quorate.project.options import with_project
 from quorate.report import site_check
 from quorate.runs.pytest_process import Ended, only_lists, run_pytest
 from quorate.runs.rows import Row, answer, has_failed
 from quorate.runs.run_folder import make_run, point_latest
 from quorate.site.check import compare as sites
+from quorate.site.site import Site
+
+Prepared = tuple[list[Row], Gating | None]
+"""The rows that need no test, and the tests, if one can tell both sides apart."""
 
 
 def run(request: Request, say: Callable[[str], None] = lambda _: None) -> Answer:
@@ -52,25 +59,48 @@ class _Gate:
         rows += gating.limit_rows(gating.sides)
         if has_failed(self._table(rows).rows) and not (request.runs_all or self._only_lists):
             return self._end(self._table(rows), [], [words.CHECK_FAILS])
-        return self._test(gating if request.guests else gating.with_fewer_vms(), rows)
+        return self._test(gating, rows)
 
-    def _of_files(self) -> tuple[list[Row], Gating | None]:
+    def _of_files(self) -> Prepared:
         request = self.request
         difference = sites.compare(*sites.both_sides([Path(request.change)], request.against))
         self._details(site_check.text(difference.new, difference))
-        rows, twins = of_difference(difference, request.guests, request.reports, request.plan)
-        return rows, Gating(request.selection, "", twins) if twins else None
 
-    def _of_plan(self) -> tuple[list[Row], Gating]:
-        request, twins = self.request, None
+        def prepare(vms: Sequence[str]) -> Prepared:
+            rows, twins = of_difference(difference, vms, request.reports, request.plan)
+            return rows, Gating(request.selection, "", twins) if twins else None
+
+        return self._with_few_vms(prepare, [difference.old.site, difference.new.site], "")
+
+    def _of_plan(self) -> Prepared:
+        request = self.request
         if Path(request.change).is_dir() and not Path(request.change, "plan.yml").exists():
             raise InputError(f"{request.change}: for the files of a cluster, add --against OLD")
-        load_change(request.change)  # its mistakes are told before pytest starts
-        if request.against:
-            files = sites.one_cluster(request.against)
-            twins = Twins.of([files], request.guests, request.reports, request.plan)
-        gating = Gating(request.selection, request.change, twins)
-        return gating.plan_rows(gating.sides), gating
+        change = load_change(request.change)  # its mistakes are told before pytest starts
+        files = sites.one_cluster(request.against) if request.against else None
+
+        def prepare(vms: Sequence[str]) -> Prepared:
+            twins = Twins.of([files], vms, request.reports, request.plan) if files else None
+            gating = Gating(request.selection, request.change, twins)
+            return gating.plan_rows(gating.sides), gating
+
+        return (
+            self._with_few_vms(prepare, [Site(files)], str(change.plan)) if files else prepare(())
+        )
+
+    def _with_few_vms(
+        self, prepare: Callable[[Sequence[str]], Prepared], versions: list[Site], change: str
+    ) -> Prepared:
+        """Prepare twins of few VMs. Only pytest can tell whether a test may need the others."""
+        if self.request.guests:
+            return prepare(self.request.guests)
+        options = with_project(self.request.selection)
+        profiles = [*map(profile_file, options.values("profile"))]
+        texts = [one.read_text(errors="replace") for one in profiles if one.is_file()]
+        named = [change, *options.values("set"), *options.others, *texts]
+        vms, has_others = few_vms(versions, " ".join(named))
+        rows, gating = prepare(vms)
+        return prepare(()) if has_others and gating and gating.may_use_any_vm else (rows, gating)
 
     def _test(self, gating: Gating, rows: list[Row]) -> Answer:
         """Choose the tests, and list or run them."""

@@ -2,17 +2,16 @@
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
-from dataclasses import replace
 
 import pytest
 
-from quorate.errors import InputError, LabError
+from quorate.errors import LabError
 from quorate.gate.checked import LIMITS
 from quorate.gate.choice import Choice
 from quorate.gate.collecting import Collecting, take_down
 from quorate.gate.concerns import SCRIPT, concerns_of
 from quorate.gate.rounds import CHANGED, UNCHANGED, Rounds
-from quorate.gate.twins import Twins, enough_vms
+from quorate.gate.twins import Twins
 from quorate.lab import own_image
 from quorate.project.launch import launch
 from quorate.project.options import has_option, with_project
@@ -36,7 +35,6 @@ class Gating(Collecting):
         Raises:
             Ended: pytest has found a mistake.
         """
-        self._given, self.twins = (selection, change), twins
         self._change = f"--quorate-change={change or (twins and twins.folders[-1])}"
         own = [f"--quorate-plan={twins.folders[0]}", *_edited_limits(selection)] if twins else []
         start = launch([*selection, *own])
@@ -57,26 +55,11 @@ class Gating(Collecting):
         has_paths = self.config.args_source is pytest.Config.ArgsSource.ARGS
         return has_paths or has_option(self.start.arguments, *NAMES_TESTS)
 
-    def with_fewer_vms(self) -> "Gating":
-        """Return the gate on twins with only the VMs that it needs.
-
-        A script, a named test and one of the project may use any VM. So may a profile.
-        """
-        uses_any = SCRIPT in self.concerns.blind or any(one.is_own for one in self.candidates())
-        real = enough_vms(self.sides, self.concerns)
-        if (
-            self.twins
-            and not (self.is_named or uses_any)
-            and {*self.sides.changed.guests} - {*real}
-        ):
-            with suppress(InputError):
-                twins = Twins.of(
-                    self.twins.versions, real, self.start.reports, self.twins.folders[0]
-                )
-                overlays = {one.name: one.plan for one in self.sides.changes}
-                self.settings.read_plan(overlays, twins.folders[0])
-                return Gating(*self._given, replace(twins, moved=self.twins.moved))
-        return self
+    @property
+    def may_use_any_vm(self) -> bool:
+        """Whether there is a script, a named test, or one of the project."""
+        is_script = SCRIPT in self.concerns.blind
+        return is_script or self.is_named or any(one.is_own for one in self.candidates())
 
     def rounds(
         self, choice: Choice, accepted: Collection[str], *, runs_all: bool = False

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import chain, product
+from itertools import product
 from pathlib import Path
 
 from quorate.build.sides import Sides
@@ -10,6 +10,7 @@ from quorate.gate import definitions
 from quorate.gate.concerns import acts, changed_settings, is_blind
 from quorate.gate.definitions import LACKS
 from quorate.gate.settings import (
+    OF_A_VM,
     Changed,
     Edit,
     Setting,
@@ -32,6 +33,7 @@ from quorate.text import named
 
 PART = "part"
 REPLACED = "a twin replaces its agent"
+NOT_BOOTED = "the twin does not boot its VM"
 PLAIN = (
     r"resource|agent|fencing level|pcmk_\w+|\w*(ip|addr|host|timeout|delay|wait)\w*|method|action"
     r"|plug|port|nic|cidr_netmask|fstype|\w*(vg|lv|volgrp)name|vg_access_mode|privlvl|cipher"
@@ -71,17 +73,19 @@ def of_sites(old: Site, new: Site, twins: Sides | None) -> Iterator[Row]:
     """Yield the parts of a change of the files, given the twins of both versions."""
     kept, plan = (changed_settings(twins), twins.changed) if twins else ({}, None)
     secrets = secrets_of(old), secrets_of(new)
-    edits = chain(
-        _settings(old, new, kept, plan),
-        definitions.edits(old, new, plan),
-        _protections(old, new, plan if kept else None),
-        _files(old, new),
-        _moves(old, new, plan),
-    )
+    edits = [
+        *_settings(old, new, kept, plan),
+        *definitions.edits(old, new, plan),
+        *_protections(old, new, plan if kept else None),
+        *_files(old, new),
+        *_moves(old, new, plan),
+    ]
+    tested = {edit.like for edit in edits if edit.like and not edit.why_unknown}
     for edit in edits:
+        is_like_another = edit.like in tested and edit.why_unknown in (LACKS, NOT_BOOTED)
         values = f": {_values(edit.was)} -> {_values(edit.now)}" if edit.was or edit.now else ""
         text = secrets[0].hide(secrets[1].hide(masked(edit.label + values)))
-        yield _row(edit.name, text, edit.why_unknown)
+        yield _row(edit.name, text, "" if is_like_another else edit.why_unknown)
 
 
 def _settings(old: Site, new: Site, kept: Changed, plan: Plan | None) -> Iterator[Edit]:
@@ -97,11 +101,12 @@ def _settings(old: Site, new: Site, kept: Changed, plan: Plan | None) -> Iterato
             if use == Use() or _only_notifies(setting, was + now):
                 why = ""
             elif setting.owner in not_real:
-                why = "the twin does not boot its VM"
+                why = NOT_BOOTED
+            like = f"{setting.area} {setting.name} {now}" if setting.area in OF_A_VM else ""
             each = [*on_nodes(by_node(old, setting), by_node(new, setting))] or [("", was, now)]
             for where, *sides in each:
                 then, after = ([_safe(setting, one) for one in own] for own in sides)
-                yield Edit(_name(setting), f"{setting}{where}", then, after, why)
+                yield Edit(_name(setting), f"{setting}{where}", then, after, why, like)
 
 
 def _real(plan: Plan | None) -> set[str]:

@@ -52,6 +52,8 @@ class Edit(NamedTuple):
     was: Sequence[str]
     now: Sequence[str]
     why_unknown: str = ""
+    like: str = ""
+    """The same for each VM that gets the same change. One that is booted stands for the others."""
 
 
 def on_nodes(
@@ -91,6 +93,13 @@ def names_of(site: Site) -> set[str]:
     """Return the names of the resources of Pacemaker and DRBD."""
     ids = (one.get("id", "") for one in site.cib.root.iter("primitive", "clone", "master", "group"))
     return {*ids, *(one.name for one in site.drbds)}
+
+
+def names_in(setting: Setting, values: list[str]) -> list[str]:
+    """Return the names that a setting is about. A constraint's node is only its destination."""
+    if setting.area != "constraint":
+        return [setting.owner]
+    return re.findall(r"(?:^| )(?:rsc|with-rsc|first|then|resource) (\S+)", " ".join(values))
 
 
 def differing(old: Table, new: Table) -> Changed:

@@ -9,9 +9,8 @@ from pathlib import Path
 from quorate.build.sides import Sides
 from quorate.errors import InputError
 from quorate.gate import checked, parts
-from quorate.gate.concerns import Concerns, changed_settings
+from quorate.gate.concerns import changed_settings
 from quorate.plan.load import load
-from quorate.plan.plan import Plan
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.compare import Difference
 from quorate.site.read.files import Files
@@ -95,24 +94,3 @@ def of_difference(
         why = "both versions are the same in all that Quorate reads; name the edited files"
         found = [Row("change", Standing.UNKNOWN, why)]
     return [*rows, *found, *checked.of_promises(sides)], twins if differ or moved else None
-
-
-def enough_vms(sides: Sides, concerns: Concerns) -> list[str]:
-    """Return the VMs that a change concerns, and one on each node before it and after it."""
-    real = {*concerns.guests}
-    for plan in (sides.unchanged, sides.changed):
-        real = with_one_on_each_node(real, plan, [*plan.guests])
-    return sorted(real)
-
-
-def with_one_on_each_node(vms: set[str], plan: Plan, order: Sequence[str]) -> set[str]:
-    """Add the first VM of each node that has none, the user's own VM, and all services.
-
-    With three data nodes, add all: only a booted VM says on which of them it needs memory.
-    """
-    real = {*vms, *(guest.name for guest in plan.guests.values() if guest.image)}
-    for guest in (plan.guests[name] for name in order):
-        homes = {one.prefers for name, one in plan.guests.items() if name in real}
-        if guest.prefers not in homes or not guest.domain or plan.data_nodes[2:]:
-            real.add(guest.name)
-    return real

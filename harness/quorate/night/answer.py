@@ -123,7 +123,7 @@ def _notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
     if left_out:
         why = f"its selection leaves out {counted(len(left_out), 'test')} of earlier nights"
         yield f"This is not the last good night: {why}. Run those too, or accept this run."
-    if absent := sorted({test.guest for test in plan.absent}):
+    if absent := sorted(plan.waiting):
         yield f"VMs that were not booted, and wait their turn: {named(absent)}"
     if plan.today and plan.today.lacks_security:
         yield f"Warning: {updates.NO_SECURITY}"

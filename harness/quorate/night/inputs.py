@@ -82,8 +82,8 @@ class Project(Protocol):
     def limit_rows(self, sides: Sides) -> list[Row]:
         """Return what a change would do to the limits."""
 
-    def on_twin(self, twin: Path) -> Self:
-        """Return the project with the times of another twin."""
+    def on_twin(self, twin: Path, request: Request) -> Self | None:
+        """Return the project with the tests of another twin."""
 
     def second_lab(self, purpose: str) -> State:
         """Return a lab for another cluster."""

@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Self
 
 from quorate.errors import InputError, LabError, first_line
-from quorate.night.files import keep
+from quorate.gate.vms import Lineup, concerned_vms
+from quorate.night.files import by_name, keep
 from quorate.night.inputs import Request
 from quorate.paths import INI, project_at
 from quorate.plan.twin import PLAN
@@ -18,7 +19,9 @@ from quorate.runs.night import Night
 from quorate.site.check.check import clusters
 from quorate.site.collect.collect import Login, fetch, login_command, save_visits
 from quorate.site.read.files import Files
+from quorate.site.site import Site
 from quorate.site.twin import folder, make
+from quorate.site.twin.own_vm import split
 
 COLLECTED = "collected"
 """The folder in `reports` with the files that all nodes last gave."""
@@ -66,14 +69,26 @@ class Origin:
                     files = self._read()
                     # What a node says of its state differs each night, and is no edit.
                     kept = replace(files, digests={}, unfollowed=[]) if self.nodes else files
+                    last = by_name(self.reports, night.files)
                     night = night.but(files=keep(self.reports, kept))
-                    folder.write(make.make(files, self.guests), self.twin)
+                    vms = self.guests or self._fitting(files, last)
+                    folder.write(make.make(files, vms), self.twin)
         except (InputError, LabError) as error:
             night = night.but(untested=first_line(error))
         if not (self.twin / PLAN).exists():
             why = night.untested or "; ".join(night.silent)
             raise LabError(f"there is no twin to test yet: {why}")
         return night
+
+    def _fitting(self, files: Files, last: Files | None) -> list[str]:
+        """Return no VMs if all fit; else those that differ from `last`, and those of the twin."""
+        lineup = Lineup.of(site := Site(files))
+        if lineup.fits:
+            return []
+        edited = concerned_vms(Site(last), site, lineup) if last else []
+        plan, own = split(self.twin / PLAN)
+        first = [*lineup.vms][:1]
+        return lineup.first([*first, *own, *(vms[0] for vms in edited), *plan.get("guests", ())])
 
     def _collect(self) -> list[str]:
         """Half of today's files and half of the last ones would be a cluster that never ran."""

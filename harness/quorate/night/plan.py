@@ -42,6 +42,8 @@ class NightPlan:
     """Without their results, a cluster gets no pass."""
     absent: Sequence[Candidate] = ()
     """The tests of the VMs that are not booted tonight."""
+    waiting: Sequence[str] = ()
+    """Their names."""
     start_s: float = 0
     blame_s: float = 0
 
@@ -83,12 +85,10 @@ def ordered(plan: NightPlan) -> NightPlan:
     concerns = clusters.concerns(old, project.sides.unchanged, new.versions if new else {})
     if smaller := smaller_twin(plan.request, night, project, history, concerns.guests):
         project, options = smaller.project, [*plan.options, f"--quorate-plan={smaller.twin}"]
-        plan = replace(plan, options=options, absent=smaller.absent)
-    absent = {test.id for test in plan.absent}
-    each = project.candidates(returns=True, before=old.plan if old else None)
-    tests = [test for test in each if test.id not in absent]
+        plan = replace(plan, options=options, absent=smaller.absent, waiting=smaller.waiting)
+    tests = [*project.candidates(returns=True, before=old.plan if old else None)]
     if project.needs_lab:
-        builds = bool(absent or (new and clusters.before(reports, night) not in (None, new)))
+        builds = bool(smaller or (new and clusters.before(reports, night) not in (None, new)))
         plan = replace(plan, start_s=project.estimate.start_s(builds=builds))
         if old and new and old != new:
             longest_s = max((t.seconds for t in tests if t.is_core and t.can_run), default=0)

@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from pathlib import Path
 
 PACKAGES = {"crm": "crmsh", "drbdadm": "drbd-utils"}
@@ -41,6 +42,16 @@ def find(name: str) -> str:
 
 def crmsh(statements: Sequence[str]) -> list[str]:
     """Return the XML of each statement, or "" for one that crmsh does not understand."""
+    if new := [one for one in dict.fromkeys(statements) if one not in _PARSED]:
+        _PARSED.update(zip(new, _parsed_by_crmsh(new), strict=True))
+    return [_PARSED[one] for one in statements]
+
+
+_PARSED: dict[str, str] = {}
+"""crmsh is slow to start, and the versions of a cluster share most statements."""
+
+
+def _parsed_by_crmsh(statements: Sequence[str]) -> list[str]:
     python = Path(find("crm")).read_text(errors="replace").partition("\n")[0].lstrip("#!").split()
     parser = Path(__file__).parent / "read" / "crmsh_parser.py"
     # crmsh 4 imports distutils. With the one of setuptools, it takes twice as long to start.
@@ -50,6 +61,7 @@ def crmsh(statements: Sequence[str]) -> list[str]:
     return [*json.loads(_output("crmsh", done).splitlines()[-1])]
 
 
+@lru_cache(64)  # a gate asks about each version for its check, and again for its twin
 def schedule(cib: bytes, *options: str) -> tuple[bytes, bytes]:
     """Return the report of crm_simulate on the next transition, and its graph."""
     files = ("--xml-file=input", "--save-graph=output", "--output-as=xml")

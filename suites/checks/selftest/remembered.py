@@ -20,14 +20,8 @@ for line in open(0):
     print("END", flush=True)
 """
 """Runs a script for each line of its input."""
-_PARSED, _COMMANDS = {}, {}
-_crmsh, _run, _values = tools.crmsh, cache(tools._run), secrets._values
-
-
-def crmsh(statements):
-    if new := [one for one in statements if one not in _PARSED]:
-        _PARSED.update(zip(new, _crmsh(new), strict=True))
-    return [_PARSED[one] for one in statements]
+_COMMANDS = {}
+_run, _values = cache(tools._run), secrets._values
 
 
 class Programs(ExitStack):
@@ -77,7 +71,6 @@ def _fix_help(command, context):
 def remembered(home):
     """Let the real programs and parsers see each input once."""
     with pytest.MonkeyPatch.context() as patch, Programs(home) as programs:
-        patch.setattr(tools, "crmsh", crmsh)
         patch.setattr(tools, "_run", programs.run)
         patch.setattr(post, "split", lru_cache(512)(post.split))
         patch.setattr(secrets, "_values", lru_cache(512)(lambda text: (*_values(text),)))

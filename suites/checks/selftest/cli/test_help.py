@@ -3,6 +3,8 @@
 import re
 import runpy
 import shlex
+import subprocess
+import sys
 
 import pytest
 import quorate as q
@@ -32,6 +34,17 @@ def test_each_command_has_a_group_a_whole_line_and_an_example_that_it_accepts(qu
     for name, *words in (shlex.split(example.partition(">")[0]) for example in EXAMPLES):
         command = commands[name].commands[words.pop(0)] if name == "fault" else commands[name]
         command.make_context(name, words)
+
+
+@pytest.mark.programs
+@pytest.mark.parametrize("word", ["--help", "--version", "init"])
+def test_a_quick_command_imports_no_large_library(quorate, word, monkeypatch, tmp_path):
+    command = [sys.executable, "-X", "importtime", "-m", "quorate.cli", word]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True)
+    assert re.findall(r"(?m)\| +(pydantic|lxml|pytest|jinja2|ruamel)$", done.stderr) == []
+    (tmp_path / "again").mkdir()
+    monkeypatch.chdir(tmp_path / "again")
+    assert done.stdout.split() == quorate(word).out.split()
 
 
 def test_no_help_names_a_type_of_python(reference):
@@ -69,7 +82,7 @@ def test_a_fault_lists_its_values():
 
 
 def test_without_the_libraries_of_the_lab_there_is_help_and_a_way_out(quorate, monkeypatch):
-    monkeypatch.setattr(run, "load", lambda: __import__("a_library_of_the_lab"))
+    monkeypatch.setattr(run, "load", lambda _: __import__("a_library_of_the_lab"))
     assert quorate("--help").code == Exit.OK
     quorate("list").refuses("type `make tools`", Exit.LAB)
     monkeypatch.setattr(run, "IN_CHECKOUT", False)

@@ -1,5 +1,6 @@
-"""Which VMs are real in the twin of a night, and at which clock rate they run."""
+"""Which VMs are real in the twin of a gate or a night, and at which clock rate they run."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -85,3 +86,50 @@ def test_a_small_twin_has_faster_clocks_but_both_sides_of_a_gate_have_one_rate(q
     assert not load(
         Path(option(stand_in, "plan")), settings=[option(stand_in, "set")]
     ).twin.is_small
+
+
+TWENTY = {f"vm{number}": 1 for number in range(20)}
+STOPS = "op monitor interval=30s"
+
+
+def booted(done):
+    return re.findall(r"Booted in the twin: (.*?)\. ", done.out)
+
+
+@pytest.mark.usefixtures("stand_in")
+def test_of_twenty_vms_the_gate_makes_only_the_twins_that_it_boots(quorate):
+    company(Path("old"), TWENTY, node_gib=64)
+    company(Path("new"), TWENTY | {"vm18": 2}, node_gib=64)
+    done = quorate("gate", "new", "--against", "old", "--co")
+    assert (done.code, booted(done), "Unknown" in done.out) == (0, ["vm1, vm18"], False)
+    assert len([*Path("reports/twins").iterdir()]) == 2
+    done = quorate("gate", "guests.vm19.memory_mib=2048", "--against", "old", "--co")
+    assert (done.code, booted(done)) == (0, ["vm0, vm19"])
+
+
+@pytest.mark.parametrize(("timeouts", "vms"), [([90] * 6, 2), ([90, 91, 92, 93, 94, 95], 6)])
+@pytest.mark.usefixtures("stand_in")
+def test_a_booted_vm_stands_only_for_those_that_get_the_same_change(quorate, timeouts, vms):
+    edits = (
+        ("crm.txt", f"{vm}.xml {STOPS}", f"{vm}.xml op stop timeout={seconds}s {STOPS}")
+        for vm, seconds in zip(VMS, timeouts, strict=True)
+    )
+    company(Path("old"), VMS, node_gib=32)
+    company(Path("new"), VMS, *edits, node_gib=32)
+    done = quorate("gate", "new", "--against", "old", "--co")
+    assert (len(booted(done)[0].split(",")), "Unknown" in done.out) == (vms, False)
+
+
+def test_vms_that_this_machine_cannot_hold_take_turns_too(night, stand_in, monkeypatch):
+    for module in ("gate.vms", "site.twin.make"):
+        monkeypatch.setattr(f"quorate.{module}.most_vms", lambda _: 4)
+    tested = set()
+    for _ in range(2):
+        done, plan = night()
+        assert (done.code, len(plan.guests)) == (0, 4), done.out
+        tested |= {test for run in stand_in.runs for test in run[1] if "loses_power" in test}
+    assert any("[git]" in test or "[chat]" in test for test in tested)
+    assert [*load(Path("twin")).guests] == [*VMS][:4]
+    company(Path("cluster"), VMS | {"chat": 6}, node_gib=32)
+    done, plan = night("--minutes=180")
+    assert (done.code, "chat" in plan.guests) == (0, True), done.out
