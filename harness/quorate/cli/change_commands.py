@@ -1,5 +1,7 @@
 """The command that compares the runs before and after a change of the cluster."""
 
+from pathlib import Path
+
 import typer
 
 from quorate.cli.options import Accept, After, Before, Json, Page, app, listed
@@ -8,8 +10,9 @@ from quorate.compare import page as page_of
 from quorate.compare.answer import how_to_accept, open_rows
 from quorate.compare.comparison import compare
 from quorate.errors import InputError
+from quorate.risks.risk import Risk
 from quorate.runs.results import verdicts
-from quorate.runs.rows import answer
+from quorate.runs.rows import accepted_risks, answer
 from quorate.runs.run_folder import advice, check_run
 
 
@@ -30,7 +33,10 @@ def compare_runs(
     stored = page_of.stored_rows(after)
     found = compare([(before, after)], once=bool(stored))
     tests = {one.test for one in found.outcomes}
-    found = found.with_rows((row for row in stored if row.test not in tests), listed(accept))
+    signed = (row for row in stored if row.accepted_by and row.test)
+    risks = [Risk(rule=row.name, reason=row.reason, by=row.accepted_by) for row in signed]
+    risks += accepted_risks(listed(accept), Path.cwd())
+    found = found.with_rows((row for row in stored if row.test not in tests), risks)
     if as_json:
         print_json(page_of.plain(found))
     else:

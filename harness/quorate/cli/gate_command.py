@@ -65,7 +65,7 @@ def gate(
         guests=listed(guest),
         minutes=minutes,
         repeat=repeat,
-        accepted=listed(accept),
+        accepts=listed(accept),
         runs_all=anyway,
     )
     try:

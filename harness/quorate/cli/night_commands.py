@@ -20,6 +20,7 @@ from quorate.report.joined import counted_verdicts
 from quorate.runs import night as nights
 from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.results import verdicts
+from quorate.runs.rows import accepted_risks
 from quorate.runs.run_folder import advice, check_run
 
 _TESTS = typer.Option(
@@ -61,9 +62,8 @@ def night(
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     hours = Hours(end_s, time.time() + 60 * minutes if minutes else inf)
     _check(start, hours, prove=prove, explore=explore)
-    request = Request(
-        start.home, start.arguments, hours, listed(accept), frozen, has_suites=not tests
-    )
+    risks = accepted_risks(listed(accept), start.home)
+    request = Request(start.home, start.arguments, hours, risks, frozen, has_suites=not tests)
     try:
         if only_lists(start.arguments):
             raise typer.Exit(night_steps.list_tests(start, request))

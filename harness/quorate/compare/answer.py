@@ -8,7 +8,8 @@ from quorate.compare.comparison import Comparison
 from quorate.compare.one_test import Outcome, short_name
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
-from quorate.runs.rows import Row, Standing
+from quorate.risks.risk import Risk, why_not_accepted
+from quorate.runs.rows import BY_OPTION, Row, Standing
 from quorate.site.rules.rule import meant
 from quorate.text import named
 
@@ -70,16 +71,22 @@ def _typos(rows: Iterable[Row]) -> list[Row]:
 
 
 def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
-    """Yield the option that accepts the open rows; of many, only those that were shown."""
-    if (names := [*_by_line(row for row in rows if row.is_open)]) and not _typos(rows):
-        yield f"To accept rows, add their names to the command: --accept {','.join(names[:MOST])}"
+    """Yield the option that accepts all open rows, or why there is none."""
+    names = [*_by_line(row for row in rows if row.is_open)]
+    if harms := [*dict.fromkeys(row.harm for row in rows if row.is_open and row.harm)]:
+        yield f"Nobody can accept {' or '.join(harms)}."
+    elif names and not _typos(rows):
+        yield f"To accept rows, add their names to the command: --accept {','.join(names)}"
 
 
-def unused(rows: Sequence[Row], accepted: Iterable[str]) -> Iterator[str]:
-    """Yield a line for each accepted name that no row has."""
+def unused(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
+    """Yield each name of `--accept` that no row has, and each entry that no longer counts."""
     names = {name for row in rows for name in (row.name, row.group) if name}
-    for name in (name for name in accepted if name not in names):
+    for name in (one.rule for one in risks if one.reason == BY_OPTION and one.rule not in names):
         yield one_line(f"--accept {name}: no row has that name{meant(name, names)}")
+    for name in dict.fromkeys(one for row in rows if row.is_open for one in (row.name, row.group)):
+        if why := why_not_accepted(risks, name):
+            yield f"[{name}] {why}"
 
 
 def _by_line(rows: Iterable[Row]) -> dict[str, list[Row]]:
@@ -111,7 +118,8 @@ def _entries(rows: Iterable[Row]) -> list[list[str]]:
 
 
 def _advice(row: Row) -> list[str]:
-    parts = {"Cause": row.cause, "Fix": row.fix} if row.is_open else {}
+    reason = "" if row.reason in ("", BY_OPTION) else f"{row.reason} ({row.accepted_by})"
+    parts = {"Cause": row.cause, "Fix": row.fix} if row.is_open else {"Reason": reason}
     return [f"{label}: {text}" for label, text in parts.items() if text]
 
 

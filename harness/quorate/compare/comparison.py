@@ -10,8 +10,8 @@ from itertools import chain
 from pathlib import Path
 
 from quorate.compare.clock_rates import matching
-from quorate.compare.effect import Measure, compared
 from quorate.compare.margins import Margin, margins
+from quorate.compare.measures import Measure, compared
 from quorate.compare.one_test import (
     Outcome as Outcome,
     earlier,
@@ -21,6 +21,7 @@ from quorate.compare.one_test import (
 from quorate.compare.warnings import new_warnings
 from quorate.errors import InputError
 from quorate.judge.judgement import Judgement
+from quorate.risks.risk import Risk
 from quorate.runs.junit import cases
 from quorate.runs.repeats import REPEAT, lines_of, plain_name
 from quorate.runs.results import verdicts
@@ -47,7 +48,7 @@ class Comparison:
     rows: tuple[Row, ...] = ()
     """The table that gives the answer."""
 
-    def with_rows(self, rows: Iterable[Row], accepted: Collection[str]) -> "Comparison":
+    def with_rows(self, rows: Iterable[Row], accepted: Collection[Risk]) -> "Comparison":
         """Return the comparison with further rows, and with those that a person accepts."""
         return replace(self, rows=tuple(accepting([*rows, *self.rows], accepted)))
 
@@ -78,7 +79,7 @@ def compare(pairs: Sequence[Pair], *, once: bool = False) -> Comparison:
     rows = pooled_rows(outcomes.values(), without_fault)
     return Comparison(
         tuple(outcomes.values()),
-        tuple(compared((by_test([before]), by_test([after])) for before, after in sides)),
+        tuple(compared(((by_test([one]), by_test([other])) for one, other in sides), names)),
         tuple(
             margins(
                 (one for test in shared for one in matching(old[test], new[test])),

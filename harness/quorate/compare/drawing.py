@@ -3,21 +3,16 @@
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from quorate.compare.effect import Measure
+from quorate.compare.measures import Measure
+from quorate.compare.one_test import short_name
 from quorate.report.drawing import render_svg
 
 SIDES = ("before", "after")
 
 
 def draw_distributions(measures: Iterable[Measure]) -> str:
-    """Return a dot for each repeat of a comparison's measures, and a line at each median.
-
-    The measures that differ come first and are marked.
-    """
-    rows = {
-        f"differs: {one.name}" if one.real else one.name: one.pairs_s
-        for one in sorted(measures, key=lambda one: not one.real)
-    }
+    """Return a dot for each repeat of `measures`, and a line at each median."""
+    rows = {f"{short_name(one.test)}: {one.name}": one.pairs_s for one in measures}
     dots = [
         {"measure": row, "side": side, "seconds": seconds}
         for row, pairs in rows.items()
@@ -31,7 +26,7 @@ def _strips(dots: Sequence[dict[str, Any]], rows: Sequence[str]) -> dict[str, An
     """Return the specification of a strip plot: a row for each measure, with its own scale."""
     seconds = {"field": "seconds", "type": "quantitative", "title": None, "axis": {"tickCount": 8}}
     side = {"field": "side", "title": None, "sort": SIDES}
-    head = {"title": None, "labelAngle": 0, "labelAlign": "left", "labelLimit": 0}
+    head = {"title": None, "labelAngle": 0, "labelAlign": "left", "labelLimit": 400}
     dot = {"mark": "circle", "encoding": {"x": seconds}}
     median = {"mark": {"type": "tick", "thickness": 3}}
     return {

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from quorate.compare.effect import cut_short
+from quorate.compare.measures import cut_short
 from quorate.judge.judgement import Judgement
 from quorate.runs.repeats import valid
 

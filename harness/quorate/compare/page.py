@@ -3,8 +3,6 @@
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
-from itertools import count
-from math import comb
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +12,8 @@ from rich.console import Console
 from quorate.compare.answer import ANSWERS, cells, counts
 from quorate.compare.comparison import Comparison, Outcome, Pair
 from quorate.compare.drawing import draw_distributions
-from quorate.compare.effect import LEVEL, Measure
+from quorate.compare.measures import Measure
+from quorate.compare.one_test import short_name
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
@@ -46,7 +45,7 @@ def show(comparison: Comparison, page: Path | None = None, pairs: Sequence[Pair]
 def write(
     comparison: Comparison, pairs: Sequence[Pair], page: Path, remarks: Sequence[str] = ()
 ) -> None:
-    """Write the comparison of these runs as a page, with a drawing of each measure.
+    """Write the comparison of these runs as a page, with a drawing of the repeated outages.
 
     `remarks` follow its conclusions.
 
@@ -56,6 +55,7 @@ def write(
     """
     folders = {"Before": [run for run, _ in pairs if run], "After": [run for _, run in pairs]}
     sides = {side: [Run(run.resolve().name, run) for run in own] for side, own in folders.items()}
+    repeated = [one for one in comparison.measures if one.is_outage and one.pairs_s[1:]]
     write_page(
         "comparison",
         page,
@@ -66,7 +66,7 @@ def write(
         rows=[*cells(comparison.rows)],
         conclusions=[*conclusions(comparison), *remarks],
         tables=_tables(comparison),
-        svg=draw_distributions(comparison.measures) if comparison.measures else "",
+        svg=draw_distributions(repeated) if repeated else "",
     )
 
 
@@ -113,13 +113,10 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
     yield from (f"new warning: {one}" for one in comparison.warnings[:WARNINGS])
     if more := len(comparison.warnings[WARNINGS:]):
         yield f"new warnings: {more} more; comparison.json or `quorate compare --json` has all"
-    for one in comparison.measures:
-        if one.real:
-            yield f"differs: {one.name}: {_interval(one)}"
-    both = (one for one in comparison.outcomes if one.before)
-    compared = any(one.comparable or not one.rates for one in both)
-    if compared and not any(one.real for one in comparison.measures):
-        yield f"no outage or phase differs by more than noise{_hint(comparison.measures)}"
+    for one in (one for one in comparison.measures if one.is_outage and one.differs):
+        runs = f"medians of {len(one.pairs_s)} runs" if one.pairs_s[1:] else "one run"
+        figures = f"{one.before_s:.1f} s before, {one.after_s:.1f} s after"
+        yield f"{one.name}: {figures}; {runs} each ({one.test})"
 
 
 def _remarks(outcome: Outcome) -> Iterator[str]:
@@ -136,14 +133,6 @@ def _remarks(outcome: Outcome) -> Iterator[str]:
         yield f"not compared: {outcome.test}: one side has no valid run"
 
 
-def _hint(measures: Iterable[Measure]) -> str:
-    """Return how many pairs a difference needs to be seen, if no measure has as many."""
-    pairs = [measure.effect.pairs for measure in measures]
-    rare = 2 * max(1, len(pairs)) / LEVEL  # a rank test finds one order of all values in so many
-    needed = next(number for number in count(1) if comb(2 * number, number) > rare)
-    return "" if max(pairs, default=0) >= needed else f"; that takes {needed} pairs: use --repeat"
-
-
 def _tables(comparison: Comparison) -> dict[str, Rows]:
     tests = ((o.test, counts(o.before), counts(o.after)) for o in comparison.outcomes)
     packages = ((p.name, p.before or "none", p.after or "none") for p in comparison.packages)
@@ -156,10 +145,10 @@ def _tables(comparison: Comparison) -> dict[str, Rows]:
 
 
 def _measures(measures: Iterable[Measure]) -> Iterator[tuple[str, ...]]:
-    yield "outage or phase (median)", "pairs", "before", "after", "typical difference", "result"
+    yield "test", "outage or phase (median)", "runs", "before", "after"
     for one in measures:
-        seconds = (f"{one.before_s:.1f} s", f"{one.after_s:.1f} s", _interval(one))
-        yield one.name, str(one.effect.pairs), *seconds, "differs" if one.real else ""
+        seconds = f"{one.before_s:.1f} s", f"{one.after_s:.1f} s"
+        yield short_name(one.test), one.name, str(len(one.pairs_s)), *seconds
 
 
 def _margins(comparison: Comparison) -> Iterator[tuple[str, ...]]:
@@ -167,11 +156,3 @@ def _margins(comparison: Comparison) -> Iterator[tuple[str, ...]]:
     for one in comparison.margins:
         seconds = (f"{one.limit_s:g} s", f"{one.before_s:.1f} s", f"{one.after_s:.1f} s")
         yield one.objective, *seconds, f"{one.left:.0%}"
-
-
-def _interval(measure: Measure) -> str:
-    """Return the typical difference, and between what it lies, if that is known."""
-    found = measure.effect
-    if found.low is None or found.high is None:
-        return f"{found.typical:+.1f} s"
-    return f"{found.typical:+.1f} s ({found.low:+.1f} to {found.high:+.1f} s)"

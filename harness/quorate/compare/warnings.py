@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from quorate.record.events import EVENT, JournalLine
-from quorate.runs.repeats import plain_name
+from quorate.runs.repeats import PIECE_OF_TRACE, plain_name
 from quorate.runs.store import TIMELINE, judged_tests
 
 WARNING = 4
@@ -82,8 +82,10 @@ def _warnings(lines: Iterable[JournalLine]) -> Iterator[str]:
     for line in lines:
         is_kernel = line.who == "kernel"
         is_detail = is_kernel and line.at_s <= reports_until_s.get(line.node, -1)
-        if line.priority == WARNING and not is_detail and OF_THE_LAB not in line.text:
-            yield CHANGING.sub("#", f"{line.who}: {line.text.strip()}")
+        text = f"{line.who}: {line.text.strip()}"
+        is_left_out = is_detail or PIECE_OF_TRACE.match(text) or OF_THE_LAB in text
+        if line.priority == WARNING and not is_left_out:
+            yield CHANGING.sub("#", text)
         if is_kernel and BEGINS.search(line.text):
             reports_until_s[line.node] = line.at_s + REPORT_S
         elif is_kernel and ENDS.search(line.text):

@@ -15,6 +15,7 @@ from quorate.gate.twins import Twins
 from quorate.lab import own_image
 from quorate.project.launch import launch
 from quorate.project.options import has_option, with_project
+from quorate.risks.risk import Risk, accepting
 from quorate.runs.pytest_process import Ended
 from quorate.runs.request import RunRequest
 from quorate.site.twin import folder
@@ -62,7 +63,7 @@ class Gating(Collecting):
         return is_script or self.is_named or any(one.is_own for one in self.candidates())
 
     def rounds(
-        self, choice: Choice, accepted: Collection[str], *, runs_all: bool = False
+        self, choice: Choice, accepted: Collection[Risk], *, runs_all: bool = False
     ) -> Rounds:
         """Return the runs of both sides.
 
@@ -76,7 +77,7 @@ class Gating(Collecting):
             common, changed = [*common, "--keep-lab"], [*changed, "--keep-lab"]
         else:
             changed.append(f"--quorate-lab={self.second_lab(CHANGED).name}")
-        limits_of = CHANGED if LIMITS in accepted else UNCHANGED
+        limits_of = CHANGED if accepting(accepted, LIMITS) else UNCHANGED
         return Rounds(common, changed, choice, accepted, runs_all, limits_of)
 
     def check_images(self) -> None:

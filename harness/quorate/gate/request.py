@@ -2,10 +2,13 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 from quorate.project.launch import launch
 from quorate.project.options import has_option, with_project
+from quorate.risks.risk import Risk
+from quorate.runs.rows import accepted_risks
 
 MINUTES, BLIND_MINUTES, ROUNDS = 15, 45, 3
 
@@ -24,8 +27,8 @@ class Request:
     """The VMs that the twins boot. By default, the gate chooses them."""
     minutes: int | None = None
     repeat: int | None = None
-    accepted: Sequence[str] = ()
-    """The names of rows."""
+    accepts: Sequence[str] = ()
+    """The names of the rows that `--accept` gives."""
     runs_all: bool = False
     """Whether the tests go on after the change has failed."""
 
@@ -33,6 +36,11 @@ class Request:
     def reports(self) -> Path:
         """The folder of the runs."""
         return launch(self.selection).reports
+
+    @cached_property
+    def accepted(self) -> list[Risk]:
+        """Those names as risks, and the accepted risks of the project and of the cluster."""
+        return accepted_risks(self.accepts, Path.cwd(), *self.against, Path(self.change))
 
     @property
     def plan(self) -> Path | None:

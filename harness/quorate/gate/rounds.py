@@ -9,6 +9,7 @@ from quorate.compare.one_test import RUNS_FOR_A_RACE, unknown
 from quorate.gate.choice import Choice
 from quorate.judge.judgement import Verdict
 from quorate.progress import reporter
+from quorate.risks.risk import Risk
 from quorate.runs import pytest_process as process
 from quorate.runs.repeats import plain_name
 from quorate.runs.request import RunRequest
@@ -29,7 +30,7 @@ class Rounds:
     """These two are arguments of pytest."""
     choice: Choice
     """Empty if the arguments name the tests."""
-    accepted: Collection[str] = ()
+    accepted: Collection[Risk] = ()
     runs_all: bool = False
     """Whether the tests go on after the first worse row."""
     limits_of: str = UNCHANGED

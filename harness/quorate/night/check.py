@@ -6,6 +6,7 @@ from dataclasses import replace
 from quorate.gate import checked, parts
 from quorate.night import clusters, files
 from quorate.night.inputs import Project, Request
+from quorate.risks import risk
 from quorate.runs.night import Night, last_good, limits_after
 from quorate.runs.rows import Row, Standing, accepting, row_name
 from quorate.site.check.check import Checked, check
@@ -39,7 +40,7 @@ def check_night(
     rows += edits or (project.plan_rows(sides) if sides else [])
     whose = clusters.by_name(reports, limits_after(reports, good)) if good else None
     limits = project.limit_rows(replace(project.sides, limits_of=whose.plan)) if whose else []
-    holds = limits and checked.LIMITS not in request.accepted
+    holds = limits and not risk.accepting(request.accepted, checked.LIMITS)
     return accepting([*rows, *limits], request.accepted), whose if holds else None
 
 

@@ -14,6 +14,7 @@ from quorate.night.hours import Hours
 from quorate.paths import project_at
 from quorate.plan.plan import Plan
 from quorate.project.options import has_option, options_of
+from quorate.risks.risk import Risk
 from quorate.runs.request import RunRequest
 from quorate.runs.rows import Row
 
@@ -28,7 +29,7 @@ class Request:
     arguments: Sequence[str] = ()
     """For pytest."""
     hours: Hours = field(default_factory=Hours)
-    accepted: Sequence[str] = ()
+    accepted: Sequence[Risk] = ()
     frozen: bool = False
     has_suites: bool = True
     """False if `--tests` takes their place."""

@@ -13,6 +13,7 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.history import History
 from quorate.night.stored import read_run
 from quorate.report.verdicts import told
+from quorate.risks.risk import Risk
 from quorate.runs.confirmation import how_often
 from quorate.runs.night import Changes, Night
 from quorate.runs.repeats import REPEAT
@@ -41,7 +42,7 @@ class NightContext:
     """For each red test, in the order in which to read them."""
     rows: Sequence[Row] = ()
     """Those that the history does not have."""
-    accepted: Sequence[str] = ()
+    accepted: Sequence[Risk] = ()
     files_at: datetime | None = None
     """When the files of its twin were read."""
 

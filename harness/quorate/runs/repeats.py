@@ -17,6 +17,18 @@ class Length(NamedTuple):
     over: bool = True
 
 
+PIECE_OF_TRACE = re.compile(
+    r"""kernel:\ \s*(
+        "echo\ \S+\ > | (Not\ t|T)ainted\b | CPU:\ .*\ Comm: | task:\S+\ +state: | </?[A-Z]+>$
+        | (Hardware\ name|Call\ Trace|Modules\ linked\ in|Workqueue|Code):
+        | (R[A-Z\d\#]{1,2}|[CD]R[\d\#]|[CFG]S|PKRU):\ +[\da-f\#]  # registers
+        | (\?\ )?[\w.\#]+\+[\w\#]+/[\w\#]+  # a call
+    )""",
+    re.VERBOSE,
+)
+"""A line that follows the first one of a trace of the kernel, also with `#` for its numbers."""
+
+
 def plain_name(test: str) -> str:
     """Return the name that all repeats of a test have in common, in a run of any release."""
     return folder_name(REPEAT.sub("", test))
@@ -73,6 +85,6 @@ def lines_of(verdicts: Iterable[Judgement]) -> set[str]:
 
 
 def lines_of_all(repeats: Iterable[Judgement]) -> set[str]:
-    """Return the new log lines that came in all valid repeats of a test."""
-    each = [lines_of([one]) for one in valid(repeats)]
-    return set.intersection(*each) if each else set()
+    """Return the new log lines of all valid repeats of a test; of a trace, only the first."""
+    each = [lines_of([one]) for one in valid(repeats)] or [set()]
+    return {line for line in set.intersection(*each) if not PIECE_OF_TRACE.match(line)}

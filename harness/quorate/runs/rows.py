@@ -7,9 +7,15 @@ import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from pathlib import Path
 
 from quorate.errors import Exit
+from quorate.risks import risk
+from quorate.risks.file import risks_at
+from quorate.risks.risk import Risk
 from quorate.runs.run_folder import user
+
+BY_OPTION = "named with --accept"
 
 
 class Standing(StrEnum):
@@ -36,6 +42,15 @@ class Row:
     accepted_by: str = ""
     group: str = ""
     """A second name, of all worse rows of its test."""
+    reason: str = ""
+    """Why it is accepted."""
+    rule: str = ""
+    """The rule of the check or of the judge that it is about."""
+
+    @property
+    def harm(self) -> str:
+        """Why nobody can accept it, as "a lost write"; or else nothing."""
+        return risk.never_accepted(self.rule or self.name.removeprefix("check:").partition(":")[0])
 
     @property
     def is_open(self) -> bool:
@@ -49,15 +64,29 @@ def row_name(*parts: object) -> str:
     return ":".join(filter(None, words))
 
 
-def accepting(rows: Iterable[Row], names: Collection[str]) -> list[Row]:
-    """Return the rows, the worst first. This user has accepted those with one of the names."""
-    marked = (
-        replace(row, accepted_by=user()) if {row.name, row.group} & {*names} - {""} else row
-        for row in rows
-    )
+def accepted_risks(names: Iterable[str], *places: Path) -> list[Risk]:
+    """Return the entries of the files of accepted risks at `places`, and one for each of `names`.
+
+    Raises:
+        InputError: such a file has a mistake.
+    """
+    return [*risks_at(*places), *(Risk(rule=name, reason=BY_OPTION, by=user()) for name in names)]
+
+
+def accepting(rows: Iterable[Row], risks: Collection[Risk]) -> list[Row]:
+    """Return the rows, the worst first. Those that one of `risks` names are marked as accepted."""
     return sorted(
-        dict.fromkeys(marked), key=lambda row: ([*Standing].index(row.standing), row.may_be_chance)
+        dict.fromkeys(_marked(row, risks) for row in rows),
+        key=lambda row: ([*Standing].index(row.standing), row.may_be_chance),
     )
+
+
+def _marked(row: Row, risks: Collection[Risk]) -> Row:
+    if row.harm:
+        return replace(row, accepted_by="", reason="")
+    found = filter(None, (risk.accepting(risks, name) for name in (row.name, row.group)))
+    one = next(found, None)
+    return replace(row, accepted_by=one.by, reason=one.reason) if one else row
 
 
 def answer(rows: Iterable[Row]) -> Exit:

@@ -25,7 +25,7 @@ PACKAGES = (
     *("python3-libvirt", "qemu-system-x86", CLOUD_KERNEL),
     "python3-async-timeout",  # redis needs it with Debian 12's Python; a later one's .venv lacks it
 )
-UNUSED = shutil.ignore_patterns("libvirt*", "scipy*", "numpy*", "matplotlib*", "mypy", "pip")
+UNUSED = shutil.ignore_patterns("libvirt*", "matplotlib*", "mypy", "pip")
 """Libraries that stay out: large ones, and the binding that must fit the host's own libvirt."""
 SCRIPT = Path(__file__).with_suffix(".sh")
 

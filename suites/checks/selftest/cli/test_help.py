@@ -41,7 +41,7 @@ def test_each_command_has_a_group_a_whole_line_and_an_example_that_it_accepts(qu
 def test_a_quick_command_imports_no_large_library(quorate, word, monkeypatch, tmp_path):
     command = [sys.executable, "-X", "importtime", "-m", "quorate.cli", word]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert re.findall(r"(?m)\| +(pydantic|lxml|pytest|jinja2|ruamel)$", done.stderr) == []
+    assert re.findall(r"(?m)\| +(lxml|pytest|jinja2|ruamel|quorate.plan)$", done.stderr) == []
     (tmp_path / "again").mkdir()
     monkeypatch.chdir(tmp_path / "again")
     assert done.stdout.split() == quorate(word).out.split()

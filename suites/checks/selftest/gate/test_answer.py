@@ -7,7 +7,7 @@ from quorate.errors import Exit
 from quorate.judge.judgement import Outage, Service
 from quorate.record.finding import Finding
 from quorate.record.rules import promises, safety
-from quorate.runs.rows import Row, Standing, accepting, answer, to_repeat
+from quorate.runs.rows import Row, Standing, accepted_risks, accepting, answer, to_repeat
 
 from suites.checks.selftest.gate.stand_in import (
     INVALID,
@@ -150,8 +150,11 @@ def test_a_row_is_named_by_promise_role_and_fault_but_by_no_vm(broken, name):
 
 def test_the_worse_rows_of_one_test_are_accepted_by_one_name():
     sides = [judged(resync(69))], [judged(outage(99), lost(1), resync(71))]
-    both = accepting([*rows(*sides, "test_cut"), *rows(*sides, "test_hang")], ["worse:cut"])
-    assert {row.name for row in both if row.accepted_by} == {"I5:hit:cut", "limit.reads:hit:cut"}
+    both = accepting(
+        [*rows(*sides, "test_cut"), *rows(*sides, "test_hang")], accepted_risks(["worse:cut"])
+    )
+    assert {row.name for row in both if row.accepted_by} == {"limit.reads:hit:cut"}
+    assert [row.harm for row in both if row.name == "I5:hit:cut"] == ["a lost write"]
 
 
 @pytest.mark.parametrize(

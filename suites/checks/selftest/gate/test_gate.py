@@ -64,7 +64,7 @@ def test_a_change_that_breaks_a_promise_does_not_pass_the_gate(quorate, gated, t
     assert json.loads(found)["outcomes"][0]["after"] == [Verdict.FAIL]
     assert json.loads(found)["measures"][0]["pairs_s"] == [[20, 90]]
     assert TOKEN in page
-    assert "<svg" in page
+    assert "20.0 s before, 90.0 s after" in page
 
 
 def test_a_harmless_change_passes_the_gate(quorate, gated, tmp_path):

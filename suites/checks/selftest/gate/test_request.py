@@ -11,7 +11,7 @@ from quorate.project.options import parse_options
 from quorate.runs.pytest_process import Ended
 from quorate.runs.request import RunRequest
 
-from suites.checks.selftest.gate.stand_in import STUCK
+from suites.checks.selftest.gate.stand_in import STUCK, judged, lost
 
 pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
@@ -64,3 +64,31 @@ def test_both_names_and_both_forms_of_an_option_are_read():
     assert options.others == ["-k", "a b", "suite", "--planet", "x"]
     with pytest.raises(InputError, match="--plan: its value is missing"):
         parse_options(["--plan"])
+
+
+ENTRY = "- rule: limits\n  reason: the storage pauses for 15 s\n  by: Ann\n  until: {}\n"
+
+
+@pytest.mark.parametrize(
+    ("until", "status", "words"),
+    [
+        ("2999-01-01", Exit.OK, "Reason: the storage pauses for 15 s (Ann)"),
+        ("2001-01-01", Exit.FAILED, "[limits] the risk was accepted only until 2001-01-01"),
+    ],
+)
+def test_the_file_of_accepted_risks_accepts_a_row_until_its_last_day(
+    stand_in, until, status, words
+):
+    Path("accepted-risks.yml").write_text(ENTRY.format(until))
+    answer = gate.run(Request("corosync.token_ms=20000"))
+    assert (answer.status, words in "\n".join(answer.last_screen())) == (status, True)
+    assert {one.limits_of for one in stand_in.requests} == (set() if status else {"changed"})
+
+
+def test_nobody_can_accept_a_lost_write(stand_in):
+    stand_in.after = {"power": [judged(lost(2))]}
+    rows = gate.run(Request(TOKEN)).comparison.rows
+    names = [name for row in rows if row.is_open for name in (row.name, row.group)]
+    answer = gate.run(Request(TOKEN, accepts=names))
+    assert answer.status == Exit.FAILED
+    assert "Nobody can accept a lost write." in answer.last_screen()

@@ -20,6 +20,7 @@ from quorate.night.origin import Origin, begin_night
 from quorate.night.plan import plan_night
 from quorate.plan.load import load
 from quorate.runs.night import accept
+from quorate.runs.rows import accepted_risks
 from quorate.runs.store import read_verdict
 
 from suites.checks.selftest.gate.company import company
@@ -74,7 +75,9 @@ def night(results, *edits, accepted=(), waits=(), on_the_good_cluster=None):
     """Return the plan, the answer and the mail of a night whose tests have these results."""
     shutil.rmtree("files", ignore_errors=True)
     company(Path("files"), {"shop": 8, "mail": 4}, *edits, node_gib=32)
-    request = Request(Path.cwd(), hours=Hours(fit_s=time.time() + 3600), accepted=accepted)
+    request = Request(
+        Path.cwd(), hours=Hours(fit_s=time.time() + 3600), accepted=accepted_risks(accepted)
+    )
     plan = plan_night(
         request, begin_night(request, Origin.of(request)), Project([*results, *waits])
     )

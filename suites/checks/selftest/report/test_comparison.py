@@ -1,17 +1,16 @@
 """The comparison of two runs: what it calls a difference."""
 
-import time
 from functools import partial
-from itertools import pairwise
 from random import Random
 
 import pytest
 from quorate.compare.comparison import compare
-from quorate.compare.effect import effect
 from quorate.compare.page import conclusions
+from quorate.judge.invariants.error_lines import key_of
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.results import Measured
 from quorate.record.finding import Finding
+from quorate.record.rules import conduct
 from quorate.record.timeline import Timeline
 from quorate.runs import test_file
 
@@ -22,33 +21,28 @@ from suites.checks.selftest.stored_runs import TOKEN, rounds, run
 from suites.checks.selftest.verdicts import PHASE, TEST, outage, service, verdict_of_reads
 
 
-def test_an_effect_has_an_interval_if_there_are_enough_pairs():
-    few = effect([(9.0, 7.0), (9.1, 7.0), (9.2, 7.3)])
-    many = effect([(9 + n / 100, 7 + n * 0.11) for n in range(-6, 7)])
-    assert (few.typical, few.low, few.probability) == (-2.0, None, 0.1)
-    assert (many.pairs, many.typical, many.low, many.high) == (13, -2.0, -2.5, -1.5)
-    assert many.real(8)
-    assert not few.real(1)
+def outage_lines(found):
+    return [line for line in conclusions(found) if "longest" in line]
 
 
-def test_hundreds_of_pairs_are_compared_in_seconds():
-    """The exact probability of 300 pairs took minutes."""
-    began_s = time.process_time()
-    lengths_s = [Random(seed).gauss(25, 2) for seed in range(1000)]
-    assert not effect(list(pairwise(lengths_s))).real(1)
-    assert not effect([(25.0, 25.0)] * 1000).real(1)
-    assert effect([(one, one - 1) for one in lengths_s]).real(20)
-    assert time.process_time() - began_s < 10
+@pytest.mark.parametrize(
+    ("lengths_s", "said"),
+    [
+        ([(13.7, 104.7)], "13.7 s before, 104.7 s after; one run each"),
+        ([(25, 5), (27, 6), (29, 4)], "27.0 s before, 5.0 s after; medians of 3 runs each"),
+    ],
+)
+def test_an_outage_that_differs_has_both_figures_however_few_the_runs(tmp_path, lengths_s, said):
+    found = compare(rounds(tmp_path, *lengths_s))
+    assert outage_lines(found) == [f"reads, longest: {said} ({TEST})"]
 
 
-def test_a_shorter_outage_is_a_difference_if_it_is_so_in_each_pair(tmp_path):
-    found = compare(rounds(tmp_path, *[(25 + n / 10, 22.5 + n / 20) for n in range(12)]))
-    longest = {one.name: one for one in found.measures}["reads, longest"]
-    assert longest.real
-    assert longest.effect.typical == pytest.approx(-2.775)
-    lines = list(conclusions(found))
-    assert "differs: reads, longest: -2.8 s (-3.0 to -2.5 s)" in lines
-    assert not any("noise" in line for line in lines)
+def test_one_longer_outage_is_not_lost_among_the_other_tests(tmp_path):
+    same = dict.fromkeys(("test_a", "test_b"), verdict_of_reads(20))
+    sides = {"1": verdict_of_reads(20), "2": verdict_of_reads(90)}
+    pair = [run(tmp_path / side, same | {"test_c": one}) for side, one in sides.items()]
+    [line] = outage_lines(compare([(pair[0], pair[1])]))
+    assert line.endswith("90.0 s after; one run each (test_c)")
 
 
 def failover(chance):
@@ -73,21 +67,14 @@ def test_the_same_cluster_does_not_differ_from_itself(tmp_path, seed):
         (run(tmp_path / f"before{n}", {TEST: draw()}), run(tmp_path / f"after{n}", {TEST: draw()}))
         for n in range(12)
     ]
-    assert list(conclusions(compare(pairs))) == ["no outage or phase differs by more than noise"]
-
-
-def test_too_few_pairs_show_no_difference_and_it_is_named_how_many_it_takes(tmp_path):
-    found = compare(rounds(tmp_path, (25, 5)))
-    assert list(conclusions(found)) == [
-        "no outage or phase differs by more than noise; that takes 6 pairs: use --repeat"
-    ]
+    assert list(conclusions(compare(pairs))) == []
 
 
 def test_guests_and_stores_that_one_fault_hits_are_one_pair(tmp_path):
     reads = verdict_of_reads(10).model_dump(mode="json")["reads"]["web"]
     both = {"web": reads, "shop": verdict_of_reads(20).model_dump(mode="json")["reads"]["web"]}
     [longest, *_] = compare(rounds(tmp_path, (30, 0), reads=both)).measures
-    assert (longest.effect.pairs, longest.before_s, longest.after_s) == (1, 30, 20)
+    assert (len(longest.pairs_s), longest.before_s, longest.after_s) == (1, 30, 20)
 
 
 def test_a_run_with_ids_is_compared_with_one_of_an_earlier_release(tmp_path):
@@ -108,8 +95,12 @@ def test_a_detection_counts_once_and_also_without_an_outage(tmp_path):
     reads = {"web": service(outage(9), phases=phases)}
     hit = verdict_of_reads(0, reads=reads, detections_s={"alpha": 6.5})
     pair = [run(tmp_path / side, {"test_a": lost, "test_b": hit}) for side in "12"]
-    pairs = {one.name: one.effect.pairs for one in compare([(pair[0], pair[1])]).measures}
-    assert pairs == {"detection": 2, "reads, longest": 1, "reads: membership → answer": 1}
+    assert [(one.test, one.name) for one in compare([(pair[0], pair[1])]).measures] == [
+        ("test_a", "detection"),
+        ("test_b", "detection"),
+        ("test_b", "reads, longest"),
+        ("test_b", "reads: membership → answer"),
+    ]
 
 
 def test_the_worst_value_against_a_limit_shows_the_margin(tmp_path):
@@ -158,6 +149,32 @@ def test_a_report_about_memory_is_one_warning_and_a_flood_is_counted(tmp_path):
     assert found.warnings[0] == "kernel: a invoked oom-killer: order=# (test_a)"
     assert len(found.warnings) == 12
     assert [*conclusions(found)][10].startswith("new warnings: 2 more")
+
+
+HUNG = "INFO: task drbd_w_web:811 blocked for more than 120 seconds."
+PIECES = (
+    "      Tainted: G           O       6.12.43+deb13-amd64 #1",
+    '"echo 0 > /proc/sys/kernel/hung_task_timeout_secs" disables this message.',
+    "CPU: 0 UID: 0 PID: 811 Comm: drbd_w_web Not tainted 6.12.43+deb13-amd64 #1",
+    "Hardware name: QEMU Standard PC (Q35 + ICH9, 2009)",
+    "Call Trace:",
+    " <TASK>",
+    " ? wait_for_completion+0x86/0x160 [drbd]",
+    "RAX: 0000000000000000 RBX: ffff8d2c41b3a000 RCX: 0000000000000000",
+)
+
+
+def test_a_trace_of_the_kernel_is_one_warning_and_one_error(tmp_path):
+    kept = [HUNG, "CPU 0 is too hot"]
+    after = warned(tmp_path / "2", HUNG, *PIECES, kept[1])
+    assert len(compare([(warned(tmp_path / "1"), after)]).warnings) == len(kept)
+    lines = [
+        conduct.new_line("kernel", machines=["alpha"], text=text, key=key_of("kernel", text))
+        for text in (*kept, *PIECES)
+    ]
+    logged = OF_1S.model_copy(update={"new_lines": tuple(lines)})
+    pair = run(tmp_path / "3", {TEST: OF_1S}), run(tmp_path / "4", {TEST: logged})
+    assert {*compare([pair]).outcomes[0].new_lines} == {key_of("kernel", text) for text in kept}
 
 
 def test_a_report_without_its_last_line_hides_no_later_warning(tmp_path):

@@ -2,21 +2,17 @@
 
 from lxml import etree
 from quorate.compare.drawing import draw_distributions
-from quorate.compare.effect import Measure, effect
+from quorate.compare.measures import Measure
 from quorate.judge.measures.performance import Latency, Performance
 from quorate.report.drawing import draw_levels
 
 
-def measure(name, *pairs_s, real):
-    return Measure(name, *pairs_s[0], pairs_s, effect(pairs_s), real=real)
-
-
-def test_each_repeat_is_a_dot_and_a_measure_that_differs_comes_first():
-    same = measure("reads, longest", (20, 20), (21, 22), real=False)
-    other = measure("writes, longest", (20, 10), (21, 11), (22, 12), real=True)
-    drawing = etree.fromstring(draw_distributions([same, other]))
+def test_each_repeat_of_a_longest_outage_is_a_dot():
+    reads = Measure("test_cut", "reads, longest", 20.5, 21, ((20, 20), (21, 22)))
+    writes = Measure("test_cut", "writes, longest", 21, 11, ((20, 10), (21, 11), (22, 12)))
+    drawing = etree.fromstring(draw_distributions([reads, writes]))
     texts = [text for text in drawing.itertext() if "longest" in text]
-    assert texts == ["differs: writes, longest", "reads, longest"]
+    assert texts == ["cut: reads, longest", "cut: writes, longest"]
     dots = drawing.findall(".//{*}path[@aria-roledescription='circle']")
     assert len(dots) == 2 * (2 + 3)
 

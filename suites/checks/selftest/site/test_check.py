@@ -182,7 +182,7 @@ def test_the_page_begins_with_the_errors_and_needs_no_library_of_the_lab(tmp_pat
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     imported = {*re.findall(r"^import '(\w+)'", done.stderr, re.MULTILINE)}
     assert "lxml" in imported
-    assert not imported & {"libvirt", "psutil", "pytest", "ruamel", "scipy", "vl_convert", "fabric"}
+    assert not imported & {"libvirt", "psutil", "pytest", "ruamel", "vl_convert", "fabric"}
     page = html.parse(file).find(".//main")
     assert page.findtext(".//h1").startswith("Cluster example: 3 errors")
     assert page.find(".//h3").text_content().startswith("Error")
