@@ -114,7 +114,7 @@ def outcome_of(
         comparable=bool(both.timed),
         rates=mismatch(before, after),
         new_lines=tuple(lines),
-        rows=(*rows, both.evidence()),
+        rows=(*rows, *both.evidence(rows)),
     )
 
 
@@ -141,6 +141,10 @@ def _told(rows: Sequence[Row]) -> list[Row]:
 def _grown(was_s: float, now: Finding) -> str:
     what = f"outage of the {now.rule.partition('.')[2]} of {now.subject}"
     return f"{what}: {was_s:.1f} -> {now.value:.1f} s (limit {now.limit or 0:g} s)"
+
+
+def _fails(runs: Sequence[Judgement]) -> bool:
+    return any(one.verdict is Verdict.FAIL for one in runs)
 
 
 def _is_clean(judged: Judgement) -> bool:
@@ -176,18 +180,22 @@ class _Both:
         group = row_name("worse", short_name(self.test)) if standing is Standing.WORSE else ""
         return Row(name, standing, text, self.test, may_be_chance=self._runs < runs, group=group)
 
-    def evidence(self) -> Row:
-        """Return the row that says whether these runs can show a change at all."""
+    def evidence(self, rows: Collection[Row]) -> Iterator[Row]:
+        """Yield whether these runs can show a change at all, unless one of `rows` shows one."""
         if not self.timed:
             way_out = "run both with the same --set clock_rate=RATE"
-            return unknown(
-                self.test, mismatch(self.before, self.after), way_out, may_be_chance=True
-            )
-        if all(map(_ended_early, (*self.before, *self.after))):
+            yield unknown(self.test, mismatch(self.before, self.after), way_out, may_be_chance=True)
+        elif all(map(_ended_early, (*self.before, *self.after))):
             why = "the cluster does not recover without the change either, which can hide more"
-            return unknown(self.test, why, "fix that failure first")
-        text = f"valid runs after the change: {len(self.after)}"
-        return Row(unknown(self.test, "").name, Standing.NOT_WORSE, text, self.test)
+            yield unknown(self.test, why, "fix that failure first")
+        elif any(row.is_open for row in rows):
+            return
+        elif self._runs == 1 and _fails(self.after) and not _fails(self.before):
+            why = "not known: it fails only with the change, and one side has only one run"
+            yield unknown(self.test, why, "run it again with --repeat 3", may_be_chance=True)
+        else:
+            text = f"valid runs after the change: {len(self.after)}"
+            yield Row(unknown(self.test, "").name, Standing.NOT_WORSE, text, self.test)
 
     def promises(self) -> Iterator[tuple[Row, Finding]]:
         """Yield each promise that is broken after the change. Times need one clock rate."""
@@ -241,7 +249,8 @@ class _Both:
         if most and reading.finding.is_of(*STALLS) and all(map(_has_thrashed, self.before)):
             standing, needed = Standing.UNKNOWN, 0
             text = f"{sentence(reading.finding)}; {THRASHES}"
-        return self._row(promise, standing, text, needed), reading.finding
+        row = self._row(promise, standing, text, needed)
+        return replace(row, rule=reading.finding.rule), reading.finding
 
     def replicas(self) -> Iterator[Row]:
         """Yield that the replicas of an own VM differ, if they were equal in each earlier run."""

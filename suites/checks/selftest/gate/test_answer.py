@@ -260,3 +260,12 @@ def test_a_cluster_that_recovers_on_neither_side_gives_no_answer():
     last = outcome_of("test_cut", [STUCK], [STUCK]).rows[-1]
     assert (last.standing, last.fix) == (Standing.UNKNOWN, "fix that failure first")
     assert not rank([STUCK], [PASSED])
+
+
+@pytest.mark.parametrize("after", [outage(46), outage(99), lost(1)])
+def test_no_row_calls_a_test_not_worse_that_passed_before_and_fails_now(after):
+    before = [judged(outage(44))]
+    assert Standing.NOT_WORSE not in {
+        row.standing for row in outcome_of("test_cut", before, [judged(after)]).rows
+    }
+    assert {row.standing for row in outcome_of("test_cut", before, before).rows} == {"not worse"}
