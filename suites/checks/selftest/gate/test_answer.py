@@ -70,7 +70,7 @@ def test_other_vms_in_the_same_roles_are_no_news(side):
 
 
 def test_one_close_miss_is_unknown_and_runs_again():
-    [row, _] = outcome_of("a", [judged(resync(69))], [judged(resync(71))]).rows
+    [row] = outcome_of("a", [judged(resync(69))], [judged(resync(71))]).rows
     assert (row.standing, row.may_be_chance) == (Standing.UNKNOWN, True)
 
 
@@ -108,8 +108,8 @@ def test_only_tests_with_a_valid_run_on_both_sides_count_for_an_error():
 
 
 def rows(before, after, test="failover/test_power.py::test_cut[shop-hard]"):
-    """Return the rows without the last, which is about the evidence."""
-    return outcome_of(test, before, after).rows[:-1]
+    """Return the rows but for that about the evidence."""
+    return [row for row in outcome_of(test, before, after).rows if not row.name.startswith("test:")]
 
 
 def phase(seconds):
