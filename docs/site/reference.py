@@ -15,6 +15,7 @@ from quorate.cli.help import GROUPS
 from quorate.cli.options import app
 from quorate.cli.run import load
 from quorate.judge.invariants.catalogue import CATALOGUE
+from quorate.judge.known_causes import TABLE
 from quorate.judge.limits import CLASSES, load as load_limits
 from quorate.paths import CHECKOUT, FIXTURES
 from quorate.plan.load import load as load_plan
@@ -90,6 +91,11 @@ def rules() -> Iterator[str]:
     """Rules and invariants"""
     yield "## Invariants of each test"
     yield "\n".join(f"- **{one.number}**: {one.sentence}" for one in CATALOGUE)
+    for verdict, title in (("fail", "Known causes with a fix"), ("limit", "Limits of the stack")):
+        yield f"## {title}"
+        label = "Fix" if verdict == "fail" else "What helps"
+        for cause in (cause for cause in TABLE if cause.verdict == verdict):
+            yield f"- `{cause.name}`: {cause.why}.{f' {label}: {cause.fix}' if cause.fix else ''}"
     for severity in SEVERITIES:
         yield f"## Rules of a check: {severity}"
         for rule in (rule for rule in RULES.values() if rule.severity == severity):

@@ -15,6 +15,7 @@ from quorate.judge.measures.clock import real_s
 from quorate.pytest_plugin.stash import CONFIRMS, RUN, about, folder_of
 from quorate.pytest_plugin.use import RECORDED
 from quorate.report import allure as export
+from quorate.runs.junit import tolerated
 from quorate.runs.test_file import suite_of
 
 SUFFIXES = {"image/svg+xml": "svg", "text/plain": "txt"}
@@ -44,6 +45,8 @@ class _Completer:
     def report_result(self, result: model2.TestResult) -> None:
         """Let the result span the whole test, and keep its place in the history by its id."""
         self._leave()
+        if (details := result.statusDetails) and tolerated(reason := _xfail_reason(details)):
+            details.message = reason
         test = about(self._item)
         result.titlePath = [suite_of(test.id)]
         if self._folder is None:
@@ -67,6 +70,10 @@ class _Completer:
     def _leave(self) -> None:
         if allure_commons.plugin_manager.is_registered(self):
             allure_commons.plugin_manager.unregister(self)
+
+
+def _xfail_reason(details: model2.StatusDetails) -> str:
+    return str(details.message).removeprefix("XFAIL ").partition("\n")[0]
 
 
 def _tells(fixture: model2.ExecutableItem) -> bool:

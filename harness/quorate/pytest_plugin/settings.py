@@ -30,6 +30,7 @@ from quorate.target.inventory import load_inventory
 
 OF_REFERENCE = (FIXTURES / NAME).resolve()
 PLAN = pytest.StashKey[Plan]()
+RISKS = pytest.StashKey[list[Risk]]()
 SIDES = pytest.StashKey[Sides]()
 
 
@@ -133,13 +134,15 @@ def settings(config: pytest.Config) -> Settings:
 
 
 def risks_of(config: pytest.Config) -> list[Risk]:
-    """Return the accepted risks: of the project, beside the plan or inventory, of the reference.
+    """Return the accepted risks of this run. They are read with its plan, before a build."""
+    plan_of(config)
+    return config.stash[RISKS]
 
-    Raises:
-        InputError: a file has a mistake.
-    """
+
+def _read_risks(config: pytest.Config, plan: Plan) -> list[Risk]:
+    """Return those of the project, those beside the plan or the inventory, and the reference's."""
     options = settings(config)
-    is_reference = not (options.inventory or plan_of(config).twin)
+    is_reference = not (options.inventory or plan.twin)
     files = {*risk_files(home(config), options.inventory or options.plan_file)}
     files = files | {OF_REFERENCE} if is_reference else files - {OF_REFERENCE}
     return [risk for file in sorted(files) for risk in read_risks(file)]
@@ -153,6 +156,7 @@ def plan_of(config: pytest.Config) -> Plan:
     """
     if PLAN not in config.stash:
         try:
+            config.stash[RISKS] = _read_risks(config, sides(config).built)
             config.stash[PLAN] = sides(config).built
         except InputError as error:
             raise pytest.UsageError(str(error)) from None
@@ -187,7 +191,6 @@ def check(config: pytest.Config) -> None:
         options = settings(config)
         plan_of(config)
         check_objectives(options.objectives)
-        risks_of(config)
         if _given(config, "shard") or _given(config, "shard-by"):
             config.pluginmanager.register(Shard(config))
         _check_existing(config, options)

@@ -8,6 +8,7 @@ import pytest
 from quorate.errors import Exit
 from quorate.judge.verdict import judge_file
 from quorate.lab.state import State
+from quorate.record.events import FORMAT
 from quorate.runs.store import write_verdict
 
 from suites.checks.selftest.verdicts import store_record
@@ -32,7 +33,7 @@ def test(tmp_path):
         (b"null", "Input should be an object"),
         (b"[]", "Input should be an object"),
         (b"{}", "verdict: Field required"),
-        (b'{"verdict": 1}', "verdict: Input should be 'pass', 'fail' or 'invalid'"),
+        (b'{"verdict": 1}', "verdict: Input should be 'pass', 'fail', "),
         (b'{"verdict": NaN}', "verdict: Input should be"),
     ],
 )
@@ -90,7 +91,7 @@ def test_the_newest_run_is_named_if_a_folder_is_none(quorate, test, tmp_path):
 def test_a_record_of_another_version_is_not_judged_but_shown(quorate, test):
     """As `quorate report` shows it."""
     record = test / "timeline.jsonl"
-    record.write_text(record.read_text().replace('"format":9', '"format":2', 1))
+    record.write_text(record.read_text().replace(f'"format":{FORMAT}', '"format":2', 1))
     done = quorate("judge", test.parent)
     assert (done.code, done.err) == (Exit.OK, "")
     note = "as stored: the record was written by an older version (format 2)"

@@ -31,7 +31,7 @@ def gap(rule="limit", **more):
         ("fencing", TOTEM, 21, "limit.reads"),
         ("fencing", "nobody logs this", 25, "limit.reads"),
         ("fencing", "probe operation", 25, "limit.reads"),
-        ("fencing", "", 20, "pass"),
+        ("fencing", "", 20, "accepted"),
         ("fencing", "", 16, "limit.reads"),
         ("start", "Actions: ", 24, "limit"),
         ("start", "Actions: ", 16, "limit.reads"),

@@ -32,10 +32,11 @@ from quorate.record.finding import Finding
 from quorate.record.rules import ending, promises
 from quorate.record.timeline import Record
 from quorate.report.failure import state
-from quorate.risks.file import NAME, read_risks
+from quorate.risks.file import NAME, parse_risks, read_risks
 from quorate.risks.risk import Risk
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, running
+from suites.checks.selftest.manual import sample
 
 PLAN = load()
 ALPHA, BRAVO, ARBITER = PLAN.nodes["alpha"], PLAN.nodes["bravo"], PLAN.nodes["arbiter"]
@@ -276,6 +277,11 @@ def test_a_risk_counts_for_its_subject_within_its_bound_on_the_day_of_the_test(
     record = paused(risks=(accepted,), day=date(2001, 1, 2))
     found = breach_of(record, missed(record)[0])
     assert (found.verdict, found.risk, found.subject) == (verdict, words, "web,test_cut")
+
+
+def test_the_risk_of_the_manual():
+    risks = parse_risks(sample("accepted-risks"), NAME)
+    assert judge(paused(day=date(2030, 12, 31)), risks).verdict == "accepted"
 
 
 def test_no_risk_accepts_a_lost_write_or_a_vm_that_ran_twice():

@@ -46,7 +46,7 @@ def damaged(**changed):
         ("{}", "verdict: Field required"),
         ("[]", "Input should be an object"),
         ("null", "Input should be an object"),
-        (damaged(verdict="fine"), "verdict: Input should be 'pass', 'fail' or 'invalid'"),
+        (damaged(verdict="fine"), "verdict: Input should be 'pass', 'fail', "),
         (damaged(mood="good"), "mood: Extra inputs are not permitted"),
         (damaged(broken="I1"), "broken: Input should be a valid array"),
         (damaged(acknowledged={"web.redis": "3"}), "acknowledged.web.redis: Input should be"),
