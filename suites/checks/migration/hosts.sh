@@ -20,9 +20,10 @@ host() {
     virsh --quiet list
 }
 
-mkdir bin
+mkdir bin # Only a tunnel needs the real ssh.
 cat > bin/ssh <<END
 #!/bin/bash
+[[ \$* != *ExitOnForwardFailure* ]] || exec /usr/bin/ssh -F "$PWD/ssh_config" -vE "$PWD/ssh.log" "\$@"
 while [[ \$1 == -* ]]; do case \$1 in -[eolp]) shift 2 ;; *) shift ;; esac; done
 [ -e "$PWD/\$1.pid" ] || { echo "ssh: Could not resolve hostname \$1" >&2; exit 255; }
 exec nsenter --target "\$(< "$PWD/\$1.pid")" --mount --uts --wdns=/run bash -c "\${*:2}"
@@ -35,5 +36,12 @@ echo '127.0.0.1 localhost
 mount --bind hosts /etc/hosts
 ip link set lo up
 for name in old node; do unshare --mount --uts bash -ec "$(declare -f host); host $name" >&2; done
+ssh-keygen -q -t ed25519 -N '' -f key
+printf '%s\n' "IdentityFile $PWD/key" "UserKnownHostsFile $PWD/known_hosts" > ssh_config
+echo "old $(< key.pub)" > known_hosts
+printf '%s\n' "HostKey $PWD/key" "AuthorizedKeysFile $PWD/key.pub" 'StrictModes no' 'UsePAM yes' \
+    'ListenAddress old' > sshd_config
+bin/ssh old "mkdir /run/sshd; /usr/sbin/sshd -f '$PWD/sshd_config'"
+touch ssh.log
 echo ready
 cat

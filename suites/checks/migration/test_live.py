@@ -31,6 +31,33 @@ def test_only_the_target_is_written(hosts):
     assert "already" in hosts.follow("Migrate live")
 
 
+@pytest.mark.parametrize("option", ["--address node", "--address node --unencrypted"])
+def test_disk_and_memory_go_through_ssh_both_ways(hosts, option):
+    """Only `--unencrypted` sends them directly."""
+    (hosts.old / "web").write_bytes(DIRT)
+    hosts.start()
+    back = f"quorate-migrate back old web {IMAGES}/new {option.replace('node', 'old')}"
+    for command in (f"quorate-migrate live old web $TARGET {option}", back):
+        before = hosts.encrypted_bytes()
+        hosts.follow(command)
+        sent = hosts.encrypted_bytes() - before
+        assert sent == 0 if "unencrypted" in option else sent > len(DIRT) + 2**17  # the firmware
+    assert (hosts.old / "new").read_bytes() == DIRT
+
+
+def test_a_login_without_forwarding_is_refused(hosts):
+    """Nothing falls back to plain TCP."""
+    hosts.start()
+    keys = hosts.folder / "key.pub"
+    allowed = keys.read_text()
+    keys.write_text(f"no-port-forwarding {allowed}")
+    try:
+        assert "--unencrypted" in hosts.refusal("Migrate live")
+        assert "--unencrypted" in hosts.refusal("quorate-migrate live old web $TARGET --dry-run")
+    finally:
+        keys.write_text(allowed)
+
+
 def test_each_disk_needs_a_target(hosts):
     """The node has a disk at the path of the VM's second one."""
     (hosts.old / "data").write_bytes(WRITTEN)

@@ -125,6 +125,57 @@ def test_catch_up_trusts_no_counter_that_began_anew(hosts, blind):
     assert "no untouched copy" in hosts.attempt(catch_up).stderr
 
 
+@pytest.fixture
+def stacked(hosts):
+    """Give lsblk a line for a device below `$SOURCE` or `$TARGET`, and drbdsetup its counter."""
+    real = "PATH=${PATH#*:} command"
+
+    def stack(variable, line, written=240):
+        device = hosts.variables[variable]
+        state = f"exists device name:web volume:0 minor:7 disk:UpToDate written:{written} x:0"
+        programs = {
+            "lsblk": f'{real} lsblk "$@" && case "$*" in *TRAN*{device}) echo {line} ;; esac',
+            "drbdsetup": f"echo {state}" if written else "exit 20",
+        }
+        for name, text in programs.items():
+            (hosts.folder / "bin" / name).write_text(f"#!/bin/bash\n{text}\n")
+            (hosts.folder / "bin" / name).chmod(0o755)
+
+    yield stack
+    for name in ("lsblk", "drbdsetup"):
+        (hosts.folder / "bin" / name).unlink()
+
+
+@pytest.mark.parametrize(
+    ("variable", "line", "written", "is_counted"),
+    [
+        ("TARGET", "drbd7 disk", 240, True),
+        ("SOURCE", "drbd7 disk", 240, True),
+        ("TARGET", "drbd7 disk", 0, False),
+        ("SOURCE", "sdb disk iscsi", 0, False),
+        ("SOURCE", "mpatha mpath", 0, False),
+        ("SOURCE", "rbd0 disk", 0, False),
+    ],
+)
+def test_catch_up_notices_a_write_of_another_host(
+    hosts, stacked, variable, line, written, is_counted
+):
+    """Such a write arrives below the device, whose own counters stay as they are."""
+    hosts.variables["SOURCE"] = hosts.device(DATA)
+    hosts.run("old", f"qemu-img create -f qcow2 -F raw -b $SOURCE {IMAGES}/top")
+    catch_up = f"quorate-disk --dry-run catch-up old:{IMAGES}/top $TARGET"
+    stacked(variable, line, written)
+    hosts.follow("Copy a disk")
+    unchanged = hosts.follow(catch_up)
+
+    with (hosts.node / f"device{int(variable == 'SOURCE')}").open("r+b") as below:
+        below.write(WRITTEN)
+    stacked(variable, line, 2 * written)
+
+    assert "no untouched copy" in hosts.attempt(catch_up).stderr
+    assert ("Comparing" not in unchanged) == is_counted
+
+
 def test_a_path_may_have_spaces(hosts):
     """The page quotes its variables."""
     (hosts.old / "web").rename(hosts.old / "my web")

@@ -1,6 +1,7 @@
 """Commands on the two hosts. `IMAGES` is another folder on each of them."""
 
 import os
+import re
 import subprocess
 from pathlib import Path
 
@@ -34,14 +35,13 @@ class Hosts:
         kinds = {"net": "net", "mount": "mnt", "pid": "pid_for_children"}
         self._enter = ["nsenter", *(f"--{k}=/proc/{pid}/ns/{v}" for k, v in kinds.items())]
         self._enter.append(folder / "bin/ssh")
-        self._devices = []
+        self._devices, self.folder = [], folder
         self.variables = {
             "PATH": f"{folder}/bin:{manual.SCRIPT.parent}:{os.environ['PATH']}",
             "CIB_file": str(self.cib),
             "VM": "web",
             "OLD": "old",
             "PEER": "old",
-            "HERE": "node",
             "SOURCE": f"{IMAGES}/web",
             "FORMAT": "raw",
             "TMPDIR": "/run",
@@ -113,6 +113,11 @@ class Hosts:
     def power_off(self):
         """Firmware ignores the request to shut down."""
         self.run("old", "virsh destroy web")
+
+    def encrypted_bytes(self):
+        """Return how much the real ssh has sent and received so far."""
+        log = (self.folder / "ssh.log").read_text()
+        return sum(int(a) + int(b) for a, b in re.findall(r"sent (\d+), received (\d+)", log))
 
     def starts_at_boot(self):
         return "web" in self.run("old", "virsh list --all --autostart")

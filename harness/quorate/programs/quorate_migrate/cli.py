@@ -28,19 +28,23 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "targets": {"nargs": "+", "help": "where the disk goes; for several, vda=PATH vdb=PATH"},
     "target": {"type": word, "help": "the device with the copy"},
     "peers": {"nargs": "+", "type": host, "help": "the other data nodes"},
-    "--address": {"default": "", "help": "the receiving host, as the sending one reaches it"},
+    "--address": {"default": "", "help": "for --unencrypted: the address of the receiving host"},
+    "--unencrypted": {
+        "action": "store_true",
+        "help": "send disk and memory past SSH, to TCP 49152+",
+    },
     "--shut-down": {"action": "store_true", "help": "also shut the VM down, and finish the copy"},
     "--dry-run": {"action": "store_true", "help": "check all, and change nothing"},
 }
 COMMANDS: dict[str, tuple[Callable[..., None], str]] = {
-    "live": (live.live, "host vm targets --address"),
+    "live": (live.live, "host vm targets --unencrypted --address"),
     "copy": (offline.copy, "host vm targets --shut-down"),
     "copy-ahead": (offline.copy_ahead, "host vm targets --shut-down"),
     "shut-down": (offline.stop, "host vm"),
     "catch-up": (offline.catch_up, "host vm targets"),
     "adapt-physical": (adapt.physical, "target"),
     "adapt-xen": (adapt.xen, "vm target peers"),
-    "back": (live.back, "host vm targets --address"),
+    "back": (live.back, "host vm targets --unencrypted --address"),
     "remove": (pacemaker.remove, "vm"),
 }
 

@@ -11,11 +11,14 @@ from xml.etree.ElementTree import SubElement, tostring
 from . import pacemaker
 from .definition import Disk, Vm
 from .hosts import HERE, Failure, Host, Refusal, fields, quorate_disk
+from .route import route
 
 ABORT_S = 60
 
 
-def live(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -> None:
+def live(
+    host: Host, vm: str, targets: list[str], address: str, unencrypted: bool, dry_run: bool
+) -> None:
     """Migrate a running VM to this node."""
     if _has_arrived(vm, host, HERE, targets):
         if not dry_run and vm in host.virsh("list", "--all", "--name").splitlines():
@@ -25,11 +28,14 @@ def live(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -
     disks = _plan(domain, targets, HERE)
     for disk in disks:
         quorate_disk("require-empty", disk.target, str(_size(domain, disk)))
-    if not dry_run:
-        _migrate(domain, disks, HERE, address)
+    with route(host, HERE, address, unencrypted) as options:
+        if not dry_run:
+            _migrate(domain, disks, HERE, options)
 
 
-def back(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -> None:
+def back(
+    host: Host, vm: str, targets: list[str], address: str, unencrypted: bool, dry_run: bool
+) -> None:
     """Migrate a running VM from this node to a host outside the cluster."""
     if _has_arrived(vm, HERE, host, targets):
         return
@@ -43,17 +49,18 @@ def back(host: Host, vm: str, targets: list[str], address: str, dry_run: bool) -
             quorate_disk("require-empty", host.place(disk.target), str(_size(domain, disk)))
         elif folder.is_relative_to("/dev") or not host.succeeds("test", "-d", str(folder)):
             raise Refusal(f"{host} has no {disk.target}; make the volume or its folder first")
-    if dry_run:
-        return
-    for disk in new:
-        make = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
-        host.run("sh", "-c", make, "-", str(_size(domain, disk)), disk.target)
-    try:
-        pacemaker.begin_maintenance(resource)
-        _migrate(domain, disks, host, address or host.name.rpartition("@")[2])
-    finally:
-        if HERE.runs(vm):
-            pacemaker.restore_maintenance(resource)
+    with route(host, host, address, unencrypted) as options:
+        if dry_run:
+            return
+        for disk in new:
+            make = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
+            host.run("sh", "-c", make, "-", str(_size(domain, disk)), disk.target)
+        try:
+            pacemaker.begin_maintenance(resource)
+            _migrate(domain, disks, host, options)
+        finally:
+            if HERE.runs(vm):
+                pacemaker.restore_maintenance(resource)
 
 
 def _has_arrived(vm: str, origin: Host, destination: Host, targets: list[str]) -> bool:
@@ -123,14 +130,12 @@ def _point_to_target(disk: Disk, size: int, destination: Host) -> None:
         SubElement(slices, "slice", type="storage", offset="0", size=str(size))
 
 
-def _migrate(domain: Vm, disks: list[Disk], destination: Host, address: str) -> None:
+def _migrate(domain: Vm, disks: list[Disk], destination: Host, options: list[str]) -> None:
     for disk in disks:
         _point_to_target(disk, _size(domain, disk), destination)
     command = ["virsh", "--connect", domain.host.uri, "migrate", "--live", "--verbose"]
     command += ["--copy-storage-all", "--migrate-disks", ",".join(disk.name for disk in disks)]
-    command += ["--domain", domain.name, "--desturi", destination.uri]
-    if address:
-        command += ["--migrateuri", f"tcp://[{address}]" if ":" in address else f"tcp://{address}"]
+    command += ["--domain", domain.name, "--desturi", destination.uri, *options]
     with NamedTemporaryFile(buffering=0) as file:
         file.write(tostring(domain.xml))
         if destination != HERE:
