@@ -59,7 +59,7 @@ def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) ->
     Raises:
         InputError: the cluster has other nodes, or a service is unknown or a clone.
     """
-    if wrong := [*other_nodes(inventory.addresses, site.nodes, "the cluster")]:
+    if wrong := [*other_nodes(inventory.addresses, site.nodes)]:
         raise InputError(first_of(wrong))
     found = topology_of(site, {name: one.host for name, one in inventory.services.items()})
     for name in inventory.services if inventory.allow else ():

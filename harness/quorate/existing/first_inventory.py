@@ -36,8 +36,8 @@ def ask(login: str, ssh_config: Path | None = None) -> str:
     user, _, host = login.rpartition("@")
     if not re.fullmatch(HOST, host) or (user and not re.fullmatch(USER, user)):
         raise InputError("name a node as HOST or USER@HOST")
-    given = Inventory(None, {host: host}, user, ssh_config, is_former=False)
-    shell, node = UserSsh(given, Path()), Node(role=Role.DATA).named(host)
+    given = Inventory(None, {host: host}, user, ssh_config)
+    shell, node = UserSsh(given), Node(role=Role.DATA).named(host)
     try:
         name, site = read_node(shell, node)
     finally:
@@ -54,7 +54,7 @@ def _read_interfaces_and_sockets(
     inventory: Inventory, site: Site
 ) -> tuple[dict[str, str], list[Sockets]]:
     """Return virsh's interfaces of each VM, and the sockets of each node that takes the login."""
-    shell, interfaces = UserSsh(inventory, Path()), {vm.id: "" for vm in site.guests}
+    shell, interfaces = UserSsh(inventory), {vm.id: "" for vm in site.guests}
 
     def of_node(node: Node) -> Sockets:
         with suppress(Unreachable):  # the first test says why

@@ -16,12 +16,12 @@ from quorate.plan.plan import Acceleration, Plan
 from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
 from quorate.progress import reporter
-from quorate.record.status import Fencing, Pacemaker
+from quorate.record.status import Pacemaker
 from quorate.site.read.cib import Resource
 from quorate.site.secrets import masked
 from quorate.target.inventory import Inventory
 from quorate.target.shell import Unreachable
-from quorate.target.target import Baseline, Capability, Job, Needs, Power, Unsupported
+from quorate.target.target import Capability, Job, Needs, Unsupported
 from quorate.target.user_ssh import UserSsh
 
 PATIENCE = {"patience_s": 1000, "rejoin_patience_s": 1800}
@@ -50,80 +50,15 @@ class AsFound:
         raise LabError(f"{name}: an existing cluster cannot be saved")
 
 
-class OwnCluster:
-    """A `Target` that offers SSH alone. An inventory of 0.2.0 leaves its description to a plan.
+class ExistingCluster:
+    """A `Target` with the topology that its nodes report. It offers SSH and their fence devices.
 
     Raises:
-        Unsupported: from `power`, `links`, `baseline`, `host` and `run_later`.
+        Unsupported: from `links`, `host` and `run_later`.
     """
 
-    capabilities = Needs()
-    accel = Acceleration.KVM
-    """Its nodes are assumed not to be emulated."""
-    gone = None
-    found: Topology | None = None
-    """What the files say of a cluster that a plan describes, once they have been read."""
-
-    def __init__(self, plan: Plan, inventory: Inventory, folder: Path) -> None:
-        """`folder` holds the harness's files about the cluster."""
-        self.plan = plan
-        self.folder = folder
-        self.shell = UserSsh(inventory, folder)
-        self.inventory = inventory
-        self.earlier_fencings: frozenset[Fencing] = frozenset()
-
-    @property
-    def topology(self) -> Topology:
-        """See `Target.topology`."""
-        return self.plan.topology.with_settings(self.found) if self.found else self.plan.topology
-
-    @property
-    def timings(self) -> Timings:
-        """See `Target.timings`."""
-        return self.plan.timings_with(self.accel)
-
-    @property
-    def power(self) -> Power:
-        """See `Target.power`."""
-        raise _lacking(Capability.POWER)
-
-    @property
-    def links(self) -> NoReturn:
-        """See `Target.links`."""
-        raise _lacking(Capability.LINKS)
-
-    @property
-    def baseline(self) -> Baseline:
-        """See `Target.baseline`."""
-        raise _lacking(Capability.BASELINE)
-
-    @property
-    def host(self) -> NoReturn:
-        """See `Target.host`."""
-        raise _lacking(Capability.HOST)
-
-    def is_off(self, node: Node) -> bool:
-        """See `Target.is_off`. Always False: the power is not known, so each node is asked."""
-        del node
-        return False
-
-    def redact(self, text: bytes) -> bytes:
-        """See `Target.redact`. It masks what `quorate collect` does."""
-        plain = text.decode(errors="replace")
-        if '"__CURSOR"' in plain:  # the journal must stay JSON
-            return JSON_TEXT.sub(_masked_json, plain).encode()
-        return masked(plain).encode()
-
-    def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
-        """See `Target.run_later`."""
-        del after
-        raise Unsupported(f"`quorate {command[0]}` cannot run later for a cluster of your own")
-
-
-class ExistingCluster(OwnCluster):
-    """A `Target` with the topology that its nodes report."""
-
     capabilities = Needs({Capability.POWER, Capability.BASELINE})
+    gone = None
 
     def __init__(
         self, plan: Plan, inventory: Inventory, folder: Path, accel: Acceleration = Acceleration.KVM
@@ -134,8 +69,8 @@ class ExistingCluster(OwnCluster):
             LabError: a node cannot be read.
             InputError: the inventory does not fit the cluster.
         """
-        super().__init__(plan, inventory, folder)
-        self.accel = accel
+        self.inventory, self.folder, self.accel = inventory, folder, accel
+        self.shell = UserSsh(inventory)
         self.may_cut: set[str] = set()
         """The nodes for which a timer runs that switches them on."""
         self._baseline, self._given_up = AsFound(), set[str]()
@@ -155,9 +90,14 @@ class ExistingCluster(OwnCluster):
         self.earlier_fencings = frozenset(one for view in views for one in view.fencings)
 
     @property
+    def topology(self) -> Topology:
+        """See `Target.topology`."""
+        return self.plan.topology
+
+    @property
     def timings(self) -> Timings:
         """See `Target.timings`."""
-        timings = super().timings
+        timings = self.plan.timings_with(self.accel)
         if self.accel is Acceleration.TCG:
             return timings
         stop_s = max((one.timeout_s("stop") for one in self.site.resources), default=0)
@@ -173,6 +113,16 @@ class ExistingCluster(OwnCluster):
     def baseline(self) -> AsFound:
         """See `Target.baseline`."""
         return self._baseline
+
+    @property
+    def links(self) -> NoReturn:
+        """See `Target.links`."""
+        raise _lacking(Capability.LINKS)
+
+    @property
+    def host(self) -> NoReturn:
+        """See `Target.host`."""
+        raise _lacking(Capability.HOST)
 
     @property
     def link_ids(self) -> list[int]:
@@ -207,6 +157,18 @@ class ExistingCluster(OwnCluster):
         """See `Target.is_off`."""
         return node.name in self._given_up
 
+    def redact(self, text: bytes) -> bytes:
+        """See `Target.redact`. It masks what `quorate collect` does."""
+        plain = text.decode(errors="replace")
+        if '"__CURSOR"' in plain:  # the journal must stay JSON
+            return JSON_TEXT.sub(_masked_json, plain).encode()
+        return masked(plain).encode()
+
+    def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
+        """See `Target.run_later`."""
+        del after
+        raise Unsupported(f"`quorate {command[0]}` cannot run later for a cluster of your own")
+
     def unhealed(self) -> list[str]:
         """Return the votes, links and replicas that are missing now."""
         try:
@@ -222,7 +184,9 @@ def top_of(resource: Resource) -> str:
 
 
 def _lacking(capability: Capability) -> Unsupported:
-    return Unsupported(f"this needs {capability}; a cluster of your own offers SSH alone")
+    return Unsupported(
+        f"this needs {capability}; your own cluster offers only SSH and fencing"
+    )
 
 
 def _masked_json(found: re.Match[str]) -> str:

@@ -14,7 +14,7 @@ from quorate.existing.faults import Allowable, Fence
 from quorate.existing.guard import Guard
 from quorate.existing.observers import observers_of
 from quorate.existing.scenarios import aimed, cut
-from quorate.existing.target import ExistingCluster, OwnCluster
+from quorate.existing.target import ExistingCluster
 from quorate.existing.waits import WatchedCluster
 from quorate.faults.inject import Injector
 from quorate.judge import limits
@@ -32,7 +32,7 @@ from quorate.target.inventory import load_inventory
 from quorate.target.target import Target
 from quorate.trial.trial import Trial
 
-CLUSTER = pytest.StashKey[OwnCluster]()
+CLUSTER = pytest.StashKey[ExistingCluster]()
 GUARD = pytest.StashKey[Guard]()
 MARK = "allowed_as"
 
@@ -54,14 +54,12 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         raise pytest.UsageError(f"--cluster-name {name}: the inventory leads to the cluster {own}")
 
 
-def _cluster(config: pytest.Config) -> OwnCluster:
+def _cluster(config: pytest.Config) -> ExistingCluster:
     options, plan = settings(config), plan_of(config)
     assert options.inventory
     inventory = load_inventory(options.inventory)
     for line in probes.warnings(inventory.services):
         reporter.say(f"warning: {line}")
-    if inventory.is_of(plan):
-        return OwnCluster(plan, inventory, options.state.folder)
     accel = Acceleration.KVM
     if options.accel == Acceleration.TCG:  # its nodes are emulated, and may have slow clocks
         lab_time.run_at(plan.clock_rate)
@@ -83,8 +81,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Make a test for each link of Corosync, and a move for each further node."""
     cluster, mark = metafunc.config.stash[CLUSTER], metafunc.definition.get_closest_marker(MARK)
     if mark and "link" in metafunc.fixturenames:
-        links = cluster.link_ids if isinstance(cluster, ExistingCluster) else []
-        metafunc.parametrize("link", links or [0], ids="link{}".format)
+        metafunc.parametrize("link", cluster.link_ids or [0], ids="link{}".format)
     if mark and "nth_move" in metafunc.fixturenames:
         later = range(2, len(cluster.topology.nodes))
         moves = [pytest.param(number, id=f"move{number}") for number in later]
@@ -135,17 +132,14 @@ def pytest_unconfigure(config: pytest.Config) -> Generator[None, None, None]:
 
 
 @pytest.fixture(scope="session")
-def own_cluster(pytestconfig: pytest.Config) -> OwnCluster:
+def own_cluster(pytestconfig: pytest.Config) -> ExistingCluster:
     """The existing cluster that the inventory names."""
     cluster = pytestconfig.stash[CLUSTER]
     if wrong := [*probes.mistakes(cluster.inventory.services)]:
         pytest.exit(f"{settings(pytestconfig).inventory}: {first_of(wrong)}", Exit.USAGE)
     milestones.facts |= {"profile": cluster.accel, "clock_rate": f"{lab_time.lab_s(1):g}"}
-    milestones.facts["existing"] = (
-        cluster.topology.name if isinstance(cluster, ExistingCluster) else ""
-    )
-    if isinstance(cluster, ExistingCluster):
-        pytestconfig.stash[GUARD] = _guard(cluster, pytestconfig)
+    milestones.facts["existing"] = cluster.topology.name
+    pytestconfig.stash[GUARD] = _guard(cluster, pytestconfig)
     return cluster
 
 
@@ -171,11 +165,10 @@ def _guard(target: ExistingCluster, config: pytest.Config) -> Guard:
 @pytest.fixture
 def fault_guard(living_cluster: Target, request: pytest.FixtureRequest) -> Iterator[Guard]:
     """Skips each test that would change the cluster, unless the inventory allows its fault."""
+    del living_cluster
     mark, config = request.node.get_closest_marker(MARK), request.config
     if mark is None:
         raise Unsupported("the test is for the lab; suites/smoke is for an existing cluster")
-    if not isinstance(living_cluster, ExistingCluster):
-        raise Unsupported("the inventory allows no fault; add `services` and `allow`")
     guard = config.stash[GUARD]
     guard.require_allowed(*mark.args)
     if not _is_dry(config):

@@ -135,7 +135,7 @@ MARKS = (
     "release_upgrade: takes each node from Debian 12 to 13; a night plans its time for that",
     "allowed_as(name): injects that fault into an existing cluster, if its inventory allows it",
     "lab_only: is left out with --inventory",
-    "as_planned: is left out for an existing cluster that the plan does not describe",
+    "as_planned: compares the installation with the plan, so it is left out with --inventory",
     "power: a fault of power or of a whole machine",
     "network: a fault of links and packets",
     "storage: a fault of disks, file systems and replicas",

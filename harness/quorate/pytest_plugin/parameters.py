@@ -5,7 +5,6 @@ import pytest
 from quorate.plan.plan import GuestPlan
 from quorate.pytest_plugin.settings import plan_of, settings
 from quorate.runs.request import CHOSEN
-from quorate.target.inventory import load_inventory
 
 REPEATS = pytest.StashKey[int]()
 
@@ -45,9 +44,7 @@ def is_usual(item: pytest.Item) -> bool:
 
 def for_other_clusters(config: pytest.Config, items: set[pytest.Item]) -> set[pytest.Item]:
     """Return the tests that cannot run on this run's cluster."""
-    options = settings(config)
-    if not options.inventory:
+    if not settings(config).inventory:
         return {item for item in items if "allowed_fault" in getattr(item, "fixturenames", ())}
-    planned = load_inventory(options.inventory).is_of(options.read_plan())
-    marks = ["lab_only"] if planned else ["lab_only", "as_planned"]
+    marks = ("lab_only", "as_planned")
     return {item for item in items if any(map(item.get_closest_marker, marks))}

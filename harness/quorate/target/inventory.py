@@ -22,7 +22,6 @@ from quorate.errors import InputError
 from quorate.plan.elements import RESTART_S as RESTART_S
 from quorate.plan.mistakes import cut, first_of
 from quorate.plan.plain_yaml import NotPlain, read_text
-from quorate.plan.plan import Plan
 from quorate.plan.probed import HOST as HOST, Probed as Probed
 from quorate.plan.strict_yaml import StrictModel, read
 
@@ -76,19 +75,10 @@ class Inventory:
     """Time that the slowest service takes to stop and to start."""
     revert_after_s: int = REVERT_AFTER_S
     """Time without a sign of Quorate after which a node reverts a fault and ends its observers."""
-    is_former: bool = True
-    """Whether it has only `key` and `nodes`, as in version 0.2.0."""
-
-    def is_of(self, plan: Plan) -> bool:
-        """Return whether it leaves the description of the cluster to that plan.
-
-        The address of the user's own VM is that of production, so only a lab may use its plan.
-        """
-        return self.is_former and not plan.own_vm and self.addresses.keys() == plan.nodes.keys()
 
 
-def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
-    """Read an inventory. Paths are relative to its folder. With a plan, it must name its nodes.
+def load_inventory(file: Path) -> Inventory:
+    """Read an inventory. Paths are relative to its folder.
 
     Raises:
         InputError: names the file and all mistakes, each with the key and what to write instead.
@@ -102,7 +92,6 @@ def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
         if files[key] is None
     ]
     wrong += _mistakes(content)
-    wrong += other_nodes(content.nodes, [*plan.nodes], "the plan") if plan else ()
     if wrong:
         raise InputError(f"{file}: {first_of(wrong)}")
     return Inventory(
@@ -114,7 +103,6 @@ def load_inventory(file: Path, plan: Plan | None = None) -> Inventory:
         allow=tuple(content.allow),
         restart_s=content.restart_s,
         revert_after_s=content.revert_after_s,
-        is_former=content.model_fields_set == {"key", "nodes"},
     )
 
 
@@ -128,11 +116,11 @@ def _read(file: Path) -> _File:
     return read(file, _File)
 
 
-def other_nodes(hosts: Mapping[str, str], nodes: list[str], whose: str) -> Iterator[str]:
+def other_nodes(hosts: Mapping[str, str], nodes: list[str]) -> Iterator[str]:
     """Yield a line for each node that is missing in an inventory, or is unknown."""
     for name in dict.fromkeys((*nodes, *hosts)):
         if (name in hosts) != (name in nodes):
-            wrong = "missing" if name in nodes else f"no node of {whose}"
+            wrong = "missing" if name in nodes else "no node of the cluster"
             yield f"nodes.{cut(name)}: {wrong}; write an address for each of {', '.join(nodes)}"
 
 

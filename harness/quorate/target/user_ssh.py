@@ -14,7 +14,7 @@ import weakref
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from datetime import timedelta
-from pathlib import Path, PurePosixPath
+from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from quorate import lab_time
@@ -40,7 +40,7 @@ LOGIN = f"sh -c 'echo {BEGIN}; id -u; exec cat'"
 """Keeps the connection open until its input ends, so that none outlives a killed Quorate."""
 OPTIONS = (
     *("BatchMode=yes", "ControlPersist=no", "ClearAllForwardings=yes", "RemoteCommand=none"),
-    *("UpdateHostKeys=no", "LogLevel=ERROR", "ServerAliveCountMax=3"),
+    *("StrictHostKeyChecking=yes", "UpdateHostKeys=no", "LogLevel=ERROR", "ServerAliveCountMax=3"),
 )
 KEEPALIVE = timedelta(seconds=3)
 ADVICE = {
@@ -105,9 +105,8 @@ class _Connection(NamedTuple):
 class UserSsh(BaseShell):
     """A `Shell` with one connection to each node. A user other than root needs sudo."""
 
-    def __init__(self, inventory: Inventory, folder: Path) -> None:
+    def __init__(self, inventory: Inventory) -> None:
         self._inventory = inventory
-        self._folder = folder
         self._connections: dict[str, _Connection] = {}
         self._without_root: set[str] = set()
         self._locks = {name: threading.Lock() for name in inventory.addresses}
@@ -210,7 +209,7 @@ class UserSsh(BaseShell):
         if not shutil.which("ssh"):
             raise LabError("ssh is not installed; type: sudo apt-get install openssh-client")
         shared = ["ssh", "-T", "-S", f"{self._sockets}/{uuid.uuid4().hex[:8]}"]
-        options = [f"-o{one}" for one in (*OPTIONS, *_timeouts(), *self._host_keys(node))]
+        options = [f"-o{one}" for one in (*OPTIONS, *_timeouts())]
         if self._inventory.key:  # sshd hangs up after six keys of an agent
             options.append("-oIdentitiesOnly=yes")
         master = Session([*shared, "-M", *options, *self.login(node)[1:], LOGIN])
@@ -226,20 +225,6 @@ class UserSsh(BaseShell):
         shell = f"sudo -n {BASH}" if node in self._without_root else BASH
         # Without its master, ssh would connect by itself.
         return _Connection(master, [*shared, "-F/dev/null", "-oProxyCommand=false", "node", shell])
-
-    def _host_keys(self, node: str) -> list[str]:
-        """An inventory of 0.2.0 may name unknown hosts. Their first keys go to our own file."""
-        strict = ["StrictHostKeyChecking=yes"]
-        if not self._inventory.is_former:
-            return strict
-        query = ["ssh", "-G", *self.login(node)[1:]]
-        lines = subprocess.run(query, capture_output=True, text=True, check=False).stdout
-        config = dict(line.partition(" ")[::2] for line in lines.splitlines())
-        if config.get("stricthostkeychecking") == "true":
-            return strict
-        self._folder.mkdir(parents=True, exist_ok=True)
-        files = f'"{self._folder}/known_hosts" {config.get("userknownhostsfile", "")}'
-        return ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={files}"]
 
 
 def _timeouts() -> Iterator[str]:

@@ -133,13 +133,13 @@ INVENTORY = {"key": "key", "nodes": {"alpha": "192.0.2.1", "bravo": "b.example",
 
 @thorough
 @given(raw=mutated(INVENTORY))
-def test_a_mutated_inventory_is_refused_or_names_each_node(plan, folder, raw):
+def test_a_mutated_inventory_is_refused_or_names_a_node(folder, raw):
     (folder / "key").touch()
     file = folder / "site.yml"
     file.write_text(as_yaml(raw))
-    inventory = accepted(lambda: load_inventory(file, plan))
+    inventory = accepted(lambda: load_inventory(file))
     if inventory is not None:
-        assert inventory.addresses.keys() == plan.nodes.keys()
+        assert inventory.addresses
         assert inventory.key is None or inventory.key.is_file()
 
 

@@ -1,5 +1,6 @@
-import socket
 from contextlib import ExitStack
+from socketserver import BaseRequestHandler, TCPServer
+from threading import Thread
 
 import pytest
 from quorate.existing.target import ExistingCluster
@@ -46,8 +47,8 @@ def alpha(plan):
 
 
 @pytest.fixture
-def ssh(nodes, tmp_path):
-    shell = UserSsh(load_inventory(nodes.inventory()), tmp_path / "lab")
+def ssh(nodes):
+    shell = UserSsh(load_inventory(nodes.inventory()))
     yield shell
     shell.close()
 
@@ -55,9 +56,11 @@ def ssh(nodes, tmp_path):
 @pytest.fixture
 def allowing():
     """The keys of an inventory with one service and all faults."""
-    with socket.create_server(("127.0.0.1", 0), backlog=1000) as server:
-        probe = f"tcp://localhost:{server.getsockname()[1]}"
+    with TCPServer(("127.0.0.1", 0), BaseRequestHandler) as server:
+        Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        probe = f"tcp://localhost:{server.server_address[1]}"
         yield {"services": {"web": {"probe": probe}}, "allow": [*FAULTS]}
+        server.shutdown()
 
 
 @pytest.fixture

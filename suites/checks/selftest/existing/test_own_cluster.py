@@ -3,10 +3,10 @@
 from datetime import timedelta
 
 import pytest
-from quorate.existing.target import OwnCluster
-from quorate.target.inventory import Inventory, load_inventory
-from quorate.target.target import Capability, Target, Unsupported, require
+from quorate.target.inventory import load_inventory
+from quorate.target.target import Unsupported
 
+pytestmark = pytest.mark.programs
 NODES = """
   alpha: 192.0.2.11
   bravo: bravo.example.net
@@ -20,34 +20,23 @@ def file(tmp_path):
     return tmp_path / "inventory.yml"
 
 
-def test_an_inventory_names_the_key_and_each_node(file, plan):
+def test_an_inventory_names_the_key_and_each_node(file):
     """A relative key lies beside the inventory."""
     file.write_text(f"key: key\nnodes:{NODES}")
-    inventory = load_inventory(file, plan)
+    inventory = load_inventory(file)
     assert inventory.key == file.parent / "key"
     assert inventory.addresses["bravo"] == "bravo.example.net"
 
 
 @pytest.fixture
-def cluster(plan, tmp_path):
-    inventory = Inventory(tmp_path / "key", {"alpha": "192.0.2.11"})
-    return OwnCluster(plan, inventory, tmp_path)
-
-
-def test_it_is_a_target_that_offers_ssh_alone(cluster, plan):
-    target: Target = cluster
-    with pytest.raises(Unsupported, match=r"^a test needs power; this target offers SSH alone$"):
-        require(target, {Capability.POWER}, "a test")
-    assert target.gone is None
-    assert target.timings == plan.timings.kvm
+def cluster(connect):
+    return connect()
 
 
 @pytest.mark.parametrize(
     ("ask", "what"),
     [
-        (lambda target: target.power, "power"),
         (lambda target: target.links, "links"),
-        (lambda target: target.baseline, "baseline"),
         (lambda target: target.host, "host"),
         (lambda target: target.run_later(("expire",), after=timedelta()), "quorate expire"),
     ],

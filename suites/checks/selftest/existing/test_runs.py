@@ -4,7 +4,7 @@ import pytest
 from quorate.errors import Invalid
 from quorate.paths import CHECKOUT
 from quorate.pytest_plugin import existing
-from quorate.target.inventory import FAULTS, Inventory
+from quorate.target.inventory import FAULTS
 
 from suites.checks.selftest.bad_inputs.conftest import OPTIONS
 
@@ -70,11 +70,9 @@ def test_an_invalid_test_ends_the_run_too_and_is_not_repeated(run, monkeypatch):
     assert (result.parseoutcomes(), result.ret) == ({"errors": 1}, 10)
 
 
-def test_an_inventory_of_0_2_0_keeps_the_plan_and_gets_no_fault(run, nodes, monkeypatch):
-    monkeypatch.setattr(Inventory, "is_of", lambda *_: True)  # the nodes are not on port 22
-    monkeypatch.setattr("quorate.cluster.configuration.QUERY", "cat collected")
-    result = run("smoke", "-k", "online or be_moved or is_settled", services={}, allow=[])
-    result.assert_outcomes(passed=2, skipped=2)
+def test_an_inventory_without_services_is_read_and_gets_no_fault(run, nodes):
+    result = run("smoke", "-k", "online or hits_its_node", NAMED, services={}, allow=[])
+    assert result.parseoutcomes().keys() == {"passed", "skipped", "deselected"}
     assert nodes.changes == []
 
 

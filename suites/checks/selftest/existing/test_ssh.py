@@ -27,7 +27,7 @@ from quorate.plan.elements import Node
 from quorate.target.inventory import load_inventory
 from quorate.target.user_ssh import UserSsh
 file, node = pathlib.Path(sys.argv[1]), Node(role="data").named("alpha")
-shell, timer.FOLDER = UserSsh(load_inventory(file), file.parent), str(file.parent)
+shell, timer.FOLDER = UserSsh(load_inventory(file)), str(file.parent)
 print(shell._sockets, flush=True)
 timer.NodeTimer(shell, node, "touch reverted", after_s=3).arm()
 os.kill(os.getpid(), 9)
@@ -78,23 +78,19 @@ def test_the_key_may_be_in_the_agent_alone(ssh, alpha, nodes):
             agent.terminate()
 
 
-@pytest.mark.parametrize("is_former", [False, True])
-def test_a_changed_host_key_is_refused_whatever_the_config_says(alpha, nodes, is_former):
+def test_a_changed_host_key_is_refused_whatever_the_config_says(ssh, alpha, nodes):
     change_host_key(nodes)
     nodes.edit("ssh_config", "HostName", "StrictHostKeyChecking no\nHostName")
-    inventory = replace(load_inventory(nodes.inventory()), is_former=is_former)
     with pytest.raises(Unreachable, match=r"^alpha: its host key has changed"):
-        UserSsh(inventory, nodes.state / "lab").run(alpha, "true")
+        ssh.run(alpha, "true")
 
 
-def test_only_an_inventory_of_0_2_0_may_name_an_unknown_host(ssh, alpha, nodes):
+@pytest.mark.parametrize("checking", ["no", "accept-new"])
+def test_an_unknown_host_key_is_refused_whatever_the_config_says(ssh, alpha, nodes, checking):
     (nodes.state / "known_hosts").write_text("")
+    nodes.edit("ssh_config", "HostName", f"StrictHostKeyChecking {checking}\nHostName")
     with pytest.raises(Unreachable, match="its host key is not known"):
         ssh.run(alpha, "true")
-    inventory = replace(load_inventory(nodes.inventory()), is_former=True)
-    with closing(UserSsh(inventory, nodes.state / "lab")) as former:
-        assert former.run(alpha, "true").ok
-    assert "ssh-ed25519" in (nodes.state / "lab/known_hosts").read_text()
     assert (nodes.state / "known_hosts").read_text() == ""
 
 
@@ -104,7 +100,7 @@ def test_a_key_that_others_can_read_is_refused(alpha, nodes):
     key.chmod(0o644)
     inventory = replace(load_inventory(nodes.inventory()), key=key)
     with pytest.raises(Unreachable, match="chmod it to 600"):
-        UserSsh(inventory, nodes.state).run(alpha, "true")
+        UserSsh(inventory).run(alpha, "true")
 
 
 def test_a_late_command_and_a_lost_connection_do_not_end_the_shell(ssh, alpha):

@@ -21,7 +21,6 @@ from quorate.plan.sizes import Sizes
 from quorate.services.catalogue import packaged_in, stores_of
 from quorate.site.check.check import clusters
 from quorate.site.twin.folder import derived_in
-from quorate.target.inventory import Inventory
 
 from suites.checks.selftest.manual import sample
 
@@ -111,11 +110,6 @@ def test_too_little_memory_names_a_size_that_fits(planned):
     with pytest.raises(InputError, match=r"guests\.shop\.memory_mib") as error:
         check_memory(planned(memory_mib=16384), 8192)
     check_memory(planned(memory_mib=int(str(error.value).split()[-3])), 8192)
-
-
-def test_no_real_cluster_is_described_by_its_plan(planned, plan):
-    inventory = Inventory(None, dict.fromkeys(plan.nodes, "127.0.0.1"))
-    assert (inventory.is_of(plan), inventory.is_of(planned())) == (True, False)
 
 
 @pytest.mark.parametrize("fault", [PanickedGuest, SlowResync, lambda *at: GuestStress(*at, "disk")])
