@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from quorate.existing.target import ExistingCluster, top_of
 from quorate.existing.ties import ordered_after, tied_to
 from quorate.plan.elements import Guest
+from quorate.plan.probed import probed_by
 from quorate.record.status import Pacemaker
 from quorate.site.fencing import levels as fencing
 from quorate.site.pacemaker import locations
@@ -54,6 +55,10 @@ class Coverage:
             resting = (n for n in locations.allowed(site, guest.resource) if n in standby)
             if nodes := [*self.unvisited(guest), *(f"{node} (in standby)" for node in resting)]:
                 yield f"{guest} on {' and '.join(nodes)}"
+        for name, sign in probed_by(
+            g for g in target.topology.guests.values() if not g.services
+        ).items():
+            yield f"whether {name} serves, since only its {sign} was probed"
         if unnamed := self._unnamed():
             yield f"{', '.join(unnamed)} (not in the inventory)"
         if faults := [name for name in FAULTS if name not in self.passed - self.refused]:

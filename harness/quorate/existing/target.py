@@ -184,9 +184,7 @@ def top_of(resource: Resource) -> str:
 
 
 def _lacking(capability: Capability) -> Unsupported:
-    return Unsupported(
-        f"this needs {capability}; your own cluster offers only SSH and fencing"
-    )
+    return Unsupported(f"this needs {capability}; your own cluster offers only SSH and fencing")
 
 
 def _masked_json(found: re.Match[str]) -> str:

@@ -1,4 +1,4 @@
-"""The limit in force for an outage of the user's own VM. An allowance covers only what was seen.
+"""The limit in force for an outage of a user's service. An allowance covers only what was seen.
 
 An objective states the most that it can allow, and which parts of that need evidence.
 """
@@ -8,10 +8,12 @@ from typing import NamedTuple, cast
 from quorate.judge.derived_limits import LONGEST_S, limit_at, limits_of
 from quorate.judge.measures.outage import SLOW_WRITE, writes
 from quorate.judge.measures.restart import restarts, slower_s
-from quorate.judge.measures.write_loss import stores_of
-from quorate.judge.waits import RESTARTED
+from quorate.judge.measures.write_loss import guest_of, stores_of
+from quorate.judge.waits import MOVED, RESTARTED
+from quorate.plan.elements import RESTART_S
 from quorate.record.events import OutageObjective
 from quorate.record.finding import Finding
+from quorate.record.observers import POWER_LOG
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
 
@@ -39,6 +41,16 @@ def allowed_restart_s(finding: Finding) -> float:
     return cast(float, finding.facts.get("restart_s", 0.0))
 
 
+def is_within_restart(record: Record, finding: Finding) -> bool:
+    """Return whether an outage exceeds its limit by no more than the unused `restart_s`."""
+    if not finding.is_of("limit.reads", "limit.writes"):
+        return False
+    guest = guest_of(finding.subject)
+    own = (with_restart(record, one) for one in record.of(OutageObjective) if one.guest == guest)
+    most_s = max([slower_s(record, guest), *(one.restart_s or 0.0 for one in own)])
+    return 0 < finding.excess_s <= most_s - allowed_restart_s(finding)
+
+
 def held_s(record: Record, guest: str, outage: Stretch) -> float:
     """Return for how long a VM's writes may have been held in an outage of its reads.
 
@@ -64,8 +76,12 @@ EMULATED_IN_FORMAT_8_S = {
 
 
 def with_restart(record: Record, objective: OutageObjective) -> OutageObjective:
-    """Return an objective with its `restart_s`, which format 8 added to a shipped limit unnamed."""
+    """Return an objective with its `restart_s`, which earlier formats added to a limit unnamed."""
     most_s, fault = slower_s(record, objective.guest), objective.name.removesuffix(".hit")
+    if objective.restart_s is None and fault in MOVED and not record.offers(POWER_LOG.name):
+        key = f"{objective.name}.{objective.service}.longest_s"  # of an inventory
+        if objective.longest_s == limit_at(limits_of(record.topology.timers, RESTART_S), key):
+            return objective.model_copy(update={"restart_s": RESTART_S})
     if objective.restart_s is not None or not most_s or fault not in RESTARTED:
         return objective
     key = f"{fault}.hit.writes.longest_s"

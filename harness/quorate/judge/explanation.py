@@ -10,13 +10,12 @@ from functools import partial
 from math import inf
 
 from quorate.judge import objectives
-from quorate.judge.allowances import allowed_restart_s
+from quorate.judge.allowances import is_within_restart
 from quorate.judge.beyond_load import is_beyond_load, setbacks_s
 from quorate.judge.breaches import needs_journals, tolerated_s
 from quorate.judge.doubts.load import CLIENT_STALL_S
 from quorate.judge.doubts.slowness import too_slow
 from quorate.judge.measures.defaults import throttled_s
-from quorate.judge.measures.restart import slower_s
 from quorate.judge.measures.slowness import slowness
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import is_dead_end
@@ -92,9 +91,8 @@ def _misdated(finding: Finding, doubts: Sequence[Doubt]) -> bool:
 
 
 def _restart_unseen(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
-    """Return whether an own VM's stop or boot may have made an outage too long, and was missed."""
-    left_s = slower_s(record, guest_of(finding.subject)) - allowed_restart_s(finding)
-    if not (finding.is_of("limit.reads", "limit.writes") and 0 < finding.excess_s <= left_s):
+    """Return whether a stop or a boot may have made an outage too long, and was missed."""
+    if not is_within_restart(record, finding):
         return False
     blind = (part for doubt in doubts if _meet(doubt, finding, 0.0) for part in doubt.blinds)
     return any(part.startswith(("journals", AGENT)) for part in blind)

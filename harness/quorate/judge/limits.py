@@ -1,7 +1,7 @@
 """The limits in objectives.yml, and the objectives that a test requires."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +16,7 @@ from quorate.judge.guest_limits import (
     FaultLimits,
     GuestObjective as GuestObjective,
 )
+from quorate.judge.waits import MOVED
 from quorate.plan.load import merge
 from quorate.plan.mistakes import first_of
 from quorate.plan.strict_yaml import StrictModel, checked, content
@@ -159,6 +160,23 @@ def load(
         one: _objectives_of(one, getattr(limits, one), unaffected, marked) for one in CLASSES
     }
     return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
+
+
+def with_seen_restarts(objectives: Objectives, timers: Timers, restart_s: int) -> Objectives:
+    """Return the `objectives` of real servers, in which `restart_s` excuses only what is seen.
+
+    A limit that the user has written stays whole.
+    """
+    bare, whole = limits_of(timers, 0), limits_of(timers, restart_s)
+    changed: dict[str, Any] = {}
+    for fault in MOVED:
+        of, allowances = getattr(objectives, fault), {}
+        for access in ("reads", "writes"):
+            key = f"{fault}.hit.{access}.longest_s"
+            if getattr(of.hit.limits, access).longest_s == limit_at(whole, key):
+                allowances[access] = {"restart_s": limit_at(whole, key) - limit_at(bare, key)}
+        changed[fault] = replace(of, hit=replace(of.hit, allowances=allowances))
+    return replace(objectives, **changed)
 
 
 def in_force(

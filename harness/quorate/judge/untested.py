@@ -66,6 +66,8 @@ def _unobserved(record: Record) -> Iterator[str]:
     for name, guest in record.topology.guests.items():
         if not _takes_writes(record, name):
             yield f"writes to {name}"
+            if sign := record.opened.probed_by.get(name):
+                yield f"whether {name} serves, since only its {sign} was probed"
         if guest.image:
             yield f"alarms on the console of {name}, and whether it rebooted in place"
             if guest.firmware == "uefi" and record.opened.acceleration == "tcg":

@@ -1,6 +1,7 @@
 """Compares volumes on qcow2 disks. What both take from the same base is not read."""
 
 import json
+import struct
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
@@ -15,6 +16,9 @@ BLOCK = 2**20
 PAGE = 4096
 FEW_BYTES = PAGE // 16
 """A page that differs in fewer bytes may have been written again, and been changed in flight."""
+SWAP = struct.Struct("<1028xI3054x10s")
+"""The first page of a swap area: the number of its last page, and its signature."""
+LARGEST_SWAP = 2**37
 Pieces = dict[int, int | None]
 """By the offset in a volume at which a piece begins: its offset on the disk. Both in bytes. A piece
 of a thin volume that was never written has none."""
@@ -69,22 +73,38 @@ def first_difference(one: Sequence[Region], other: Sequence[Region], *, size: in
 
 
 def missed_writes(replicas: Mapping[str, Replica], *, size: int) -> dict[int, str]:
-    """Return by offset each page that only one of two replicas got, with the node that lacks it.
+    """Return by offset each page that one of two replicas may have missed, with that node or "".
 
-    A page that the guest changes in flight is written on both sides, so neither is as it was saved.
+    The node is known if it has the page as at the checkpoint. A page that is new on both was either
+    missed after an earlier write, or changed in flight. Only in swap does that not matter.
     """
-    missed = {}
+    missed, swap = {}, range(0)
     one, other = replicas.values()
     for begin, *both in _differences(one.now, other.now, size):
-        for at in range(0, len(both[0]), PAGE):
-            mine, theirs = (data[at : at + PAGE] for data in both)
+        for at in range(begin, begin + len(both[0]), PAGE):
+            mine, theirs = (data[at - begin : at - begin + PAGE] for data in both)
             if mine == theirs:
                 continue
             pages = zip(replicas.items(), (mine, theirs), strict=True)
-            old = [n for (n, of), page in pages if page == _bytes(of.saved, begin + at, len(page))]
-            if len(old) == 1 and not _may_be_rewritten(replicas[old[0]], begin + at, mine, theirs):
-                missed[begin + at] = old[0]
+            old = [name for (name, of), page in pages if page == _bytes(of.saved, at, len(page))]
+            if len(old) == 1 and not _may_be_rewritten(replicas[old[0]], at, mine, theirs):
+                missed[at] = old[0]
+            elif len(old) < 2:
+                swap = swap if at in swap else _swap_before(one.now, at, since=swap.stop)
+                missed |= {} if at in swap else {at: ""}
     return missed
+
+
+def _swap_before(volume: Sequence[Region], at: int, *, since: int) -> range:
+    """Return the nearest swap area that begins between `since` and `at`, at a whole MiB.
+
+    If none reaches `at`, return an empty range there, so that the next search ends at it.
+    """
+    for begin in range(at - at % BLOCK, max(since - 1, at - LARGEST_SWAP), -BLOCK):
+        last_page, signature = SWAP.unpack(_bytes(volume, begin, PAGE))
+        if signature == b"SWAPSPACE2" and at < begin + (last_page + 1) * PAGE:
+            return range(begin, begin + (last_page + 1) * PAGE)
+    return range(at, at)
 
 
 def _may_be_rewritten(unchanged: Replica, at: int, page: bytes, other: bytes) -> bool:

@@ -156,8 +156,10 @@ class FinalState(Observer):
             return
         differ = {name: differ[v.name] for name, v in topology.disks.items() if v.name in differ}
         own = (g for g in differ if topology.guests[g].image and differ[g] is not None)
-        one_sided = {guest: found for guest in own if (found := self._one_sided(guest))}
-        self._timeline.note(CopiesCompared(differ=differ, one_sided=one_sided))
+        missed = {guest: self._missed_pages(guest) for guest in own}
+        one_sided = {guest: found for guest in missed if (found := _one_sided(missed[guest]))}
+        harmless = tuple(guest for guest in missed if not missed[guest])
+        self._timeline.note(CopiesCompared(differ=differ, one_sided=one_sided, harmless=harmless))
         for guest in topology.disks.keys() - differ.keys():
             self._note_blind(guest, "it has no linear or thin volume on both data nodes")
 
@@ -167,7 +169,7 @@ class FinalState(Observer):
         except ShellError as error:
             return Unknown(first_line(error))
 
-    def _one_sided(self, guest: str) -> OneSided | None:
+    def _missed_pages(self, guest: str) -> set[tuple[int, str]]:
         """Return the pages that stay missed. One that is on its way to the peer is so only once.
 
         Raises:
@@ -180,13 +182,9 @@ class FinalState(Observer):
             return set.intersection(*rounds)
 
         try:
-            missed = _last_answer("no copy lacks a write", still_missed, not_)
+            return _last_answer("no copy lacks a write", still_missed, not_)
         except ShellError as error:
             raise LabError(first_line(error)) from None
-        if not missed:
-            return None
-        first, node = min(missed)
-        return OneSided(pages=len(missed), first=first, unchanged_on=node)
 
     def _sizes(self) -> list[Mapping[str, int]]:
         """Return the sizes of the volumes as one argument if the test has changed them."""
@@ -207,6 +205,13 @@ def _none_differs(offsets: Mapping[str, int | None] | Unknown) -> bool:
     if isinstance(offsets, Unknown):
         return False
     return all(offset is None for offset in offsets.values())
+
+
+def _one_sided(missed: set[tuple[int, str]]) -> OneSided | None:
+    """Return those of the `missed` pages that a known node lacks."""
+    if not (known := sorted(page for page in missed if page[1])):
+        return None
+    return OneSided(pages=len(known), first=known[0][0], unchanged_on=known[0][1])
 
 
 def _last_answer(sentence: str, ask: Callable[[], T], wanted: Callable[[T], bool]) -> T:

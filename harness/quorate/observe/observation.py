@@ -23,6 +23,7 @@ from quorate.observe.power_log import PowerLog
 from quorate.observe.read_probe import ReadProbe
 from quorate.observe.write_workload import WriteWorkload
 from quorate.plan.elements import Node, Role
+from quorate.plan.probed import probed_by
 from quorate.plan.topology import Topology
 from quorate.record.events import Failure, ObservationEnds, Opened, Watching, Write
 from quorate.record.events.client import Terms
@@ -124,6 +125,7 @@ class Observation:
             services=self.services,
             topology=Topology(**target.topology.model_dump()),  # without the sizes of a lab
             unoffered=self.unoffered,
+            probed_by=probed_by(target.topology.guests.values()),
             twin=bool(target.plan.twin),
             risks=tuple(risks),
             day=datetime.now().astimezone().date(),

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable
+from typing import Literal
 from urllib.parse import SplitResult, urlsplit
 
 from pydantic import Field
@@ -23,6 +24,7 @@ USUAL_PORTS = {
     21: "ftp",
 }
 """At these ports, `tcp://` asks the server whether it serves."""
+NO_SERVER: dict[str, Literal["port", "ping"]] = {"connect": "port", "ping": "ping"}
 OTHER_NAMES = {"mariadb": "mysql"}
 WITH_PORT = ("tcp", "connect", *dict.fromkeys(USUAL_PORTS.values()), *OTHER_NAMES)
 
@@ -76,6 +78,12 @@ class Probed(StrictModel):
         except ValueError:
             return "its host has wrong brackets; write an IPv6 address as [2001:db8::1]"
         return _wrong_place(url) or ("" if url.scheme in ("http", "https") else _wrong_form(url))
+
+
+def probed_by(guests: Iterable[Guest]) -> dict[str, Literal["port", "ping"]]:
+    """Return by name those of `guests` whose probe asks no server, with what it asks."""
+    schemes = {g.name: urlsplit(g.probe).scheme for g in guests if isinstance(g, ProbedGuest)}
+    return {name: NO_SERVER[scheme] for name, scheme in schemes.items() if scheme in NO_SERVER}
 
 
 def _wrong_place(url: SplitResult) -> str:

@@ -243,4 +243,5 @@ def objectives(restored: ExistingCluster, pytestconfig: pytest.Config) -> limits
     restart_s = restored.inventory.restart_s if restored.accel is Acceleration.KVM else None
     found = limits.in_force(own, restored.topology.timers, restart_s)
     YAML(typ="safe", pure=True).dump(found, file)
-    return limits.load(file)
+    loaded, timers = limits.load(file), restored.topology.timers
+    return limits.with_seen_restarts(loaded, timers, restart_s) if restart_s and timers else loaded

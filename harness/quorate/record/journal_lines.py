@@ -100,6 +100,19 @@ def results(record: Record) -> Iterator[tuple[JournalLine, str, str, bool]]:
             yield line, match["resource"], match["action"], bool(_stated(line, Kind.SUCCEEDED))
 
 
+def operations(record: Record) -> Iterator[tuple[str, str, JournalLine, JournalLine]]:
+    """Yield each action that has a result: its resource, its name, its first line and its last."""
+    begun: dict[tuple[str, str, str], JournalLine] = {}
+    ends = {id(line) for line, *_ in results(record)}
+    kinds = Kind.BEGUN, Kind.SUCCEEDED, Kind.FAILED
+    for line, match in _matching(record, "pacemaker-controld", *kinds):
+        key = match["resource"], match["action"], line.node
+        if _stated(line, Kind.BEGUN) and match.groupdict().get("node") == line.node:
+            begun[key] = line
+        elif id(line) in ends and key in begun:
+            yield *key[:2], begun.pop(key), line
+
+
 def stops(record: Record, node: str) -> Iterator[tuple[JournalLine, str, bool]]:
     """Yield lines about a stop on that node, with the resource and whether it has succeeded."""
     kinds = Kind.BEGUN, Kind.SUCCEEDED, Kind.FAILED

@@ -180,9 +180,10 @@ class Host(Protocol):
     def missed_writes(
         self, volume: str, sizes_mib: Mapping[str, int] | None = None
     ) -> dict[int, str]:
-        """Return the pages of a volume that have changed on only one node since the checkpoint.
+        """Return the pages of a volume that one node may have missed since the checkpoint.
 
-        Each offset in bytes has the node whose copy is unchanged. Raises as `compare_copies` does.
+        Each offset in bytes has the node whose copy is unchanged, or "" if both have changed.
+        Raises as `compare_copies` does.
         """
 
 

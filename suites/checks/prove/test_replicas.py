@@ -1,6 +1,6 @@
 """An own VM that swaps passes the comparison of its replicas. A block that one replica lacks fails.
 
-The plan needs a VM with `image`, `login` and `key`, and 64 MiB free in its /var.
+The plan needs a VM with `image`, `login` and `key`, and a swap partition.
 """
 
 from datetime import timedelta
@@ -13,17 +13,15 @@ from quorate.target.vm_login import run_in
 from quorate.waiting import wait_until
 
 SWAPS = r"""set -e
-dd if=/dev/zero of=/var/quorate.swap bs=1M count=64 status=none
-chmod 600 /var/quorate.swap && mkswap /var/quorate.swap && swapon --priority 99 /var/quorate.swap
+grep partition /proc/swaps
 systemd-run --quiet -p MemoryMax=24M perl -e '
     vec($pages, (32 << 20) - 1, 8) = 1;
     for $round (1 .. 2) { vec($pages, $_ << 12, 8) = $round for 0 .. 8191 }
     open $done, ">", "/run/quorate.swapped";
     sleep'
 """
-"""A program changes 32 MiB twice, with 24 MiB of memory. Then it keeps them. The priority puts this
-file before any swap that the VM has."""
-HAS_SWAPPED = "test -e /run/quorate.swapped && awk '/quorate/ { exit $4 < 4096 }' /proc/swaps"
+"""A program changes 32 MiB twice, with 24 MiB of memory. Then it keeps them."""
+HAS_SWAPPED = "test -e /run/quorate.swapped && awk '/partition/ { exit $4 < 4096 }' /proc/swaps"
 UNUSED = 255 * 4096
 """The last page before the first partition, which the VM does not write."""
 OVERWRITE = (

@@ -10,6 +10,7 @@ from quorate.judge.doubts.evidence import (
     final_state,
     lab_failures,
     outages_before_fault,
+    restarts_unseen,
     state_unasked,
     stores_unread,
     unended,
@@ -19,6 +20,7 @@ from quorate.judge.doubts.faults import faults_unproved, late_faults, suspension
 from quorate.judge.doubts.load import lab_load
 from quorate.judge.doubts.order import unsure_order
 from quorate.judge.doubts.reliability import unreliable
+from quorate.judge.invariants.copies import doubtful_copies
 from quorate.judge.objectives import unmeasured
 from quorate.record.events import Failure, Settled
 from quorate.record.finding import Doubt
@@ -29,6 +31,7 @@ Check = Callable[[Record], Iterator[Doubt]]
 OBSERVED: Sequence[Check] = (
     *(unended, suspensions, faults_unproved, late_faults, holes, unreliable),
     *(writes_at_stake, final_state, contradictions, unsure_order, outages_before_fault),
+    *(doubtful_copies, restarts_unseen),
 )
 """Checks of a test that has begun."""
 ENDED_WELL: Sequence[Check] = (unmeasured, state_unasked, stores_unread)

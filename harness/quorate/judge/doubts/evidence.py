@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from statistics import median
 
+from quorate.judge.allowances import is_within_restart
 from quorate.judge.measures.effects import effects
 from quorate.judge.measures.outage import read_subjects, reads, writes
 from quorate.judge.measures.write_loss import (
@@ -12,6 +13,7 @@ from quorate.judge.measures.write_loss import (
     unrecorded_writes,
     writes_to,
 )
+from quorate.judge.objectives import missed
 from quorate.record.events import (
     ClusterView,
     Configuration,
@@ -24,7 +26,7 @@ from quorate.record.events import (
     Traces,
 )
 from quorate.record.finding import Doubt
-from quorate.record.observers import COPIES, FINAL_STATE, HOST_LOAD, terms_of
+from quorate.record.observers import COPIES, FINAL_STATE, HOST_LOAD, JOURNALS, terms_of
 from quorate.record.rules import disturbed, unseen
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import replicated
@@ -148,6 +150,14 @@ def final_state(record: Record) -> Iterator[Doubt]:
     views = [e for e in record.of(ClusterView) if e.view.members]  # empty: nobody answered
     if not any(last_fault_s < e.at_s <= recovered[-1].at_s for e in views):
         yield unseen.view()
+
+
+def restarts_unseen(record: Record) -> Iterator[Doubt]:
+    """Yield each service whose `restart_s` could excuse an outage, if no journal was offered."""
+    for finding in () if record.offers(JOURNALS.name) else missed(record):
+        if is_within_restart(record, finding):
+            period = finding.from_s, finding.until_s
+            yield unseen.restart(finding.subject, period).blinding(JOURNALS.name)
 
 
 def state_unasked(record: Record) -> Iterator[Doubt]:

@@ -2,6 +2,7 @@
 
 Those of the user's own VM may differ without harm. Swap and mapped files change a page while it is
 written, so each replica may get another version. Such a VM fails if a replica has missed a write.
+It passes only if the difference is known to do no harm.
 """
 
 from collections.abc import Iterator
@@ -10,9 +11,9 @@ from math import inf
 from quorate.judge.measures.spans import processes
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.events import CopiesCompared, Read, Write
-from quorate.record.finding import Finding
+from quorate.record.finding import Doubt, Finding
 from quorate.record.power import Stretch, losses_of_power
-from quorate.record.rules import ending
+from quorate.record.rules import ending, unseen
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import storage_of
 
@@ -32,6 +33,17 @@ def unexplained_copies(record: Record) -> list[str]:
     return [guest for guest in own if not _missed(record, guest)]
 
 
+def doubtful_copies(record: Record) -> Iterator[Doubt]:
+    """Yield each own VM whose copies differ where a write may have been missed."""
+    for guest in unexplained_copies(record):
+        if guest not in _last_comparison(record, guest).harmless:
+            yield unseen.copies(guest)
+
+
+def _last_comparison(record: Record, guest: str) -> CopiesCompared:
+    return [one for one in record.of(CopiesCompared) if guest in one.differ][-1]
+
+
 def _is_own(record: Record, guest: str) -> bool:
     return guest in record.topology.disks and bool(record.topology.guests[guest].image)
 
@@ -46,8 +58,7 @@ def _differing(record: Record) -> dict[str, int]:
 
 def _missed(record: Record, guest: str) -> Finding | None:
     """Return the evidence that a replica has missed a write: in the disks, or in the journals."""
-    last = [one for one in record.of(CopiesCompared) if guest in one.differ][-1]
-    if found := last.one_sided.get(guest):
+    if found := _last_comparison(record, guest).one_sided.get(guest):
         return ending.one_sided(guest, None, found.first, pages=found.pages, old=found.unchanged_on)
     absence = storage_of(record.topology).unsynced_absence(record, record.topology.disks[guest])
     if absence is None:

@@ -1,4 +1,4 @@
-"""When the user's own VM was seen to stop and to boot. Only that time is its own.
+"""When the user's own service was seen to stop and to boot. Only that time is its own.
 
 All else in an outage is the time of the cluster, which has the limits of a small guest.
 """
@@ -10,7 +10,7 @@ from quorate.judge.measures.migration import ARRIVED
 from quorate.judge.measures.spans import GuestProcess, processes
 from quorate.record.boots import life_of
 from quorate.record.events import DomainChange
-from quorate.record.journal_lines import results, stops
+from quorate.record.journal_lines import operations, results, stops
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
 
@@ -35,10 +35,30 @@ def slower_s(record: Record, guest: str) -> float:
 
 def restarts(record: Record, guest: str, outage: Stretch) -> Iterator[Stretch]:
     """Yield each stop of the VM, and each boot that began in the outage and so ends with it."""
+    if not record.topology.guests[guest].image:
+        yield from _operations_of(record, guest)
     for process in processes(record, guest):
         yield from _stops(record, guest, process)
         for at_s in filter(outage.has, _boots_s(record, guest, process)):
             yield Stretch(at_s, process.spans[-1].last_s)
+
+
+def _operations_of(record: Record, guest: str) -> Iterator[Stretch]:
+    """Yield each stop of a VM on a real server, or each stop and start of a service's parts.
+
+    A record does not tell which parts a service has, so all but VMs, DRBD and fence devices count.
+    """
+    own, known = record.topology.guests[guest], record.topology.resources
+    for resource, action, first, last in operations(record):
+        if own.kind == "vm":
+            counts = (resource, action) == (own.resource, "stop")
+        else:
+            is_part = resource == own.resource or (
+                resource in known and known[resource].kind == "other"
+            )
+            counts = is_part and action in ("start", "stop", "promote", "demote")
+        if counts:
+            yield Stretch(first.at_s, last.at_s)
 
 
 def _stops(record: Record, guest: str, process: GuestProcess) -> Iterator[Stretch]:

@@ -72,6 +72,8 @@ class CopiesCompared(Event):
     """By guest: offset in bytes of the first difference, or None when the copies are equal."""
     one_sided: dict[str, OneSided] = Field(default_factory=dict)
     """By guest; looked for only in the user's own VM, whose copies may also differ without harm."""
+    harmless: tuple[str, ...] = ()
+    """The own VMs whose copies differ only in swap, for a moment, or as before. Since format 10."""
 
 
 StateEvent = NodeSurvey | ClusterView | Configuration | Traces | Versions | CopiesCompared

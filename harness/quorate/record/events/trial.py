@@ -66,6 +66,8 @@ class Opened(Event):
     """The observers that the target cannot offer. What needs them is not tested."""
     twin: bool = False
     """Whether the cluster is a twin. No verdict depends on it. Stated since format 8."""
+    probed_by: dict[str, Literal["port", "ping"]] = Field(default_factory=dict)
+    """The guests whose probe asks no server, with what it asks. Since format 10."""
     risks: tuple[Risk, ...] = ()
     """What the cluster's owner had accepted when the test began. Since format 10."""
     day: date | None = None

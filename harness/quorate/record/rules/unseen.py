@@ -9,6 +9,18 @@ beginning = doubt("unseen.beginning")(says("the test did not begin: the cluster 
 end = doubt("unseen.end")(says("the record does not show how the test ended"))
 absent = doubt("unseen.observer")(says("{subject} did not take part"))
 view = doubt("unseen.view")(says("not observed: the cluster's own view after the fault"))
+copies = doubt("unseen.copies")(
+    says(
+        "the replicas of {subject} differ outside swap: one has missed a write, or the VM has "
+        "changed a page while it was written; if that repeats, look for writes below DRBD"
+    )
+)
+restart = doubt("unseen.restart")(
+    says(
+        "only the nodes' journals can tell whether {subject} needed that long to stop and start; "
+        "keep them on each node with `mkdir /var/log/journal && journalctl --flush`"
+    )
+)
 restarts = doubt("unseen.restarts")(
     says("node_agent on {subject} was started {value:.0f} times in one boot")
 )

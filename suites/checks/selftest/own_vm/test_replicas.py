@@ -29,7 +29,7 @@ NOT_RESYNCED = "fail", {"I7.copies.not_resynced"}
 
 
 def differing(record=None, **more):
-    update = {"differ": {"web": 0, "shop": None}, **more}
+    update = {"differ": {"web": 0, "shop": None}, "harmless": ("web",), **more}
     return edited(record or own(honest()), CopiesCompared, lambda _: update)
 
 
@@ -51,6 +51,12 @@ def test_a_page_that_one_replica_has_missed_fails_with_a_fix(tmp_path):
     found = state(judged, record, tmp_path)
     assert "8 KiB of its disk have changed in only one replica; at byte 8192, alpha" in found.what
     assert "below DRBD" in found.fix
+
+
+def test_a_difference_that_may_be_a_missed_write_is_no_pass():
+    assert outcome(differing()) == ("pass", set())
+    judged = judge(differing(harmless=()))
+    assert (judged.verdict, [one.rule for one in judged.doubts]) == ("invalid", ["unseen.copies"])
 
 
 @pytest.mark.parametrize("record", [lambda: own(honest()), unwritten], ids=["writes", "boots"])
