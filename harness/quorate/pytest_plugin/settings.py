@@ -24,7 +24,7 @@ from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.shards import Shard
 from quorate.pytest_plugin.use import home
 from quorate.pytest_plugin.workers import lab_of
-from quorate.risks.file import NAME, read_risks, risk_files
+from quorate.risks.file import COPY, NAME, read_risks, risk_files
 from quorate.risks.risk import Risk
 from quorate.target.inventory import load_inventory
 
@@ -145,6 +145,7 @@ def _read_risks(config: pytest.Config, plan: Plan) -> list[Risk]:
     is_reference = not (options.inventory or plan.twin)
     files = {*risk_files(home(config), options.inventory or options.plan_file)}
     files = files | {OF_REFERENCE} if is_reference else files - {OF_REFERENCE}
+    files |= {*options.plan_file.parent.glob(COPY)}
     return [risk for file in sorted(files) for risk in read_risks(file)]
 
 

@@ -5,7 +5,7 @@ import math
 import os
 import re
 from collections.abc import Iterable
-from dataclasses import asdict, fields
+from dataclasses import asdict, fields, replace
 from datetime import date
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,8 @@ from quorate.paths import project_at
 from quorate.risks.risk import Risk, never_accepted
 
 NAME = "accepted-risks.yml"
+COPY = "cluster-risks.yml"
+"""In the folder of a twin: the risks among the files of its cluster."""
 HEADER = "# The risks that the cluster's owner accepts. To take one back, delete its entry.\n"
 _KEYS = [field.name for field in fields(Risk)]
 _NEEDED = {"rule": "the rule or cause", "reason": "why it is accepted", "by": "who accepts it"}
@@ -82,6 +84,21 @@ def append_risks(file: Path, risks: Iterable[Risk]) -> None:
     text = "\n".join((text.rstrip("\n") + "\n", *new))
     parse_risks(text, str(file))
     write_text(file.resolve(), text)
+
+
+def copy_risks(risks: Iterable[Risk], twin: Path) -> None:
+    """Store those of a cluster's `risks` in the folder of its `twin` that tests there lack.
+
+    Raises:
+        LabError: the file cannot be written.
+    """
+    known = risks_at(twin)  # a copy of these would outlive their entry
+    own = (risk for risk in risks if risk not in known and not never_accepted(risk.rule))
+    entries = [_entry(replace(risk, by=risk.by or "the cluster's files"), "") for risk in own]
+    (twin / COPY).unlink(missing_ok=True)
+    if entries:
+        header = "# The risks among the cluster's files. Each new twin replaces this copy.\n"
+        write_text(twin / COPY, "\n".join((header, *entries)))
 
 
 def _text_of(file: Path) -> str:

@@ -13,6 +13,7 @@ from quorate.errors import InputError, one_line
 from quorate.files import write_text
 from quorate.plan.load import merge
 from quorate.plan.twin import OBJECTIVES, PLAN, plan_file
+from quorate.risks.file import copy_risks
 from quorate.site.twin.make import Made
 from quorate.site.twin.own_vm import Entries, split
 
@@ -72,6 +73,7 @@ def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
     write_text(folder / WRITTEN, "\n".join(sorted(known)) + "\n")  # first, in case it is killed
     for name, text in files.items():
         write_text(folder / (f"{name}.new" if name in edited else name), text)
+    copy_risks(made.risks, folder)
     return edited
 
 

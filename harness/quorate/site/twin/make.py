@@ -12,7 +12,9 @@ from quorate.plan.load import merge, nested, plan_from
 from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
 from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
+from quorate.risks.risk import Risk
 from quorate.site import tools
+from quorate.site.check.accepted import risks_of
 from quorate.site.check.check import check_site, secrets_of
 from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.files import Files
@@ -67,6 +69,8 @@ class Made:
     """Why a power cut of the twin must fail, each with the way out."""
     timers: Timers = field(default_factory=Timers)
     """Those of its files, from which its limits follow."""
+    risks: Sequence[Risk] = ()
+    """What the cluster's owner has accepted."""
 
 
 def limits_for(timers: Timers) -> dict[str, Any]:
@@ -200,7 +204,7 @@ def _made(
     told = _told(vms, notes, own, raw["twin"]["unmatched"])
     lines = {title: topics.lines(hide) for title, topics in told.items()}
     failures = [*certain_failures(checked, [vm.id for vm in vms])]
-    return Made(files | of_9, raw, objectives, lines, failures, topology.timers)
+    return Made(files | of_9, raw, objectives, lines, failures, topology.timers, risks_of(site))
 
 
 def _told(

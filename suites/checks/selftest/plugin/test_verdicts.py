@@ -1,10 +1,11 @@
 """Which accepted risks a run has, and how it reports verdicts other than pass and fail."""
 
 import json
+import shutil
 
 import pytest
 from quorate.errors import Exit
-from quorate.paths import FIXTURES
+from quorate.paths import CHECKOUT, FIXTURES
 from quorate.risks.file import NAME, read_risks
 from quorate.runs.results import skipped, verdicts
 
@@ -32,10 +33,19 @@ def test_a_run_has_the_risks_of_its_project_its_plan_and_the_reference(pytester)
     )
 
 
-def test_a_twin_has_none_of_the_reference(pytester):
-    twin = FIXTURES.resolve().parent / "suites/checks/selftest/site/twin-0.3.0"
-    pytester.makepyfile(RISKS)
-    pytester.runpytest("-s", "--plan", twin).stdout.fnmatch_lines(["*RISKS ."])
+def test_a_twin_has_the_risks_of_its_cluster_and_none_of_the_reference(pytester, quorate):
+    def risks():
+        assert quorate("twin", cluster, "--into", "twin").code == Exit.OK
+        return pytester.runpytest("-s", "--plan", "twin", "test_one.py").stdout.str()
+
+    cluster = shutil.copytree(CHECKOUT / "examples" / "cluster", pytester.path / "cluster")
+    pytester.makepyfile(test_one=RISKS)
+    (cluster / NAME).write_text(ENTRY.format("paused-vm-unnoticed"))
+    (cluster / ".quorate-ignore").write_text("resync-slow: the link is slow")
+    assert "RISKS paused-vm-unnoticed resync-slow ." in risks()
+    (cluster / NAME).unlink()
+    (cluster / ".quorate-ignore").unlink()
+    assert "RISKS ." in risks()
 
 
 def test_a_mistake_in_the_file_ends_the_run_before_it_builds(pytester):

@@ -1,6 +1,7 @@
 """A trial is judged once from its record."""
 
 import re
+from datetime import date
 
 import pytest
 from quorate.cluster.cluster import Broken
@@ -9,12 +10,13 @@ from quorate.judge.judgement import Verdict
 from quorate.record.events import Closed, Failure, Kept, KnownGap, ObservationEnds, Recovered
 from quorate.record.timeline import read
 from quorate.report.story import story
-from quorate.runs.store import VERDICT
-from quorate.trial.trial import blame
+from quorate.risks.risk import Risk
+from quorate.runs.store import VERDICT, judged_anew
+from quorate.trial.trial import Trial, blame
 from quorate.waiting import Impossible, Timeout
 
 from suites.checks.selftest.sentences import texts
-from suites.checks.selftest.trial.passage import BROKEN, OOPS, noted, stored, trouble
+from suites.checks.selftest.trial.passage import BROKEN, OOPS, noted, run_through, stored, trouble
 from suites.checks.selftest.views import seen
 
 
@@ -75,6 +77,15 @@ def test_a_failure_of_the_cluster_is_judged_by_its_first_line(begun, stage, erro
     assert trouble(stage) == [(line, "cluster")]
     assert stored(begun) == ("fail", [line], [])
     assert not stage.timeline.knows(Recovered)
+
+
+def test_the_record_keeps_the_accepted_risks_and_is_judged_again_by_them(stage, folder):
+    risk = Risk(rule="expected", reason="it is slow", by="Ann", until=date(9999, 1, 1))
+    trial = Trial(stage.cluster, folder, risks=[risk])
+    run_through(trial, stage)
+    assert trial.failed(AssertionError("web is nowhere")) is False
+    assert trial.tolerance == "ACCEPTED: it is slow (Ann, until 9999-01-01)."
+    assert judged_anew(folder) == trial.judge()
 
 
 def test_a_failure_that_a_known_gap_explains_is_accepted(freezing, stage):
