@@ -46,7 +46,7 @@ def restarts(record: Record, guest: str, outage: Stretch) -> Iterator[Stretch]:
 def _operations_of(record: Record, guest: str) -> Iterator[Stretch]:
     """Yield each stop of a VM on a real server, or each stop and start of a service's parts.
 
-    A record does not tell which parts a service has, so all but VMs, DRBD and fence devices count.
+    A record does not tell which parts a service has, so all but VMs, storage and fencing count.
     """
     own, known = record.topology.guests[guest], record.topology.resources
     for resource, action, first, last in operations(record):

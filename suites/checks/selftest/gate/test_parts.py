@@ -263,3 +263,10 @@ def test_a_first_ping_rule_widens_no_limit(gate):
     )
     sides = gate(("crm.txt", "property", ping))[1].sides
     assert not open_texts(checked.of_limits(sides, DEFAULT))
+
+
+@pytest.mark.parametrize(("policy", "is_open"), [("requisite", True), ("optional", False)])
+def test_a_new_medium_passes_only_if_a_boot_does_without_it(gate, policy, is_open):
+    source = f"<source file='/srv/a.iso' startupPolicy='{policy}'/>"
+    found, _ = gate(device("shop", f"<disk type='file' device='cdrom'>{source}</disk>"))
+    assert any(name.startswith("part:") for name in open_texts(found)) == is_open
