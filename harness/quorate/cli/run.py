@@ -19,8 +19,8 @@ from quorate.signals import signals_interrupt
 OF_SITE = {"check", "collect", "explain", "fence-peer", "monitor", "programs", "rules"}
 """Commands that never need the Debian tree."""
 OF_NO_COMMAND = {"-h", "--help", "--version"}
-OF_RUNS = {"gate", "night", "explore"}
-"""Commands that start several runs. They clean up after a signal between two runs too."""
+CLEANING_UP = {"gate", "night", "explore", "check", "explain", "monitor", "twin"}
+"""Commands that start several runs, or have scratch folders. Any signal lets them clean up."""
 LIGHT = (
     "this is the light installation. Install the whole one, or type "
     "`quorate up` or `quorate test` as root in a project: that brings the rest in a Debian tree"
@@ -74,7 +74,7 @@ def run() -> int:
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="replace")  # not every encoding has all characters
     try:
-        with signals_interrupt() if OF_RUNS & {*sys.argv[1:2]} else nullcontext():
+        with signals_interrupt() if CLEANING_UP & {*sys.argv[1:2]} else nullcontext():
             status: int = app(prog_name="quorate", standalone_mode=False) or Exit.OK
         if sys.stdout is not None:  # None if it was closed before Python started
             sys.stdout.flush()

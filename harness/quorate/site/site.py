@@ -1,6 +1,6 @@
 """A site: all that its files say, and how they fit together."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import cached_property
 from pathlib import PurePosixPath
 
@@ -53,7 +53,7 @@ class Site:
         elsewhere = any(name in names for names in known.values())
         if node in known:
             return elsewhere and name not in known[node]
-        return self._folder_lacks(node, name, [(d.name, d.place.file) for d in self.drbd_copies])
+        return self._folder_lacks(node, name, self._drbds_by_owner)
 
     def lacks_definition(self, node: str, guest: Resource) -> bool:
         """Return whether a VM's definition is missing among the files of a node."""
@@ -61,21 +61,33 @@ class Site:
             return not has
         if self.files.on_node(node) is not None or not (own := self.definition_of(guest)):
             return False
-        return self._folder_lacks(node, own.name, [(d.name, d.file) for d in self.definitions])
+        return self._folder_lacks(node, own.name, self._definitions_by_owner)
 
-    def _folder_lacks(self, node: str, name: str, copies: list[tuple[str, str]]) -> bool:
+    def _folder_lacks(self, node: str, name: str, by_owner: dict[str, set[str]]) -> bool:
         """Return whether a node's folder repeats another node's, but without a name.
 
-        `copies` has each name with its file. Folders that share no name are mere selections.
+        Folders that share no name are mere selections.
         """
         if self.files.on_node(node) is not None:
             return False
-        by_node: dict[str, set[str]] = {}
-        for copy, file in copies:
-            by_node.setdefault(self.owner_of(file), set()).add(copy)
-        own, for_all = by_node.get(node, set()), by_node.pop("", set())
-        is_elsewhere = any(name in names and own & names for names in by_node.values())
-        return is_elsewhere and name not in own | for_all
+        own = by_owner.get(node, set())
+        if name in own or name in by_owner.get("", ()):
+            return False
+        return any(name in names and not own.isdisjoint(names) for names in by_owner.values())
+
+    @cached_property
+    def _drbds_by_owner(self) -> dict[str, set[str]]:
+        return self._by_owner((one.name, one.place.file) for one in self.drbd_copies)
+
+    @cached_property
+    def _definitions_by_owner(self) -> dict[str, set[str]]:
+        return self._by_owner((one.name, one.file) for one in self.definitions)
+
+    def _by_owner(self, copies: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
+        found: dict[str, set[str]] = {}
+        for name, file in copies:
+            found.setdefault(self.owner_of(file), set()).add(name)
+        return found
 
     @cached_property
     def _drbd_names(self) -> dict[str, set[str]]:

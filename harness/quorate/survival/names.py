@@ -11,6 +11,8 @@ QUOTES = re.compile("['\"`\u2018\u2019\u201c\u201d\u201e\u2033]")
 
 def node_named(name: str, nodes: Collection[str]) -> str:
     """Return the one node that a name stands for, or ""."""
+    if name in nodes:
+        return name
     wanted = name.lower()
     same = [node for node in nodes if node.lower() == wanted]
     alike = [node for node in nodes if _host(node.lower()) == _host(wanted)]
@@ -21,7 +23,7 @@ def node_named(name: str, nodes: Collection[str]) -> str:
 
 
 def _host(name: str) -> str:
-    return name if re.fullmatch(r"[\d.]+", name) else name.partition(".")[0]
+    return name.partition(".")[0] if name.strip("0123456789.") else name
 
 
 def quotable(text: str) -> str:

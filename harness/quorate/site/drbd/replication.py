@@ -1,5 +1,7 @@
 """DRBD within a cluster: which connections a failover depends on, and who keeps DRBD's quorum."""
 
+from functools import lru_cache
+
 from quorate.site import versions
 from quorate.site.drbd import installed_wrappers
 from quorate.site.names import node_named
@@ -14,8 +16,13 @@ from quorate.survival.drbd_quorum import Reach, lack_of_drbd_quorum, replicas_ne
 
 def hosts_by_node(site: Site, drbd: Drbd) -> dict[str, str]:
     """Return DRBD's name for each member; nothing if the names do not fit together."""
-    found = {node: host for node in site.nodes if (host := node_named(node, drbd.hosts))}
-    found = {node: host for node, host in found.items() if node_named(host, site.nodes) == node}
+    return _by_node((*site.nodes,), (*drbd.hosts,))
+
+
+@lru_cache(maxsize=256)
+def _by_node(nodes: tuple[str, ...], hosts: tuple[str, ...]) -> dict[str, str]:
+    found = {node: host for node in nodes if (host := node_named(node, hosts))}
+    found = {node: host for node, host in found.items() if node_named(host, nodes) == node}
     return found if len(found) > 1 else {}
 
 

@@ -3,11 +3,13 @@
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
+from threading import Lock
 from weakref import WeakKeyDictionary
 
 from lxml import etree
 
 from quorate.site import tools
+from quorate.site.forecast import spare_nodes
 from quorate.site.once import once
 from quorate.site.pacemaker import cib_status, node_dependencies
 from quorate.site.pacemaker.cib_status import LOST, Copy
@@ -53,6 +55,11 @@ class State:
     obstacles: dict[Copy, Obstacle] = field(default_factory=dict)
     """Why a resource was kept from a node, beside its constraints."""
     began: Moment = field(default_factory=Moment)
+    spare: list[list[str]] | None = None
+    """The groups of nodes that can take no service, once they were asked for."""
+    sequels: dict[object, tuple[Lock, list["State"]]] = field(default_factory=dict)
+    """What the scheduler has said of each event."""
+    lock: Lock = field(default_factory=Lock)
 
 
 STARTS_FROM = WeakKeyDictionary[Site, State]()
@@ -84,21 +91,52 @@ def after(
     Raises:
         tools.Failed: as `present`.
     """
+    left = {*now.usable} - {*lost, *standby}
+    found = [*obstacles.out_of_sync(site, now.active, now.running, left)]
+    found += obstacles.stale(site, now.active, now.running)
+    found += obstacles.without(site, lost, now.online, now.active)
     root = etree.fromstring(now.cib)
+    barred, unreachable = _ban(root, found), _lose_pings(site, root, lost, now)
+    with now.lock:
+        if now.spare is None:
+            now.spare = spare_nodes.alike(site, now.usable, now.active)
+        played = spare_nodes.stand_ins(now.spare, lost, standby)
+        lost, standby = (frozenset(played.get(n, n) for n in own) for own in (lost, standby))
+        bans = frozenset(one for one in (*found, *unreachable.values()) if one.node not in played)
+        lock, known = now.sequels.setdefault((lost, standby, quorum, bans), (Lock(), []))
+    with lock:
+        if not known:
+            known.append(_settle(site, _hit(root, lost, standby, quorum=quorum)))
+    state = _renamed(known[0], {stand_in: node for node, stand_in in played.items()})
+    state.obstacles = unreachable | barred | now.obstacles
+    return state
+
+
+def _hit(
+    root: Element, lost: Collection[str], standby: Collection[str], *, quorum: bool
+) -> Element:
     if not quorum:
         root.set("have-quorum", "0")
     put_in_standby(root, standby)
     for node in root.iterfind("status/node_state"):
         if node.get("uname") in lost:
             node.attrib.update(LOST)
-    left = {*now.usable} - {*lost, *standby}
-    stale = [*obstacles.out_of_sync(site, now.active, now.running, left)]
-    stale += obstacles.stale(site, now.active, now.running)
-    barred = _ban(root, (*stale, *obstacles.without(site, lost, now.online, now.active)))
-    unreachable = _lose_pings(site, root, lost, now)
-    state = _settle(site, root)
-    state.obstacles = unreachable | barred | now.obstacles
-    return state
+    return root
+
+
+def _renamed(state: State, names: dict[str, str]) -> State:
+    """Return a copy of `state` with other names for some nodes. Its CIB keeps the old ones."""
+
+    def renamed(nodes: list[str]) -> list[str]:
+        own = [names.get(node, node) for node in nodes]
+        return nodes if own == nodes else sorted(own)
+
+    running, active = (
+        {name: renamed(nodes) for name, nodes in own.items()}
+        for own in (state.running, state.active)
+    )
+    online, usable = renamed(state.online), renamed(state.usable)
+    return State(state.cib, running, online, usable, state.actions, active, began=state.began)
 
 
 def _lose_pings(

@@ -36,7 +36,15 @@ def of(site: Site, name: str) -> list[Location]:
     Raises:
         tools.Failed: there are rules or patterns, and crm_simulate gives no result.
     """
-    return [one for constraint in constraints(site)[name] for one in _scores(site, constraint)]
+    known = _known(site)
+    if name not in known:
+        known[name] = [one for at in constraints(site)[name] for one in _scores(site, at)]
+    return known[name]
+
+
+@once
+def _known(_: Site) -> dict[str, list[Location]]:
+    return {}
 
 
 def ban(site: Site, name: str, node: str, *, promoted: bool = False) -> str:

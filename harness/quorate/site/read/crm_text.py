@@ -93,7 +93,8 @@ class Parser:
 
     def _define(self, statement: Statement, draft: Draft) -> None:
         if self._waiting:
-            self._xml.update(zip(self._waiting, tools.crmsh(self._waiting), strict=True))
+            asked = [*dict.fromkeys(self._waiting)]  # each node's copy repeats them
+            self._xml.update(zip(asked, tools.crmsh(asked), strict=True))
             self._waiting = []
         if not (xml := self._xml[statement.text]):
             raise NotUnderstood("is not understood by crmsh")

@@ -1,0 +1,60 @@
+"""What `check` asks the scheduler, and what it leaves behind."""
+
+import gzip
+import os
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import pytest
+from quorate.site import tools
+from quorate.site.check.check import check, clusters
+from quorate.site.forecast import spare_nodes
+
+from suites.checks.bench.inputs import cluster
+from suites.checks.selftest.site.example import EXAMPLE
+
+pytestmark = pytest.mark.programs
+
+
+def forecast(monkeypatch, nodes):
+    asked, schedule = [], tools.schedule
+    with monkeypatch.context() as patch:
+        patch.setattr(tools, "schedule", lambda *given: asked.append(1) or schedule(*given))
+        return check(clusters([Path(cluster(f"of-{nodes}", 2, nodes))])[0]).forecasts, len(asked)
+
+
+def test_more_nodes_without_a_replica_cost_no_more_questions(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (_, few), (forecasts, many) = forecast(monkeypatch, 4), forecast(monkeypatch, 6)
+    monkeypatch.setattr(spare_nodes, "alike", lambda *_: [])
+    each_on_its_own, more = forecast(monkeypatch, 6)
+    assert forecasts == each_on_its_own
+    assert few == many < more
+
+
+def terminated(tmp_path, *words):
+    """Return what a command leaves if it gets SIGTERM while it has a scratch folder."""
+    (scratch := tmp_path / "scratch").mkdir()
+    env = os.environ | {"TMPDIR": str(scratch), "PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    with subprocess.Popen([Path(sys.executable).with_name("quorate"), *words], env=env) as process:
+        while process.poll() is None and not [*scratch.glob("quorate-*/*")]:
+            time.sleep(0.01)
+        process.terminate()
+    assert process.returncode == 128 + signal.SIGINT
+    return [*scratch.iterdir()]
+
+
+def test_sigterm_to_check_leaves_no_scratch_folder(tmp_path):
+    for name, text in {"slow": "#!/bin/sh\nexec sleep 60", "crm": f"#!{tmp_path}/slow"}.items():
+        (tmp_path / name).write_text(f"{text}\n")
+        (tmp_path / name).chmod(0o755)
+    assert terminated(tmp_path, "check", EXAMPLE) == []
+
+
+def test_sigterm_to_explain_leaves_no_scratch_folder(tmp_path):
+    line = b"Mar  3 10:00:00 east pacemaker-controld[1]:  notice: Node west state is now lost\n"
+    (tmp_path / "syslog.gz").write_bytes(gzip.compress(line * 300_000))
+    assert terminated(tmp_path, "explain", tmp_path / "syslog.gz") == []
