@@ -1,24 +1,35 @@
 """Reader of a safe subset of YAML 1.2, as people save it: no tags, aliases or duplicate keys."""
 
-import json
 import re
 import stat
 from copy import deepcopy
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, NoReturn
 
-from ruamel.yaml import YAML
-from ruamel.yaml.constructor import DuplicateKeyError, SafeConstructor
-from ruamel.yaml.error import MarkedYAMLError, YAMLError
+from ruamel.yaml import YAML, tokens
+from ruamel.yaml.constructor import DuplicateKeyError
+from ruamel.yaml.error import MarkedYAMLError
 from ruamel.yaml.reader import ReaderError
-from ruamel.yaml.scanner import Scanner
+
+from quorate.encoding import text_of
 
 LARGEST_KIB = 32
 """Size limit of a text. A plan has 8 KiB. Parsing a text of this size may take a second."""
 DEEPEST = 20
 """Limit of nested levels. Hundreds of them exceed Python's recursion limit."""
-REST_IS_BLANK = re.compile(r"[ \t]*(#|\r|\n|\0)")
+BLANKS = re.compile(r"\xa0|(?<=:)\t+|\t+(?= *(#|\r|$))", re.MULTILINE)
+"""What looks like a space, and is none for the parser. Web pages have no-break spaces."""
+REFUSED: dict[type, str] = {
+    tokens.AliasToken: "has an alias (`*`), write plain values",
+    tokens.TagToken: "has a tag (`!`), write plain values",
+    tokens.DirectiveToken: "has a directive (`%`), write plain values",
+}
+"""A few aliases can expand to billions of values. The others can select the types of YAML 1.1."""
+OPENING = (
+    *(tokens.BlockMappingStartToken, tokens.BlockSequenceStartToken),
+    *(tokens.FlowMappingStartToken, tokens.FlowSequenceStartToken),
+)
+CLOSING = (tokens.BlockEndToken, tokens.FlowMappingEndToken, tokens.FlowSequenceEndToken)
 MISTAKES = {
     "scanning a quoted scalar": "a quote is not closed, write it at the end of the text",
     "double-quoted scalar": "a quote is not closed or has a backslash, write single quotes",
@@ -32,6 +43,7 @@ MISTAKES = {
     "<document start>": "text follows a `]` or `}`, as in an INI file, write `key: value`",
     "single document": "a second document begins, write one",
     "unhashable key": "a key is no word, write `key: value`",
+    "character '\\t'": "has a tab, write spaces",
     "cannot start any token": "a text may not begin like this, write quotes around it",
 }
 """What a person can do, by words of the parser."""
@@ -41,69 +53,6 @@ BEGINS = [*MISTAKES][:5]
 
 class NotPlain(ValueError):
     """A text is not in the accepted subset of YAML. The message is the reason, in one line."""
-
-
-class _PlainScanner(Scanner):
-    """Refuses tokens whose meaning depends on the parser, and deep nesting."""
-
-    def scan_to_next_token(self) -> None:
-        """Skip blanks and comments. The parser knows no tab there, although YAML allows it."""
-        super().scan_to_next_token()
-        while self.reader.peek() == "\t":
-            if self._begins_line():
-                self._refuse("begins with a tab, write spaces")
-            self.reader.forward()
-            super().scan_to_next_token()
-
-    def _begins_line(self) -> bool:
-        """Return whether something follows on this line, and only blanks came before."""
-        text, at = self.reader.buffer, self.reader.pointer
-        before = text[at - self.reader.column : at]
-        return not before.strip() and not REST_IS_BLANK.match(text, at)
-
-    def fetch_tag(self) -> None:
-        """Refuse a tag: it can select the types of YAML 1.1."""
-        self._refuse("has a tag (`!`), write plain values")
-
-    def fetch_directive(self) -> None:
-        """Refuse a directive: it can select YAML 1.1."""
-        self._refuse("has a directive (`%`), write plain values")
-
-    def fetch_alias(self) -> None:
-        """Refuse an alias: a few can expand to billions of values."""
-        self._refuse("has an alias (`*`), write plain values")
-
-    def add_indent(self, column: int) -> bool:
-        """Begin a level of lines."""
-        begins = super().add_indent(column)
-        self._check_depth()
-        return begins
-
-    def fetch_flow_collection_start(self, *token: Any, **bracket: Any) -> None:
-        """Begin a level in brackets."""
-        super().fetch_flow_collection_start(*token, **bracket)
-        self._check_depth()
-
-    def _check_depth(self) -> None:
-        if len(self.indents) + self.flow_level > DEEPEST:
-            self._refuse(f"more than {DEEPEST} levels, write fewer")
-
-    def _refuse(self, why: str) -> NoReturn:
-        raise NotPlain(f"line {self.reader.line + 1}: {why}")
-
-
-class _PlainConstructor(SafeConstructor):
-    """Names the line of a value that Python cannot hold."""
-
-    def construct_object(self, node: Any, deep: bool = False) -> Any:
-        """Return the value of a node."""
-        try:
-            return super().construct_object(node, deep)
-        except (NotPlain, YAMLError):
-            raise
-        except ValueError:  # 5000 digits, or the 13th month
-            why = "no such number or date, write another value"
-            raise NotPlain(f"line {node.start_mark.line + 1}: {why}") from None
 
 
 def parse(text: str) -> object:
@@ -139,29 +88,15 @@ def read_text(file: Path) -> str:
         status = file.stat()
         if not stat.S_ISREG(status.st_mode) and not stat.S_ISDIR(status.st_mode):
             raise NotPlain("no regular file, name one")
-        if status.st_size > 4 * LARGEST_KIB * 1024:  # UTF-32 has four bytes for a character
+        if status.st_size > 2 * LARGEST_KIB * 1024 + 2:  # as UTF-16
             raise NotPlain(f"larger than {LARGEST_KIB} KiB, write less")
-        return _decode(file.read_bytes())
+        return BLANKS.sub(" ", text_of(file.read_bytes()))
     except IsADirectoryError:
         raise NotPlain("is a folder, name a file") from None
     except PermissionError:
         raise NotPlain("cannot be read (Permission denied), change its owner or mode") from None
     except OSError as error:
         raise NotPlain(f"cannot be read ({error.strerror}), name a file that exists") from None
-    except UnicodeDecodeError:
-        raise NotPlain("no text, save it as UTF-8") from None
-
-
-def _decode(content: bytes) -> str:
-    """Return the text of a file in UTF-8 or UTF-16, or else in Western Europe's old encoding.
-
-    Text that was copied from a web page has no-break spaces, which YAML takes for letters.
-    """
-    try:
-        text = content.decode(json.detect_encoding(content))
-    except UnicodeDecodeError:
-        text = content.decode("cp1252")
-    return text.replace("\N{NO-BREAK SPACE}", " ")
 
 
 @lru_cache(maxsize=64)
@@ -170,11 +105,16 @@ def _value(text: str) -> object:
 
     A run reads its plan and objectives several times, at a tenth of a second each.
     """
-    yaml = YAML(typ="safe", pure=True)
-    yaml.version = (1, 2)
-    yaml.Scanner = _PlainScanner
-    yaml.Constructor = _PlainConstructor
-    return yaml.load(text)
+    depth = 0
+    for token in YAML(typ="safe", pure=True).scan(text):
+        depth += isinstance(token, OPENING) - isinstance(token, CLOSING)
+        too_deep = f"more than {DEEPEST} levels, write fewer" if depth > DEEPEST else ""
+        if why := REFUSED.get(type(token), too_deep):
+            raise NotPlain(f"line {token.start_mark.line + 1}: {why}")
+    try:
+        return YAML(typ="safe", pure=True).load(text)
+    except ValueError:  # 5000 digits, or the 13th month
+        raise NotPlain("no such number or date, write another value") from None
 
 
 def _duplicate_key(error: DuplicateKeyError) -> str:

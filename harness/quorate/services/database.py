@@ -114,4 +114,4 @@ def _text_of(file: Path) -> str:
         raise FileNotFoundError
     with file.open("rb") as stream:
         content = stream.read(8 * LONGEST)
-    return content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
+    return content.decode("utf-8-sig")

@@ -1,16 +1,14 @@
 """Undoes what an editor, a terminal, a mailer or a web page did to a log."""
 
-import codecs
 import email
 import html
 import re
 from collections.abc import Iterable, Iterator
 from itertools import chain
 
+from quorate.encoding import decode_chunks
 from quorate.site.read.source import ESCAPE
 
-WINDOWS = {0xDC00 + byte: bytes([byte]).decode("cp1252", "replace") for byte in range(0x80, 0x100)}
-"""What is no UTF-8 is taken for the encoding of Western Europe."""
 ESCAPED = re.compile(
     rb"\\\[\d+\\\]|[a-z]\\_[a-z]|-&gt;|&#(?:39|x27|91);|&nbsp;|<br ?/?>|\]:.*&quot;"
 )
@@ -26,11 +24,7 @@ LONE_RETURN = re.compile(rb"\r(?![\r\n])")
 
 def decoded(data: bytes) -> str:
     """Return a log's text without colours, and without the zeros that a crash leaves."""
-    data = data.replace(b"\0", b"").replace(b"\r", b"")
-    try:
-        text = data.decode()
-    except UnicodeDecodeError:
-        text = data.decode(errors="surrogateescape").translate(WINDOWS)
+    text = data.replace(b"\0", b"").replace(b"\r", b"").decode(errors="replace")
     if not text.isascii():
         text = re.sub("[\xa0\u2002\u2003\u202f]", " ", text).replace("\ufeff", "")
         text = re.sub("[\u2018\u2019]", "'", text).replace("\u2192", "->")
@@ -43,8 +37,8 @@ def restored(head: bytes, rest: Iterable[bytes]) -> Iterator[bytes] | None:
     Its lines keep their numbers, unless they were run together.
     """
     chunks = chain([head], rest)
-    if encoding := _wide_encoding(head):
-        texts = map(str.encode, codecs.iterdecode(chunks, encoding, "replace"))
+    if decode_chunks([head])[1] != "utf-8":
+        texts = map(str.encode, decode_chunks(chunks)[0])
         first = next(texts, b"")
         return restored(first, texts) or chain([first], texts)
     if len(LONE_RETURN.findall(head)) > head.count(b"\n"):
@@ -64,14 +58,6 @@ def parts_of_mail(data: bytes) -> list[tuple[str, bytes]]:
         for number, part in enumerate(parts, 1)
         if isinstance(content := part.get_payload(decode=True), bytes) and content != data
     ]
-
-
-def _wide_encoding(head: bytes) -> str:
-    if head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return "utf-16"
-    if re.match(rb"(?:[\t-~]\0){8}", head):
-        return "utf-16-le"
-    return "utf-16-be" if re.match(rb"(?:\0[\t-~]){8}", head) else ""
 
 
 def _unescaped(chunk: bytes) -> bytes:

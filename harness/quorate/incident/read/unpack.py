@@ -33,12 +33,6 @@ ASIDE = re.compile(
     r"(^|/)((analysis|events|description|corosync-blackbox-live)\.txt$|(proc|sys|usr|cores|blackbox)/)"
 )
 """Excerpts that a report makes of its logs, and folders without logs."""
-OTHER_FORMATS = {
-    b"LPKSHHRH": "a binary journal; save it with `journalctl -o short-iso-precise --file FILE`",
-    b"\x28\xb5\x2f\xfd": "packed with zstd; unpack it with `unzstd`",
-    b"\x1f\x8b": "packed with gzip; let its name end with .gz",
-    b"__CURSOR=": "a journal's export; save it with `journalctl -o short-iso-precise`",
-}
 OF_CLUSTER = re.compile(
     r"pacemaker|corosync|drbd|qemu|libvirt|kernel|crmd|pengine|lrmd|stonith|sbd|\w\(\S+\)"
 )
@@ -117,9 +111,7 @@ class Unpacked:
         with self._walk.noting_damage(name):  # of a file that is cut off, the beginning is of use
             for chunk in islice(chunks, HEAD // 2**15):
                 head += chunk
-        if other := [why for magic, why in OTHER_FORMATS.items() if head.startswith(magic)]:
-            self.unread.append(f"{name}: {other[0]}")
-        elif saved.parts_of_mail(head):
+        if saved.parts_of_mail(head):
             mail = head + b"".join(islice(chunks, 4 * LARGEST // 2**15))
             for part, data in saved.parts_of_mail(mail):
                 self._visit(FoundFile(f"{name}/{part}", part, at_s, partial(io.BytesIO, data)))

@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
+from quorate.encoding import decode_chunks, text_of
+
 PACEMAKER = ("cib", "crm", "pcs", "pcs-script")
 CONFIGURATIONS = (*PACEMAKER, "corosync", "drbd", "guest")
 """The kinds of files that are worth a check on their own."""
@@ -91,7 +93,7 @@ def is_installed(name: str, text: str) -> bool:
 
 def typeset_lines(name: str, data: bytes) -> Iterator[Remark]:
     """Yield each line with a typographic character outside of comments and strings."""
-    text = "" if data.isascii() else data.decode(_encoding(data), errors="replace")
+    text = "" if data.isascii() else text_of(data)
     for number, line in enumerate(text.split("\n"), start=1):
         if found := re.search("|".join(TYPESET | CURLY), FREE_TEXT.sub("", line)):
             yield Remark(Place(name, number), unicodedata.name(found[0][0]).lower())
@@ -99,7 +101,7 @@ def typeset_lines(name: str, data: bytes) -> Iterator[Remark]:
 
 def refused_encoding(data: bytes) -> str:
     """Return what an editor has added to a file that its program then refuses, or ""."""
-    if _encoding(data).startswith("utf-16"):
+    if decode_chunks([data])[1] != "utf-8":
         return "is in UTF-16"
     if data.startswith(codecs.BOM_UTF8):
         return "begins with a byte-order mark"
@@ -108,7 +110,7 @@ def refused_encoding(data: bytes) -> str:
 
 def decode(data: bytes, name: str = "") -> str:
     """Return a file's text without what an editor or a terminal has added. No line moves."""
-    text = data.decode(_encoding(data), errors="replace")
+    text = text_of(data)
     if any(control in text for control in CONTROLS):
         text = re.sub(r"(?<!\r)\r++\n|\r", "\n", ESCAPE.sub("", text.replace("\x1b[?2004l\r", "")))
     is_xml = '="' in text and text.lstrip().startswith("<")  # any quote may be in its values
@@ -134,15 +136,3 @@ def _is_quoted(text: str, lines: int, *, is_mail: bool) -> bool:
 
 def _in_one_line(pieces: str) -> str:
     return pieces.replace("=\n", "") + "\n" * pieces.count("=\n")
-
-
-def _encoding(data: bytes) -> str:
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return "utf-16"
-    if re.match(rb"([^\0]\0){8}", data):
-        return "utf-16-le"
-    try:
-        codecs.getincrementaldecoder("utf-8")().decode(data)
-    except UnicodeDecodeError:
-        return "cp1252"
-    return "utf-8"

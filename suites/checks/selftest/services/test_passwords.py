@@ -35,7 +35,7 @@ def plan_with(folder, **keys):
     return load(folder / "plan.yml")
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 @pytest.mark.parametrize("end", ["", "\n", "\r\n", "\n\n"])
 def test_a_file_is_read_as_people_save_it(file, encoding, end):
     file.write_bytes(f"{SECRET}{end}".encode(encoding))
@@ -58,8 +58,9 @@ def test_a_file_comes_before_the_variable(file, monkeypatch):
         (b"Zq7\0", "on one line"),
         (b"Zq7" * 10**5, "on one line"),
         (b"Zq7\xe4", "not UTF-8"),
+        ("Zq7".encode("utf-16"), "not UTF-8"),
     ],
-    ids=["missing", "empty", "my.cnf", "binary", "long", "latin-1"],
+    ids=["missing", "empty", "my.cnf", "binary", "long", "latin-1", "utf-16"],
 )
 def test_a_wrong_file_is_refused_before_any_test_and_not_quoted(tmp_path, content, told):
     if content is not None:
