@@ -1,7 +1,6 @@
 """The night: all suites without a person, and the run that it is compared with."""
 
 import time
-from collections import Counter
 from datetime import datetime, timedelta
 from math import inf
 from typing import Annotated
@@ -11,17 +10,13 @@ import typer
 from quorate.cli.options import Accept, Runs, app, listed
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.judge.judgement import Verdict
 from quorate.night.hours import Hours
 from quorate.paths import CHECKOUT
 from quorate.project.launch import Launch, launch
 from quorate.project.options import parse_options
-from quorate.report.joined import counted_verdicts
-from quorate.runs import night as nights
 from quorate.runs.pytest_process import Ended, only_lists
-from quorate.runs.results import verdicts
 from quorate.runs.rows import accepted_risks
-from quorate.runs.run_folder import advice, check_run
+from quorate.runs.run_folder import advice, check_run, user
 
 _TESTS = typer.Option(
     metavar="TESTS", show_default="the project's, and all suites", help="Tests; may be repeated."
@@ -32,6 +27,9 @@ _MINUTES = typer.Option(
 )
 _FROZEN = typer.Option("--frozen", help="Take no updates of packages, and keep the twin as it is.")
 _KEEP = typer.Option(min=1, metavar="NIGHTS", help="Remove older nightly runs, unless accepted.")
+_REASON = typer.Option(metavar="TEXT", help="Why you accept the failures. Needed if there is one.")
+_BY = typer.Option(metavar="NAME", show_default="your login", help="Who accepts them.")
+_LAST_DAY = typer.Option(formats=["%Y-%m-%d"], metavar="YYYY-MM-DD", help="The last day for that.")
 _PROVE = typer.Option(help="Once a week, test the broken clusters too. Needs a checkout.")
 _EXPLORE = typer.Option(help="Spend the time that is left on `quorate explore`. Needs --until.")
 
@@ -83,17 +81,34 @@ def _check(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:
 
 
 @app.command()
-def accept(runs: Runs) -> None:
-    """Compare later nightly runs with these runs of reports/, and never remove them."""
+def accept(
+    runs: Runs,
+    reason: Annotated[str, _REASON] = "",
+    by: Annotated[str, _BY] = "",
+    until: Annotated[datetime | None, _LAST_DAY] = None,
+) -> None:
+    """Accept the failures of these runs of reports/, and compare later nightly runs with them.
+
+    Each failure becomes an entry in accepted-risks.yml. Nobody can accept a lost write, or a VM
+    that ran twice. An accepted run is never removed.
+    """
+    from quorate.night.accepting import accept_runs  # the judge is slow to import
+    from quorate.risks.risk import Risk
+    from quorate.runs.counts import Counts
+
     for run in runs:
         check_run(run)
-        if not verdicts(run):
+        if not Counts({"": run}).verdicts:
             raise InputError(f"{run}: no verdict in it; {advice(run)}")
+    words, person = (" ".join(text.split()) for text in (reason, by))
+    terms = Risk(rule="", reason=words, by=person or user(), until=until.date() if until else None)
+    if terms.has_expired():
+        raise InputError(f"--until {terms.until}: that day is over; write a later one")
+    for file, risks in accept_runs(runs, terms).items():
+        lines = (f"{one.rule} of {one.subject}: {one.justification}" for one in risks)
+        write(f"Added to {file}; keep it with your project:", *lines)
     for run in runs:
-        nights.accept(run)
-        found = [judged.verdict for judged in verdicts(run).values()]
-        counts = counted_verdicts(Counter(found), Verdict)
-        write(f"accepted: {run.resolve()} ({counts})")
+        write(f"accepted: {run.resolve()} ({Counts({'': run}).sentence})")
 
 
 def next_time(of_day: datetime, now: datetime) -> float:

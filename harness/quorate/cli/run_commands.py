@@ -13,11 +13,12 @@ from quorate.errors import Exit, InputError, LabError
 from quorate.lab.capsule import Capsule
 from quorate.lab.state import State, labs
 from quorate.report.ending import brief, leading, new_lines
-from quorate.report.joined import count, join_tables
+from quorate.report.joined import join_tables
 from quorate.report.page import write_report
 from quorate.report.verdicts import describe, reasons
+from quorate.runs.counts import Counts
 from quorate.runs.junit import durations, summary
-from quorate.runs.results import WORST, Result, by_name, results
+from quorate.runs.results import WORST, Result, by_name
 from quorate.runs.run_folder import PAGE, advice, check_run, runs
 from quorate.runs.store import (
     CORRECTED,
@@ -81,16 +82,17 @@ def report(
         for folder in judged_tests(run).values() if page else ():
             correct(folder)
     by_run = by_name(joined)
-    found = results(by_run)
+    missing = missing_shards(by_run.values())
+    found = (counts := Counts(by_run, missing)).results
     empty = {name: run for name, run in by_run.items() if all(r.run != name for r in found)}
     for run in empty.values():
         if not (read_selection(run) or (by_run.keys() - empty.keys() and not any(runs(run)))):
             raise InputError(f"{run}: no verdict in it; {advice(run)}")
     (_show_table if table else _show_lines)(found, several=len(by_run) > 1)
     times = [time for run in by_run.values() for time in durations(run)] if table else []
-    missing = missing_shards(by_run.values())
     untested = (f"not tested: {name} has no verdict" for name in (*empty, *missing))
-    write("", count(found), *untested, *summary(times))
+    each = "; each by its worst run" * (len(by_run) > 1)
+    write("", counts.sentence + each, *untested, *summary(times))
     if page:
         write_report(by_run, page, missing)
         write(f"report: {page}")

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import cache, cached_property
+from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -12,7 +13,8 @@ from quorate.compare.comparison import by_test
 from quorate.compare.one_test import CLEAN, NEW_LIMIT, earlier, outcome_of, unknown
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.stored import read_run
-from quorate.runs.night import accepted, all_runs, begun, nights, runs_on
+from quorate.risks.risk import never_accepted
+from quorate.runs.night import acceptance, accepted, all_runs, begun, nights, runs_on
 from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
 from quorate.runs.results import WORST
 from quorate.runs.rows import Row, Standing
@@ -87,7 +89,11 @@ class History:
 
     def _still_accepted(self, run: Path) -> dict[str, Point]:
         """Return the results of an accepted run. A later pass takes the place of a failure."""
-        found, since = self._points([run]), begun(run)
+        found, since, terms = self._points([run]), begun(run), acceptance(run)
+        for test in [test for test in found if found[test].verdict is Verdict.FAIL]:
+            is_excused = terms and terms.excuses(test, self.began.date())
+            if not is_excused or lasting_harm(found[test].judged):
+                del found[test]
         for results in (own for began, own in self.nights.items() if began > since):
             reds = (test for test in results if test in found and not found[test].verdict.is_green)
             found |= {test: results[test] for test in reds if results[test].verdict.is_green}
@@ -201,6 +207,13 @@ class History:
         results = [(began, test) for test, (began, _) in self.judged.items()]
         return {test: began for began, test in sorted(skips + results)}
 
+    def since(self, test: str) -> tuple[datetime, datetime | None]:
+        """Return since when `test` has had its last valid verdict, and when it last passed."""
+        seen = [(began, own[test].verdict) for began, own in self.nights.items() if test in own]
+        seen = [one for one in seen if one[1] is not Verdict.INVALID] or seen
+        *_, (began, _) = takewhile(lambda one: one[1] is seen[-1][1], reversed(seen))
+        return began, max((at for at, verdict in seen if verdict is Verdict.PASS), default=None)
+
     @property
     def reds(self) -> list[str]:
         """The tests whose last valid result is a failure."""
@@ -224,6 +237,11 @@ class History:
     def skipped(self) -> set[str]:
         """The tests that the last night skipped, as those of another design."""
         return _skipped(self.runs) - self.last.keys()
+
+
+def lasting_harm(judged: Judgement) -> str:
+    """Return the harm in `judged` that nobody can accept, as "a lost write", or else ""."""
+    return next(filter(None, (never_accepted(one.rule) for one in judged.broken)), "")
 
 
 def _skipped(runs: Iterable[Path]) -> set[str]:

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from quorate.night.summary import (
     compared_with,
     headline,
     news,
+    since,
     waiting_tests,
     why_stale,
 )
@@ -24,7 +26,7 @@ from quorate.report.page import write_page
 from quorate.runs.rows import Standing
 from quorate.runs.test_file import suite_of
 
-TROUBLED = "Failed or invalid at least once"
+TROUBLED = "Not passed at least once"
 
 
 class Trend(NamedTuple):
@@ -63,6 +65,7 @@ def write_history(
         is_known=bool(context.changes),
         waiting=history.waiting and waiting_tests(history),
         by_suite=by_suite,
+        dates=partial(since, history),
         suites=[*_suites(history)],
         groups=_groups(history),
         troubled=TROUBLED,

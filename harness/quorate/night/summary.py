@@ -10,7 +10,7 @@ from pathlib import Path
 
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.night.history import History
+from quorate.night.history import History, lasting_harm
 from quorate.night.stored import read_run
 from quorate.report.verdicts import told
 from quorate.risks.risk import Risk
@@ -100,7 +100,9 @@ def headline(
         return Verdict.FAIL, f"Failed: {counts}"
     if answer(rows) or problems or context.stale or not (passed or failed or limits or accepted):
         return Verdict.INVALID, f"Incomplete: {counts}"
-    return Verdict.PASS, f"Passed: {counts}{', the failures are accepted' * bool(failed)}"
+    if failed or accepted or context.old_mistakes:
+        return Verdict.ACCEPTED, f"Accepted: {counts}{', the failures are accepted' * bool(failed)}"
+    return Verdict.PASS, f"Passed: {counts}"
 
 
 def _other_rows(history: History, context: NightContext) -> list[Row]:
@@ -119,18 +121,19 @@ def news(history: History, context: NightContext = UNKNOWN) -> dict[str, list[st
     tests = {row.test for row in history.rows if row.is_open}  # a new VM may share an old failure
     new = [test for test in new if REPEAT.sub("", history.served.get(test, test)) in tests]
     reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
-    red = [test for test in reds if test in new]
+    red, still = [t for t in reds if t in new], [t for t in reds if t not in new]
 
     def with_reason(test: str) -> str:
         folder = (run := history.last[test].run) / folder_name(test)
         other = history.served.get(test, "").rpartition("::")[2]
         judged = read_run(run).verdicts[test]
         reason = f"the same fault as {other}" if other else _reason(folder, judged)
-        parts = reason, how_often(folder), context.blames.get(test)
+        is_old = test in still and history.since(test)[0] != history.began
+        dates = since(history, test) if is_old else ""
+        parts = reason, how_often(folder), context.blames.get(test), dates
         notes = "; ".join(filter(None, parts))
         return f"{test} ({notes})" if notes else test
 
-    still = [test for test in reds if test not in new]
     is_compared = bool(history.accepted) or len(history.nights) > 1
     return {
         "Newly red" if is_compared else "Red": [*map(with_reason, red)],
@@ -142,6 +145,13 @@ def news(history: History, context: NightContext = UNKNOWN) -> dict[str, list[st
         "Newly invalid": [*map(with_reason, history.newly(Verdict.INVALID))],
         NOT_RUN: history.left,
     }
+
+
+def since(history: History, test: str) -> str:
+    """Return since when a test that does not pass has had its verdict, and when it last passed."""
+    began, passed = history.since(test)
+    last = f"last passed on {passed:%Y-%m-%d}" if passed else "no kept night has a pass"
+    return f"since {began:%Y-%m-%d}, {last}"
 
 
 def summary(
@@ -179,7 +189,15 @@ def summary(
         yield f"Red, accepted and waiting: {', '.join(_first(old, NAMED))}"
     if history.runs and (others or answer(context.table(history)) is Exit.FAILED):
         one = f"; for one row, add --accept {others[0].name} to the next run" if others else ""
-        yield f"To accept all this: `quorate accept {shlex.join(map(str, history.runs))}`{one}"
+        yield _how_to_accept(history, one)
+
+
+def _how_to_accept(history: History, other_way: str) -> str:
+    harms = (lasting_harm(history.last[test].judged) for test in history.having(Verdict.FAIL))
+    if harm := next(filter(None, harms), ""):
+        return f"Nobody can accept {harm}: fix that first."
+    command = f"quorate accept {shlex.join(map(str, history.runs))} --reason 'WHY'"
+    return f"To accept all this: `{command}`{other_way}"
 
 
 def _fixes(history: History) -> Iterator[str]:

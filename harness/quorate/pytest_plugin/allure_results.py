@@ -1,6 +1,5 @@
 """Completes each result of allure-pytest from the folder of its test, just before it is written."""
 
-import hashlib
 import time
 import uuid
 from collections.abc import Generator
@@ -14,7 +13,7 @@ from quorate import lab_time
 from quorate.judge.measures.clock import real_s
 from quorate.pytest_plugin.stash import CONFIRMS, RUN, about, folder_of
 from quorate.pytest_plugin.use import RECORDED
-from quorate.report import allure as export
+from quorate.report import allure as export, allure_counts
 from quorate.runs.junit import tolerated
 from quorate.runs.test_file import suite_of
 
@@ -49,12 +48,13 @@ class _Completer:
             details.message = reason
         test = about(self._item)
         result.titlePath = [suite_of(test.id)]
+        result.labels.append(model2.Label(allure_counts.RUN, self._item.config.stash[RUN].name))
+        result.historyId = allure_counts.history_id(test.id, self._confirms)
         if self._folder is None:
             return
         if not hasattr(getattr(self._item, "obj", None), "__allure_display_name__"):
-            result.name = export.title(test)
+            result.name = allure_counts.title(test.id)
         result.start, result.stop = self._began_ms, _now_ms()
-        result.historyId = hashlib.sha256(f"{test.id} {self._confirms}".encode()).hexdigest()[:32]
         values = getattr(getattr(self._item, "callspec", None), "params", {})
         for parameter in result.parameters:
             parameter.value = str(getattr(values.get(parameter.name), "name", parameter.value))

@@ -21,7 +21,7 @@ def pytest_runtest_makereport(
     failed = call.when == "call" and report.failed and not is_lab_failure(report)
     once = item.nodeid in request_of(item.config).once
     if CONFIRMS in item.stash:
-        allure.dynamic.parameter("confirmation", item.stash[CONFIRMS])  # or a pass would replace it
+        allure.dynamic.parameter("confirmation", item.stash[CONFIRMS])
     elif failed and TRIAL in item.stash and settings(item.config).confirm and not once:
         item.stash[RUNS_AGAIN] = "failed"
     return report

@@ -29,12 +29,14 @@ from quorate.pytest_plugin.stash import BEGAN, RUN, about, is_lab_failure
 from quorate.pytest_plugin.storing import Storing
 from quorate.pytest_plugin.unnamed import unnamed
 from quorate.pytest_plugin.use import home
+from quorate.report import allure_counts
 from quorate.report.allure import complete
 from quorate.report.ending import brief, leading, new_lines
 from quorate.report.overview import Overview
 from quorate.report.page import write_page
 from quorate.report.verdicts import describe, spread, table
 from quorate.runs.junit import correct, durations, summary
+from quorate.runs.recount import recount
 from quorate.runs.repeats import repeated
 from quorate.runs.results import WORST
 from quorate.runs.run_folder import (
@@ -257,7 +259,10 @@ def _finish(run: Path, config: pytest.Config) -> None:
     milestones.facts["ended"] = now()
     milestones.write(run / FACTS)
     overview = Overview({run.name: run})
+    for file in filter(Path.is_file, {junit, run / "junit.xml"}):
+        recount(file, overview.counts)
     if allure.is_dir():
+        allure_counts.recount(allure, run.name, overview.counts)
         complete(allure, milestones.facts, overview)
     write_page("report", run / PAGE, all=overview)
     _say(f"report: {run / PAGE}")

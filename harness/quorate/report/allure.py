@@ -11,21 +11,23 @@ from allure_commons import model2
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
 from quorate.record.timeline import Damaged, Record, read
+from quorate.report.allure_counts import RUN
 from quorate.report.ending import figures, remarks
-from quorate.report.entry import Entry, parts, title_of
+from quorate.report.entry import Entry
 from quorate.report.overview import Overview
 from quorate.report.rendering import render
 from quorate.report.steps import steps
 from quorate.report.verdicts import tolerance
 from quorate.runs.results import Result, by_name
 from quorate.runs.store import TIMELINE, NoVerdict, read_verdict
-from quorate.runs.test_file import About
+from quorate.text import counted
 
 CATEGORIES = [
     {"name": "Failed: the cluster broke a promise", "matchedStatuses": ["failed"]},
     {"name": "Invalid: says nothing about the cluster", "matchedStatuses": ["broken"]},
     {"name": "Limit: no setting of the stack keeps the promise", "messageRegex": "LIMIT: .*"},
     {"name": "Accepted: the cluster's owner bears the risk", "messageRegex": "ACCEPTED: .*"},
+    {"name": "Not run: the run ended before", "messageRegex": "NOT RUN: .*"},
 ]
 LABELS = {
     "began": "From",
@@ -37,7 +39,7 @@ LABELS = {
     "profile": "Acceleration",
 }
 """By the key of run.json. Other facts keep their keys."""
-HIDDEN = ["host", "thread", "framework", "language", "package", "parentSuite", "suite"]
+HIDDEN = ["host", "thread", "framework", "language", "package", "parentSuite", "suite", RUN]
 """Labels that would push the figures off the first screen."""
 SETTINGS = "allurerc.json"
 """For Allure 3."""
@@ -46,12 +48,6 @@ LARGEST = 2 * 2**20
 EpochMs = Callable[[Record, float], int]
 Attach = Callable[[str, str, str], model2.Attachment]
 """Stores a text with a name and a type of media."""
-
-
-def title(about: About) -> str:
-    """Return the short title of a test, with its case."""
-    case = parts(about.id)[1]
-    return f"{title_of(about.id)} [{case}]" if case else title_of(about.id)
 
 
 def enrich(result: model2.TestResult, folder: Path, epoch_ms: EpochMs, attach: Attach) -> None:
@@ -139,11 +135,13 @@ def _write_settings(folder: Path, runs: Overview | None) -> None:
 
 
 def _heading(runs: Overview) -> Iterator[str]:
-    """Yield what must stand beside Allure's "100%", which counts only the tests that ran."""
+    """Yield what must stand beside Allure's "100%", which counts only the selected tests."""
     if any(run.selection.shard for run in runs.runs):  # Allure shows one heading for all shards
         yield "Quorate: report.html says how many tests ran."
     else:
-        yield f"Quorate: {len(runs.verdicts)} of {runs.total} test{'s' * (runs.total != 1)} ran."
+        yield f"Quorate: {runs.counts.sentence}."
+        if runs.counts.left_out:
+            yield f"Not selected: {counted(len(runs.counts.left_out), 'other test')}."
     if runs.is_emulated:
         yield "The nodes were emulated: their outages do not carry over to hardware."
 

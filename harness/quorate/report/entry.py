@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from quorate.incident.trial.consoles import last_console_lines
 from quorate.judge.allowances import allowed_restart_s
-from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
@@ -22,7 +21,7 @@ from quorate.record.timeline import Damaged, read
 from quorate.report.bars import Lanes
 from quorate.report.failure import statement_of
 from quorate.report.lanes import lanes
-from quorate.report.limits import Row, missed as missed_limit, row
+from quorate.report.limits import Row, row
 from quorate.report.manual import Section, about_test
 from quorate.report.remedies import remedy_of
 from quorate.report.sentences import losses
@@ -30,7 +29,6 @@ from quorate.report.story import story
 from quorate.report.verdicts import services, told
 from quorate.runs import test_file
 from quorate.runs.confirmation import how_often
-from quorate.runs.moments import from_fault
 from quorate.runs.results import Result
 from quorate.runs.store import TIMELINE, other_version
 
@@ -124,24 +122,6 @@ class Entry:
     def sentence_of(self, finding: Finding) -> str:
         """Return the sentence of one of its findings."""
         return told(self.judged, finding)
-
-    def plain_sentence_of(self, finding: Finding) -> str:
-        """Return a finding without the name of its objective."""
-        return missed_limit(from_fault(self.judged, finding)).rstrip(".") or self.sentence_of(
-            finding
-        )
-
-    @property
-    def not_kept(self) -> list[str]:
-        """The promises that are limits or accepted: each invariant, and the worst of each limit."""
-        found: dict[str, str] = {}
-        for breach in sorted(self.judged.tolerated, key=lambda breach: breach.finding.value or 0):
-            number = breach.finding.rule.partition(".")[0]
-            if words := "; ".join(rule.sentence for rule in CATALOGUE if rule.number == number):
-                found[number] = f"{number} ({words})"
-            else:
-                found[breach.finding.rule] = self.plain_sentence_of(breach.finding)
-        return [found[rule] for rule in sorted(found)]
 
     @property
     def remedy(self) -> str:

@@ -1,14 +1,14 @@
 """The tests of several runs as one table. No result replaces another."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 
 from rich.markup import escape
 from rich.table import Table
 
 from quorate.judge.judgement import Service, Verdict
 from quorate.runs.junit import Case
-from quorate.runs.results import WORST, Result, worst
+from quorate.runs.results import Result
 
 HEAD = ("test", "verdict", "seconds", "harness", "longest outage of reads", "of writes", "run")
 
@@ -21,14 +21,6 @@ def join_tables(results: Iterable[Result]) -> Table:
         words = (_verdict(result), *_times(result.case), *outages, escape(result.run))
         table.add_row(escape(result.test), *words)
     return table
-
-
-def count(results: Sequence[Result]) -> str:
-    """Return how many tests passed in all runs, and how many did not in at least one."""
-    verdicts = worst(results)
-    counts = Counter(verdicts.values())
-    tests = "1 test," if len(verdicts) == 1 else f"{len(verdicts)} tests, each"
-    return f"{tests} by its worst run: {counted_verdicts(counts, reversed(WORST))}"
 
 
 def counted_verdicts(counts: Counter[Verdict], order: Iterable[Verdict]) -> str:

@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import isnan
 from pathlib import Path
 from statistics import fmean
@@ -12,17 +12,16 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.plan.load import load
 from quorate.record.finding import Finding
 from quorate.report.entry import Entry, Longest
-from quorate.runs.junit import cases
+from quorate.report.sheet import answer, punch_list
+from quorate.runs.counts import Counts
 from quorate.runs.night import night_of
 from quorate.runs.repeats import REPEAT
-from quorate.runs.results import WORST, results, worst
+from quorate.runs.results import WORST
 from quorate.runs.run_folder import FACTS, PLAN, interruption, read_values, unfinished
 from quorate.runs.store import differing
-from quorate.runs.test_file import About, Selection, folder_name, read_selection
+from quorate.runs.test_file import Selection, folder_name, read_selection
+from quorate.text import counted
 
-Reasons = Iterator[tuple[About, str]]
-"""Tests, each with the reason why it may have no result."""
-MACHINE = re.compile(r"(nodes|guests)\.[^.]+")
 FAMILIES = {
     "power": "power and whole machines",
     "network": "networks",
@@ -49,14 +48,29 @@ class Run:
         self.plan = read_values(folder / PLAN)
         self.twin = twin if isinstance(twin := self.plan.pop("twin", {}), dict) else {}
         self.selection = read_selection(folder) or Selection()
-        self.skipped = {case.test: case.skipped for case in cases(folder) if case.skipped}
 
     @property
-    def settings(self) -> list[tuple[str, str, str]]:
-        """Each key of the plan that differs from the reference plan, its value there and here."""
-        found = differing(load().model_dump(mode="json"), self.plan) if self.plan else ()
-        # The plan of an earlier release lacks the newer settings.
-        return [one for one in found if one[2] != "nothing" or MACHINE.fullmatch(one[0])]
+    def tested(self) -> str:
+        """Which cluster it has tested."""
+        if self.twin.get("of"):
+            return f"a twin of {self.twin['of']} in the lab"
+        if "existing" in self.facts:
+            return f"the existing cluster {self.facts['existing'] or ''}".strip()
+        name = isinstance(part := self.plan.get("corosync"), dict) and part.get("cluster_name")
+        return f"the cluster {name} in the lab" if name else "a cluster that the run does not name"
+
+    @property
+    def settings(self) -> list[tuple[str, ...]]:
+        """Each setting that differs from the reference plan, its value there and here."""
+        if not self.plan:
+            return []
+        reference = load()
+        # The plan of an earlier release lacks the newer settings. A twin has other machines.
+        machines = "|".join((*reference.nodes, *reference.guests))
+        other = re.compile(rf'^nodes\.|\{{|\tnothing$|"({machines})"|\t({machines})\t')
+        found = differing(reference.model_dump(mode="json"), self.plan)
+        rows = (row for row in found if not other.search("\t".join(row)))
+        return [tuple(re.sub(r'[]["]', "", cell) or "none" for cell in row) for row in rows]
 
 
 class Overview:
@@ -67,27 +81,23 @@ class Overview:
     """
 
     def __init__(self, runs: Mapping[str, Path], missing: Sequence[str] = ()) -> None:
-        found = results(runs)
+        self.counts = Counts(runs, missing)
+        found = self.counts.results
         ordered = sorted(found, key=lambda r: (r.ran_again, WORST.index(r.judged.verdict)))
         self.runs = [Run(*run) for run in runs.items()]
         self.entries = [Entry(*numbered) for numbered in enumerate(ordered, start=1)]
         self.final = [entry for entry in self.entries if not entry.result.ran_again]
         self.valid = [entry for entry in self.final if entry.judged.verdict is not Verdict.INVALID]
-        self.verdicts = worst(found)
-        self.counts = Counter(self.verdicts.values())
-        self.unfinished = self._without_result(_selected)
-        self.empty = [name for name in runs if all(one.run != name for one in found)]
-        self.empty += missing
-        unnamed = self._without_result(_unnamed)
-        self.left_out = {test: unnamed[test] for test in unnamed if test not in self.unfinished}
-        self.left_out |= self._without_result(lambda run: _left_out(run, missing))
-
-    @property
-    def verdict(self) -> Verdict:
-        """The worst verdict. A run that ended before its last test is no pass."""
-        complete = self.verdicts and not self.unfinished and not self.empty
-        whole = Verdict.PASS if complete else Verdict.INVALID
-        return min([whole, *self.verdicts.values()], key=WORST.index)
+        self.untested = [*self.counts.not_run, *self.counts.skipped, *self.counts.left_out]
+        self.punch_list = punch_list(self.valid)
+        self.tested = " and ".join(dict.fromkeys(run.tested for run in self.runs))
+        self.twins = [
+            *{str(run.twin): run.twin for run in self.runs if run.twin.get("of")}.values()
+        ]
+        is_part = all(run.facts.get("not_covered") for run in self.runs)
+        doubts = ["replicas differ"] * bool(self.differing) + ["not all of it was tested"] * is_part
+        lacks_faults = bool(self.families(tested=False))
+        self.answer = answer(self.counts, " and ".join(doubts), lacks_faults=lacks_faults)
 
     @property
     def interrupted(self) -> list[Run]:
@@ -95,11 +105,6 @@ class Overview:
         last = {run.night: run for run in sorted(self.runs, key=lambda run: run.name) if run.night}
         ends = (run for run in self.runs if not run.night or run is last[run.night])
         return [run for run in ends if run.interruption]
-
-    @property
-    def covers_part(self) -> bool:
-        """Whether each run has left out a node, a service or a fault of an existing cluster."""
-        return all(run.facts.get("not_covered") for run in self.runs)
 
     @property
     def worst_outages(self) -> list[tuple[Entry, Longest]]:
@@ -172,11 +177,6 @@ class Overview:
             groups.setdefault(f"{REPEAT.sub('', one.test)} in {one.run}", []).append(one.judged)
         return {test: found for test, found in groups.items() if found[1:]}
 
-    @property
-    def total(self) -> int:
-        """The number of tests, with those that did not run."""
-        return len(self.verdicts) + len(self.unfinished | self.left_out)
-
     def is_cut_off(self, entry: Entry) -> bool:
         """Return whether the run ended in that test."""
         runs = (run for run in self.runs if run.name == entry.result.run)
@@ -188,30 +188,14 @@ class Overview:
         Tests that name no family may be of any, so none is called untested beside them.
         """
         valid = {entry.result.test: entry.about for entry in self.valid}
-        tests = {entry.result.test: entry.about for entry in self.final}
-        tests |= {test: about for test, (about, _) in (self.left_out | self.unfinished).items()}
-        ran, known = (
-            Counter(mark for about in group.values() for mark in about.marks)
-            for group in (valid, tests)
-        )
+        ran = Counter(mark for about in valid.values() for mark in about.marks)
         if tested:
             return [
-                f"{words}: {ran[mark]} of {known[mark]} test{'s' * (known[mark] > 1)}"
-                for mark, words in FAMILIES.items()
-                if ran[mark]
+                f"{FAMILIES[mark]}: {counted(ran[mark], 'test')}" for mark in FAMILIES if ran[mark]
             ]
         if any(e.is_observed and not FAMILIES.keys() & {*e.about.marks} for e in self.valid):
             return []
         return [words for mark, words in FAMILIES.items() if not ran[mark]]
-
-    @property
-    def not_kept(self) -> dict[str, list[Entry]]:
-        """Each promise that is a limit or accepted, with its tests; invariants first."""
-        found: dict[str, list[Entry]] = {}
-        for entry in self.valid:
-            for promise in entry.not_kept:
-                found.setdefault(promise, []).append(entry)
-        return dict(sorted(found.items(), key=lambda pair: not re.match(r"I\d+ ", pair[0])))
 
     @property
     def ended_early(self) -> list[Entry]:
@@ -248,38 +232,3 @@ class Overview:
         """Return the version of each program of the stack in a run, by node."""
         own = (entry.recorded.versions for entry in self.entries if entry.result.run == run.name)
         return max(own, key=len, default={})
-
-    def _without_result(self, tests: Callable[[Run], Reasons]) -> dict[str, tuple[About, str]]:
-        """Return those of the tests that have a result in no run, by their ids."""
-        found = {}
-        for run in self.runs:
-            for test, why in tests(run):
-                if folder_name(test.id) not in self.verdicts:
-                    found[test.id] = test, why
-        return found
-
-
-def _selected(run: Run) -> Reasons:
-    skipped = {*map(folder_name, run.skipped)}
-    tests = (test for test in run.selection.selected if folder_name(test.id) not in skipped)
-    return ((test, "the run ended before its result") for test in tests)
-
-
-def _unnamed(run: Run) -> Reasons:
-    return ((test, "not named for this run") for test in run.selection.unnamed)
-
-
-def _left_out(run: Run, missing: Sequence[str]) -> Reasons:
-    options = {
-        "-m": run.selection.mark,
-        "-k": run.selection.keyword,
-        "--shard": "" if missing else run.selection.shard,
-    }
-    given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
-    reasons = [f"in the missing {' or '.join(missing)}"] if missing and run.selection.shard else []
-    if given or not reasons:
-        reasons.append(f"left out by {given or 'an option'}")
-    yield from ((test, ", or ".join(reasons)) for test in run.selection.left_out)
-    known = {test.id: test for test in run.selection.selected}
-    for test, why in run.skipped.items():
-        yield known.get(test, About(id=test)), f"skipped: {why}"

@@ -10,7 +10,16 @@ from quorate.report.rendering import write_html
 from quorate.report.sentences import sentence
 from quorate.report.verdicts import describe, explanation, reasons, spread
 
-FILTERS = (describe, draw_levels, explanation, parts, promise_of, reasons, sentence, spread)
+FILTERS = (
+    describe,
+    draw_levels,
+    explanation,
+    parts,
+    promise_of,
+    reasons,
+    sentence,
+    spread,
+)
 
 
 def write_report(runs: Mapping[str, Path], page: Path, missing: Sequence[str] = ()) -> None:

@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 from collections.abc import Callable, Iterable, Mapping
+from functools import cache
 from pathlib import Path
 from urllib.parse import quote
 
@@ -27,6 +28,7 @@ def write_html(
         LabError: it cannot be written.
     """
 
+    @cache
     def relative(file: Path) -> str:
         return os.path.relpath(file.resolve(), page.parent.resolve())
 

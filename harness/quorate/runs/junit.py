@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from pathlib import Path
 
 from lxml import etree
@@ -11,7 +12,7 @@ from quorate.files import write_bytes
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import unjudged
 from quorate.record.finding import Finding
-from quorate.runs.test_file import folder_name, read
+from quorate.runs.test_file import folder_name, read, read_selection
 
 INVALID = ("verdict", "invalid")
 """Property of an invalid test."""
@@ -19,6 +20,10 @@ PREFIX = "INVALID: "
 """What the reason of an invalid test begins with."""
 CLUSTER_S = "cluster_s"
 """Property of an observed test: the seconds from the settled cluster to the observation's end."""
+ATTEMPT = "rerunError"
+"""In the case of a test: an invalid attempt, after which it ran again."""
+NOT_RUN = "not run"
+"""The outcome of a selected test that the run did not reach. Its message begins with it."""
 SLOWEST = 10
 
 
@@ -57,9 +62,15 @@ def cases(run: Path) -> list[Case]:
     """
     file = run / "junit.xml"
     try:
-        return _joined(_read(file, _ids(run))) if file.exists() else []
+        return [*_cases(run.absolute(), file.read_bytes())] if file.exists() else []
     except (etree.XMLSyntaxError, ValueError, OSError) as error:
         raise InputError(f"{file}: damaged: {error}; delete it to see the verdicts") from None
+
+
+@lru_cache(maxsize=2)
+def _cases(run: Path, content: bytes) -> list[Case]:
+    """The verdicts, the durations and the skipped tests of a run each ask for them."""
+    return _joined(_read(content, _ids(run)))
 
 
 def durations(run: Path) -> list[Case]:
@@ -92,7 +103,7 @@ def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
     pytest puts `failed on setup with "…"` around the reason of an invalid test.
     """
     tree = etree.fromstring(file.read_bytes())  # lxml would take a path for a URL
-    by_name = {_junit_name(test): text for test, text in (statements or {}).items()}
+    by_name = {junit_name(test): text for test, text in (statements or {}).items()}
     for case in tree.iterfind(".//testcase[failure]"):
         name, failure = f"{case.get('classname')}.{case.get('name')}", case.findall("failure")[0]
         if statement := by_name.get(folder_name(name)):
@@ -121,21 +132,25 @@ def _joined(found: Iterable[Case]) -> list[Case]:
     return joined
 
 
-def _read(file: Path, ids: Mapping[str, str]) -> Iterator[Case]:
+def _read(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
     # For a test that was interrupted, pytest writes a case without a name and without a failure.
-    for case in etree.fromstring(file.read_bytes()).iterfind(".//testcase[@name]"):
+    for case in etree.fromstring(content).iterfind(".//testcase[@name]"):
         name = f"{case.get('classname')}.{case.get('name')}"
         unknown = folder_name(f"{case.get('classname')}.py.{case.get('name')}")
-        properties = {one.get("name"): one.get("value") for one in case.iterfind(".//property")}
-        cluster_s = properties.get(CLUSTER_S)
+        test = ids.get(folder_name(name), unknown)
+        for attempt in case.iterfind(ATTEMPT):
+            result = unjudged(_first_line(attempt))
+            yield Case(test, *_times_s(attempt), result, runs_again=True)
+        properties = _properties(case)
         # The test of a lost worker has no teardown, in which pytest would write its properties.
         was_lost = any(one.get("message", "").startswith(PREFIX) for one in case.iter("skipped"))
         invalid = was_lost or INVALID in properties.items()
         skip = "".join(map(_first_line, case.iterfind("skipped")))
+        if skip.startswith(f"{NOT_RUN.upper()}: "):
+            continue
         yield Case(
-            ids.get(folder_name(name), unknown),
-            whole_s=float(case.get("time") or 0),
-            cluster_s=None if cluster_s is None else float(cluster_s),
+            test,
+            *_times_s(case),
             result=_result(case, invalid=invalid),
             runs_again=invalid and case.find("skipped") is not None,
             skipped="" if tolerated(skip) else skip,
@@ -143,16 +158,29 @@ def _read(file: Path, ids: Mapping[str, str]) -> Iterator[Case]:
         )
 
 
+def _properties(case: etree._Element) -> dict[str | None, str | None]:
+    return {one.get("name"): one.get("value") for one in case.iterfind("properties/property")}
+
+
+def _times_s(case: etree._Element) -> tuple[float, float | None]:
+    cluster_s = _properties(case).get(CLUSTER_S)
+    return float(case.get("time") or 0), None if cluster_s is None else float(cluster_s)
+
+
 def _ids(run: Path) -> dict[str, str]:
-    """Return the id of each test that has a folder, by its class and name in junit.xml.
+    """Return the id of each test of a run, by its class and name in junit.xml.
 
     There, the file of a test has no suffix: `suites.failover.test_move.test_guest_moves[web]`.
     """
-    tests = (read(folder).id for folder in run.iterdir() if folder.is_dir())
-    return {_junit_name(test): test for test in tests}
+    selection = read_selection(run)
+    tests = [test.id for test in selection.selected] if selection else []
+    known = {*map(folder_name, tests)}
+    tests += (read(one).id for one in run.iterdir() if one.name not in known and one.is_dir())
+    return {junit_name(test): test for test in tests}
 
 
-def _junit_name(test: str) -> str:
+def junit_name(test: str) -> str:
+    """Return the class and the name that `test` has in junit.xml, joined by a dot."""
     return folder_name(test).replace(".py.", ".", 1)
 
 

@@ -6,7 +6,7 @@ A damaged file counts as a missing one.
 
 import shutil
 from collections.abc import Iterator
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple, Self, TypeVar
 
@@ -78,6 +78,15 @@ class Accepted(BaseModel):
 
     by: str
     at: AwareDatetime = Field(default_factory=_now)
+    reason: str = ""
+    until: date | None = None
+    """The last day on which its failures count as accepted."""
+    as_risks: list[str] = []
+    """The failed tests that the file of accepted risks answers for, so that an entry can go."""
+
+    def excuses(self, test: str, day: date) -> bool:
+        """Return whether a failure of `test` counts as known on `day`."""
+        return test not in self.as_risks and day <= (self.until or day)
 
 
 def night_of(folder: Path) -> Night | None:
@@ -116,14 +125,14 @@ def last_good(reports: Path, before: datetime | None = None) -> Night | None:
     good = [
         night
         for run, night in all_runs(reports).items()
-        if (night.is_good or _acceptance(run)) and night.cluster and not night.proves
+        if (night.is_good or acceptance(run)) and night.cluster and not night.proves
     ]
     return next((one for one in reversed(good) if before is None or one.began < before), None)
 
 
 def limits_after(reports: Path, good: Night) -> str:
     """Return the cluster whose limits hold after a good night. Only a person widens them."""
-    is_accepted = any(_acceptance(run) for run in nights(reports)[good.began])
+    is_accepted = any(acceptance(run) for run in nights(reports)[good.began])
     return good.cluster if is_accepted else good.limits or good.cluster
 
 
@@ -146,27 +155,28 @@ def is_of_this_week(stamp: Path) -> bool:
     return stamp.exists() and _now().timestamp() - stamp.stat().st_mtime < WEEK.total_seconds()
 
 
-def accept(run: Path) -> None:
-    """Mark a run as accepted by this user."""
-    write_text(run / ACCEPTED, Accepted(by=user()).model_dump_json(indent=1) + "\n")
+def accept(run: Path, terms: Accepted | None = None) -> None:
+    """Mark `run` as accepted, by default by this user."""
+    write_text(run / ACCEPTED, (terms or Accepted(by=user())).model_dump_json(indent=1) + "\n")
 
 
 def accepted(reports: Path) -> list[Path]:
     """Return the accepted runs, in the order in which they were accepted."""
-    return sorted(filter(_acceptance, _with_file(reports, ACCEPTED)), key=_accepted_at)
+    return sorted(filter(acceptance, _with_file(reports, ACCEPTED)), key=_accepted_at)
 
 
-def _acceptance(run: Path) -> Accepted | None:
+def acceptance(run: Path) -> Accepted | None:
+    """Return who has accepted `run`, and why."""
     return _read(Accepted, run / ACCEPTED)
 
 
 def _accepted_at(run: Path) -> datetime:
-    return (_acceptance(run) or Accepted(by="")).at
+    return (acceptance(run) or Accepted(by="")).at
 
 
 def damaged(reports: Path) -> Iterator[Path]:
     """Yield each night.json and accepted.json of a run that cannot be read."""
-    for name, read in ((NIGHT, night_of), (ACCEPTED, _acceptance)):
+    for name, read in ((NIGHT, night_of), (ACCEPTED, acceptance)):
         yield from (run / name for run in _with_file(reports, name) if not read(run))
 
 

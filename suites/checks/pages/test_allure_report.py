@@ -23,7 +23,7 @@ def test_two_runs_give_the_report_of_the_second_and_a_trend(pytester, monkeypatc
     for chosen, count in (("passed", 1), ("", 3)):
         pytester.runpytest_inprocess("-p", "quorate.pytest_plugin.plugin", "-k", chosen)
         subprocess.run(["sh", "-ec", command], check=True)
-        assert f"{count} of 3 tests ran" in (report / "index.html").read_text()
+        assert f"Quorate: {count} test" in (report / "index.html").read_text()
     tree = json.loads((report / "widgets/tree.json").read_text())
     assert [group["name"] for group in tree["groupsById"].values()] == ["test_own.py"]
     assert len(tree["leavesById"]) == 3

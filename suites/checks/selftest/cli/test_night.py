@@ -72,7 +72,7 @@ def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here, pyt
     assert done.out == (here / "night.txt").read_text()
     assert done.out.startswith("Failed: 2 passed, 1 failed, 0 invalid, 0 not run")
     assert "\nRed: test_it[a] (AssertionError: assert 'a' != 'a')\n" in done.out
-    assert len([*here.glob("night-allure/*-result.json")]) == 4  # b was cut off once
+    assert len([*here.glob("night-allure/*-result.json")]) == 5  # b and c of the first part
     heading = html.parse(here / "night.html").find(".//header").text_content()
     assert "failed 1 of 3" in heading
     assert "was interrupted" not in heading

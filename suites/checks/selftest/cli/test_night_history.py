@@ -43,8 +43,9 @@ def test_the_accepted_run_shows_what_grows_a_little_each_night(tmp_path, quorate
     first = stored(tmp_path, 1, a=reads(20), b=reads(20), c=reads(20), d=reads(1))
     stored(tmp_path, 2, a=reads(26), b=FAILED, c=reads(20), d=reads(1))
     stored(tmp_path, 3, a=reads(33), b=FAILED, c=INVALID, d=reads(4))
-    assert [*news(History(tmp_path, day(3))).values()] == [[], ["b"], [], ["c"], []]
-    assert "4 pass, 0 fail" in quorate("accept", first).out
+    still = "b (since 2026-01-02, last passed on 2026-01-01)"
+    assert [*news(History(tmp_path, day(3))).values()] == [[], [still], [], ["c"], []]
+    assert "4 passed, 0 failed" in quorate("accept", first).out
     slow = ["a (web reads: 33 s, was 20 s)"]
     assert [*news(History(tmp_path, day(3))).values()] == [["b"], [], slow, ["c"], []]
 
@@ -92,7 +93,8 @@ def test_a_limit_and_an_accepted_risk_are_not_counted_as_passed(tmp_path, verdic
     met = reads(20).model_copy(update=tolerated(Finding(rule="I4.late"), verdict))
     stored(tmp_path, 1, a=met, b=reads(20))
     subject = next(summary(History(tmp_path, day(1)), []))
-    assert f"Passed: 1 passed, 0 failed, 0 invalid, 0 not run, 1 {verdict}" in subject
+    word = "Accepted" if verdict == "accepted" else "Passed"
+    assert f"{word}: 1 passed, 0 failed, 0 invalid, 0 not run, 1 {verdict}" in subject
 
 
 def test_a_night_of_many_tests_is_told_by_suite(tmp_path):
@@ -143,3 +145,18 @@ def test_only_old_nights_that_nobody_accepted_are_removed(tmp_path):
 
 def test_a_folder_without_a_verdict_is_not_accepted(quorate, tmp_path):
     quorate("accept", tmp_path).refuses("no verdict in it")
+
+
+def test_the_history_says_since_when_a_test_is_red_and_when_it_last_passed(tmp_path):
+    limit = reads(20).model_copy(update=tolerated(Finding(rule="I4.late", facts={"text": "late"})))
+    nights = [(reads(20), limit), (reads(20), limit), (FAILED, limit), (INVALID, limit)]
+    for number, (a, b) in enumerate([*nights, (FAILED, limit), (FAILED, limit)], start=1):
+        stored(tmp_path, number, a=a, b=b, c=reads(20))
+    write_history(history := History(tmp_path, day(6)), [], tmp_path / "page.html")
+    page = html.parse(tmp_path / "page.html")
+    assert [one.text_content() for one in page.xpath("//article/p[b]")] == [
+        "Failed since 2026-01-03, last passed on 2026-01-02.",
+        "Limit since 2026-01-01, no kept night has a pass.",
+    ]
+    assert "".join(page.xpath("//p[@class='nights']/a/text()")) == "✓✓✗?✗✗" + "L" * 6 + "✓" * 6
+    assert "since 2026-01-03, last passed on 2026-01-02" in news(history)["Still red"][0]

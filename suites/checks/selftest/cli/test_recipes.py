@@ -178,7 +178,12 @@ SUDO_RS = 'exec env -i PATH="$PATH" "$@"'
 
 
 @pytest.mark.parametrize(
-    ("accept", "words"), [("", "night --minutes 180"), ("7", "accept reports/7")]
+    ("accept", "words"),
+    [
+        ("", "night --minutes 180"),
+        ("7", "accept reports/7"),
+        ("7,8:a test VM: rare", "accept reports/7 reports/8 --reason a test VM: rare"),
+    ],
 )
 def test_the_variables_of_githubs_recipe_pass_through_sudo(monkeypatch, accept, words):
     recipe = yaml.safe_load(Path("examples/ci/github.yml").read_text())

@@ -67,7 +67,7 @@ def test_a_test_in_a_class_is_one_test(quorate, run):
     assert [line for line in done.out.splitlines() if not line.startswith(" ")] == [CLASS]
     done = quorate("report", "--table", run)
     assert done.out.splitlines()[1].split()[:4] == [CLASS, "invalid", "75", "15"]
-    assert "\n  1 test, by its worst run: 0 pass, 1 invalid, 0 fail\n" in done.out
+    assert "\n  1 test: 0 passed, 0 failed, 1 invalid\n" in done.out
     [outcome] = json.loads(quorate("compare", run, run, "--json").out)["outcomes"]
     assert (outcome["test"], outcome["before"]) == (CLASS, ["invalid"])
 

@@ -33,7 +33,7 @@ def test_a_dry_run_passes_the_smoke_tests_and_prints_each_command(run, nodes, py
     for text in (*commands, *(f"{name}: " for name in FAULTS), "--reboot arbiter", "systemd-run"):
         assert text in result.stdout.str()
     page = (pytester.path / "reports/latest/report.html").read_text()
-    assert "an existing cluster named quorate" in page
+    assert "the existing cluster quorate" in page
     assert "but not all of it was tested" in page
     assert "the fencing of arbiter by fence-arbiter; web on bravo" in page
     assert "reference plan" not in page

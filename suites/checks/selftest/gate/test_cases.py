@@ -177,11 +177,15 @@ def test_the_gate_and_the_comparison_of_its_runs(quorate, stand_in, case):
 def test_the_night(quorate, stand_in, night, case):
     stand_in.before, stand_in.after = {case.tests: case.before}, {case.tests: case.after}
     night()
-    quorate("accept", "reports/latest")
+    quorate("accept", "reports/latest", "--reason", "known")
     stand_in.is_edited = files("cluster", *case.edits, vms=case.vms)
     done, status = night(*case.options), case.at_night or case.status
     check(case, status, done, night_of(Path("reports/latest")).model_dump()["rows"])
-    subject = {0: "Passed: .*; nothing new", 1: r"Failed: .*; \d+ NEW", 10: "Incomplete: "}[status]
+    subject = {
+        0: "(Passed|Accepted): .*; nothing new",
+        1: r"Failed: .*; \d+ NEW",
+        10: "Incomplete: ",
+    }[status]
     assert re.match(subject, done.out)
     assert not line(done, "Changed since").endswith("nothing")
 
@@ -214,7 +218,7 @@ def test_limits_stay_until_a_person_accepts_new_ones(quorate, stand_in, night):
 def test_a_red_that_was_fixed_and_returns_is_new(quorate, stand_in, night):
     stand_in.before = {CUT: [STUCK, STUCK, PASSED, STUCK]}
     assert night().code == 1
-    quorate("accept", "reports/latest")
+    quorate("accept", "reports/latest", "--reason", "known")
     assert "1 failed, 0 invalid, 0 not run; nothing new, the failures are accepted" in night().out
     night()
     assert re.match(r"Failed: .*; 1 NEW", (done := night()).out)

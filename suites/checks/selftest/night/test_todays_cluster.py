@@ -102,7 +102,7 @@ def test_an_existing_cluster_gets_no_second_run_and_no_word_on_changes(night, mo
 
 def test_an_accepted_night_is_the_last_good_one(night, quorate):
     assert "Changed since" not in night("--set=pacemaker.resource_stickiness=0").out
-    quorate("accept", "reports/latest")
+    quorate("accept", "reports/latest", "--reason", "known")
     assert line(night(), "Changed since").endswith("pacemaker.resource_stickiness: 0 -> 200")
 
 
@@ -166,7 +166,7 @@ def test_a_red_test_that_breaks_more_is_newly_red_and_blamed(night, quorate):
         "    raise AssertionError('it is slow')\n"
     )
     night()
-    quorate("accept", "reports/latest")
+    quorate("accept", "reports/latest", "--reason", "known")
     assert "also on the last good" in line(night("--set=corosync.token_ms=4000"), "Still red")
     assert accepted_reds() == ["test_own.py::test_it"]
     done = night("--set=pacemaker.resource_stickiness=0")
@@ -182,9 +182,9 @@ def test_a_new_red_runs_on_the_last_good_cluster_before_an_old_one(night, quorat
         "def test_c(timeline): ...\n"
     )
     night()
-    quorate("accept", "reports/latest")
+    quorate("accept", "reports/latest", "--reason", "known")
     assert "not the last good night" in night("--set=corosync.token_ms=4000", "-k", "test_c").out
-    quorate("accept", "reports/latest")
+    quorate("accept", "reports/latest", "--reason", "known")
     night("--set=pacemaker.resource_stickiness=0")
     [there] = [run / "junit.xml" for run in all_runs(Path("reports")) if night_of(run).proves]
     assert re.findall(r' name="(test_.)"', there.read_text()) == ["test_b", "test_a"]

@@ -1,6 +1,7 @@
 """What Allure shows of a real power cut: passed, failed and invalid."""
 
 import json
+import re
 from types import SimpleNamespace
 
 import pytest
@@ -80,7 +81,7 @@ def test_a_result_has_steps_figures_cause_and_evidence(pytester, monkeypatch):
     assert invalid["statusDetails"]["message"] == "no <b>lab</b>"
     assert "broken" in [step["status"] for step in invalid["steps"]]
     assert "Quorate=0." in (folder / "environment.properties").read_text()
-    assert heading(folder).startswith("Quorate: 3 of 3 tests ran. The nodes were emulated")
+    assert heading(folder).startswith("Quorate: 3 tests: 1 passed, 1 failed, 1 invalid. The nodes")
 
 
 def heading(folder):
@@ -95,8 +96,8 @@ def test_the_first_page_counts_the_tests_of_all_parts_and_groups_them_by_suite(p
     parts, joined = sorted(pytester.path.glob("reports/2*/allure")), pytester.path / "joined"
     for _ in range(2):
         join(iter(parts), joined)
-    counts = [heading(folder).split(" tests ran.")[0] for folder in (*parts, joined)]
-    assert counts == ["Quorate: 2 of 4", "Quorate: 2 of 4", "Quorate: 3 of 4"]
+    counts = [re.findall(r"(\d+) (?:other )?tests?", heading(one)) for one in (*parts, joined)]
+    assert counts == [["2", "2"], ["2", "2"], ["3", "1"]]
     results = [json.loads(file.read_text()) for file in joined.glob("*-result.json")]
     assert [result["titlePath"] for result in results] == [["links"]] * 4
 

@@ -5,6 +5,8 @@ import json
 import pytest
 from lxml import etree
 from quorate.errors import Exit
+from quorate.report.allure_counts import recount
+from quorate.runs.counts import Counts
 from quorate.runs.request import RunRequest
 
 from suites.checks.selftest.outside import RunFolder
@@ -79,6 +81,9 @@ def test_a_passed_repeat_does_not_replace_the_failure_in_allure(suite):
         "failed",
         "passed",
     ]
+    recount(suite.path / "allure", "run", Counts({}))
+    [result] = [json.loads(file.read_text()) for file in suite.path.glob("allure/*-result.json")]
+    assert (result["status"], result["steps"][-1]["status"]) == ("failed", "passed")
 
 
 @pytest.mark.parametrize("verbose", [False, True])

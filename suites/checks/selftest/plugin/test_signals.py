@@ -74,7 +74,8 @@ def test_the_page_of_a_killed_run_has_its_signature(tmp_path):
     page = html.parse(tmp_path / "page.html").getroot()
     assert "was killed, or has not ended yet. It was in" in page.text_content()
     assert "The run ended in this test" in page.text_content()
-    assert "not recorded" not in page.get_element_by_id("signature").text_content()
+    assert "not recorded" not in page.text_content()
+    assert "started by" in page.get_element_by_id("signature").text_content()
 
 
 def test_a_build_takes_nothing_from_the_timeout_of_the_first_test():

@@ -3,6 +3,7 @@
 import hashlib
 import json
 import lzma
+import re
 import shutil
 from functools import cache
 from urllib.parse import unquote
@@ -66,7 +67,7 @@ def test_a_passed_run_has_its_figures_its_timeline_and_its_digest(tmp_path):
     assert text(page, "//h1") == "The cluster passed 1 of 1 test"
     assert f"{worst.value:.1f} s of {worst.limit:g} s allowed ({worst.subject}" in text(page)
     assert f"None of {sum(passed().acknowledged.values())} acknowledged writes" in text(page)
-    assert "TestedPower and whole machines: 1 of 1 test. Not tested Networks; disks" in text(page)
+    assert "TestedPower and whole machines: 1 test. Not tested Networks; disks" in text(page)
     assert "do not carry over to hardware" in text(page)
     assert text(page, "//article/h3") == "Passed: Cut web"
     assert text(page, "//article/p[1]") == "It moves."
@@ -95,7 +96,10 @@ def test_a_failure_in_one_run_decides_and_its_reason_needs_no_click(tmp_path, or
     page = page_of(*(tmp_path / name for name in order))
     assert text(page, "//h1") == "The cluster failed 1 of 1 test"
     assert text(page, "//td/a/b") == "Failed Passed"
-    assert text(page, "(//li[not(ancestor::details)])[1]") == "broken: web is nowhere"
+    assert (
+        text(page, "(//li[not(ancestor::details)])[1]")
+        == "Failed: web is nowhere. In Cut [web]. No fix is known yet. The test has the evidence."
+    )
 
 
 def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path):
@@ -103,7 +107,7 @@ def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path
     flood = [Finding(rule="expected", facts={"reason": f"web is nowhere {n}"}) for n in range(30)]
     store(tmp_path, verdict=Verdict.FAIL, broken=(*flood, *flood, last))
     page = page_of(tmp_path)
-    summary = text(page, "(//article)[1]")
+    summary = text(page, "(//article)[1]//ul")
     assert summary.count("web is nowhere") == 2
     assert "shop.file" in summary
     assert "28 more like these" in summary
@@ -170,8 +174,8 @@ def test_what_was_left_out_or_skipped_has_its_reason(tmp_path):
     case = '<testcase classname="a" name="test_raid"><skipped message="one disk"/></testcase>'
     (tmp_path / "junit.xml").write_text(f"<testsuites>{case}</testsuites>")
     page = page_of(tmp_path)
-    assert text(page, "//h1") == "The cluster passed 1 of 1 test"
-    assert "2 tests left out" in text(page)
+    assert text(page, "//h1") == "The cluster passed 1 of 2 tests, but 1 more did not run"
+    assert "0 invalid, 1 skipped. Not selected: 1 other test" in text(page)
     found = text(page, "//main/details")
     assert found == '1 test: left out by -m "quick" Other fault 1 test: skipped: one disk RAID'
 
@@ -180,7 +184,7 @@ def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
     store(tmp_path)
     resolve(load(settings=["corosync.token_ms=5000"]), tmp_path / "plan.json")
     page = page_of(tmp_path)
-    assert "Nodes alpha, bravo, arbiter; guests web, shop" in text(page)
+    assert "Nodes alpha, bravo, arbiter; VMs web, shop" in text(page)
     assert text(page, "//table[.//th='Setting']//td") == "corosync.token_ms 3000 5000"
 
 
@@ -188,7 +192,7 @@ def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
 def test_slower_clocks_are_named(tmp_path, rate, named):
     store(tmp_path)
     (tmp_path / "run.json").write_text(json.dumps({"clock_rate": rate, "profile": "tcg"}))
-    assert ("in slow motion, at 50% of real time" in text(page_of(tmp_path))) is named
+    assert ("in slow motion, at 50% of real time" in text(page_of(tmp_path), "//main")) is named
 
 
 def test_repeats_are_shown_as_a_distribution(tmp_path):
@@ -259,6 +263,16 @@ def test_first_screen_says_that_it_was_a_twin(tmp_path):
     twin = {"of": "office", "replaced": [MARKUP], "left_out": ["Alerts: pager"]}
     (tmp_path / "plan.json").write_text(json.dumps({"twin": twin}))
 
-    first = page_of(tmp_path).find(".//header").text_content()
+    page = page_of(tmp_path)
 
-    assert all(words in first for words in ("a twin of office", MARKUP, "Alerts: pager"))
+    assert all("a twin of office" in text(page, f"//{part}") for part in ("header", "div[@id]"))
+    assert "2 parts that the twin replaces or lacks" in text(page)
+    assert text(page, "//*[@id='cluster']/following-sibling::ul") == f"{MARKUP} Alerts: pager"
+
+
+@pytest.mark.parametrize(("name", "is_above"), [("web", False), ("accounting-database", True)])
+def test_a_long_name_has_its_own_line_in_the_timeline(tmp_path, name, is_above):
+    record = re.sub(rb"\bweb\b", name.encode(), lzma.decompress(CAPTURED.read_bytes()))
+    (store(tmp_path) / "timeline.jsonl").write_bytes(record)
+    [label] = page_of(tmp_path).xpath(f"//figure/svg/text[.='{name} detection']")
+    assert (label.get("x") is None) is is_above

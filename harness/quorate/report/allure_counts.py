@@ -1,0 +1,64 @@
+"""Gives Allure one result for each test that `Counts` has. Earlier attempts are its retries."""
+
+import hashlib
+import json
+import uuid
+from pathlib import Path
+from typing import Any
+
+from quorate.files import write_text
+from quorate.report.entry import parts, title_of
+from quorate.runs.counts import Counts
+from quorate.runs.junit import NOT_RUN
+from quorate.runs.test_file import suite_of
+
+RUN = "quorate_run"
+"""The label with the name of a result's run. `--alluredir` may have the results of others."""
+STATUS = {NOT_RUN: "skipped", "invalid": "broken"}
+
+
+def title(test: str) -> str:
+    """Return the short title of `test`, with its case."""
+    case = parts(test)[1]
+    return f"{title_of(test)} [{case}]" if case else title_of(test)
+
+
+def history_id(test: str, confirmation: int = 0) -> str:
+    """Return what joins the attempts of `test`. A confirmation that passes must not replace one."""
+    name = hashlib.sha256(f"{test} 0".encode()).hexdigest()[:32]
+    return f"{name}-{confirmation}" if confirmation else name
+
+
+def recount(folder: Path, run: str, counts: Counts) -> None:
+    """Make each confirmation in `folder` a step of its test, and add what pytest left out."""
+    found = {file: json.loads(file.read_bytes()) for file in folder.glob("*-result.json")}
+    own = (file for file in found if {"name": RUN, "value": run} in found[file].get("labels", ()))
+    last, changed = dict[str, Path](), set[Path]()
+    for file in sorted(own, key=lambda file: found[file].get("start", 0)):
+        name, _, confirmation = found[file]["historyId"].partition("-")
+        if confirmation and (first := last.get(name)):
+            found[first].setdefault("steps", []).append(_as_step(found[file]))
+            changed.add(first)
+            file.unlink()
+        else:
+            last[name] = file
+    for test in counts.without_answer():
+        new = _new_result(test.test)
+        file = last.get(new["historyId"], folder / f"{new['uuid']}-result.json")
+        result, status = found.setdefault(file, new), STATUS[test.outcome]
+        if result.get("status") != status:
+            result |= {"status": status, "statusDetails": {"message": test.message}}
+            changed.add(file)
+    for file in changed:
+        write_text(file, json.dumps(found[file]))
+
+
+def _as_step(result: dict[str, Any]) -> dict[str, Any]:
+    kept = ("status", "statusDetails", "steps", "attachments", "start", "stop")
+    return {"name": "Run again, to confirm"} | {key: result[key] for key in kept if key in result}
+
+
+def _new_result(test: str) -> dict[str, Any]:
+    """It has no time, so that it hides no result of another part of a night."""
+    names = {"name": title(test), "fullName": test, "titlePath": [suite_of(test)]}
+    return {"uuid": str(uuid.uuid4()), "historyId": history_id(test), **names}

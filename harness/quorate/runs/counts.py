@@ -1,0 +1,114 @@
+"""How many tests have which outcome. The page, the terminal, junit.xml and Allure count by this."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.judge.judgement import WORST, Verdict
+from quorate.record.rules.catalogue import sentence
+from quorate.runs.junit import NOT_RUN
+from quorate.runs.results import results, skipped, worst
+from quorate.runs.test_file import About, Selection, folder_name, read_selection
+from quorate.text import counted
+
+SKIPPED = "skipped"
+WORDS = {
+    "pass": "passed",
+    "fail": "failed",
+    "invalid": "invalid",
+    "limit": "limit",
+    "accepted": "accepted",
+    NOT_RUN: NOT_RUN,
+    SKIPPED: SKIPPED,
+}
+"""By the outcome. The first three are named also if no test has them."""
+
+
+class Missing(NamedTuple):
+    """A test without a verdict."""
+
+    about: About
+    why: str
+
+
+class Unanswered(NamedTuple):
+    """A selected test that says nothing about the cluster."""
+
+    test: str
+    outcome: str
+    why: str
+
+    @property
+    def message(self) -> str:
+        """As `NOT RUN: the run ended before its result`."""
+        return f"{self.outcome.upper()}: {self.why}"
+
+
+class Counts:
+    """The selected tests of `runs`, each once, by its worst result. `missing` runs never began.
+
+    Raises:
+        InputError: a file of a run is damaged.
+    """
+
+    def __init__(self, runs: Mapping[str, Path], missing: Sequence[str] = ()) -> None:
+        self.results = results(runs)
+        self.verdicts = worst(self.results)
+        self._counted = {*self.verdicts}
+        selections = [read_selection(run) or Selection() for run in runs.values()]
+        selected = {test.id: test for one in selections for test in one.selected}
+        skips = skipped(runs.values()).items()
+        self.skipped = self._new(
+            Missing(selected.get(test, About(id=test)), f"skipped: {why}") for test, why in skips
+        )
+        ended = "the run ended before its result"
+        self.not_run = self._new(Missing(test, ended) for test in selected.values())
+        self.left_out = self._new(test for one in selections for test in _left_out(one, missing))
+        """Those that no run has selected. They are no part of `total`."""
+        unnamed = (test for one in selections for test in one.unnamed)
+        self.left_out += self._new(Missing(test, "not named for this run") for test in unnamed)
+        self.empty = [name for name in runs if all(one.run != name for one in self.results)]
+        """The runs without any verdict."""
+        self.empty += missing
+        self.of = Counter[str](self.verdicts.values())
+        self.of.update({NOT_RUN: len(self.not_run), SKIPPED: len(self.skipped)})
+        self.total = self.of.total()
+
+    def _new(self, tests: Iterator[Missing]) -> list[Missing]:
+        found = {folder_name(test.about.id): test for test in tests}
+        new = [test for name, test in found.items() if name not in self._counted]
+        self._counted.update(found)
+        return new
+
+    @property
+    def verdict(self) -> Verdict:
+        """The worst verdict. A run that ended before its last test is no pass."""
+        is_whole = self.verdicts and not self.not_run and not self.empty
+        whole = Verdict.PASS if is_whole else Verdict.INVALID
+        return min([whole, *self.verdicts.values()], key=WORST.index)
+
+    @property
+    def sentence(self) -> str:
+        """All counts, as `6 tests: 3 passed, 2 failed, 0 invalid, 1 not run`."""
+        shown = (one for number, one in enumerate(WORDS) if number < 3 or self.of[one])
+        parts = ", ".join(f"{self.of[one]} {WORDS[one]}" for one in shown)
+        return f"{counted(self.total, 'test')}: {parts}"
+
+    def without_answer(self) -> Iterator[Unanswered]:
+        """Yield the tests that are invalid or did not run. pytest does not report all of them."""
+        yield from (Unanswered(test.about.id, NOT_RUN, test.why) for test in self.not_run)
+        for one in self.results:
+            if not one.ran_again and one.judged.verdict is Verdict.INVALID:
+                why = "".join(map(sentence, one.judged.reasons[:1]))
+                yield Unanswered(one.test, Verdict.INVALID, why)
+
+
+def _left_out(selection: Selection, missing: Sequence[str]) -> Iterator[Missing]:
+    shard = "" if missing else selection.shard
+    options = {"-m": selection.mark, "-k": selection.keyword, "--shard": shard}
+    given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
+    reasons = [f"in the missing {' or '.join(missing)}"] if missing and selection.shard else []
+    if given or not reasons:
+        reasons.append(f"left out by {given or 'an option'}")
+    return (Missing(test, ", or ".join(reasons)) for test in selection.left_out)
