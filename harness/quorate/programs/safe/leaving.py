@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from copy import deepcopy
 from shlex import quote
-from xml.etree.ElementTree import Element
 
 from quorate.programs.safe.aftermath import Aftermath, Harm, settled, stopped, with_restarts
 from quorate.programs.safe.arrivals import unstartable
@@ -15,16 +15,16 @@ from quorate.programs.safe.members import Members
 from quorate.programs.safe.outputs import PROMOTED, placement, spoken
 from quorate.programs.safe.replicas import without_replicas
 from quorate.programs.safe.scheduler import Simulation, with_pair
-from quorate.programs.safe.shell import Unanswered
 from quorate.programs.safe.votes import lack_of_quorum
+from quorate.survival.cib_edits import join, lose, put_in_standby, take_down
 from quorate.survival.fence_setup import trusts_watchdog
 from quorate.survival.fencing import fencing_of
 
 
 def in_standby(nodes: Members, node: str) -> Simulation:
     """Return the state after a node's standby."""
-    path = f"configuration/nodes/node[@uname='{node}']"
-    return Simulation(nodes, with_pair(nodes.cib, path, "instance_attributes", "standby", "on"))
+    put_in_standby(cib := deepcopy(nodes.cib), [node])
+    return Simulation(nodes, cib)
 
 
 def if_standby(nodes: Members, node: str) -> Aftermath:
@@ -43,8 +43,9 @@ def if_back(nodes: Members, node: str) -> Aftermath:
     """The node is a member again, and its standby ends."""
     path = f"configuration/nodes/node[@uname='{node}']"
     cib = with_pair(nodes.cib, path, "instance_attributes", "standby", "off")
-    joins = "" if node in nodes.online else f"--node-up {quote(node)}"
-    result, members = Simulation(nodes, cib, (), f"--quorum true {joins}"), {*nodes.online, node}
+    join(cib, joins := {node} - {*nodes.online})
+    cib.set("have-quorum", "1")
+    result, members = Simulation(nodes, cib), {*nodes.online, node}
     harms = [*stopped(nodes, result, sorted(members))]
     harms += () if joins else unstartable(nodes, result)
     answer = Aftermath(sorted(members), [], placement(nodes.status), result.runs, harms)
@@ -65,10 +66,12 @@ def if_lose(nodes: Members, node: str) -> Aftermath:
 
 def without(nodes: Members, gone: list[str], step: str, *earlier: Simulation) -> Aftermath:
     """Return what the other nodes do, when those are gone by that step, after `earlier` ones."""
-    cib = earlier[-1].cib if earlier else nodes.cib
+    cib = deepcopy(earlier[-1].cib if earlier else nodes.cib)
     left = [node for node in nodes.online if node not in gone]
     lack, before = lack_of_quorum(nodes, gone, step), placement(nodes.status)
-    result = simulated(nodes, cib, gone, is_orderly=step == "stop", has_quorum=not lack)
+    cib.set("have-quorum", "0" if lack else "1")
+    (take_down if step == "stop" else lose)(cib, gone)
+    result = Simulation(nodes, cib, gone)
     acts = not lack or nodes.option("no-quorum-policy") == "ignore"
     fences = acts and step != "stop" and nodes.option("stonith-enabled") != "false"
     failing = [*unstartable(nodes, result)]
@@ -92,20 +95,6 @@ def without(nodes: Members, gone: list[str], step: str, *earlier: Simulation) ->
     found = [*disturbed(nodes, [*earlier, result], gone)]
     found += by_new_scores(nodes, result, gone) if step == "stop" and not lack else ()
     return with_restarts(answer, found, is_planned=step == "stop")
-
-
-def simulated(
-    nodes: Members, cib: Element, gone: list[str], *, is_orderly: bool, has_quorum: bool
-) -> Simulation:
-    """Return what the scheduler does without some nodes."""
-    events = "".join(f" --node-{'down' if is_orderly else 'fail'} {quote(node)}" for node in gone)
-    try:
-        return Simulation(nodes, cib, gone, f"--quorum {str(has_quorum).lower()}{events}")
-    except Unanswered:
-        if has_quorum or is_orderly:
-            raise
-    # crm_simulate gives up on a stop that waits for a node which nobody may fence.
-    return simulated(nodes, cib, gone, is_orderly=True, has_quorum=False)
 
 
 def unfenced_of(nodes: Members, gone: list[str], left: list[str]) -> Iterator[list[Harm]]:

@@ -1,61 +1,52 @@
-"""Pacemaker's scheduler, on a copy of the CIB."""
+"""The scheduler of a node's Pacemaker, on a copy of the CIB."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from copy import deepcopy
-from xml.etree.ElementTree import Element, SubElement, tostring
+from functools import partial
+from xml.etree.ElementTree import Element, ParseError, tostring
 
 from quorate.programs.safe.layout import Layout
 from quorate.programs.safe.members import Members
-from quorate.programs.safe.outputs import PROMOTED, STATUS, parsed, placement, plain_id
+from quorate.programs.safe.outputs import PROMOTED, STATUS, parsed, placement
 from quorate.programs.safe.shell import Unanswered
+from quorate.survival.cib_edits import set_value
+from quorate.survival.transitions import MOST_TRANSITIONS, transitions
 
-ROUNDS = 6
-CHANGING = ("start", "stop", "promote", "demote", "migrate_to")
 BETWEEN = "--- quorate-safe ---"
-SIMULATE = f"""set -e; unset CIB_shadow; folder=$(mktemp -d); trap 'rm -rf "$folder"' EXIT
+ON_COPY = """set -e; unset CIB_shadow; folder=$(mktemp -d); trap 'rm -rf "$folder"' EXIT
 cd "$folder"; cat >cib
-for round in $(seq {ROUNDS}); do
-  CIB_shadow_dir=. crm_simulate -x cib -S -s -U -O next -G "graph$round" "$@" >scores
-  mv next cib; set --
-  grep -q '<synapse' "graph$round" || break
-done
-for file in scores cib graph*; do cat "$file"; printf '\\n%s\\n' '{BETWEEN}'; done
-CIB_file=cib {STATUS}"""
-"""Runs transitions on a copy of the CIB until the scheduler wants no more."""
+"""
+SCHEDULE = f"CIB_shadow_dir=. crm_simulate -x cib -R -s -U -G graph; echo '{BETWEEN}'; cat graph"
 
 
 class Simulation:
     """The state that Pacemaker's scheduler reaches from a CIB, and its reasons."""
 
-    def __init__(
-        self, nodes: Members, cib: Element, gone: Collection[str] = (), options: str = ""
-    ) -> None:
-        script = f"set -- {options}; {SIMULATE}"
+    def __init__(self, nodes: Members, cib: Element, gone: Collection[str] = ()) -> None:
+        self.cib = deepcopy(cib)
         try:
-            answer = nodes.run(script, stdin=tostring(cib, encoding="unicode")).split(BETWEEN)
+            self._transitions = [*transitions(self.cib, partial(_schedule, nodes))]
+            status = _on_copy(nodes, self.cib, f"CIB_file=cib {STATUS}")
+        except ParseError:
+            raise Unanswered("Pacemaker's scheduler (crm_simulate) prints no result") from None
         except Unanswered as error:
             raise Unanswered(f"Pacemaker's scheduler (crm_simulate) has failed: {error}") from None
-        if len(answer) < 4:
-            raise Unanswered("Pacemaker's scheduler (crm_simulate) prints no result")
-        self.scores = answer[0]
-        self.cib, *self._graphs, self.status = (parsed(text, "crm_simulate") for text in answer[1:])
+        self.scores, self.status = self._transitions[-1].report.decode(), parsed(status, "crm_mon")
         self.runs, self.layout = placement(self.status, gone), Layout(self.cib)
-        if restless := self.interrupted(ROUNDS - 1):
+        if restless := self.interrupted(MOST_TRANSITIONS - 1):
             raise Unanswered(f"Pacemaker's scheduler finds no lasting place for {min(restless)}")
 
-    def actions(self, first_round: int = 0) -> Iterator[tuple[str, str, str]]:
-        """Yield the operation, the primitive and the node of each action that changes something."""
-        for graph in self._graphs[first_round:]:
-            for action in graph.iterfind("*/action_set/rsc_op[primitive]"):
-                if (operation := action.get("operation", "")) in CHANGING:
-                    name = plain_id(action.findall("primitive")[0])
-                    yield operation, name, action.get("on_node", "")
+    def actions(self, first: int = 0) -> Iterator[tuple[str, str, str]]:
+        """Yield the operation, the primitive and the node of each action from `first` on."""
+        for transition in self._transitions[first:]:
+            own = (one for one in transition.actions if one.resource)
+            yield from ((one.operation, one.resource, one.node) for one in own)
 
-    def interrupted(self, first_round: int = 0) -> set[str]:
+    def interrupted(self, first: int = 0) -> set[str]:
         """Return the primitives that are stopped or migrated on the way."""
-        return {name for op, name, _ in self.actions(first_round) if op in ("stop", "migrate_to")}
+        return {name for op, name, _ in self.actions(first) if op in ("stop", "migrate_to")}
 
     def halts(self) -> set[tuple[str, str]]:
         """Return each service that ends on a node, with that node. A live migration ends none."""
@@ -67,13 +58,18 @@ class Simulation:
         }
 
 
+def _schedule(nodes: Members, cib: Element) -> tuple[bytes, bytes]:
+    scores, _, graph = _on_copy(nodes, cib, SCHEDULE).partition(BETWEEN)
+    return scores.encode(), graph.strip().encode()
+
+
+def _on_copy(nodes: Members, cib: Element, command: str) -> str:
+    return nodes.run(ON_COPY + command, stdin=tostring(cib, encoding="unicode"))
+
+
 def with_pair(cib: Element, path: str, section: str, name: str, value: str) -> Element:
-    """Return a copy of the CIB, in which the element at `path` has only that value for a name."""
+    """Return a copy of the CIB, in which the element at `path` has `value` for `name`."""
     copy = deepcopy(cib)
-    for element in copy.iterfind(path):
-        for others in element.iterfind(section):
-            others[:] = [pair for pair in others if pair.get("name") != name]
-        own = f"quorate-safe-{name}-{element.get('id')}"
-        new = SubElement(element, section, id=own)
-        SubElement(new, "nvpair", id=f"{own}-value", name=name, value=value)
+    for element in copy.findall(path):
+        set_value(element, section, name, value)
     return copy

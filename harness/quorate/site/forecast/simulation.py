@@ -12,17 +12,17 @@ from quorate.site import tools
 from quorate.site.forecast import spare_nodes
 from quorate.site.once import once
 from quorate.site.pacemaker import cib_status, node_dependencies
-from quorate.site.pacemaker.cib_status import LOST, Copy
+from quorate.site.pacemaker.cib_status import Copy
 from quorate.site.pacemaker.node_attributes import has_state
-from quorate.site.pacemaker.scheduler_input import ONLINE, child, prepared, set_option, set_value
+from quorate.site.pacemaker.scheduler_input import prepared, set_option
 from quorate.site.read.cib import PROMOTED, score
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.site.takeover import obstacles
 from quorate.site.takeover.obstacles import Obstacle
+from quorate.survival.cib_edits import child, join, lose, put_in_standby
+from quorate.survival.transitions import transitions
 
-TRANSITIONS = 4
-"""A replica starts, is promoted, and its guest starts: each may take a transition."""
 LATER = b' name="quorate-later-'
 
 
@@ -118,9 +118,7 @@ def _hit(
     if not quorum:
         root.set("have-quorum", "0")
     put_in_standby(root, standby)
-    for node in root.iterfind("status/node_state"):
-        if node.get("uname") in lost:
-            node.attrib.update(LOST)
+    lose(root, lost)
     return root
 
 
@@ -170,18 +168,8 @@ def returned(site: Site, before: State, without: State, node: str) -> State:
     for state in root.iterfind("status/node_state"):
         etree.strip_elements(state, "transient_attributes")
         state.extend(attributes.get(state.get("uname"), ()))
-        if state.get("uname") == node:
-            state.attrib.update([*ONLINE.items()])
-            etree.strip_elements(state, "lrm")
+    join(root, [node])
     return _settle(site, root)
-
-
-def put_in_standby(root: Element, nodes: Collection[str]) -> None:
-    """Put nodes into standby in a CIB."""
-    for path, below in (("configuration/nodes/*", "."), ("status/*", "transient_attributes")):
-        for node in (one for one in root.iterfind(path) if one.get("uname") in nodes):
-            for parent in node.findall(below):
-                set_value(parent, "instance_attributes", "standby", "on")
 
 
 def _ban(root: Element, found: Iterable[Obstacle]) -> dict[Copy, Obstacle]:
@@ -225,19 +213,17 @@ def _drop_monitors(root: Element) -> None:
 
 
 def _settle(site: Site, root: Element) -> State:
-    state = State(etree.tostring(root))
+    state = State(b"")
     wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}
-    for number in range(TRANSITIONS):
-        report, graph = tools.schedule(state.cib)
-        done = cib_status.carry_out(graph, root)
-        state.cib = etree.tostring(root)
-        shown = etree.fromstring(report)
+    steps = transitions(root, lambda cib: tools.schedule(etree.tostring(cib)))
+    for number, one in enumerate(steps):
+        shown = etree.fromstring(one.report)
         if not number:
             state.began = _moment(site, shown)
-        _read(site, state, shown, done)
-        ended = not state.running and root.get("have-quorum") == "0"
-        if not done or ended or wanted <= state.running.keys():
+        _read(site, state, shown, one.roles)
+        if wanted <= state.running.keys() or (not state.running and root.get("have-quorum") == "0"):
             break
+    state.cib = etree.tostring(root)
     return state
 
 

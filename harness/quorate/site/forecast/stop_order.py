@@ -7,9 +7,11 @@ from lxml import etree
 
 from quorate.site import tools
 from quorate.site.forecast import simulation
-from quorate.site.pacemaker import cib_status, storage_dependencies
+from quorate.site.pacemaker import storage_dependencies
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
+from quorate.survival.cib_edits import put_in_standby
+from quorate.survival.transitions import synapses
 
 
 def too_early(site: Site) -> Iterator[tuple[Resource, Resource]]:
@@ -22,9 +24,9 @@ def too_early(site: Site) -> Iterator[tuple[Resource, Resource]]:
         return
     now = simulation.present(site)
     root = etree.fromstring(now.cib)
-    simulation.put_in_standby(root, now.online)
+    put_in_standby(root, now.online)
     actions, followers = {}, defaultdict(list)
-    for synapse in cib_status.synapses(tools.schedule(etree.tostring(root))[1]):
+    for synapse in synapses(tools.schedule(etree.tostring(root))[1]):
         action = synapse[0][0]
         if action.tag == "rsc_op":
             name = action[0].get("id", "").partition(":")[0]

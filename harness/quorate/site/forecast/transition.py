@@ -9,11 +9,12 @@ from lxml import etree
 
 from quorate.site.forecast.simulation import State, settle
 from quorate.site.pacemaker.node_attributes import has_state
-from quorate.site.pacemaker.scheduler_input import add_set, prepared
+from quorate.site.pacemaker.scheduler_input import prepared
 from quorate.site.read.cib import Resource, score
 from quorate.site.read.xml import Element
 from quorate.site.secrets import MASK
 from quorate.site.site import Site
+from quorate.survival.cib_edits import add_set
 
 Verb = Literal["stops", "demoted", "restarts", "moves", "migrates", "reloads", "promoted", "starts"]
 """The worst first."""

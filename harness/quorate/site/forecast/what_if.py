@@ -3,6 +3,7 @@
 from collections.abc import Callable, Collection, Iterable, Iterator
 from copy import deepcopy
 from math import inf
+from xml.etree.ElementTree import ParseError
 
 from lxml import etree
 
@@ -10,13 +11,15 @@ from quorate.plan.elements import Guest
 from quorate.site import tools
 from quorate.site.fencing import levels as fencing
 from quorate.site.pacemaker import cib_status
-from quorate.site.pacemaker.scheduler_input import prepared, set_value
+from quorate.site.pacemaker.scheduler_input import prepared
 from quorate.site.read.constraints import references
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.storage.catalogue import CONSTRAINTS
+from quorate.survival.cib_edits import set_value
+from quorate.survival.transitions import actions_of
 
 Scheduler = Callable[[bytes], bytes]
 """Returns the transition graph for a CIB, or nothing if it cannot."""
@@ -157,11 +160,8 @@ def may_start(cib: bytes, guest: Guest, schedule: Scheduler, *, may_resync: bool
         if constraint.xpath(CHANGING)
         or (may_resync and constraint.get("id", "").startswith(CONSTRAINTS))
     )
-    for attributes in root.iterfind("status/*/transient_attributes/instance_attributes"):
-        name = f"master-{guest.resources[-1]}"
-        attributes[:] = [pair for pair in attributes if pair.get("name") != name]
-        pair_id = f"{attributes.get('id')}-{name}"
-        etree.SubElement(attributes, "nvpair", id=pair_id, name=name, value="10000")
+    for attributes in root.iterfind("status/*/transient_attributes"):
+        set_value(attributes, "instance_attributes", f"master-{guest.resources[-1]}", "10000")
     return any(name in guest.resources for name, _ in _arrivals(root, schedule, "start"))
 
 
@@ -193,12 +193,12 @@ def _site_of(cib: bytes) -> Site:
 
 
 def _arrivals(root: Element, schedule: Scheduler, operations: str) -> Arrivals:
-    found = set()
-    for action in _parsed(schedule(etree.tostring(root))).iterfind("*/action_set/rsc_op"):
-        name, operation = action[0].get("id", "").partition(":")[0], action.get("operation")
-        if operation in operations.split():
-            found.add((name, "" if operation == "stop" else action.get("on_node", "")))
-    return found
+    try:
+        actions = [*actions_of(schedule(etree.tostring(root)))]
+    except ParseError as error:
+        raise NoAnswer(str(error)) from None
+    wanted = (one for one in actions if one.operation in operations.split())
+    return {(one.resource, "" if one.operation == "stop" else one.node) for one in wanted}
 
 
 def _parsed(text: bytes) -> Element:

@@ -9,11 +9,12 @@ from lxml import etree
 
 from quorate.site.once import once
 from quorate.site.pacemaker import node_attributes
-from quorate.site.pacemaker.scheduler_input import add_node, add_set, empty_cib
+from quorate.site.pacemaker.scheduler_input import add_node, empty_cib
 from quorate.site.read.cib import INFINITY, PROMOTED, Resource, score
 from quorate.site.read.constraints import End, references
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
+from quorate.survival.cib_edits import add_set
 
 STATES = ("standby", "maintenance", "shutdown", "terminate")
 """Node attributes with which the scheduler would give every resource -INFINITY."""

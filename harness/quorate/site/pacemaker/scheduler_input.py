@@ -9,6 +9,7 @@ from quorate.site.read.cib import OLD_DEFAULTS, RENAMED, score
 from quorate.site.read.constraints import references
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
+from quorate.survival.cib_edits import ONLINE, add_set, set_value
 
 FEATURES = (3, 0, 14)
 """A scheduler refuses a newer feature set than its own. Older ones name fail counts differently."""
@@ -17,7 +18,6 @@ FORMER = {
     **{f".//*[@class='{old}']": ("class", "lsb") for old in ("upstart", "nagios", "heartbeat")},
 }
 """Values that the scheduler no longer knows, and those that mean the same to it."""
-ONLINE = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
 
 
 def prepared(site: Site, *, with_state: bool = True) -> bytes:
@@ -144,26 +144,3 @@ def add_node(site: Site, root: Element, name: str, attributes: dict[str, str]) -
 def set_option(root: Element, name: str, value: str) -> None:
     """Set an option of the cluster."""
     set_value(root.findall("configuration/crm_config")[0], "cluster_property_set", name, value)
-
-
-def set_value(parent: Element, tag: str, name: str, value: str) -> None:
-    """Change a setting in each set that has it, or else add a set."""
-    pairs = [pair for pair in parent.iterfind(f"{tag}/nvpair") if pair.get("name") == name]
-    for pair in pairs:
-        pair.set("value", value)
-    if not pairs:
-        add_set(parent, tag, {name: value})
-
-
-def add_set(parent: Element, tag: str, values: dict[str, str]) -> None:
-    """Add a set of settings."""
-    name = f"quorate-{parent.tag}-{parent.get('id')}-{len(parent)}"
-    added = etree.SubElement(parent, tag, id=name)
-    for key, value in values.items():
-        etree.SubElement(added, "nvpair", id=f"{name}-{key}", name=key, value=value)
-
-
-def child(parent: Element, tag: str) -> Element:
-    """Return a child, which is added if it is not there."""
-    found = parent.find(tag)
-    return etree.SubElement(parent, tag) if found is None else found

@@ -7,7 +7,7 @@ from lxml import etree
 from quorate.plan.plan import Plan
 from quorate.plan.twin import TIE
 from quorate.site.pacemaker import node_attributes
-from quorate.site.pacemaker.scheduler_input import allow_everywhere, child, set_value
+from quorate.site.pacemaker.scheduler_input import allow_everywhere
 from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
@@ -16,6 +16,7 @@ from quorate.site.twin.cleaning import clean
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.syntax import remove, set_agent, text_of, uniform
 from quorate.site.twin.workloads import Workload
+from quorate.survival.cib_edits import child, set_value
 
 
 def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) -> str:

@@ -7,11 +7,11 @@ from lxml import etree
 
 from quorate.site.fencing import levels as fencing
 from quorate.site.pacemaker import storage_dependencies
-from quorate.site.pacemaker.scheduler_input import child, set_value
 from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.site.twin.notes import Notes
+from quorate.survival.cib_edits import child, set_value
 
 TYPES = {"gfs": "gfs2", "gfs2": "gfs2", "ocfs2": "ocfs2"}
 PACKAGES = ("linux-image-amd64", "dlm-controld", "gfs2-utils", "ocfs2-tools")

@@ -9,7 +9,7 @@ from lxml import etree
 from quorate.errors import InputError
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC
-from quorate.site.pacemaker.scheduler_input import add_set, child, set_option, set_value
+from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.cib import PROMOTED, Resource, score
 from quorate.site.read.xml import Element
 from quorate.site.site import MEMORY, Site
@@ -17,6 +17,7 @@ from quorate.site.topology import settings
 from quorate.site.twin.dialects import OF_8_4, OF_9
 from quorate.site.twin.make import read_back
 from quorate.site.twin.syntax import text_of
+from quorate.survival.cib_edits import add_set, child, set_value
 
 T = TypeVar("T")
 

@@ -10,10 +10,11 @@ from itertools import count
 
 from lxml import etree
 
-from quorate.site.pacemaker.scheduler_input import add_set, child, modernize, set_value
+from quorate.site.pacemaker.scheduler_input import modernize
 from quorate.site.read.cib import OLD_DEFAULTS, REFERENCES, score
 from quorate.site.read.xml import FROM_FILE, Element
 from quorate.site.site import Site
+from quorate.survival.cib_edits import add_set, child, set_value
 
 HEAD = {"validate-with": "pacemaker-3.7", "epoch": "1", "num_updates": "0", "admin_epoch": "0"}
 SETS = ("instance_attributes", "meta_attributes", "utilization", "cluster_property_set")

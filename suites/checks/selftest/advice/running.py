@@ -10,10 +10,11 @@ from pathlib import Path
 
 from lxml import etree
 from quorate.site.pacemaker import node_attributes
-from quorate.site.pacemaker.scheduler_input import add_node, add_set, set_value
+from quorate.site.pacemaker.scheduler_input import add_node
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import rules_for
 from quorate.site.site import Site
+from quorate.survival.cib_edits import add_set, set_value
 
 from suites.checks.selftest.site.example import edited
 

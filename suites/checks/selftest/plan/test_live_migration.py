@@ -12,7 +12,7 @@ from quorate.judge.verdict import judge
 from quorate.plan.load import load
 from quorate.record.events import DomainChange, ReplicaChange
 from quorate.record.timeline import Record
-from quorate.site.pacemaker.scheduler_input import add_set
+from quorate.survival.cib_edits import add_set
 
 from suites.checks.selftest.doctored import CAPTURED, captured
 from suites.checks.selftest.fixtures.test_cib import REPORTED, booted, scheduled

@@ -89,7 +89,7 @@ def on_file(command, cib, stdin):
 
 def ask(site, folder, command, node, stdin):
     """Pacemaker's tools read the CIB in a file. No other command is run."""
-    if command.startswith(("crm_mon", "cibadmin", "set --")):
+    if command.startswith(("crm_mon", "cibadmin", "set -e")):
         done = on_file(command, (folder / "running.cib").read_bytes(), stdin)
         if done.returncode:
             raise Unanswered(done.stderr)

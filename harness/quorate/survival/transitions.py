@@ -1,0 +1,136 @@
+"""Lets Pacemaker's scheduler work on a copy of a CIB, transition by transition.
+
+Each action is noted as done. `crm_simulate --simulate` would do that too, but it copies the CIB for
+each action: for 500 resources that takes minutes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from io import BytesIO
+from typing import NamedTuple
+from xml.etree.ElementTree import Element, iterparse
+
+from quorate.survival.cib_edits import Xml, added, child, set_value, take_down
+
+MOST_TRANSITIONS = 6
+"""A replica starts, is promoted, and its guest starts: each may take a transition."""
+ROLES = {
+    "demote": "started",
+    "stop": "stopped",
+    "start": "started",
+    "migrate_from": "started",
+    "promote": "promoted",
+}
+"""The role after each operation, in the order in which a transition has them."""
+HISTORY = {"stopped": ("stop", 0, 0), "started": ("monitor", 1, 0), "promoted": ("monitor", 1, 8)}
+"""The operation, its interval and its exit code. A start without a digest would cause a restart."""
+FENCINGS = ("stonith", "do_shutdown")
+
+
+class Action(NamedTuple):
+    """An operation of a resource, or a fencing or a shutdown of a node."""
+
+    operation: str
+    node: str
+    details: dict[str, str]
+    """The attributes of the resource, or those of the fencing."""
+
+    @property
+    def resource(self) -> str:
+        """The id of its primitive, without the number of a clone's instance."""
+        return self.details.get("id", "").partition(":")[0]
+
+
+class Transition(NamedTuple):
+    """One run of the scheduler."""
+
+    report: bytes
+    actions: list[Action]
+
+    @property
+    def roles(self) -> dict[tuple[str, str], str]:
+        """The new role of each resource that it has changed, by resource and node."""
+        return {(one.resource, one.node): ROLES[one.operation] for one in _in_order(self.actions)}
+
+
+def transitions(cib: Xml, schedule: Callable[[Xml], tuple[bytes, bytes]]) -> Iterator[Transition]:
+    """Yield each transition when it is carried out in `cib`, up to one that changes no resource.
+
+    `schedule` returns the report of crm_simulate on a CIB, and the graph of its transition.
+    """
+    for _ in range(MOST_TRANSITIONS):
+        report, graph = schedule(cib)
+        transition = Transition(report, [*actions_of(graph)])
+        _carry_out(transition.actions, cib)
+        yield transition
+        if not transition.roles:
+            return
+
+
+def synapses(graph: bytes) -> Iterator[Element]:
+    """Yield each action of a transition with those that it waits for. Only one is in memory."""
+    for _, element in iterparse(BytesIO(graph)):
+        if element.tag == "synapse":
+            yield element
+            element.clear()
+
+
+def actions_of(graph: bytes) -> Iterator[Action]:
+    """Yield the actions of a transition that start, stop, move or fence something."""
+    for synapse in synapses(graph):
+        action = synapse[0][0]
+        operation, node = action.get("operation", ""), action.get("on_node", "")
+        if action.tag == "rsc_op" and operation in (*ROLES, "migrate_to"):
+            yield Action(operation, node, dict(action[0].attrib))
+        elif action.tag == "crm_event" and operation in FENCINGS:
+            yield Action(operation, node, dict(child(action, "attributes").attrib))
+
+
+def went_well(result: Xml) -> bool:
+    """Return whether the `result` of an operation is no failure."""
+    code = result.get("rc-code")
+    return code in ("0", "8") or (code == "7" and result.get("interval") == "0")
+
+
+def _in_order(actions: list[Action]) -> list[Action]:
+    return [one for operation in ROLES for one in actions if one.operation == operation]
+
+
+def _carry_out(actions: list[Action], cib: Xml) -> None:
+    status = child(cib, "status")
+    states = {one.get("uname"): one for one in status.iterfind("node_state")}
+    for fencing in (one for one in actions if one.operation in FENCINGS and one.node in states):
+        if fencing.details.get("CRM_meta_stonith_action") == "on":
+            _note_unfencing(states[fencing.node], fencing.details)
+        else:
+            take_down(cib, [fencing.node])
+    known = {(r.get("id"), n): r for n, one in states.items() for r in one.iter("lrm_resource")}
+    for operation, node, resource in _in_order(actions):
+        if node not in states:
+            remote = {"id": node, "uname": node, "remote_node": "true"}
+            states[node] = added(status, "node_state", remote)
+        if (copy := (resource["id"], node)) not in known:
+            histories = child(child(states[node], "lrm"), "lrm_resources")
+            known[copy] = added(histories, "lrm_resource", resource)
+        _note(known[copy], ROLES[operation])
+
+
+def _note_unfencing(state: Xml, details: dict[str, str]) -> None:
+    """Note that a node is unfenced: a second unfencing would restart its resources."""
+    passing = child(state, "transient_attributes")
+    set_value(passing, "instance_attributes", "#node-unfenced", "1")
+    for kind in ("all", "secure"):
+        digests = details.get(f"CRM_meta_digests_{kind}", "")
+        set_value(passing, "instance_attributes", f"#digests-{kind}", digests)
+
+
+def _note(history: Xml, role: str) -> None:
+    """Replace the `history` of a resource on a node. Failures stay, because they may ban it."""
+    history[:] = [one for one in history if not went_well(one)]
+    steps = ("stopped", role) if len(history) else (role,)  # only a stop ends a failure
+    for call, step in enumerate(dict.fromkeys(steps), start=2**30):
+        operation, interval, code = map(str, HISTORY[step])
+        values = {"call-id": str(call), "rc-code": code, "op-status": "0", "interval": interval}
+        values["transition-key"] = f"1:1:{code}:{'0' * 36}"
+        added(history, "lrm_rsc_op", {**values, "id": f"quorate-{step}", "operation": operation})
