@@ -33,6 +33,7 @@ def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str, of: 
     return Chain()
 
 
-def advised(rule: str) -> str:
-    """Return the fix of `rule` in general, for a mistake that the logs show and no file."""
-    return f"{RULES[rule].instead} See `quorate rules {rule}`."
+def fix_of(evidence: Evidence, rule: str) -> str:
+    """Return the fix of a `rule` that the logs show broken, as `check` words it."""
+    found = mistake(evidence, evidence.inputs.present, rule)
+    return found.fix or f"{RULES[rule].instead} See `quorate rules {rule}`."

@@ -11,7 +11,7 @@ from quorate.incident.drbd.losses import why_handled
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.reasons import other_reason, stated_reason
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.mistakes import advised, mistake
+from quorate.incident.mistakes import fix_of, mistake
 from quorate.incident.node.deaths import death_of, why_died
 from quorate.incident.resources.operations import CHECK_DEVICE, failures, why_failed
 from quorate.incident.spans import (
@@ -118,8 +118,7 @@ def why_not_fenced(evidence: Evidence, node: str, from_s: float, until_s: float)
     if not (last := evidence.first(Kind.FENCING_GIVEN_UP, from_s, until_s, node=node)):
         return cause
     text = f"Pacemaker gave up the fencing of {node} after {last.detail} attempts"
-    fix = mistake(evidence, evidence.site_at(last.at_s), "fencing-gives-up").fix
-    fix = fix or advised("fencing-gives-up")
+    fix = fix_of(evidence, "fencing-gives-up")
     return replace(logged(text, last.line).of(node).because(cause), fix=fix).then(cause.fix)
 
 

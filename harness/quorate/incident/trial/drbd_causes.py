@@ -8,6 +8,7 @@ from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.causes import why_late, why_not_fenced
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
+from quorate.incident.mistakes import fix_of
 from quorate.incident.spans import NOTICE_S, SLACK_S
 from quorate.judge.measures.spans import running
 from quorate.judge.recovery import Recovery
@@ -24,7 +25,6 @@ WAIT_FOR_FENCING = (
     "Set `stonith-enabled=true`, and remove `requires=quorum` or `requires=nothing` from the "
     "DRBD resource and from the resource defaults."
 )
-PING_INT = "Write `ping-int 1;` in `net`. See `quorate rules lost-peer-noticed-late`."
 HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
 GONE = (Kind.OFF, Kind.FENCED, Kind.SHUTDOWN)
 INSTALL_HANDLER = "Install the script of `quorate fence-peer` there, and make it executable."
@@ -89,7 +89,7 @@ def early_promotion(record: Record, evidence: Evidence) -> Chain:
         "Pacemaker promoted a replica before DRBD had missed its peer. DRBD needs up to "
         f"{timers.disconnect_s:.1f} s for that, and Corosync {timers.membership_s:.1f} s"
     )
-    return logged(text, refused[0], PING_INT)
+    return logged(text, refused[0], fix_of(evidence, "lost-peer-noticed-late"))
 
 
 def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
@@ -113,7 +113,9 @@ def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
         f"{closed[0].at_s - max(starts_s):.0f} s after that start"
     )
     is_early = record.settled_s < max(starts_s) < lost[0].at_s
-    return logged(text, closed[0], PING_INT) if is_early else Chain()
+    return (
+        logged(text, closed[0], fix_of(evidence, "lost-peer-noticed-late")) if is_early else Chain()
+    )
 
 
 def first_lines(record: Record, evidence: Evidence, pattern: str, name: str) -> list[Line]:

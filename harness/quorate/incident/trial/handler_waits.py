@@ -7,7 +7,7 @@ from math import inf
 from quorate.incident.chain import Chain, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.mistakes import advised, mistake
+from quorate.incident.mistakes import fix_of, mistake
 from quorate.incident.spans import NOTICE_S, SLACK_S
 from quorate.judge.measures.write_loss import guest_of
 from quorate.plan.timers import HANDLER_POLL_S
@@ -79,5 +79,5 @@ def _why_unnoticed(evidence: Evidence, fenced: Fact, until_s: float) -> Chain:
     if not outdated and site and any(installed_wrappers.copies(site, link) for link in links):
         return Chain()  # today's wrapper knows that state
     is_wrapper = site and any(installed_wrappers.is_called(site, link) for link in links)
-    fix = advised("wrapper-outdated" if is_wrapper else "fence-handler-missing")
+    fix = fix_of(evidence, "wrapper-outdated" if is_wrapper else "fence-handler-missing")
     return logged(BACK.format(node=fenced.node), back.line, fix).because(outdated)

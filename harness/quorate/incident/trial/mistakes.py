@@ -101,8 +101,10 @@ class Mistakes:
             yield from self._in_guest(broken, subject)
 
     def _in_promise(self, broken: Finding) -> Iterator[Chain]:
-        """Yield the mistakes that break a test's own promise about a guest that it names."""
+        """Yield the mistakes that break a test's own promise about the cluster, or a guest."""
         record = self.record
+        if "is in maintenance" in promise_text(broken):
+            yield self.mistake("not-managed")
         hit = {node for f in record.faults if f.form.get("kind") == LOST_PING for node in f.victims}
         needy = {f.form.get("guest") for f in record.faults if f.form.get("kind") == "memory_need"}
         for name, guest in record.topology.guests.items():

@@ -238,6 +238,17 @@ def test_a_move_that_is_not_made_has_the_score_that_keeps_the_service(tmp_path, 
     assert "cli-prefer" not in found.cause
 
 
+@pytest.mark.parametrize("is_on", [True, False])
+def test_a_cluster_in_maintenance_mode_gets_one_command(tmp_path, is_on):
+    folder, missing = unpacked("start", tmp_path), "nothing is in maintenance, unmanaged or blocked"
+    pair = f'<nvpair id="m" name="maintenance-mode" value="{str(is_on).lower()}"/>'
+    for file in folder.glob("*-cib.txt"):
+        file.write_text(re.sub("(<cluster_property_set[^>]*>)", rf"\1{pair}", file.read_text()))
+    judged = with_finding(honest(), rule="expected", facts={"reason": f"did not hold: {missing}"})
+    commands = re.findall("`(crm_[^`]*)`", state(judged, honest(), folder).fix)
+    assert ["maintenance-mode" in command for command in commands] == [True] * is_on
+
+
 def test_what_the_nodes_have_shown_is_the_cause(tmp_path):
     seen = {"cause": "a rule drops it", "fix": "Open the port."}
     record = changed(unanswered("web", 0, 999))
