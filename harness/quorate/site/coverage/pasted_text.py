@@ -8,7 +8,7 @@ from quorate.site.once import once
 from quorate.site.read.draft import NOT_CREATED
 from quorate.site.read.files import STATUS
 from quorate.site.read.gaps import HIDDEN
-from quorate.site.read.script import GUESSED
+from quorate.site.read.script import GUESSED, NOT_GIVEN
 from quorate.site.read.source import Place, Remark, Source
 from quorate.site.site import Site
 from quorate.text import named
@@ -29,6 +29,11 @@ RESOURCE = re.compile(
 )
 OTHER = re.compile(r"\s*(?:crm |pcs |</(?:primitive|master|clone|group)>)|(?![\w-]+=|op |meta )\w")
 """A line that begins something else than a resource."""
+FOR_A_WHILE = re.compile(
+    r"\s*(?:sudo )?(?:pcs|crm\w*) (?!.*(?:create|primitive) ).*"
+    r"\b(?:standby|maintenance|stop-all-resources|unmanage|ban|move|migrate)\b"
+)
+"""A command that a guide shows as an example, or that somebody has undone since."""
 
 
 def not_read(site: Site) -> Iterator[str]:
@@ -52,9 +57,10 @@ def left_out(site: Site) -> Iterator[str]:
 
 
 def is_excused(site: Site, unread: Remark) -> bool:
-    """Return whether a line is not understood because of a post, a part, or a condition."""
+    """Return whether a line is unread because of a post, a part, or what only a run tells."""
     is_in_part = site.read.is_part and NOT_CREATED in unread.text
-    return unread.place.file in _posts(site) or is_in_part or GUESSED in unread.text
+    needs_run = GUESSED in unread.text or NOT_GIVEN in unread.text
+    return unread.place.file in _posts(site) or is_in_part or needs_run
 
 
 def lacks_sections(site: Site) -> bool:
@@ -73,6 +79,8 @@ def weight(site: Site, about: str, place: Place, text: str) -> Weight:
         return "none" if is_hidden or (source and _is_cut(site, source)) else "unsure"
     if source is None:  # what a file lacks is told at its first line
         return "none" if sources and place.line == 1 and lacks_sections(site) else "sure"
+    if FOR_A_WHILE.match(_line(source, place.line)):
+        return "unsure"
     if about == "copies" and any(one.gaps for one in sources):
         return "none"
     return "none" if place.line in _blurred(source) else _beside_cut(site, source, place.line)

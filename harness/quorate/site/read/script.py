@@ -40,10 +40,11 @@ ACTS = re.compile(
 """Commands that can harm a cluster, and leave its configuration as it is."""
 MAY_BE_UNKNOWN = re.compile(rf"([\w-]*{SECRET}|login|user(name)?|description)=", re.IGNORECASE)
 BEFORE_0_11 = re.compile(r"\bresource master | --master\b|cluster setup .*--name |resource show\b")
-UNSET = "has a value that the file does not give, or an open quote; write the value out"
 COLLECT = "`quorate collect` fetches what the cluster has"
 UNFILLED = f"the file that it writes has values that only a run gives, and was not read; {COLLECT}"
 GUESSED = "depends on a condition"
+NOT_GIVEN = "has a value that the file does not give"
+UNSET = f"{NOT_GIVEN}; write it out, or {COLLECT}"
 
 
 class Script:
@@ -125,7 +126,7 @@ class Script:
         texts = [*given.words, *(text for name, text in given.flags.items() if name != "f")]
         unknown = [*filter(_is_unknown, texts)]
         if unknown:
-            self._refuse(place, label, UNSET)
+            self._refuse(place, label, _why_unknown(unknown))
         if not any(UNKNOWN in word.partition("=")[0] for word in unknown):
             known = replace(given, words=[word for word in given.words if word not in unknown])
             apply = partial(_guessing, change) if call.conditions else change
@@ -148,7 +149,7 @@ class Script:
         for one in own or [crm_text.Statement({place.line: " ".join(words)}, False)]:
             for step in self._crmsh.steps(self._file, [one]):
                 if any(map(_is_unknown, one.text.split())):
-                    self._refuse(step.place, "this command of crmsh", UNSET)
+                    self._refuse(step.place, "this command of crmsh", _why_unknown([one.text]))
                 elif self._is_taken(step.place, step.label, call):
                     self._pushes.add(step)
 
@@ -174,8 +175,8 @@ class Script:
     def _require_known(self, given: options.Options) -> None:
         parameter = f"{given.get('set-parameter')}="
         texts = (parameter * (key == "parameter-value") + text for key, text in given.items())
-        if any(map(_is_unknown, texts)):
-            raise NotUnderstood(UNSET)
+        if unknown := [*filter(_is_unknown, texts)]:
+            raise NotUnderstood(_why_unknown(unknown))
         if self._has_copy:
             raise NotUnderstood("may change only a copy of the CIB; check that copy instead")
 
@@ -192,6 +193,10 @@ class Script:
 
 def _is_unknown(word: str) -> bool:
     return OPEN_QUOTE in word or (UNKNOWN in word and not MAY_BE_UNKNOWN.match(word))
+
+
+def _why_unknown(words: list[str]) -> str:
+    return "has an open quote; close it" if OPEN_QUOTE in "".join(words) else UNSET
 
 
 def _guessing(change: commands.Change, draft: Draft, given: Arguments) -> None:

@@ -100,3 +100,27 @@ def test_a_skipped_document_with_a_configuration_is_named(tmp_path, text, said):
     (tmp_path / "notes.md").write_text(text)
     with pytest.raises(InputError, match=said):
         clusters([tmp_path])
+
+
+@pytest.mark.parametrize(
+    ("value", "is_mistake"), [("$1", False), ("$(uname)", False), ("'x", True)]
+)
+def test_a_value_that_only_a_run_gives_is_no_mistake(tmp_path, value, is_mistake):
+    result = checked(tmp_path, script=f"#!/bin/sh\n{CREATE} fake={value}\n")
+    [line] = result.not_read
+    assert (errors(result), "collect" in line) == (["not-understood"] * is_mistake, not is_mistake)
+
+
+@pytest.mark.parametrize(
+    ("command", "rule"),
+    [
+        ("pcs node standby east", "node-in-standby"),
+        ("crm configure property maintenance-mode=true", "not-managed"),
+    ],
+)
+def test_a_command_for_maintenance_is_certain_in_a_script_and_not_in_a_guide(
+    tmp_path, command, rule
+):
+    guide = checked(tmp_path / "a", ours=CRM, guide=f"Before your work:\n```\n{command}\n```\n")
+    script = checked(tmp_path / "b", ours=CRM, script=f"#!/bin/sh\n{command}\n")
+    assert rule in {one.rule.name for one in guide.of("warning")} & {*errors(script)}

@@ -1,10 +1,14 @@
 """Calls of Pacemaker's own tools in a script. The real tools, on a file, are the oracle."""
 
 import os
+import re
+import shlex
 import subprocess
 
 import pytest
 from quorate.site.check.check import secrets_of
+from quorate.site.read.pacemaker_tools import calls, options
+from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.site.read.reading import meaning, site_of, values
 
@@ -163,3 +167,13 @@ def test_the_value_of_a_password_is_secret_and_no_name_of_a_parameter(tmp_path):
     lines = "crm_resource -r vm -p password -v hunter2\ncrm_resource -r vm -v 1 -p snmp_version\n"
     hide = secrets_of(site_of(tmp_path, CIB, lines)).hide
     assert hide("hunter2 and snmp_version") == "**** and snmp_version"
+
+
+def test_each_call_that_a_rule_prints_is_known():
+    advice = " ".join(rule.instead for rule in RULES.values())
+    printed = re.findall(rf"`((?:{'|'.join(options.SPELLINGS)}) [^`]*)`", advice)
+    for tool, *words in map(shlex.split, printed):
+        given = options.parse(tool, words)
+        if not (calls.is_harmless(given) or calls.ACTS.fullmatch(given["command"])):
+            assert calls.change_of(f"{tool} --{given['command']}", given)
+    assert printed
