@@ -3,7 +3,7 @@
 import json
 import re
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
@@ -14,10 +14,12 @@ from quorate.cli.options import Json, Page, app, new_file
 from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.files import write_text
-from quorate.report import site_check as report, site_data, site_words
-from quorate.site.check.check import STDIN, Checked, check, clusters
-from quorate.site.check.compare import both_sides, compare
+from quorate.report import site_check as report, site_data, site_fixes, site_words
+from quorate.site.check.check import STDIN, BrokenRule, Checked, check, clusters
+from quorate.site.check.compare import Difference, both_sides, compare
+from quorate.site.check.fixing import Fixed, fixed
 from quorate.site.collect.collect import Login, fetch, login_command, save_visits
+from quorate.site.fixes import folder
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.text import named
 
@@ -32,6 +34,11 @@ _SARIF = typer.Option(
     metavar="FILE",
     help="SARIF file to write, for a code host.",
 )
+_FIXES = typer.Option(
+    metavar="NEW",
+    help="Write the fixes into this folder: an edited copy, a diff, and steps with their undo.",
+)
+_CHOOSE = typer.Option(metavar="RULE", help="With --fixes, also a fix that has a price; or `all`.")
 _FORECAST = typer.Option(help="Say what each loss of a node will do.")
 _HOSTS = typer.Argument(metavar="HOST", help="Nodes, as for ssh: root@alpha.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder for the files.")
@@ -60,6 +67,8 @@ def check_files(
     page: Page = None,
     sarif: Annotated[Path | None, _SARIF] = None,
     as_json: Json = False,
+    fixes: Annotated[Path | None, _FIXES] = None,
+    choose: Annotated[list[str] | None, _CHOOSE] = None,
 ) -> None:
     """Find mistakes in the files of a cluster, and forecast its failovers.
 
@@ -67,8 +76,48 @@ def check_files(
     DRBD's files and `virsh dumpxml`, also from a folder or an archive of `crm report` or
     `sos report`.
     """
+    if choose and not fixes:
+        raise InputError("--choose needs --fixes NEW")
+    if fixes and against:
+        raise InputError("--fixes takes no --against; compare NEW with the files afterwards")
     progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
     difference = compare(*both_sides(paths, against), forecast=forecast) if against else None
+    if fixes:
+        done = _write_fixes(paths, fixes, choose or (), as_json=as_json, forecast=forecast and bool(page))
+        sites, left = [done.before], done.findings
+    else:
+        sites = _printed(paths, difference, as_json=as_json, forecast=forecast)
+        left = [finding for one in sites for finding in one.of(*SEVERITIES)]
+    if page:
+        report.write_check(sites, page, difference)
+    if sarif:
+        write_text(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
+    _exit(sites, left, fail_on)
+
+
+def _write_fixes(
+    paths: list[Path], new: Path, chosen: Sequence[str], *, as_json: bool, forecast: bool
+) -> Fixed:
+    first, *others = clusters(paths)
+    if others:
+        raise InputError(f"--fixes: {first.name} and {others[0].name} are two clusters; name one")
+    with folder.renewed(new, paths) as into:
+        progress(f"fixing a copy of {first.name}")
+        done = fixed(check(first, forecast=forecast), chosen)
+        if done.fixes:
+            site_fixes.write_folder(done, paths, new, into)
+    if as_json:
+        print_json(
+            {"fixes": [*map(folder.plain, done.fixes)], "left": [*map(folder.plain, done.left)]}
+        )
+    else:
+        write("\n".join(map(one_line, site_fixes.text(done, paths, new))))
+    return done
+
+
+def _printed(
+    paths: list[Path], difference: Difference | None, *, as_json: bool, forecast: bool
+) -> list[Checked]:
     sites = []
     for checked in [difference.new] if difference else _checked(paths, forecast=forecast):
         sites.append(checked)
@@ -82,11 +131,7 @@ def check_files(
         for checked in sites if forecast and not difference else ():
             cluster = f"{checked.site.files.name}: " if sites[1:] else ""
             write(one_line(cluster + site_words.conclusion(checked)))
-    if page:
-        report.write_check(sites, page, difference)
-    if sarif:
-        write_text(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
-    _exit(sites, fail_on)
+    return sites
 
 
 def _checked(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
@@ -95,10 +140,10 @@ def _checked(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
         yield check(files, forecast=forecast)
 
 
-def _exit(sites: list[Checked], fail_on: Level) -> None:
+def _exit(sites: list[Checked], findings: list[BrokenRule], fail_on: Level) -> None:
     if fail_on == "never":
         return
-    if any(one.of(*SEVERITIES[: SEVERITIES.index(fail_on) + 1]) for one in sites):
+    if any(one.rule.severity in SEVERITIES[: SEVERITIES.index(fail_on) + 1] for one in findings):
         raise typer.Exit(Exit.FAILED)
     if failed := [line for one in sites for line in one.failed]:
         raise LabError(failed[0])

@@ -24,8 +24,8 @@ from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import secrets_of
+from quorate.site.node_settings import units
 from quorate.site.read.source import Source
-from quorate.site.rules.nodes import units
 from quorate.site.secrets import MASK, SECRET, masked, shown
 from quorate.site.site import Site
 from quorate.site.twin.cleaning import KEPT

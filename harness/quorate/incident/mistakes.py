@@ -5,8 +5,11 @@ import re
 from quorate.incident.chain import Chain, configured
 from quorate.incident.evidence import Evidence
 from quorate.site import tools
+from quorate.site.fixes.catalogue import fix_for
+from quorate.site.fixes.words import advice
 from quorate.site.remedy import filled
 from quorate.site.rules.catalogue import RULES
+from quorate.site.rules.rule import Hit, Rule
 from quorate.site.site import Site
 
 
@@ -28,7 +31,7 @@ def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str, of: 
                 r"^(?!Corosync|Pacemaker)[A-Z](?![A-Z])", lambda f: f[0].lower(), rule.title
             )
             text = f"{title.rstrip('.')} ({evidence.inputs.hide(remark.text, site)})"
-            fix = evidence.inputs.hide_known(filled(rule.instead, remark.names), site)
+            fix = evidence.inputs.hide_known(_remedy(site, rule, remark, remarks), site)
             return configured(text, remark.place, f"{fix} See `quorate rules {rule.name}`.")
     return Chain()
 
@@ -37,3 +40,10 @@ def fix_of(evidence: Evidence, rule: str) -> str:
     """Return the fix of a `rule` that the logs show broken, as `check` words it."""
     found = mistake(evidence, evidence.inputs.present, rule)
     return found.fix or f"{RULES[rule].instead} See `quorate rules {rule}`."
+
+
+def _remedy(site: Site | None, rule: Rule, hit: Hit, hits: list[Hit]) -> str:
+    """Return the fix as `check` prints it, or else the rule's remedy for `hit`."""
+    if site and fix_for(site, rule, [hit]).edits:
+        return advice(site, fix_for(site, rule, hits))
+    return filled(rule.instead, hit.names)

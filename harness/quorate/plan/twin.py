@@ -19,6 +19,8 @@ PLAN, OBJECTIVES = "plan.yml", "objectives.yml"
 CIB, COROSYNC, DRBD = "cib.xml", "corosync.conf", "drbd.res"
 DRBD_9 = "drbd9.res"
 """Of a cluster with DRBD 9. It takes the place of `DRBD` if the lab's nodes have loaded that."""
+WRAPPER = "fence-peer"
+"""The real nodes' copy of `quorate fence-peer`."""
 SERVERS = "/etc/lab-servers"
 """On the nodes: the configuration of each service that is no VM."""
 TIE = "lab-tie"
@@ -126,6 +128,12 @@ class Twin(StrictModel):
     """With `auto_tie_breaker`, the member whose half has quorum."""
     has_drbd_9: bool = Field(default=False, description="true or false")
     """Whether the real cluster has DRBD 9, and the twin a file for that."""
+    start_delay_s: int = Field(default=0, ge=0, le=600, description="seconds from 0 to 600")
+    """How long after a boot the real nodes start Corosync. It needs the component node_settings."""
+    time_slice_ms: int = Field(default=0, ge=0, description="milliseconds")
+    """kernel.sched_rr_timeslice_ms of the real nodes. With 0, it is that of the reference plan."""
+    wrapper_on: list[Id] | None = Field(default=None, description="a list of nodes")
+    """The nodes that get the twin's file `fence-peer`. Without a list, all get this release's."""
     folder: str = ""
     digest: str = ""
     """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""
@@ -136,7 +144,7 @@ class Twin(StrictModel):
     @property
     def files(self) -> tuple[str, ...]:
         """The names of its files with the cluster's configuration."""
-        return _files(has_drbd_9=self.has_drbd_9) if self else ()
+        return _files(has_drbd_9=self.has_drbd_9, has_wrapper=self.wrapper_on) if self else ()
 
     @property
     def is_former(self) -> bool:
@@ -171,8 +179,8 @@ class Twin(StrictModel):
         return etree.fromstring(self.text(CIB).encode()).findall(f"configuration/{path}")
 
 
-def _files(*, has_drbd_9: object) -> tuple[str, ...]:
-    return (CIB, COROSYNC, DRBD, DRBD_9) if has_drbd_9 else (CIB, COROSYNC, DRBD)
+def _files(*, has_drbd_9: object, has_wrapper: object) -> tuple[str, ...]:
+    return CIB, COROSYNC, DRBD, *[DRBD_9] * bool(has_drbd_9), *[WRAPPER] * bool(has_wrapper)
 
 
 def plan_file(path: Path) -> Path:
@@ -196,7 +204,7 @@ def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
     if "folder" in twin:
         return plan
     try:
-        names = _files(has_drbd_9=twin.get("has_drbd_9"))
+        names = _files(has_drbd_9=twin.get("has_drbd_9"), has_wrapper=twin.get("wrapper_on"))
         files = b"\0".join((folder / name).read_bytes() for name in names)
     except OSError as error:
         raise InputError(f"{error.filename}: {error.strerror}; type `quorate twin` again") from None

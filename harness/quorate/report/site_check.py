@@ -23,31 +23,34 @@ def text(checked: Checked, difference: Difference | None = None) -> Iterator[str
     """Yield the lines for a terminal."""
     yield f"{words.name(checked, difference)}: {words.result([checked], difference)}"
     yield from _first([f"Not read: {line}" for line in words.not_read(checked, difference)], 2)
+    yield from wrapped(words.without_version(checked), 2)
     yield from _change(difference) if difference else _cluster(checked)
     yield from _findings(checked, "New findings" if difference else "Findings", OF_TODAY)
     yield from _findings(checked, "The next release", ("upgrade",))
     if difference and (lines := [*words.old_findings(difference)]):
-        yield from ("", "Old findings", *_wrapped(lines, 2))
+        yield from ("", "Old findings", *wrapped(lines, 2))
+    if line := "" if difference else words.about_fixes(checked):
+        yield from ("", "Fixes", *wrapped([line], 2))
     if lines := words.accepted(checked):
-        yield from ("", "Accepted risks", *_wrapped(lines, 2))
-    yield from ("", "Not checked", *_wrapped(checked.unchecked, 2), "")
+        yield from ("", "Accepted risks", *wrapped(lines, 2))
+    yield from ("", "Not checked", *wrapped(checked.unchecked, 2), "")
 
 
 def _cluster(checked: Checked) -> Iterator[str]:
-    yield from _wrapped((f"{title}: {line}" for title, line in words.overview(checked).items()), 2)
+    yield from wrapped((f"{title}: {line}" for title, line in words.overview(checked).items()), 2)
     if checked.forecasts:
         yield from ("", "Forecast")
     for forecast in checked.forecasts:
-        yield from (f"  {words.event(forecast)}", *_wrapped(words.outcome(forecast), 4))
+        yield from (f"  {words.event(forecast)}", *wrapped(words.outcome(forecast), 4))
 
 
 def _change(difference: Difference) -> Iterator[str]:
     if difference.actions is None:
         return
-    yield from ("", "When it is applied", *_wrapped(words.actions(difference.actions), 2))
+    yield from ("", "When it is applied", *wrapped(words.actions(difference.actions), 2))
     yield from ("", "Forecasts that get worse" if difference.worse else "No forecast gets worse")
     for worse in difference.worse:
-        yield from (f"  {words.event(worse.after)}", *_wrapped(words.worsening(worse), 4))
+        yield from (f"  {words.event(worse.after)}", *wrapped(words.worsening(worse), 4))
 
 
 def _findings(checked: Checked, title: str, severities: Sequence[str]) -> Iterator[str]:
@@ -59,13 +62,14 @@ def _findings(checked: Checked, title: str, severities: Sequence[str]) -> Iterat
 
 def explained(rule: Rule, finding: BrokenRule | None = None) -> Iterator[str]:
     """Yield a rule, with the places that break it."""
-    yield from _wrapped([f"{rule.severity}: {rule.title} [{rule.name}]"], 2)
+    yield from wrapped([f"{rule.severity}: {rule.title} [{rule.name}]"], 2)
     spots, (first, *others) = (
         (finding.remarks, finding.remedies) if finding else ((), [rule.instead])
     )
     yield from _first([f"{spot.place}: {spot.text}" for spot in spots], 4)
     likewise = (f"Also: {remedy}" for remedy in others[: PLACES - 1])
-    yield from _wrapped([rule.consequence, f"Instead: {first}", *likewise], 4)
+    label = words.LABELS[finding.fix.kind] if finding else "Instead"
+    yield from wrapped([rule.consequence, f"{label}: {first}", *likewise], 4)
     for section in measured(rule):
         yield f"    Measured: {FILE.resolve()}#{section.anchor}"
 
@@ -76,7 +80,7 @@ def _first(lines: Sequence[str], indent: int) -> Iterator[str]:
         yield " " * indent + f"and {len(lines) - PLACES} more; --page and --json have all"
 
 
-def _wrapped(lines: Iterable[str], indent: int) -> Iterator[str]:
+def wrapped(lines: Iterable[str], indent: int) -> Iterator[str]:
     """Yield lines that fit. What is in backticks stays on one line, so that it can be copied."""
     wrapper = textwrap.TextWrapper(
         WIDTH, " " * indent, " " * (indent + 2), break_long_words=False, break_on_hyphens=False

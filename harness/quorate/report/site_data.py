@@ -1,13 +1,18 @@
 """The result of `quorate check` for programs: JSON and SARIF."""
 
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
 from urllib.parse import quote
 
+from quorate.programs.quorate_edit.edit import Stop
 from quorate.report.site_words import overview
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import Difference
+from quorate.site.fixes import folder
+from quorate.site.fixes.copy import Copy
+from quorate.site.fixes.copy_files import replacements
+from quorate.site.fixes.fix import Fix
 
 
 def plain(checked: Checked, difference: Difference | None = None) -> dict[str, object]:
@@ -19,6 +24,7 @@ def plain(checked: Checked, difference: Difference | None = None) -> dict[str, o
         "cluster": overview(checked),
         "forecast": [*map(asdict, checked.forecasts)],
         "findings": _findings(checked.findings),
+        "fixes": [folder.plain(one.fix) for one in checked.findings if not one.accepted],
         "accepted": [
             _place(finding, spot)
             | {"reason": risk.reason, "by": risk.by, "until": risk.until and str(risk.until)}
@@ -70,7 +76,7 @@ def sarif(sites: Sequence[Checked]) -> dict[str, object]:
         }
         for rule in {finding.rule.name: finding.rule for finding in findings}.values()
     ]
-    results = [_result(finding, remark) for finding in findings for remark in finding.remarks]
+    results = [row for one in sites for found in one.findings for row in _results(one, found)]
     failed = [{"level": "error", "message": {"text": line}} for one in sites for line in one.failed]
     run = {
         "tool": {"driver": {"name": "Quorate", "rules": rules}},
@@ -80,8 +86,46 @@ def sarif(sites: Sequence[Checked]) -> dict[str, object]:
     return {"version": "2.1.0", "runs": [run]}
 
 
+def _results(checked: Checked, finding: BrokenRule) -> list[dict[str, object]]:
+    """The first place has the fix for all, so that nobody applies it twice."""
+    first, *others = (_result(finding, remark) for remark in finding.remarks)
+    changes = [] if finding.accepted else [*_changes(checked, finding.fix)]
+    text = f"{finding.fix.title}. {finding.fix.price}".strip()
+    fixes = [{"description": {"text": text}, "artifactChanges": changes}]
+    return [first | {"fixes": fixes} if changes else first, *others]
+
+
+def _changes(checked: Checked, fix: Fix) -> Iterator[dict[str, object]]:
+    """Yield what `fix` replaces in each file; nothing if that would show a secret."""
+    copy = Copy(checked.site)
+    try:
+        for edit in fix.edits:
+            copy.apply(edit)
+    except Stop:
+        return
+    pieces = {name: [*replacements(copy, name)] for name, new in copy.changed.items() if new}
+    texts = (text for name in pieces if copy.original(name) for *_, text in pieces[name])
+    if any(checked.secrets.hide(text) != text for text in texts):
+        return
+    for name, own in pieces.items():
+        yield {
+            "artifactLocation": _file(name),
+            "replacements": [
+                {
+                    "deletedRegion": {"charOffset": at, "charLength": size},
+                    "insertedContent": {"text": text},
+                }
+                for at, size, text in own
+            ],
+        }
+
+
+def _file(name: str) -> dict[str, str]:
+    return {"uri": quote(os.fsencode(os.path.relpath(name)))}
+
+
 def _result(finding: BrokenRule, remark: Spot) -> dict[str, object]:
-    file = {"uri": quote(os.fsencode(os.path.relpath(remark.place.file)))}
+    file = _file(remark.place.file)
     where = {"artifactLocation": file, "region": {"startLine": remark.place.line}}
     reasons = [finding.accepted.justification] if finding.accepted else []
     return {

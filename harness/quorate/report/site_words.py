@@ -3,7 +3,8 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from quorate.site.check.check import Checked
+from quorate.site import versions
+from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference, Worse
 from quorate.site.coverage.not_in_files import assumed
 from quorate.site.fencing import levels as fencing
@@ -27,6 +28,8 @@ class Alarm(str):
     """A line that means an outage. A page marks it."""
 
 
+LABELS = {"plain": "Fix", "choice": "Fix, by your choice", "by hand": "Instead"}
+"""What stands before the remedy of a finding, by the class of its fix."""
 MOST = 12
 """Names in a line. The JSON form has all."""
 FATES = {
@@ -311,3 +314,39 @@ def old_findings(difference: Difference) -> Iterator[str]:
     for title, findings in (("Gone", difference.gone), ("Still there", difference.unchanged)):
         if names := [f"{f.rule.name} ({f.rule.severity})" for f in findings if not f.accepted]:
             yield f"{title}: {', '.join(names)}"
+
+
+def fixes(number: int) -> str:
+    """Return a number of fixes."""
+    return f"{number} fix{'es' * (number != 1)}"
+
+
+def _maybe_today(checked: Checked) -> list[BrokenRule]:
+    """Return the findings about the next release that may hold today, for all that is known."""
+    later = [] if versions.pacemaker(checked.site) else checked.of("upgrade")
+    return [one for one in later if one.rule.in_use]
+
+
+def without_version(checked: Checked) -> list[str]:
+    """Return a line for each finding that depends on a version which the files do not name."""
+    unknown = "The files name no version. If yours is recent, this holds today"
+    return [
+        Alarm(f"{unknown}: {one.rule.title} [{one.rule.name}]") for one in _maybe_today(checked)
+    ]
+
+
+def first_changes(checked: Checked) -> list[BrokenRule]:
+    """Return the findings to fix, the worst first, but not those that follow from others."""
+    found = (*checked.of("error"), *_maybe_today(checked), *checked.of("warning", "note"))
+    return [one for one in found if not one.fix.follows]
+
+
+def about_fixes(checked: Checked) -> str:
+    """Return how `--fixes` helps with the findings; "" if it does not."""
+    kinds = [one.fix.kind for one in checked.findings if not one.accepted]
+    plain, choice = kinds.count("plain"), kinds.count("choice")
+    if checked.not_read or not plain + choice:
+        return ""
+    more = f", and {choice} more with `--choose all`" * bool(choice)
+    what = f"{fixes(plain)}{more}" if plain else f"{fixes(choice)} with `--choose all`"
+    return f"`--fixes NEW` writes {what}: an edited copy, a diff, and steps with their undo."

@@ -43,3 +43,16 @@ def drbd_utils(site: Site, node: str = "") -> Version:
     """Return the version of drbd-utils on a node, or else the oldest; () if unknown."""
     known = {name: parse(own.packages["drbd-utils"].text) for name, own in site.running.items()}
     return known.get(node) or min(filter(None, known.values()), default=())
+
+
+@once
+def roles(site: Site) -> tuple[str, str]:
+    """Return the words of the site's Pacemaker for the promoted role, and for the other one.
+
+    Without a version, the configuration's own words decide.
+    """
+    version = parse(site.options["dc-version"].text)
+    old_words = site.cib.root.xpath("configuration//master|configuration//@*[.='Master']")
+    schema = parse(site.cib.root.get("validate-with", "").partition("-")[2])
+    is_old = () < schema < (3, 7) or (version < (2, 1) if version else bool(old_words))
+    return ("Master", "Slave") if is_old else ("Promoted", "Unpromoted")

@@ -13,6 +13,9 @@ from quorate.site import remedy, tools
 from quorate.site.check import accepted, subjects
 from quorate.site.coverage import pasted_text, unanswered_probes
 from quorate.site.coverage.not_in_files import not_in_files
+from quorate.site.fixes.catalogue import fix_for, joined
+from quorate.site.fixes.fix import Fix
+from quorate.site.fixes.words import advice
 from quorate.site.forecast.forecast import Forecast, forecasts, is_possible
 from quorate.site.forecast.simulation import State, present
 from quorate.site.read.files import AUTOMATION, FOREIGN, Files, find
@@ -34,9 +37,10 @@ class Spot(NamedTuple):
     text: str
     subject: str
     instead: str
-    """The rule's remedy, with the names of this place."""
+    """Its fix as advice, or else the rule's remedy with the names of this place."""
     particular: str
-    """Only those sentences of it that have the names."""
+    """Only those sentences of the remedy that have the names."""
+    fix: Fix
 
 
 @dataclass(frozen=True)
@@ -45,15 +49,19 @@ class BrokenRule:
 
     rule: Rule
     remarks: tuple[Spot, ...]
+    fix: Fix
+    advice: str
+    """`fix` in words; "" if it has no edit."""
     accepted: Risk | None = None
     """The owner's entry that covers these places."""
 
     @property
     def remedies(self) -> list[str]:
-        """The whole remedy for the first place, and what differs for the others."""
-        first, *others = self.remarks
-        more = dict.fromkeys(one.particular for one in others if one.instead != first.instead)
-        return [first.instead, *filter(None, more)]
+        """The advice. For a person, the whole remedy of one place, and what differs for others."""
+        by_hand = [one for one in self.remarks if not one.fix.edits]
+        first = [one.instead for one in by_hand[:1]]
+        more = dict.fromkeys(one.particular for one in by_hand if one.instead not in first)
+        return [*filter(None, (self.advice, *first, *more))]
 
 
 @dataclass
@@ -194,7 +202,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
     broken.sort(key=lambda one: (SEVERITIES.index(one[0].severity), one[0].about == "forecast"))
     for rule, hits in broken:
         spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
-        checked.findings += _by_risk(rule, spots, risks, checked.secrets)
+        checked.findings += _by_risk(checked, rule, spots, risks)
     if forecast and site.cibs:
         _forecast(checked)
     checked.unchecked += map(hide, not_in_files(site, forecast=checked.now is not None))
@@ -212,13 +220,7 @@ def _judged(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
         yield rule, sure
     if unsure := by_weight.get("unsure"):
         lesser = replace(rule, severity="warning") if rule.severity == "error" else rule
-        yield (
-            lesser,
-            [
-                hit._replace(text=f"{hit.text} ({hit.unless or pasted_text.UNSURE})")
-                for hit in unsure
-            ],
-        )
+        yield lesser, [hit._replace(unless=hit.unless or pasted_text.UNSURE) for hit in unsure]
         for hit in unsure if rule.is_unread else ():
             checked.note_failure(f"{hit.place}: {hit.text}; {pasted_text.WAY_OUT}")
 
@@ -232,14 +234,18 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     instead, particular = (
         tell(rule.instead, hit.names) for tell in (remedy.filled, remedy.particular)
     )
+    site, hide = checked.site, checked.secrets.hide
+    fix = fix_for(site, rule, [hit], hide)
     if causes:
         instead = particular = f"Fix {' and '.join(causes)}, from which this follows."
-    texts = hit.text, subjects.subject(checked.site, hit), instead, particular
-    return Spot(hit.place, *map(checked.secrets.hide, texts))
+        fix = Fix(rule.name, follows=(*causes,))
+    text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
+    subject, instead = subjects.subject(site, hit), advice(site, fix) or instead
+    return Spot(hit.place, hide(text), hide(subject), hide(instead), hide(particular), fix)
 
 
 def _by_risk(
-    rule: Rule, spots: list[Spot], risks: list[Risk], secrets: Secrets
+    checked: Checked, rule: Rule, spots: list[Spot], risks: list[Risk]
 ) -> Iterator[BrokenRule]:
     found: dict[Risk | None, list[Spot]] = {}
     for spot in spots:
@@ -247,7 +253,9 @@ def _by_risk(
         text = f"{spot.text} ({why_not})" if why_not else spot.text
         found.setdefault(risk, []).append(spot._replace(text=text))
     for risk, own in found.items():
-        yield BrokenRule(rule, (*own,), risk and replace(risk, reason=secrets.hide(risk.reason)))
+        fix, hide = joined(checked.site, rule, [one.fix for one in own]), checked.secrets.hide
+        shown = risk and replace(risk, reason=hide(risk.reason))
+        yield BrokenRule(rule, (*own,), fix, hide(advice(checked.site, fix)), shown)
 
 
 def secrets_of(site: Site) -> Secrets:

@@ -200,6 +200,11 @@ class Resource:
         """The id for a constraint: that of its clone, or else its own."""
         return self.parents[-1].get("id", "") if self.is_clone else self.id
 
+    def follower_of(self, other: "Resource") -> str:
+        """Return the id for a constraint that ties it to `other`. A group is tied as a whole."""
+        is_apart = self.parents and self.parents[-1] not in other.parents
+        return self.parents[-1].get("id", "") if is_apart else self.top
+
     def _operation(self, cib: Cib, op: Element) -> Values:
         own = (Value(str(name), str(text), cib.at(op)) for name, text in op.attrib.items())
         return Values(cib.at(op), own, cib.pairs(op), self._usual.values())

@@ -245,6 +245,8 @@ def find(path: Path) -> Files:
     found = Files(str(path))
 
     def visit(file: FoundFile) -> None:
+        if reports.OF_FIXES.search(file.inner):
+            return
         if Path(file.name) == path / RISKS:  # `clusters` reads it, with that of the project
             return
         if _is_wanted(file):

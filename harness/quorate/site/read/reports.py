@@ -17,6 +17,9 @@ ONLY_STATE = re.compile(r"(^|/)drbd_info\.txt$")
 """crm_report mixes DRBD's state there with settings in a form of their own."""
 ROOT = re.compile(r"(.*?/|)(?:sos_commands/.*|collector|report\.summary|sysinfo\.txt)")
 """Files that only sos, crm_report and `crm report` write."""
+FIXES = "fixes"
+"""The folder that `--fixes` writes into its copy."""
+OF_FIXES = re.compile(rf"(^|/){FIXES}/(steps\.\w+|changes\.diff|quorate[-_].*|[^/]+\.new)$")
 KNOWN = re.compile(
     r"(^|/)(drbd\.d/[^/]+|(etc/libvirt/qemu|etc/guests|sos_commands/(virsh|drbd|corosync))/.+"
     r"|crm_configure_show|(pcs|crm)_status[^/]*|crm_mon[^/]*|proc/drbd|drbd_info\.txt)$"

@@ -22,6 +22,7 @@ from quorate.site.rules import (
     outages,
     parsers,
     placement,
+    protection,
     quorum,
     refusals,
     replicas,
@@ -66,6 +67,7 @@ MODULES = (
     operations,
     options,
     nodes,
+    protection,
     upgrade,
 )
 SEVERITIES: tuple[str, ...] = get_args(Severity)

@@ -24,11 +24,12 @@ def _unmet(site: Site, links: Links) -> Iterator[tuple[Resource, Resource, Link 
 
 def _names(user: Resource, disk: Resource, relation: str) -> Names:
     storage, clone = (None, disk.top) if disk.is_promotable else (disk.top, None)
+    own = user.follower_of(disk)
     return {
-        "USER": user.top,
+        "USER": own,
         "STORAGE": storage,
         "CLONE": clone,
-        "ID": f"{user.top}-{relation}-{disk.top}",
+        "ID": f"{own}-{relation}-{disk.top}",
     }
 
 

@@ -25,7 +25,7 @@ def fence_handler_missing(site: Site) -> Hits:
         if one.fences and one.tells("fence-peer") and not one.handler:
             yield lack(site, one, "fence-peer", one["fencing"].place)
     for place, node, program, why in broken_handlers.every(site):
-        yield place, f"{program}{f' on {node}' * bool(node)} {why}"
+        yield place, f"{program}{f' on {node}' * bool(node)} {why}", {"PROGRAM": program}
 
 
 @rule("error")

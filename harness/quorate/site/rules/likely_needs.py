@@ -15,7 +15,8 @@ LISTENERS = re.compile(
 
 
 def _names(user: Resource, other: Resource, relation: str) -> dict[str, str]:
-    return {"USER": user.top, "STORAGE": other.top, "ID": f"{user.top}-{relation}-{other.top}"}
+    own = user.follower_of(other)
+    return {"USER": own, "STORAGE": other.top, "ID": f"{own}-{relation}-{other.top}"}
 
 
 @rule("warning")

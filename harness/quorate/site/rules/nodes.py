@@ -1,12 +1,9 @@
 """Mistakes in the definitions of guests, and in the settings of the nodes' systems."""
 
-from collections.abc import Iterator
-
 from quorate.site.drbd import tiebreakers
+from quorate.site.node_settings import units
 from quorate.site.read.cib import (
     INFINITY,
-    Value,
-    Values,
     score,
 )
 from quorate.site.read.source import Place
@@ -14,20 +11,6 @@ from quorate.site.remedy import Code
 from quorate.site.rules.rule import Hits, Severity, rule, shared
 from quorate.site.site import Site
 from quorate.site.takeover import start_requirements
-
-
-def units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
-    """Yield the properties of some services on each node, from the output of `systemctl show`."""
-    for source in site.files.of("units"):
-        blocks: list[list[Value]] = [[]]
-        for place, found in source.matches(r"(\w+)=(.*)|$"):
-            if found[0]:
-                blocks[-1].append(Value(found[1], found[2], place))
-            else:
-                blocks.append([])
-        for unit in (Values(Place(source.name), block) for block in blocks):
-            if (name := unit["Id"].text.removesuffix(".service")) in names:
-                yield name, unit
 
 
 @rule("error")
@@ -180,44 +163,3 @@ def lvm_scans_guests(site: Site) -> Hits:
     """
     for source in site.files.of("lvm") if site.guests and site.replicas else ():
         yield from ((at, "scan_lvs = 1") for at, _ in source.matches(r".*\bscan_lvs\s*=\s*1"))
-
-
-@rule("warning", "The OOM killer kills Corosync first")
-def corosync_killable(site: Site) -> Hits:
-    """The OOM killer may kill Corosync when memory runs out.
-
-    In the lab it did so first, and the node was fenced with all its guests.
-
-    Write `OOMScoreAdjust=-900` below `[Service]`, with `systemctl edit corosync pacemaker`.
-    """
-    values = (unit["OOMScoreAdjust"] for _, unit in units(site, "corosync"))
-    yield from ((value.place, str(value)) for value in values if value and value.number >= 0)
-
-
-@rule("warning", "A program with many processes")
-def cpu_weight_missing(site: Site) -> Hits:
-    """Pacemaker has no CPU share of its own.
-
-    Beside 300 busy processes its monitors timed out in the lab, and a guest that served was out for
-    21 s.
-
-    Type `systemctl set-property pacemaker CPUWeight=100`.
-    """
-    values = (unit["CPUWeight"] for _, unit in units(site, "pacemaker"))
-    yield from ((value.place, str(value)) for value in values if value and not value.number)
-
-
-@rule("warning", "A node without free memory")
-def node_hangs_without_memory(site: Site) -> Hits:
-    """The kernel does not protect the pages that programs are using.
-
-    A node without free memory hangs and stays a member, so nobody fences it: for over 110 s in the
-    lab.
-
-    Write three lines in /etc/tmpfiles.d/memory.conf: `w /sys/kernel/mm/lru_gen/enabled - - - - 1`,
-    `w /sys/kernel/mm/lru_gen/min_ttl_ms - - - - 1000` and `w
-    /sys/kernel/mm/transparent_hugepage/enabled - - - - madvise`. Then type `systemd-tmpfiles
-    --create`. With the second alone, the OOM killer may kill a VM without need.
-    """
-    for source in site.files.of("min_ttl"):
-        yield from ((place, "min_ttl_ms is 0") for place, _ in source.matches("0$"))

@@ -79,6 +79,22 @@ def failed_stop_not_fenced(site: Site) -> Hits:
             yield reaction.place, f"{one.id}: {reaction}"
 
 
+@rule("note", "Not fixed: DRBD's monitor times out")
+def monitor_waits_for_attrd(site: Site) -> Hits:
+    """A monitor of DRBD times out before Pacemaker has replaced a hung attribute daemon.
+
+    The monitor waits for that daemon, which is replaced after 35 s. It then fails, and the VM
+    restarts.
+
+    Give each monitor of ID `timeout=60s`.
+    """
+    for one in site.replicas:
+        for op in one.monitors:
+            if op["timeout"].seconds(20) < 40 and (site.cib.whole or op["timeout"]):
+                text = f"{one.id}: {op['timeout'].seconds(20):g} s, every {op['interval'].text}"
+                yield op.place, text, {"ID": one.id, "INTERVAL": op["interval"].text}
+
+
 @rule("note")
 def failures_never_expire(site: Site) -> Hits:
     """Failures count towards a migration-threshold, and never expire.

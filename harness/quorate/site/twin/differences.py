@@ -78,11 +78,10 @@ def certain_failures(twin: Checked, real: Collection[str]) -> Iterator[str]:
 
 def _findings(checked: Checked) -> dict[str, int]:
     """Count each rule's remarks. Copies of a file on several nodes count once."""
-    followed = {rule.name for rule in FOLLOWED}
     return {
         finding.rule.name: len({remark.text for remark in finding.remarks})
         for finding in checked.findings
-        if finding.rule.severity != "upgrade" and finding.rule.name not in followed
+        if finding.rule.severity != "upgrade" and finding.rule.name not in FOLLOWED
     }
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.plan.elements import Volume
 from quorate.plan.plan import Plan
+from quorate.plan.twin import WRAPPER
 from quorate.site import versions
 from quorate.site.drbd import installed_wrappers, replication
 from quorate.site.read.drbd import Drbd, Options
@@ -38,6 +39,32 @@ def drbd_of(site: Site, plan: Plan, notes: Notes) -> dict[str, str]:
         files[OF_9.file] = text(OF_9, of_9 := Notes())
         notes.add_further(of_9, "only with your packages of DRBD 9")
     return files
+
+
+def wrapper_of(
+    site: Site, plan: Plan, text: str, notes: Notes
+) -> tuple[list[str] | None, dict[str, str]]:
+    """Return the nodes that have the site's own wrapper, and its file. The oldest copy counts.
+
+    `text` is the twin's file for DRBD. With None for the nodes, this release's wrapper stands in.
+    """
+    if installed_wrappers.PATH not in text:
+        return [], {}
+    links = (link for link in replication.links(site) if installed_wrappers.is_called(site, link))
+    for link in links:
+        path, copies = link.word("fence-peer"), installed_wrappers.copies(site, link)
+        nodes = [node.name for node in plan.data_nodes]
+        lacking = [node for node in nodes if installed_wrappers.is_missing_on(site, path, node)]
+        if lacking:
+            notes.own.add("No fence-peer wrapper, as on the real", *lacking)
+        if copies:
+            notes.own.add("DRBD", "your copy of the fence-peer wrapper")
+            own = min(copies, key=lambda copy: installed_wrappers.faulty_release(copy) or "sound")
+            return [node for node in nodes if node not in lacking], {WRAPPER: own.text}
+        if lacking == nodes:
+            return [], {}
+    notes.left_out.add("Your own fence-peer handler, which does not run in the twin")
+    return None, {}
 
 
 def has_stock_handler(link: Options) -> bool:
@@ -149,7 +176,10 @@ def _handlers(
         yield "fence-peer", f'"{SCRIPTS}/{OF_9.scripts[0]}{ending}"'
         unfences = True
     elif command:
-        notes.replaced.add("The script of `quorate fence-peer`, for the fence-peer of", link.name)
+        if not installed_wrappers.copies(site, link):
+            notes.replaced.add(
+                "The script of `quorate fence-peer`, for the fence-peer of", link.name
+            )
         yield "fence-peer", f'"{installed_wrappers.PATH}{ending}"'
         if not (
             unfences or installed_wrappers.is_called(site, link) or "crm-fence-peer" in command

@@ -11,7 +11,7 @@ from quorate.judge.derived_limits import timed_limits
 from quorate.plan.load import merge, nested, plan_from
 from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
-from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
+from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS, WRAPPER
 from quorate.risks.risk import Risk
 from quorate.site import tools
 from quorate.site.check.accepted import risks_of
@@ -26,7 +26,7 @@ from quorate.site.twin.cib import cib_of, with_ties_broken
 from quorate.site.twin.corosync import corosync_of
 from quorate.site.twin.differences import certain_failures, note_differences
 from quorate.site.twin.disks import note_unused_replicas
-from quorate.site.twin.drbd import drbd_of
+from quorate.site.twin.drbd import drbd_of, wrapper_of
 from quorate.site.twin.features import lacking
 from quorate.site.twin.machines import machines_of
 from quorate.site.twin.memory import most_vms, sizes_of
@@ -45,6 +45,7 @@ from quorate.storage.catalogue import storage_of
 from quorate.text import named
 
 KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd", DRBD_9: "drbd", "sbd": "sbd"}
+KINDS |= {WRAPPER: "wrapper"}
 ON_PAGE = 12
 """Names for each sentence in the plan, and so on the first screen of a report."""
 DOMAIN = """<domain type="kvm"><name>{vm.domain}</name><devices><disk>
@@ -158,19 +159,18 @@ def _made(
         **drbd_of(site, plan, notes),
     }
     of_9 = {DRBD_9: files.pop(DRBD_9)} if DRBD_9 in files else {}
-    for name, why in others.items():
-        notes.left_out.add(f"Not real, because {why.partition(';')[0]}", name)
-    note_unused_replicas(site, [vm.replica for vm in vms if vm.replica], notes)
+    wrapper_on, own_wrapper = wrapper_of(site, plan, files[DRBD], notes)
+    _note_unreal(site, vms, others, notes)
     _verify(files, plan)
     sbd = {"sbd": f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}"} if "sbd" in plan.stack else {}
-    twin = read_back(files | sbd)
+    twin = read_back(files | sbd | own_wrapper)
     for drbd in twin.drbds:
         if name := drbd.against_protocol:
             conflict = f"{name} of {drbd.name} with protocol {drbd.protocol}"
             raise Refused(f"DRBD refuses {conflict}; {WHY}")
     if any(unsettled(twin, vms)):
         files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
-        twin = read_back(files | sbd)
+        twin = read_back(files | sbd | own_wrapper)
     if why := next(unsettled(twin, vms), ""):
         raise Refused(f"{why}; {WHY}, and --guest chooses others")
     topology, settings = topology_of(twin, {}), settings_of(twin)
@@ -192,6 +192,7 @@ def _made(
         "mixed": mixed_in(twin, settings),
         "lacks": lacking(site, vms),
         "versions": versions,
+        "wrapper_on": wrapper_on,
         "is_small": len(vms) <= FEW_GUESTS,
         **({"has_drbd_9": True} if of_9 else {}),
     }
@@ -204,7 +205,15 @@ def _made(
     told = _told(vms, notes, own, raw["twin"]["unmatched"])
     lines = {title: topics.lines(hide) for title, topics in told.items()}
     failures = [*certain_failures(checked, [vm.id for vm in vms])]
-    return Made(files | of_9, raw, objectives, lines, failures, topology.timers, risks_of(site))
+    return Made(files | of_9 | own_wrapper, raw, objectives, lines, failures, topology.timers, risks_of(site))
+
+
+def _note_unreal(
+    site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes: Notes
+) -> None:
+    for name, why in others.items():
+        notes.left_out.add(f"Not real, because {why.partition(';')[0]}", name)
+    note_unused_replicas(site, [vm.replica for vm in vms if vm.replica], notes)
 
 
 def _told(
@@ -227,7 +236,10 @@ def _as_installed(twin: Site, plan: Plan, vms: Sequence[Workload]) -> Site:
     """Return the twin with what only its nodes will have: a version, and the VMs' definitions."""
     root = deepcopy(twin.cib.root)
     set_option(root, "dc-version", PACEMAKER[plan.release])
-    sources = [Source(CIB, "cib", text_of(root)), *twin.files.of("corosync", "drbd", "sbd")]
+    sources = [
+        Source(CIB, "cib", text_of(root)),
+        *twin.files.of("corosync", "drbd", "sbd", "wrapper"),
+    ]
     for vm in (vm for vm in vms if vm.domain):
         path = vm.disk.path(storage_of(plan.topology).device_of(plan.volumes[vm.volume]), vm.name)
         sources.append(Source(f"{vm.name}.xml", "guest", DOMAIN.format(vm=vm, path=path)))

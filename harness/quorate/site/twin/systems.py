@@ -2,21 +2,16 @@
 
 from typing import Any
 
-from quorate.site import versions
+from quorate.site import node_settings, versions
 from quorate.site.drbd import replication
-from quorate.site.rules.nodes import (
-    corosync_killable,
-    cpu_weight_missing,
-    node_hangs_without_memory,
-    units,
-)
+from quorate.site.node_settings import SETTINGS, USUAL_SLICE_MS
 from quorate.site.site import Site
 from quorate.site.twin.drbd import has_stock_handler
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.versions import collected
 
 PACEMAKER = {"bookworm": "2.1.5", "trixie": "3.0.0"}
-FOLLOWED = (cpu_weight_missing, corosync_killable, node_hangs_without_memory)
+FOLLOWED = tuple(setting.rule for setting in SETTINGS.values())
 """The rules of `quorate check` about the settings that `remedies_of` copies."""
 
 
@@ -41,17 +36,18 @@ def release_of(site: Site, notes: Notes) -> str:
 
 
 def remedies_of(site: Site, notes: Notes) -> tuple[list[str], dict[str, Any]]:
-    """Return the components that protect CPU and memory, and their keys. The worst node counts."""
-    weight = min((unit["CPUWeight"].number for _, unit in units(site, "pacemaker")), default=0)
-    score = max((unit["OOMScoreAdjust"].number for _, unit in units(site, "corosync")), default=0)
-    lines = (found for file in site.files.of("min_ttl") for _, found in file.matches(r"\d{1,9}$"))
-    ttl_ms = min((min(60_000, int(found[0])) for found in lines), default=0)
-    components, keys = [], {}
-    if not site.files.of("units"):
-        notes.replaced.add("No CPU weight or OOM protection is assumed without `quorate collect`")
+    """Return the components for the nodes' own settings, and their keys. The worst node counts."""
+    own = node_settings.settings_of(site)
+    weight, score, ttl_ms = own["CPUWeight"], own["OOMScoreAdjust"], min(60_000, own["min_ttl_ms"])
+    delay_s, slice_ms = min(600, own["start delay"]), own["sched_rr_timeslice_ms"] or USUAL_SLICE_MS
+    components: list[str] = []
+    keys: dict[str, Any] = {"twin": {"start_delay_s": delay_s, "time_slice_ms": slice_ms}}
+    if unknown := [
+        name for name, one in SETTINGS.items() if one.rule in node_settings.unknown(site)
+    ]:
+        notes.replaced.add("Without `quorate collect`, Debian's default is assumed for", *unknown)
     if weight:
         notes.own.add("The nodes", f"CPUWeight={weight}")
-        notes.replaced.add("With your CPU weight comes kernel.sched_rr_timeslice_ms=4")
         components.append("processor")
         keys["systemd"] = {"pacemaker_cpu_weight": weight, "system_slice_cpu_weight": 100}
     if score or ttl_ms:
@@ -59,4 +55,9 @@ def remedies_of(site: Site, notes: Notes) -> tuple[list[str], dict[str, Any]]:
         notes.replaced.add("Pacemaker has Corosync's OOMScoreAdjust, and huge pages are on request")
         components.append("memory")
         keys["memory"] = {"oom_score_adj": score, "min_ttl_ms": ttl_ms}
+    if delay_s or slice_ms != USUAL_SLICE_MS:
+        notes.own.add(
+            "The nodes", f"Corosync's start delay {delay_s} s", f"time slice {slice_ms} ms"
+        )
+        components.append("node_settings")
     return components, keys

@@ -1,0 +1,122 @@
+"""The folder of `quorate check --fixes`: the fixes as data, and what their steps need."""
+
+import hashlib
+import json
+import os
+import shutil
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import asdict
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, NamedTuple
+
+from quorate import programs
+from quorate.errors import InputError, LabError
+from quorate.site.fixes.fix import Edit, Fix
+from quorate.site.fixes.steps import Step, source_of
+from quorate.site.read.reports import FIXES, OF_FIXES
+
+PAGE, DATA, DIFF = "steps.md", "steps.json", "changes.diff"
+
+
+class Written(NamedTuple):
+    """The fixes of a folder."""
+
+    fixes: list[Fix]
+    """Those that its copy has, and its steps make."""
+    left: list[Fix]
+    """Those that were not chosen, or need a person."""
+    digest: str = ""
+    """Of the copy as it was written."""
+
+
+def read(folder: Path) -> Written | None:
+    """Return the fixes of a folder that `--fixes` has written; None for any other path.
+
+    Raises:
+        InputError: their file is damaged.
+    """
+    if not (file := folder / FIXES / DATA).is_file():
+        return None
+    try:
+        data = json.loads(file.read_bytes())
+        return Written([*map(_fix, data["fixes"])], [*map(_fix, data["left"])], data["digest"])
+    except (OSError, ValueError, KeyError, TypeError):
+        raise InputError(f"{file}: is damaged; type `quorate check --fixes` again") from None
+
+
+def _fix(data: dict[str, Any]) -> Fix:
+    edits = (
+        Edit(**one | {key: (*one[key],) for key in ("nodes", "resources")}) for one in data["edits"]
+    )
+    return Fix(
+        data["rule"], data["title"], (*edits,), data["price"], data["by_hand"], (*data["follows"],)
+    )
+
+
+def plain(fix: Fix) -> dict[str, Any]:
+    """Return the JSON form of `fix`."""
+    return {"class": fix.kind} | asdict(fix)
+
+
+def digest_of(folder: Path) -> str:
+    """Return a digest of the copy in `folder`, without the files of its fixes."""
+    digest = hashlib.sha256()
+    for file in sorted(folder.rglob("*")):
+        name = str(file.relative_to(folder))
+        if file.is_file() and not OF_FIXES.search(name):
+            digest.update(os.fsencode(name) + b"\0" + file.read_bytes())
+    return digest.hexdigest()
+
+
+@contextmanager
+def renewed(new: Path, paths: Sequence[Path]) -> Iterator[Path]:
+    """Yield an empty folder. If it gets files, it then takes the place of `new`.
+
+    Raises:
+        InputError: `new` has something that `--fixes` has not written, or overlaps with `paths`.
+    """
+    real = new.resolve()
+    for path in paths:
+        if real.is_relative_to(path.resolve()) or path.resolve().is_relative_to(real):
+            raise InputError(f"--fixes {new}: it overlaps with {path}; name a folder beside that")
+    if new.exists() and (not new.is_dir() or any(new.iterdir())):
+        written = read(new)
+        if not written or written.digest != digest_of(new):
+            way_out = "remove it, or name another folder"
+            raise InputError(f"--fixes {new}: it has files or edits of yours; {way_out}")
+    try:
+        real.parent.mkdir(parents=True, exist_ok=True)
+        with TemporaryDirectory(prefix=".quorate-", dir=real.parent) as beside:
+            (folder := Path(beside, "new")).mkdir(0o700)  # the copy has the passwords of the files
+            yield folder
+            if real.exists():
+                real.rename(Path(beside, "old"))
+            if any(folder.iterdir()):
+                folder.rename(real)
+    except OSError as error:
+        raise LabError(f"{new}: cannot be written ({error.strerror})") from None
+
+
+def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
+    """Write the steps as data, and all that they need on a node."""
+    data = {
+        "digest": written.digest,
+        "fixes": [*map(plain, written.fixes)],
+        "left": [*map(plain, written.left)],
+        "steps": [
+            {"title": one.title, "rules": one.rules}
+            | {key: [block._asdict() for block in getattr(one, key)] for key in ("run", "undo")}
+            for one in steps
+        ],
+    }
+    folder.mkdir(parents=True)
+    package = programs.FOLDER / "quorate_edit"
+    shutil.copytree(package, folder / package.name, ignore=shutil.ignore_patterns("__pycache__"))
+    (folder / DATA).write_text(json.dumps(data, indent=1) + "\n")
+    scripts = "".join(block.script for one in steps for block in one.run)
+    for name in ("quorate-edit", *["quorate-safe"] * ("./quorate-safe" in scripts)):
+        shutil.copyfile(programs.FOLDER / name, folder / name).chmod(0o755)
+    for edit in (one for fix in written.fixes for one in fix.edits if one.kind == "file"):
+        (folder / source_of(edit)).write_text(edit.new, "utf-8")

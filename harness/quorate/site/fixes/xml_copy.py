@@ -1,0 +1,82 @@
+"""Makes an edit in the XML of a CIB. All other lines stay as they are."""
+
+import re
+
+from lxml import etree
+
+from quorate.programs.quorate_edit import cib
+from quorate.programs.quorate_edit.edit import Stop
+from quorate.site.fixes.commands import operation_of
+from quorate.site.fixes.fix import Edit
+from quorate.site.read.xml import Element
+
+
+def in_xml(text: str, edit: Edit) -> str:
+    """Return XML with `edit`. What it adds is indented as its neighbours are.
+
+    Raises:
+        Stop: it has no place for the edit.
+    """
+    start, end = re.search(r"<\w", text), text.rfind(">") + 1
+    before, parser = text[: start.start() if start else 0], etree.XMLParser(resolve_entities=False)
+    root = etree.fromstring(f"<all>{text[len(before) : end]}</all>", parser)
+    owner, found = cib.owner_in(root, edit), cib.elements(root, edit)
+    if owner is None:
+        if (configuration := root.find(".//configuration")) is None:
+            raise Stop("the XML is only a part")
+        owner = _append(configuration, etree.Element(cib.SECTIONS[edit.kind]))
+    if not edit.new:
+        for one in found:
+            _remove(one)
+    elif edit.kind == "constraint":
+        _append(owner, etree.fromstring(edit.new))
+    elif edit.kind == "op":
+        _set_operation(owner, found, edit)
+    else:
+        _set_value(owner, found, edit)
+    return before + etree.tostring(root, encoding="unicode")[5:-6] + text[end:]
+
+
+def _set_operation(owner: Element, found: list[Element], edit: Edit) -> None:
+    if found:
+        for pair in sorted({*edit.new.split()} - {*edit.old.split()}):
+            found[0].set(*pair.split("="))
+        return
+    operations = owner.find("operations")
+    operations = _append(owner, etree.Element("operations")) if operations is None else operations
+    _append(operations, operation_of(edit))
+
+
+def _set_value(owner: Element, found: list[Element], edit: Edit) -> None:
+    for one in found:
+        one.set("value", edit.new)
+    if not found:
+        tag = cib.SETS[edit.kind]
+        own = f"{'nodes-' * (owner.tag == 'node')}{owner.get('id', owner.tag)}-{tag}"
+        values = (cib.plain_sets(owner, edit) or [_append(owner, etree.Element(tag, id=own))])[0]
+        pair = {"id": f"{values.get('id')}-{edit.name}", "name": edit.name, "value": edit.new}
+        _append(values, etree.Element("nvpair", pair))
+
+
+def _space_before(element: Element) -> str:
+    previous, parent = element.getprevious(), element.getparent()
+    return (previous.tail if previous is not None else getattr(parent, "text", "")) or ""
+
+
+def _append(parent: Element, element: Element) -> Element:
+    if len(parent):
+        element.tail, parent[-1].tail = parent[-1].tail, _space_before(parent[-1])
+    else:
+        element.tail = _space_before(parent)
+        parent.text = element.tail and f"{element.tail}  "
+    parent.append(element)
+    return element
+
+
+def _remove(element: Element) -> None:
+    previous, parent = element.getprevious(), element.getparent()
+    if previous is not None:
+        previous.tail = element.tail
+    if parent is not None:
+        parent.text = element.tail if previous is None else parent.text
+        parent.remove(element)

@@ -1,0 +1,153 @@
+"""The settings of a node's own system that keep its cluster alive: systemd's and the kernel's.
+
+What a node runs with counts. If that was not collected, its files say what it will boot with.
+"""
+
+import re
+from collections.abc import Iterator
+from math import ceil
+from pathlib import PurePosixPath
+from typing import NamedTuple
+
+from quorate.site.once import once
+from quorate.site.read.cib import Value, Values
+from quorate.site.read.source import Place, Source
+from quorate.site.site import Site
+
+START_DELAY = """[Service]
+ExecStartPre=/bin/sh -c 'until [ $(cut -d. -f1 /proc/uptime) -ge {delay_s} ]; do sleep 1; done'
+TimeoutStartSec={timeout_s}
+"""
+"""A node joins only when the others have missed it. Else it hears of its own fencing, and stops
+Pacemaker for good (docs/findings.md). A node that boots slowly does not wait."""
+USUAL_SLICE_MS = 100
+
+
+class Setting(NamedTuple):
+    """Where a node has a setting."""
+
+    rule: str
+    """The rule that asks for it."""
+    files: str
+    """A pattern for the paths of the files that set it."""
+    line: str
+    """A pattern for its line there, with the value as a group."""
+
+
+SETTINGS = {
+    "start delay": Setting(
+        "fenced-node-returns-early",
+        r"corosync\.service\.d/",
+        r"ExecStartPre=.*?(?:/proc/uptime\) -ge|\bsleep) +(\d+)\b",
+    ),
+    "OOMScoreAdjust": Setting(
+        "corosync-killable", r"corosync\.service\.d/", r"OOMScoreAdjust *= *(-?\d+)"
+    ),
+    "CPUWeight": Setting("cpu-weight-missing", r"pacemaker\.service\.d/", r"CPUWeight *= *(\d+)"),
+    "min_ttl_ms": Setting(
+        "node-hangs-without-memory", r"tmpfiles\.d/", r"w\S* +\S+/min_ttl_ms(?: +\S+){4} +(\d+)"
+    ),
+    "sched_rr_timeslice_ms": Setting(
+        "corosync-holds-cpu", r"sysctl\.", r"-?kernel[./]sched_rr_timeslice_ms *= *(\d+)"
+    ),
+}
+
+
+def units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
+    """Yield the properties of some services on each node, from the output of `systemctl show`."""
+    for source in site.files.of("units"):
+        blocks: list[list[Value]] = [[]]
+        for place, found in source.matches(r"(\w+)=(.*)|$"):
+            if found[0]:
+                blocks[-1].append(Value(found[1], found[2], place))
+            else:
+                blocks.append([])
+        for unit in (Values(Place(source.name), block) for block in blocks):
+            if (name := unit["Id"].text.removesuffix(".service")) in names:
+                yield name, unit
+
+
+@once
+def by_node(site: Site) -> dict[str, dict[str, Value]]:
+    """Return the known value of each setting by node. "" stands for all nodes."""
+    found: dict[str, dict[str, Value]] = {name: {} for name in SETTINGS}
+    for value in (*_unset(site), *_in_files(site), *_running(site)):
+        found[value.name][site.owner_of(value.place.file)] = value
+    return found
+
+
+def _unset(site: Site) -> Iterator[Value]:
+    """`collect` asks for the paths of the drop-ins, and fetches them."""
+    for _, unit in units(site, "corosync"):
+        if "DropInPaths" in unit:
+            yield Value("start delay", "0", unit["DropInPaths"].place)
+
+
+def _in_files(site: Site) -> Iterator[Value]:
+    """The last file by name counts, but of tmpfiles the first."""
+    sources = sorted(site.files.of("setting"), key=lambda one: PurePosixPath(one.name).name)
+    for name, setting in SETTINGS.items():
+        for source in sources[:: -1 if name == "min_ttl_ms" else 1]:
+            lines = source.matches(setting.line) if re.search(setting.files, source.name) else ()
+            yield from (Value(name, line[1], place) for place, line in lines)
+
+
+def _running(site: Site) -> Iterator[Value]:
+    for unit, name in (("corosync", "OOMScoreAdjust"), ("pacemaker", "CPUWeight")):
+        yield from filter(None, (own[name] for _, own in units(site, unit)))
+    for source in site.files.of("kernel"):
+        name = PurePosixPath(source.name).name
+        yield from (Value(name, line[0], place) for place, line in source.matches(r"\d{1,9}$"))
+
+
+def unknown(site: Site) -> dict[str, list[str]]:
+    """Return the nodes of which no file shows a setting, by the rule that asks for it."""
+    lacking = {
+        SETTINGS[name].rule: [node for node in site.nodes if node not in known and "" not in known]
+        for name, known in by_node(site).items()
+    }
+    return {rule: nodes for rule, nodes in lacking.items() if nodes}
+
+
+def settings_of(site: Site) -> dict[str, int]:
+    """Return the value of the worst node for each setting. An unknown one has the default."""
+    found, lacking = {}, unknown(site)
+    for name, known in by_node(site).items():
+        usual = USUAL_SLICE_MS if name == "sched_rr_timeslice_ms" else 0
+        numbers = [value.number for value in known.values()]
+        numbers += [usual] if SETTINGS[name].rule in lacking or not numbers else []
+        found[name] = (max if usual or name == "OOMScoreAdjust" else min)(numbers)
+    return found
+
+
+def is_setting(site: Site, name: str) -> bool:
+    """Return whether a file of `site` only serves `settings_of`."""
+    return any(source.name == name for source in site.files.of("setting", "kernel"))
+
+
+def membership_s(site: Site) -> float:
+    """Return how long Corosync needs to drop a silent node."""
+    return (site.corosync.token_ms + site.corosync.consensus_ms) / 1000
+
+
+def start_delay_s(dropped_after_s: float) -> int:
+    """Return the start delay for a cluster that needs so long to drop a silent node."""
+    return ceil(dropped_after_s) + 2
+
+
+def drop_in(delay_s: int) -> str:
+    """Return the drop-in of Corosync that waits until `delay_s` after the boot."""
+    return START_DELAY.format(delay_s=delay_s, timeout_s=delay_s + 90)
+
+
+def file_on(site: Site, node: str, path: str) -> Source | None:
+    """Return the copy of a drop-in or a handler that `node` has, or else one for all nodes.
+
+    A file of another kind is returned only if it is empty.
+    """
+    ending = "/".join(PurePosixPath(path).parts[-2 if path.endswith(".conf") else -1 :])
+    skipped = (name for names in site.files.skipped.values() for name in names)
+    empty = (Source(name, "", "") for name in skipped if name not in site.files.digests)
+    copies = (*site.files.of("setting", "wrapper"), *empty)
+    own = {site.owner_of(one.name): one for one in copies if f"/{one.name}".endswith(f"/{ending}")}
+    return own.get(node) or own.get("")

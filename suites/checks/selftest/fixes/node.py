@@ -1,0 +1,135 @@
+"""A folder of a cluster's files as one node, on which the written steps run.
+
+The CIB is a file for the real crm_attribute, cibadmin, pcs and crm, and the real drbdadm reads
+DRBD's files. What needs systemd or the kernel's DRBD only writes its call into a log.
+"""
+
+import os
+import shutil
+import subprocess
+
+from lxml import etree
+from quorate.site import tools
+from quorate.site.fixes import folder as written
+from quorate.site.fixes.of_nodes import MEMORY
+from quorate.site.fixes.steps import steps_of
+from quorate.site.read.files import find
+from quorate.site.read.xml import FROM_FILE
+from quorate.site.site import Site
+
+HEAD = {"validate-with": "pacemaker-3.7", "crm_feature_set": "3.10.0"}
+HEAD |= dict.fromkeys(("admin_epoch", "epoch", "num_updates"), "1")
+PLACES = {
+    "drbd.res": "etc/drbd.d/all.res",
+    "corosync.conf": "etc/corosync/corosync.conf",
+    "sbd": "etc/default/sbd",
+    "lvm.conf": "etc/lvm/lvm.conf",
+}
+KERNEL = dict(zip(MEMORY, ("0x0007", "0", "[always] madvise never"), strict=True))
+KERNEL["/proc/sys/kernel/sched_rr_timeslice_ms"] = "100"
+LOGS = 'echo "${0##*/} $*" >> "$HOME/calls"'
+PROGRAMS = {
+    "drbdadm": f"""[ $1 != adjust ] || {{ {LOGS}; exit; }}
+exec {tools.find("drbdadm")} -c "$QUORATE_EDIT_ROOT/etc/drbd.conf" "$@" """,
+    "pcs": f'exec {shutil.which("pcs", path="/usr/sbin:/usr/bin")} -f "$CIB_file" "$@"',
+    "systemctl": f"""case $* in
+  *UnitFileState*) cat "$HOME/state" ;;
+  enable*|disable*) echo "$1d" > "$HOME/state" ;;
+  *) {LOGS} ;;
+esac""",
+    **dict.fromkeys(("drbdsetup", "corosync", "corosync-cfgtool", "choom"), LOGS),
+}
+GLOBAL = 'global { usage-count no; disable-ip-verification; }\ninclude "drbd.d/*.res";\n'
+
+
+class Node:
+    def __init__(self, site, files, home, name="east"):
+        """Turn the folder `files` of `site` into those of a running node."""
+        self.files, self.home, self.name, self.root = files, home, name, home / "root"
+        self.cib, self.nodes = files / "cib.xml", site.nodes
+        root = etree.fromstring(etree.tostring(site.cib.root))
+        etree.strip_attributes(root, FROM_FILE)
+        root.attrib.update(HEAD)
+        if root.find("status") is None:
+            etree.SubElement(root, "status")
+        (files / "crm.txt").unlink(missing_ok=True)
+        self.cib.write_bytes(etree.tostring(root))
+        for path, text in (KERNEL | {"etc/drbd.conf": GLOBAL}).items():
+            self.put(path, text)
+        for own, path in PLACES.items():
+            for file in [one for one in (files / name / own, files / own) if one.exists()][:1]:
+                self.put(path, "").unlink()
+                (self.root / path).symlink_to(file)
+        for program, text in PROGRAMS.items():
+            self.put(f"../bin/{program}", f"#!/bin/sh\n{text}\n").chmod(0o755)
+        self.put("../state", "enabled\n")
+
+    def put(self, path, text):
+        file = (self.root / path.lstrip("/")).resolve()
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text)
+        return file
+
+    def get(self, fixes, tool="pacemaker"):
+        """Copy the folder of `fixes` to the node."""
+        self.steps = steps_of(fixes, [self.name], tool)
+        written.write_steps(written.Written(fixes, []), self.steps, self.home / "fixes")
+
+    def run(self):
+        return "".join(self._paste(block) for step in self.steps for block in step.run)
+
+    def undo(self):
+        return "".join(self._paste(block) for step in self.steps[::-1] for block in step.undo)
+
+    def _paste(self, block):
+        if self.name not in block.nodes:
+            return ""
+        done = self.shell(block.script)
+        assert done.returncode == 0, f"{block.script}\n{done.stdout}{done.stderr}"
+        return done.stdout
+
+    def shell(self, script):
+        env = {"CIB_file": self.cib, "QUORATE_EDIT_ROOT": self.root, "__DRBD_NODE__": self.name}
+        env |= dict.fromkeys(("HOME", "CIB_shadow_dir"), self.home)
+        env["PATH"] = f"{self.home}/bin:{os.defpath}:/usr/sbin"
+        env["DRBD_DRIVER_VERSION_OVERRIDE"] = "9.0.0" if "node-id" in self.drbd else "8.4.11"
+        return subprocess.run(
+            ["bash", "-c", script],
+            cwd=self.home / "fixes",
+            env=env,
+            input="",
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    @property
+    def drbd(self):
+        return "".join(file.read_text() for file in self.root.glob("etc/drbd.d/*"))
+
+    @property
+    def calls(self):
+        return "".join(file.read_text() for file in self.home.glob("calls")).splitlines()
+
+    @property
+    def site(self):
+        return Site(find(self.files))
+
+    def state(self):
+        """Return all that the steps may change, without layout, order and made-up ids."""
+        files = (one for top in ("etc", "usr") for one in (self.root / top).rglob("*"))
+        words = {file: sorted(file.read_text().split()) for file in files if file.is_file()}
+        return words, (self.home / "state").read_text(), meaning(etree.parse(self.cib).getroot())
+
+
+def meaning(root):
+    """Return each setting of a CIB, with what it belongs to."""
+    found = set()
+    for one in root.find("configuration").iter("*"):
+        own = {key: text for key, text in one.items() if key not in ("id", FROM_FILE)}
+        if own.get("interval") == "0s":
+            own["interval"] = "0"
+        if own and one.tag != "node":
+            owners = one.xpath("ancestor::node/@uname|ancestor::*[@class or primitive]/@id")
+            found.add((*owners, one.getparent().tag, one.tag, *sorted(own.items())))
+    return found
