@@ -83,7 +83,9 @@ def check_files(
     progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
     difference = compare(*both_sides(paths, against), forecast=forecast) if against else None
     if fixes:
-        done = _write_fixes(paths, fixes, choose or (), as_json=as_json, forecast=forecast and bool(page))
+        done = _write_fixes(
+            paths, fixes, choose or (), as_json=as_json, forecast=forecast and bool(page)
+        )
         sites, left = [done.before], done.findings
     else:
         sites = _printed(paths, difference, as_json=as_json, forecast=forecast)

@@ -73,7 +73,9 @@ def fixed(checked: Checked, chosen: Collection[str] = ()) -> Fixed:
         except Stop:  # find out which of them it is
             for fix in batch:
                 try:
-                    now = with_fixes(now, [one for one in now.left if one.rule == fix.rule and one.edits])
+                    now = with_fixes(
+                        now, [one for one in now.left if one.rule == fix.rule and one.edits]
+                    )
                 except Stop as error:
                     now.refused[fix.rule] = checked.secrets.hide(str(error))
         tried |= {one.rule for one in batch}

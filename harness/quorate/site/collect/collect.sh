@@ -105,7 +105,7 @@ known='^\s*(\[Service]|(OOMScoreAdjust|CPUWeight|TimeoutStartSec)=|-?kernel.sche
 delay="^\s*ExecStartPre=(\S*sleep [0-9]+|/bin/sh -c 'until [^;]*/proc/uptime[^;]*; do sleep 1; done')$"
 for file in /etc/systemd/system/corosync.service.d/*.conf /etc/systemd/system/pacemaker.service.d/*.conf \
     /etc/sysctl.conf /etc/sysctl.d/*.conf /etc/tmpfiles.d/*.conf; do
-    readable "$file" && grep -qE -e "$known" -e "$delay" "$file" &&
+    grep -qsE -e "$known" -e "$delay" "$file" &&
         output "${file#/}" sed -E -e "\#$known#b" -e "\#$delay#b" -e 's/.*//' "$file"
 done
 true

@@ -3,8 +3,6 @@
 import re
 from pathlib import PurePosixPath
 
-from quorate.site import node_settings
-from quorate.site.once import once
 from quorate.site.read.drbd import Options
 from quorate.site.read.source import Source
 from quorate.site.site import Site
@@ -58,29 +56,3 @@ def promotion_wait_s(site: Site, link: Options) -> float:
     pattern = r"exec timeout (\d+(\.\d+)?) "
     calls_s = [float(line[1]) for copy in copies(site, link) for _, line in copy.matches(pattern)]
     return 4 * max(calls_s) if calls_s else TIMEOUT_S  # DRBD asks four times
-
-
-def is_missing_on(site: Site, path: str, host: str) -> bool:
-    """Return whether the files show that `host` lacks the handler at `path`, or it is empty."""
-    known = _missing(site)
-    if (path, host) not in known:
-        known[path, host] = _is_missing(site, path, host)
-    return known[path, host]
-
-
-@once
-def _missing(_: Site) -> dict[tuple[str, str], bool]:
-    return {}
-
-
-def _is_missing(site: Site, path: str, host: str) -> bool:
-    """Without `collect`, a node's folder lacks a wrapper if another node's has it."""
-    if (collected := site.files.on_node(host)) is not None:
-        return any(path in one.text.split() for one in collected if one.kind == "missing")
-    if own := node_settings.file_on(site, host, path):
-        return not own.text
-    has_folder = any(site.owner_of(one.name) == host for one in site.files.of("drbd"))
-    name = f"/{PurePosixPath(path).name}"
-    has_other = any(one.endswith(name) and site.owner_of(one) == host for one in site.files.digests)
-    elsewhere = any(node_settings.file_on(site, node, path) for node in site.nodes)
-    return has_folder and elsewhere and not has_other

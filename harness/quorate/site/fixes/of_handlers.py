@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from math import ceil
 
 from quorate.site import node_settings
-from quorate.site.drbd import installed_wrappers, replication
+from quorate.site.drbd import broken_handlers, installed_wrappers, replication
 from quorate.site.fixes.fix import ByHand, Edit, Edits, Price, recipe
 from quorate.site.fixes.settings import drbd_option, drbds_of, hosts_of, name, operation
 from quorate.site.read.drbd import Drbd
@@ -125,8 +125,10 @@ def _wrapper(site: Site, drbd: Drbd, path: str) -> Iterator[Edit]:
         copy = node_settings.file_on(site, host, path)
         is_new = not (copy or installed_wrappers.is_called(site, drbd))
         is_faulty = copy and installed_wrappers.faulty_release(copy)
-        if is_new or is_faulty or installed_wrappers.is_missing_on(site, path, host):
+        if is_new or is_faulty or not broken_handlers.can_run(site, path, host):
             old, new = copy.text if copy else "", f"{wrapper(wait_s)}\n"
+            if old.split() == new.split():
+                raise ByHand(f"the text of {path} on {host} is right, but not its mode or its form")
             yield Edit("file", "", path, old, new, (host,), hint=command)
     yield from _time_to_promote(site, drbd, wait_s)
 

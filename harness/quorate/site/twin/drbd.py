@@ -8,7 +8,7 @@ from quorate.plan.elements import Volume
 from quorate.plan.plan import Plan
 from quorate.plan.twin import WRAPPER
 from quorate.site import versions
-from quorate.site.drbd import installed_wrappers, replication
+from quorate.site.drbd import broken_handlers, installed_wrappers, replication
 from quorate.site.read.drbd import Drbd, Options
 from quorate.site.site import Site
 from quorate.site.twin.corosync import section
@@ -54,10 +54,10 @@ def wrapper_of(
     for link in links:
         path, copies = link.word("fence-peer"), installed_wrappers.copies(site, link)
         nodes = [node.name for node in plan.data_nodes]
-        lacking = [node for node in nodes if installed_wrappers.is_missing_on(site, path, node)]
+        lacking = [node for node in nodes if not broken_handlers.can_run(site, path, node)]
         if lacking:
             notes.own.add("No fence-peer wrapper, as on the real", *lacking)
-        if copies:
+        if copies := [one for one in copies if site.owner_of(one.name) not in lacking]:
             notes.own.add("DRBD", "your copy of the fence-peer wrapper")
             own = min(copies, key=lambda copy: installed_wrappers.faulty_release(copy) or "sound")
             return [node for node in nodes if node not in lacking], {WRAPPER: own.text}

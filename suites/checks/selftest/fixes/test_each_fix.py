@@ -16,12 +16,17 @@ from suites.checks.selftest.site.test_rules import MISTAKES
 
 pytestmark = pytest.mark.programs
 OWN = {
-    "utilization-ignored": ["crm.txt | strategy=utilization | strategy=default", "crm.txt | cpu=16 |"],
+    "utilization-ignored": [
+        "crm.txt | strategy=utilization | strategy=default",
+        "crm.txt | cpu=16 |",
+    ],
     "option-removed": ["crm.txt | enabled=true | enabled=true stonith-action=poweroff"],
 }
 """Mistakes for the rules whose own all need a person."""
 CASES = {
-    rule: [OWN[rule]] if rule in OWN else [e.splitlines() for name, _, e in MISTAKES if name == rule]
+    rule: [OWN[rule]]
+    if rule in OWN
+    else [e.splitlines() for name, _, e in MISTAKES if name == rule]
     for rule in RECIPES
 }
 FORMS = """fencing-gives-up startup-fencing-off fence-race utilization-ignored node-in-standby
