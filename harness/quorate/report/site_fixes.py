@@ -2,6 +2,7 @@
 
 import shlex
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.files import write_text
@@ -9,6 +10,7 @@ from quorate.report import site_words
 from quorate.report.site_check import wrapped
 from quorate.site.check.fixing import Fixed
 from quorate.site.fixes import copy_files, folder as files
+from quorate.site.fixes.catalogue import UNKNOWN
 from quorate.site.fixes.commands import tool_of
 from quorate.site.fixes.fix import Fix
 from quorate.site.fixes.steps import Block, Step, steps_of
@@ -72,20 +74,27 @@ def text(fixed: Fixed, paths: Sequence[Path], new: Path) -> Iterator[str]:
 
 def _lists(fixed: Fixed) -> Iterator[tuple[str, list[str]]]:
     left, actions = fixed.left, fixed.difference.actions if fixed.difference else None
+    went = dict.fromkeys(f.rule.name for f in (fixed.difference.gone if fixed.difference else ()))
+    gone = [name for name in went if not any(name == one.rule for one in (*fixed.fixes, *left))]
+    choices = [one for one in left if one.edits]
     lists = {
-        "Fixed": _by_title(fixed.fixes),
+        "Fixed": _by_title(fixed.fixes) + [f"With them goes {listed(gone)}."] * bool(gone),
+        "Also set, since the files do not show it": _by_title(fixed.fixes, are_shown=False),
         "When it is applied": [] if actions is None else [*site_words.actions(actions)],
-        "Your choice: add --choose RULE, or --choose all": _by_title([f for f in left if f.edits]),
+        "Your choice: add --choose RULE, or --choose all": _by_title(choices),
+        "Your choice too, since the files do not show it; `quorate collect` would": _by_title(
+            choices, are_shown=False
+        ),
         "For a person": [_by_hand(fixed, one) for one in left if not (one.edits or one.follows)],
     }
     return ((title, lines) for title, lines in lists.items() if lines)
 
 
-def _by_title(fixes: Sequence[Fix]) -> list[str]:
-    """Return one line for the fixes that do the same."""
+def _by_title(fixes: Sequence[Fix], *, are_shown: bool = True) -> list[str]:
+    """Return one line for the fixes that do the same: for findings, or else for precautions."""
     alike: dict[str, list[Fix]] = {}
-    for fix in fixes:
-        alike.setdefault(fix.title, []).append(fix)
+    for fix in (one for one in fixes if one.price.endswith(UNKNOWN) != are_shown):
+        alike.setdefault(fix.title, []).append(replace(fix, price=fix.price.removesuffix(UNKNOWN)))
     return [
         f"{title} [{', '.join(one.rule for one in own)}]. {max(one.price for one in own)}".strip()
         for title, own in alike.items()
@@ -96,7 +105,7 @@ def _by_hand(fixed: Fixed, fix: Fix) -> str:
     finding = next((one for one in fixed.findings if one.rule.name == fix.rule), None)
     rule = finding.rule if finding else RULES[fix.rule]
     why = f" No fix is written, because {fix.by_hand}." if fix.by_hand else ""
-    remedy = finding.remedies[0] if finding and not finding.fix.edits else rule.instead
+    remedy = " ".join(finding.remedies) if finding and not finding.fix.edits else rule.instead
     return f"{rule.severity}: {rule.title.rstrip('.')} [{rule.name}].{why} {remedy}"
 
 

@@ -25,6 +25,11 @@ def particular(remedy: str, names: Names) -> str:
     return " ".join(text for text, has_names in _sentences(remedy, names) if has_names)
 
 
+def without(remedy: str, said: str) -> str:
+    """Return the sentences of `remedy` that are not in `said`."""
+    return " ".join(text for text, _ in _sentences(remedy, {}) if text not in said)
+
+
 def _sentences(remedy: str, names: Names) -> Iterator[tuple[str, bool]]:
     words = re.compile(rf"\b(?:{'|'.join(names) or '(?!)'})\b")
     for sentence in (found[0].strip() for found in SENTENCE.finditer(remedy)):

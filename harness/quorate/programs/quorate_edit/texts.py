@@ -67,7 +67,7 @@ def _of_drbd(texts: Texts, edit: Edit) -> list[Change]:
     heirs = [one for one in drbd.meant if not drbd.own(one)]
     if heirs and all(drbd.own(one) for one in drbd.all if one not in drbd.meant):
         entries += drbd.shared
-        heirs = [] if drbd.shared else drbd.commons[:1] or heirs
+        heirs = [] if drbd.shared else drbd.commons or heirs
     if edit.new:
         changes = [braces.replaced(one, line) for one in entries if one.value != edit.new]
         return changes + [_into(texts, one, edit.owner, line) for one in heirs]

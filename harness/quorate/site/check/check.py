@@ -1,5 +1,6 @@
 """`quorate check`: from paths to the findings and the forecast of each site."""
 
+import re
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -9,7 +10,7 @@ from typing import NamedTuple
 from quorate.errors import InputError
 from quorate.risks.file import risks_at
 from quorate.risks.risk import Risk
-from quorate.site import remedy, tools
+from quorate.site import remedy, tools, versions
 from quorate.site.check import accepted, subjects
 from quorate.site.coverage import pasted_text, unanswered_probes
 from quorate.site.coverage.not_in_files import not_in_files
@@ -60,7 +61,7 @@ class BrokenRule:
         """The advice. For a person, the whole remedy of one place, and what differs for others."""
         by_hand = [one for one in self.remarks if not one.fix.edits]
         first = [one.instead for one in by_hand[:1]]
-        more = dict.fromkeys(one.particular for one in by_hand if one.instead not in first)
+        more = dict.fromkeys(remedy.without(one.particular, first[0]) for one in by_hand[1:])
         return [*filter(None, (self.advice, *first, *more))]
 
 
@@ -232,7 +233,8 @@ def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:
 
 def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     instead, particular = (
-        tell(rule.instead, hit.names) for tell in (remedy.filled, remedy.particular)
+        tell(_in_its_words(checked.site, rule.instead), hit.names)
+        for tell in (remedy.filled, remedy.particular)
     )
     site, hide = checked.site, checked.secrets.hide
     fix = fix_for(site, rule, [hit], hide)
@@ -242,6 +244,13 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
     subject, instead = subjects.subject(site, hit), advice(site, fix) or instead
     return Spot(hit.place, hide(text), hide(subject), hide(instead), hide(particular), fix)
+
+
+def _in_its_words(site: Site, text: str) -> str:
+    """Return a remedy whose commands have the roles that the site's Pacemaker knows."""
+    for new, own in zip(("Promoted", "Unpromoted"), versions.roles(site), strict=True):
+        text = re.sub(rf"(?:(?<=[:=])|(?<=with )){new}\b", own, text)
+    return text
 
 
 def _by_risk(

@@ -118,13 +118,13 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
     before, after = _counts(now.findings or difference.old.of(*SEVERITIES)), _counts(then.findings)
     serious = {one.rule.name for one in then.findings if one.rule.severity in ("error", "warning")}
     if brought := sorted(serious & {*(after - before)}):
-        raise Stop(f"its fix would bring {named(brought)}")
+        raise Stop(f"it would bring {named(brought)}")
     if any(0 < before[fix.rule] <= after[fix.rule] for fix in more):
-        raise Stop("its usual fix does not remove it here")
+        raise Stop("the usual one leaves the finding here")
     earlier = now.difference and now.difference.actions
     disturbed = [one.resource for one in difference.actions or () if one not in (earlier or ())]
     if disturbed and (more[1:] or more[0].kind == "plain"):
-        raise Stop(f"its fix would stop, start or move {named(disturbed)}")
+        raise Stop(f"it would stop, start or move {named(disturbed)}")
     return then
 
 

@@ -75,20 +75,17 @@ def _operation(edit: Edit, tool: Tool) -> list[str]:
     if tool == "pcs" and edit.new and not (edit.old and interval and "role=" not in edit.new):
         start = ["update", edit.owner, "op"] if edit.old else ["op", "add", edit.owner]
         return ["pcs", "resource", *start, action, *edit.new.split()]
-    if tool == "crmsh" and len(changed) == 1 and edit.old.count("=") == edit.new.count("="):
+    if tool == "crmsh" and len(changed) == 1 and 0 < edit.old.count("=") <= edit.new.count("="):
         key, _, text = changed.pop().partition("=")
-        path = filter(None, (edit.owner, action, interval, key))
-        if "." not in edit.owner + interval:
-            return ["crm", "configure", "set", ".".join(path), text]
-    which = f"[@name='{action}']" + f"[@interval='{interval}']" * bool(interval)
-    xpath = f"//primitive[@id='{edit.owner}']/operations/op{which}"
+        if not (interval or "." in edit.owner):  # crmsh would guess the id of a monitor
+            return ["crm", "configure", "set", f"{edit.owner}.{action}.{key}", text]
+    which = f'[@name="{action}"]' + f'[@interval="{interval}"]' * bool(interval)
+    xpath = f'//primitive[@id="{edit.owner}"]/operations/op{which}'
     if not edit.new:
         return ["cibadmin", "--delete", "--xpath", xpath]
     op = etree.tostring(operation_of(edit), encoding="unicode")
-    if edit.old and tool == "crmsh":  # its text does not show the id
+    if edit.old:  # the text of crmsh does not show the id
         return ["cibadmin", "--replace", "--xpath", xpath, "-X", op]
-    if edit.old:
-        return ["cibadmin", "--replace", "-X", op]
     inside = f'<primitive id="{edit.owner}"><operations>{op}</operations></primitive>'
     return ["cibadmin", "--modify", "-X", inside]
 
@@ -118,11 +115,11 @@ def statement(element: etree._Element, tool: Tool) -> str:
     def take(key: str, usual: str = "") -> str:
         return rest.pop(key, usual)
 
-    if element.tag == "rsc_order":
+    if element.tag == "rsc_order" and take("kind") == "Mandatory":
         first, then, before = take("first"), take("then"), take("first-action", "start")
         after, one_way = take("then-action", before), take("symmetrical")
         more = f"symmetrical={one_way}" * bool(one_way)
-        in_pcs = f"order {before} {first} then {after} {then} id={own} {more}"
+        in_pcs = f"order {before} {first} then {after} {then} id={own} kind=Mandatory {more}"
         in_crmsh = f"order {own} Mandatory: {first}:{before} {then}:{after} {more}"
     elif element.tag == "rsc_colocation" and take("score") == "INFINITY":
         user, other, role = take("rsc"), take("with-rsc"), take("with-rsc-role")

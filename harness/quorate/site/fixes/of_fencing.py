@@ -1,6 +1,7 @@
 """Fixes of fence devices, and of how Pacemaker uses them."""
 
-from quorate.site.fixes.fix import Edits, recipe
+from quorate.site.drbd import replication
+from quorate.site.fixes.fix import ByHand, Edits, recipe
 from quorate.site.fixes.settings import constraint, meta, name, option, value, without
 from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
@@ -77,6 +78,8 @@ def priority_delay(site: Site, hit: Hit) -> Edits:
 
     After a power cut of that node, the failover takes longer by as much.
     """
+    if any(link.handler_wait_s for link in replication.links(site)):
+        raise ByHand("crm-fence-peer.sh and the promotion must first wait longer")
     return option(site, "priority-fencing-delay", name(hit, "SECONDS"))
 
 

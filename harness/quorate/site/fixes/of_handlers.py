@@ -44,7 +44,7 @@ def hold_writes(site: Site, hit: Hit) -> Edits:
     "handler-outlasts-promotion",
 )
 def right_handlers(site: Site, hit: Hit) -> Edits:
-    """Call a fence-peer handler that fits DRBD and Pacemaker, and ends before the promotion."""
+    """Give DRBD a sound fence-peer handler, and the promotion enough time for it."""
     if hit.names.get("PROGRAM"):
         yield from new_wrapper.make(site, hit)
         return

@@ -79,9 +79,10 @@ def free_id(site: Site, wanted: str) -> str:
 
 
 def constraint(site: Site, tag: str, wanted_id: str, attributes: dict[str, str]) -> Edit:
-    """Return the edit that adds a constraint. Empty attributes are left out."""
+    """Return the edit that adds a mandatory constraint. Empty attributes are left out."""
     own = free_id(site, wanted_id)
     stated = {"id": own} | {key: text for key, text in attributes.items() if text}
+    stated |= {"kind": "Mandatory"} if tag == "rsc_order" else {}
     return Edit("constraint", "", own, "", _xml(etree.Element(tag, stated)))
 
 

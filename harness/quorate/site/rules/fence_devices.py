@@ -1,9 +1,12 @@
 """Fence devices that work only with luck."""
 
+import re
+
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
+from quorate.site.remedy import Code
 from quorate.site.rules.rule import Hit, Hits, rule
 from quorate.site.site import Site
 
@@ -87,11 +90,28 @@ def fence_device_shares_power(site: Site) -> Hits:
     until the administrator confirms it.
 
     Add a switched socket or SBD as a later level: `pcs stonith level add 1 NODE CONTROLLER` and
-    `pcs stonith level add 2 NODE SWITCH`, or in crmsh `fencing_topology NODE: CONTROLLER SWITCH`.
+    `pcs stonith level add 2 NODE SWITCH`. crmsh takes one line for all nodes: `fencing_topology
+    LEVELS`.
     """
-    for node, own in fencing.of_each(site).items():
-        for one in filter(fence_device.is_on_board, own.devices) if own.shares_power else ():
-            yield one.place, f"{one.id}: {one.type}", {"NODE": node, "CONTROLLER": one.id}
+    found = [
+        (node, one)
+        for node, own in fencing.of_each(site).items()
+        for one in filter(fence_device.is_on_board, own.devices)
+        if own.shares_power
+    ]
+    levels = _topology(site, {node: f"{one.id} SWITCH" for node, one in found})
+    for node, one in found:
+        yield one.place, f"{one.id}: {one.type}", {"NODE": node, "CONTROLLER": one.id, **levels}
+
+
+def _topology(site: Site, new: dict[str, str]) -> dict[str, str]:
+    """Return the levels of all nodes as crmsh writes them, with `new` ones for some."""
+    old = {
+        node: " ".join(one.get("devices", "") for one in fencing.levels_of(site, node))
+        for node in site.nodes
+    }
+    line = " ".join(f"{node}: {levels}" for node, levels in (old | new).items() if levels)
+    return {"LEVELS": Code(line)} if re.fullmatch(r"[\w:,. -]+", line) else {}
 
 
 @rule("note")
@@ -174,16 +194,19 @@ def fence_cuts_one_supply(site: Site) -> Hits:
 
     With two power supplies the node goes on running, while its resources start elsewhere.
 
-    Put both devices in one level: `pcs stonith level add 1 NODE DEVICES`, or in crmsh
-    `fencing_topology NODE: DEVICES`.
+    Put both devices in one level: `pcs stonith level add 1 NODE DEVICES`. crmsh takes one line for
+    all nodes: `fencing_topology LEVELS`.
     """
+    found = {}
     for node, own in fencing.of_each(site).items():
         alone = [level[0] for level in own.levels if len(level) == 1]
         sockets = [one for one in alone if fence_device.SOCKETS.search(one.type)]
         if len({fence_device.address(d) for d in sockets if fence_device.plug(d, node)}) > 1:
-            ids = [one.id for one in sockets]
-            names = {"NODE": node, "DEVICES": ",".join(ids)}
-            yield sockets[-1].place, f"{node}: {' or '.join(ids)}", names
+            found[node] = sockets
+    ids = {node: ",".join(one.id for one in sockets) for node, sockets in found.items()}
+    for node, sockets in found.items():
+        names = {"NODE": node, "DEVICES": ids[node], **_topology(site, ids)}
+        yield sockets[-1].place, f"{node}: {ids[node].replace(',', ' or ')}", names
 
 
 @rule("warning")

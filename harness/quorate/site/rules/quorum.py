@@ -90,7 +90,7 @@ def expected_votes_wrong(site: Site) -> Hits:
     Where it takes effect, a node alone is quorate if it is too low, and the survivors are not if it
     is too high.
 
-    Remove it: Corosync counts the votes in `nodelist`.
+    Remove it if there is a `nodelist`, whose votes Corosync counts. Else write the right number.
     """
     entry = site.corosync.quorum["expected_votes"]
     count = site.corosync.votes if site.corosync.nodes else len(site.nodes)

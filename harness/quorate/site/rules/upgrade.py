@@ -9,9 +9,8 @@ from itertools import product
 from quorate.site import versions
 from quorate.site.drbd import replication
 from quorate.site.names import quotable
-from quorate.site.read.cib import (
-    OLD_DEFAULTS,
-)
+from quorate.site.read.cib import OLD_DEFAULTS, Values
+from quorate.site.remedy import Code
 from quorate.site.rules.rule import Hits, InUse, Severity, rule
 from quorate.site.site import Site
 from quorate.survival.drbd_handler import READS_THEM
@@ -117,12 +116,17 @@ def master_resource(site: Site) -> Hits:
 
     An upgrade converts those in the CIB. Scripts that make one with `ms` must change.
 
-    Write `clone CLONE ID meta promotable=true promoted-max=1`, and the roles Promoted and
-    Unpromoted.
+    Write `clone CLONE ID meta OPTIONS`, with promotable=true and its present options. Write the
+    roles Promoted and Unpromoted.
     """
     for one in site.cib.find("resources/master"):
         name, inner = one.get("id", ""), one.xpath("string((primitive|group)/@id)")
-        yield site.cib.at(one), name, {"CLONE": name, "ID": str(inner)}
+        own = Values(site.cib.at(one), site.cib.pairs(one.findall("meta_attributes")))
+        pairs = {"promotable": "true"} | {key: value.text for key, value in own.items()}
+        options = " ".join(f"{key}={text}" for key, text in pairs.items())
+        is_plain = re.fullmatch(r"[\w=. -]+", options)
+        names = {"CLONE": name, "ID": str(inner), "OPTIONS": Code(options) if is_plain else ""}
+        yield site.cib.at(one), name, names
 
 
 @rule("upgrade", in_use=_options_in_use)

@@ -52,5 +52,5 @@ def code_in(name):
 
 def pattern_of(code):
     """A word in capitals stands for any value, and in DRBD's `hosts` for several."""
-    pattern = re.escape(code).replace("HOSTS;", "[^;]+;")
+    pattern = re.escape(code).replace("HOSTS;", "[^;]+;").replace("LEVELS", ".+")
     return re.sub(r"\b(?!INFINITY|SBD_|STP)[A-Z][A-Z_]+\d?\b|…", r"[^ ]+", pattern)

@@ -32,6 +32,9 @@ PROGRAMS = {
     "drbdadm": f"""[ $1 != adjust ] || {{ {LOGS}; exit; }}
 exec {tools.find("drbdadm")} -c "$QUORATE_EDIT_ROOT/etc/drbd.conf" "$@" """,
     "pcs": f'exec {shutil.which("pcs", path="/usr/sbin:/usr/bin")} -f "$CIB_file" "$@"',
+    # For the defaults too, Pacemaker 2.1 looks up the node that it runs on.
+    "crm_attribute": f"""case $* in *rsc_defaults*) set -- --node $__DRBD_NODE__ "$@" ;; esac
+exec {tools.find("crm_attribute")} "$@" """,
     "systemctl": f"""case $* in
   *UnitFileState*) cat "$HOME/state" ;;
   enable*|disable*) echo "$1d" > "$HOME/state" ;;

@@ -20,9 +20,21 @@ OWN = {
         "crm.txt | strategy=utilization | strategy=default",
         "crm.txt | cpu=16 |",
     ],
+    "priority-delay-short": [
+        "WRAPPER",
+        "crm.txt | | property priority-fencing-delay=10\\nrsc_defaults priority=1",
+    ],
+    "handler-for-drbd-9": [
+        "drbd | | version: 8.4.11 (api:1/proto:86-101)",
+        "drbd.res | peer.sh | peer.9.sh",
+    ],
+    "quorum-ignored": ["THIRD", "crm.txt | | property no-quorum-policy=ignore"],
+    "monitor-missing": ["crm.txt | op monitor interval=30s | op start interval=0"],
+    "promoted-at-boot": ["drbd.res | net { | startup { become-primary-on east; } net {"],
+    "drbd-does-not-fence": ["drbd.res | fencing resource-and-stonith; |"],
     "option-removed": ["crm.txt | enabled=true | enabled=true stonith-action=poweroff"],
 }
-"""Mistakes for the rules whose own all need a person."""
+"""For these rules, the first mistake that has a fix is no cluster that could run."""
 CASES = {
     rule: [OWN[rule]]
     if rule in OWN

@@ -1,0 +1,73 @@
+"""What a fix writes on a node is collected, checked, and given to the twin."""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+from quorate.build.component import load_stack
+from quorate.fixtures.stack.configuration import _wrappers
+from quorate.programs.quorate_edit.edit import digest
+from quorate.site import node_settings
+from quorate.site.collect import collect
+from quorate.site.drbd.fence_peer import wrapper
+from quorate.site.fixes.catalogue import precautions
+from quorate.site.fixes.copy import Copy
+from quorate.site.read.files import find
+from quorate.site.read.source import decode
+from quorate.site.secrets import masked
+from quorate.site.site import Site
+
+from suites.checks.selftest.site.example import edited
+from suites.checks.selftest.site.twins import reported, twin_of
+
+FIXED = {"start delay": 9, "OOMScoreAdjust": -900, "CPUWeight": 100}
+FIXED |= {"min_ttl_ms": 1000, "sched_rr_timeslice_ms": 4}
+DELAY = "etc/systemd/system/corosync.service.d/wait.conf | | [Service]\\nExecStartPre=/bin/sleep 12"
+
+
+def test_collect_fetches_each_line_of_the_fixes_and_no_other(tmp_path):
+    (folder := edited(tmp_path / "site") / "min_ttl_ms").unlink()
+    site = Site(find(folder.parent))
+    edits = [edit for fix in precautions(site) for edit in fix.edits if edit.kind == "file"]
+    for edit in edits:
+        (file := tmp_path / edit.name[1:]).parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(f"{edit.new}Environment=KEY=hunter2\nExecStartPre=/bin/login hunter2\n")
+    script = Path(collect.__file__).with_name("collect.sh").read_text()
+    part = script[script.index("known=") :].replace(" /etc/", " etc/")
+    shown = 'output() { shift; "$@"; }\n'
+    done = subprocess.run(["sh", "-c", shown + part], cwd=tmp_path, capture_output=True, check=True)
+    assert sorted(done.stdout.decode().split()) == sorted("".join(e.new for e in edits).split())
+
+    copy = Copy(site)
+    for edit in edits:
+        copy.apply(edit)
+    assert node_settings.settings_of(Site(copy.files())) == FIXED
+    assert [*precautions(Site(copy.files()))] == []
+
+
+def test_a_collected_wrapper_has_the_digest_of_the_installed_one():
+    assert digest(decode(masked(wrapper(80)).encode(), "fence-peer")) == digest(wrapper(80))
+
+
+@pytest.mark.parametrize(("nodes", "delay_s"), [(("east", "west"), 12), (("east",), 0)])
+def test_the_twin_has_the_start_delay_of_the_worst_node(tmp_path, nodes, delay_s):
+    _, plan = twin_of(tmp_path, *(f"{node}/{DELAY}" for node in nodes))
+    assert plan.twin.start_delay_s == delay_s
+    assert ("node_settings" in [one.name for one in load_stack(plan.stack)]) == bool(delay_s)
+    assert ("start delay" in reported(plan)) != bool(delay_s)
+
+
+def test_the_twin_runs_the_wrapper_that_each_node_has(tmp_path):
+    own = wrapper(60) + "\n# mine\n"
+    site = edited(tmp_path / "site", "WRAPPER")
+    for node, text in (("east", own), ("west", "")):
+        (site / node).mkdir()
+        (site / node / "fence-peer").write_text(text)
+    assert _wrappers(twin_of(tmp_path, "WRAPPER")[1]) == {"east": own}
+
+
+def test_a_twin_with_drbds_script_has_no_wrapper_and_one_with_a_stand_in_says_so(tmp_path):
+    assert _wrappers(twin_of(tmp_path / "stock")[1]) == {}
+    _, plan = twin_of(tmp_path / "own", "drbd.res | /usr/lib/drbd/crm-fence-peer.sh | /opt/mine")
+    assert {*_wrappers(plan)} == {"east", "west"}
+    assert "Your own fence-peer handler, which does not run in the twin" in reported(plan)
