@@ -26,6 +26,7 @@ nav:
       - verdicts.md
   - Your own cluster:
       - check.md
+      - fixes.md
       - twin.md
       - own-vm.md
       - changes.md

@@ -116,7 +116,9 @@ def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
     shutil.copytree(package, folder / package.name, ignore=shutil.ignore_patterns("__pycache__"))
     (folder / DATA).write_text(json.dumps(data, indent=1) + "\n")
     scripts = "".join(block.script for one in steps for block in one.run)
-    for name in ("quorate-edit", *["quorate-safe"] * ("./quorate-safe" in scripts)):
-        shutil.copyfile(programs.FOLDER / name, folder / name).chmod(0o755)
+    shutil.copyfile(programs.FOLDER / "quorate-edit", folder / "quorate-edit").chmod(0o755)
+    if "./quorate-safe" in scripts:
+        (folder / "quorate-safe").write_bytes(programs.quorate_safe())
+        (folder / "quorate-safe").chmod(0o755)
     for edit in (one for fix in written.fixes for one in fix.edits if one.kind == "file"):
         (folder / source_of(edit)).write_text(edit.new, "utf-8")

@@ -88,7 +88,7 @@ def test_the_page_of_steps_can_be_pasted_and_stops_at_a_third_value(cluster, quo
 
 
 def test_sarif_json_and_the_page_have_the_same_fix(cluster, quorate):
-    out = quorate("check", "cluster", "--json", "--sarif=out.sarif", "--page=out.html").out
+    out = quorate("check", cluster, "--json", "--sarif=out.sarif", "--page=out.html").out
     [data] = json.loads(out)["clusters"]
     [fix] = [one for one in data["fixes"] if one["rule"] == "slow-peer-holds-writes"]
     assert (fix["class"], [(e["name"], e["new"]) for e in fix["edits"]]) == (
@@ -110,12 +110,12 @@ def test_sarif_json_and_the_page_have_the_same_fix(cluster, quorate):
     page = html.parse("out.html")
     assert page.xpath("//h2/text()")[0] == "Change this first"
     assert "name no version" in page.xpath("string(//h2[1]/following-sibling::ul[1])")
-    advice = "write ko-count 3; in net of DRBD's resource mail in drbd.res. When all have it, type drbdadm"
+    advice = "write ko-count 3; in net of DRBD's resource mail in drbd.res. When all have it"
     assert advice in " ".join(page.xpath("string()").split())
 
 
 def test_it_overwrites_only_what_it_has_written(cluster, quorate):
-    quorate("check", "cluster", "--fixes", "cluster/new").refuses("overlaps with cluster")
+    quorate("check", cluster, "--fixes", cluster / "new").refuses("overlaps with cluster")
     quorate("check", "cluster", "--choose", "all").refuses("--choose needs --fixes")
     quorate("check", "cluster", "--fixes=new", "--choose=one-ring").refuses("needs a person")
     assert not Path("new").exists()

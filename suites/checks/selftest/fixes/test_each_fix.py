@@ -1,5 +1,7 @@
 """Each fix is right: its finding goes, none comes, a repeat changes nothing, the undo restores."""
 
+import shlex
+
 import pytest
 from quorate.site import tools
 from quorate.site.check.check import Checked, secrets_of
@@ -99,6 +101,17 @@ def test_pcs_and_crmsh_make_the_same_change(rule, tool, tmp_path):
     if any(command(edit, tool) != command(edit) for edit in edits):
         own = follow(site, folder, fix, tool)
         assert own == follow(*broken(rule, tmp_path / "again"), "pacemaker")
+
+
+@pytest.mark.parametrize(
+    "tool", ["pacemaker", "pcs", pytest.param("crmsh", marks=pytest.mark.slow)]
+)
+@pytest.mark.parametrize("rule", FORMS.split())
+def test_check_reads_the_commands_that_it_prints(rule, tool, tmp_path):
+    _, folder, fix = broken(rule, tmp_path)
+    (folder / "fix.sh").write_text("".join(f"{shlex.join(command(e, tool))}\n" for e in fix.edits))
+    site = Site(find(folder))
+    assert (site.unread, RULES[rule].hits(site)) == ([], [])
 
 
 def test_each_recipe_is_for_a_rule():

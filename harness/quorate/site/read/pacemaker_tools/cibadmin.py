@@ -2,6 +2,7 @@
 
 from lxml import etree
 
+from quorate.programs.quorate_edit.cib import name_of
 from quorate.site.read import edits, xml
 from quorate.site.read.cib import REFERENCES
 from quorate.site.read.draft import Draft, NotUnderstood
@@ -43,18 +44,27 @@ def _merge(draft: Draft, old: Element, new: Element) -> None:
         alike = [*old.iterchildren(child.tag)]
         if same := [one for one in alike if child.get("id") in (None, one.get("id"))]:
             _merge(draft, same[0], child)
-        elif all(one.get("id") for one in alike):
+        elif all(one.get("id") or _is_other_operation(one, child) for one in alike):
             _put(draft, old, child)
         else:
             raise NotUnderstood(f"names ids that the text of crmsh or pcs lacks; {WAY_OUT}")
 
 
+def _is_other_operation(one: Element, new: Element) -> bool:
+    return new.tag == "op" and name_of(one) != name_of(new)
+
+
 def replace(draft: Draft, given: Options) -> None:
     """`--replace` of a section or of one element."""
-    new = _xml(draft, given)
+    new = _xml(draft, given, may_have_xpath=True)
     if new.tag in ("cib", "configuration"):
         raise NotUnderstood("replaces the whole configuration; check that XML instead")
-    old = _existing(draft, _scope(draft, given), new)
+    if "xpath" not in given:
+        old = _existing(draft, _scope(draft, given), new)
+    elif found := _at_xpath(draft, given["xpath"]):
+        old = found[0]
+    else:
+        raise NotUnderstood("has an XPath that finds nothing; Pacemaker refuses it")
     old.addnext(new)
     draft.remove(old)
     _mark_all(draft, new)
@@ -86,8 +96,8 @@ def _at_xpath(draft: Draft, path: str) -> list[Element]:
     return elements
 
 
-def _xml(draft: Draft, given: Options) -> Element:
-    if "xpath" in given or not given.get("xml-text"):
+def _xml(draft: Draft, given: Options, *, may_have_xpath: bool = False) -> Element:
+    if ("xpath" in given and not may_have_xpath) or not given.get("xml-text"):
         raise NotUnderstood(f"is not read with a file, a pipe or --xpath; {WAY_OUT}")
     try:
         [top] = xml.parse_all(Source(draft.place.file, "cib", given["xml-text"]))
