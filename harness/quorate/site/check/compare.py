@@ -56,8 +56,10 @@ class Difference:
     worse: list[Worse] = field(default_factory=list)
 
 
-def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Difference:
-    """Check two versions of a site.
+def compare(
+    new_files: Files, old_files: Files, *, forecast: bool = True, with_actions: bool = False
+) -> Difference:
+    """Check two versions of a site. Without `forecast`, only `with_actions` says what would move.
 
     Raises:
         InputError: as `check`.
@@ -81,7 +83,9 @@ def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Dif
         worse = [*worse_forecasts(new.forecasts, old.forecasts)]
         new.unchecked[:0] = _unknown_room(worse)
         return Difference(replace(new, findings=added), old, unchanged, gone, actions, worse)
-    return Difference(replace(new, findings=added), old, unchanged, gone)
+    return Difference(
+        replace(new, findings=added), old, unchanged, gone, actions if with_actions else None
+    )
 
 
 def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:

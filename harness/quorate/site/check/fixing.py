@@ -37,8 +37,13 @@ class Fixed:
     @property
     def findings(self) -> list[BrokenRule]:
         """Those of the copy, but not the accepted ones."""
-        both = self.difference
-        found = (*both.unchanged, *both.new.findings) if both else self.before.findings
+        found = self.before.findings
+        if both := self.difference:
+            compared = {
+                one.rule.name for one in both.old.findings
+            }  # not what the nodes have loaded
+            found = [one for one in found if one.rule.name not in compared]
+            found += (*both.unchanged, *both.new.findings)
         return [one for one in found if not one.accepted]
 
     @property
@@ -111,7 +116,7 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
     fixes, copy = _chained([*now.fixes, *more]), Copy(now.before.site)
     for edit in dict.fromkeys(edit for fix in fixes for edit in fix.edits):
         copy.apply(edit)
-    difference = compare(copy.files(), now.before.site.files, forecast=False)
+    difference = compare(copy.files(), now.before.site.files, forecast=False, with_actions=True)
     then = replace(now, copy=copy, fixes=fixes, difference=difference)
     for line in difference.new.not_read:
         raise Stop(f"the edited copy cannot be read: {line}")

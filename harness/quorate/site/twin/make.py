@@ -192,7 +192,7 @@ def _made(
         "mixed": mixed_in(twin, settings),
         "lacks": lacking(site, vms),
         "versions": versions,
-        "wrapper_on": wrapper_on,
+        **({} if wrapper_on is None else {"wrapper_on": wrapper_on}),
         "is_small": len(vms) <= FEW_GUESTS,
         **({"has_drbd_9": True} if of_9 else {}),
     }

@@ -26,8 +26,7 @@ DELAY = "etc/systemd/system/corosync.service.d/wait.conf | | [Service]\\nExecSta
 
 
 def test_collect_fetches_each_line_of_the_fixes_and_no_other(tmp_path):
-    (folder := edited(tmp_path / "site") / "min_ttl_ms").unlink()
-    site = Site(find(folder.parent))
+    site = Site(find(edited(tmp_path / "site")))
     edits = [edit for fix in precautions(site) for edit in fix.edits if edit.kind == "file"]
     for edit in edits:
         (file := tmp_path / edit.name[1:]).parent.mkdir(parents=True, exist_ok=True)
