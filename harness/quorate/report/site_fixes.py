@@ -85,7 +85,7 @@ def _lists(fixed: Fixed) -> Iterator[tuple[str, list[str]]]:
         "Your choice too, since the files do not show it; `quorate collect` would": _by_title(
             choices, are_shown=False
         ),
-        "For a person": [_by_hand(fixed, one) for one in left if not (one.edits or one.follows)],
+        "By hand": [_by_hand(fixed, one) for one in left if not (one.edits or one.follows)],
     }
     return ((title, lines) for title, lines in lists.items() if lines)
 

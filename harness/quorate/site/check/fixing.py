@@ -67,7 +67,7 @@ def fixed(checked: Checked, chosen: Collection[str] = ()) -> Fixed:
     """
     for name in (name for name in chosen if name != ALL):
         if rule_named(name, "--choose: ").name not in RECIPES:
-            raise InputError(f"--choose {name}: that needs a person; see `quorate rules {name}`")
+            raise InputError(f"--choose {name}: only you can fix that; see `quorate rules {name}`")
     for line in checked.not_read:
         raise InputError(f"--fixes needs all files to be read: {line}")
     now, tried = Fixed.of(checked), set[str]()

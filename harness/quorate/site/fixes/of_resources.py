@@ -129,6 +129,8 @@ def all_replicas(site: Site, hit: Hit) -> Edits:
 
     A replica that has been down is synchronised, which loads the disks.
     """
+    if hit.names.get("NODE"):
+        raise ByHand("a tiebreaker may also start without Pacemaker")
     return value(site, "meta", name(hit, "CLONE"), "clone-max", name(hit, "HOSTS"))
 
 

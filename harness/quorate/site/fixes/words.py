@@ -51,7 +51,7 @@ def _sentences(site: Site, edits: list[Edit]) -> Iterator[str]:
         if any("OOMScoreAdjust" in edit.new for edit in edits):
             yield "It counts from the next start of the service."
     elif edits[0].owner.endswith("/sbd"):
-        yield "Then put one node after the other into standby, and restart its Corosync."
+        yield "Then restart Corosync there, in standby, and never on two nodes at once."
 
 
 def _phrase(site: Site, edit: Edit) -> str:

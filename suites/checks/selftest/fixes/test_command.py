@@ -117,7 +117,7 @@ def test_sarif_json_and_the_page_have_the_same_fix(cluster, quorate):
 def test_it_overwrites_only_what_it_has_written(cluster, quorate):
     quorate("check", cluster, "--fixes", cluster / "new").refuses("overlaps with cluster")
     quorate("check", "cluster", "--choose", "all").refuses("--choose needs --fixes")
-    quorate("check", "cluster", "--fixes=new", "--choose=one-ring").refuses("needs a person")
+    quorate("check", "cluster", "--fixes=new", "--choose=one-ring").refuses("only you can fix")
     assert not Path("new").exists()
     quorate("check", "cluster", "--fixes", "new")
     quorate("check", "cluster", "--fixes", "new", "--choose", "startup-fencing-off")

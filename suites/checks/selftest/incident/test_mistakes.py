@@ -14,7 +14,7 @@ def test_the_fix_is_a_command_to_paste_and_no_option_is_taken_for_a_password(tmp
     edit = "crm.txt | pcmk_host_list=east | password=opensesame pcmk_host_list=east.example.org"
     inputs = Inputs(find(edited(tmp_path, edit)), {})
     found = mistake(Evidence([], inputs), inputs.present, "fence-device-missing")
-    assert "`crm_resource -r fence-east -p pcmk_host_list -v east`" in found.fix
+    assert "`crm resource param fence-east set pcmk_host_list east`" in found.fix
     assert inputs.hide_known("-p opensesame -p other") == "-p **** -p other"
 
 

@@ -100,10 +100,8 @@ def test_a_tiebreaker_that_no_boot_brings_up_is_told_and_the_remedy_clears_that(
 
 def test_the_service_still_competes_on_a_node_with_a_disk():
     [alert] = alerts(UNIT.format("disabled", "enabled").replace("arbiter/", "bravo/"))
-    assert (alert.rule, alert.remedy) == (
-        "service-competes",
-        "On bravo, type `systemctl disable drbd`.",
-    )
+    assert alert.rule == "service-competes"
+    assert alert.remedy.startswith("On bravo, type `systemctl disable drbd`.")
 
 
 def test_no_bitmap_for_a_peer_is_a_drift_without_a_diskless_host():

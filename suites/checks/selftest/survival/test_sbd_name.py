@@ -23,4 +23,4 @@ def test_monitor_names_the_copied_file_and_the_outage(name, is_wrong):
     assert ("sbd-name-wrong" in found, "service-stays-down" in found) == (is_wrong, is_wrong)
     assert "files-differ" not in found
     if is_wrong:
-        assert 'SBD_OPTS="-n bravo"` in /etc/default/sbd on bravo' in found["sbd-name-wrong"].remedy
+        assert 'On bravo, write `SBD_OPTS="-n bravo"`' in found["sbd-name-wrong"].remedy
