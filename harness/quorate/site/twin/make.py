@@ -205,7 +205,15 @@ def _made(
     told = _told(vms, notes, own, raw["twin"]["unmatched"])
     lines = {title: topics.lines(hide) for title, topics in told.items()}
     failures = [*certain_failures(checked, [vm.id for vm in vms])]
-    return Made(files | of_9 | own_wrapper, raw, objectives, lines, failures, topology.timers, risks_of(site))
+    return Made(
+        files | of_9 | own_wrapper,
+        raw,
+        objectives,
+        lines,
+        failures,
+        topology.timers,
+        risks_of(site),
+    )
 
 
 def _note_unreal(
