@@ -190,4 +190,4 @@ def collect(
     if errors:
         raise LabError("; ".join(errors))
     following = shlex.join(("quorate", "explain" if since else "check", str(into)))
-    write(f"Known kinds of secrets are masked. Now type: {following}")
+    write(f"Secrets and unknown values are masked. Now type: {following}")

@@ -19,6 +19,7 @@ from quorate.host.tree.common import HOST, MARK
 from quorate.lab import accel, choices, this_machine
 from quorate.lab.keys import redact
 from quorate.lab.state import State
+from quorate.site import outgoing
 
 LINES, BYTES = 80, 32_000
 """How much of the end of each log is kept."""
@@ -35,13 +36,6 @@ SETTINGS = (
 )
 DISTRIBUTIONS = ("quorate-ha", "pytest", "libvirt-python", "python-vagrant", "fabric", "paramiko")
 OF_THE_LAB = re.compile(r"kvm|qemu|libvirt|out of memory", re.IGNORECASE)
-SECRETS = (
-    r"(://)[^/\s]+(?=@)",
-    r"(?i)((?:passw(?:or)?d|secret|[_?&-]token|api.?key|authorization)\w*[\"']?\s*[=: ]).*",
-    r"(?s)(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?=-----END|\Z)",
-    r"()[A-Za-z0-9+/]{60,}=*",
-)
-"""A login in a URL, a named secret, a private key, and an encoded one. Each first group stays."""
 
 
 def bug_report(state: State, findings: Iterable[Requirement], run_log: Path) -> str:
@@ -112,6 +106,4 @@ def _end_of(file: Path, state: State) -> list[str]:
 
 
 def _hidden(text: str) -> str:
-    for pattern in SECRETS:
-        text = re.sub(pattern, r"\1[hidden]", text)
-    return re.sub(r"[\x00-\x08\x0b-\x1f]", "", text)
+    return re.sub(r"[\x00-\x08\x0b-\x1f]", "", outgoing.log(text))

@@ -6,13 +6,12 @@ from collections.abc import Mapping
 from functools import cached_property, lru_cache
 from pathlib import Path
 
-from quorate.site import tools
+from quorate.site import outgoing, tools
 from quorate.site.check.check import secrets_of
 from quorate.site.forecast.what_if import Scheduler
 from quorate.site.read.files import LARGEST, Files
 from quorate.site.read.source import Source
 from quorate.site.read.walk import DAMAGE
-from quorate.site.secrets import masked_log
 from quorate.site.site import Site, short
 
 INPUT = re.compile(r"pe-(?:input|warn|error)-\d+(?=(?:\.bz2|\.xml)?$)")
@@ -68,7 +67,7 @@ class Inputs:
 
     def hide(self, text: str, then: Site | None = None) -> str:
         """Return a logged text without secrets: those of today, and those of its time."""
-        return masked_log(self.hide_known(text, then))
+        return outgoing.log(self.hide_known(text, then))
 
     def hide_known(self, text: str, then: Site | None = None) -> str:
         """Return Quorate's own text without the secrets of the configuration.

@@ -6,8 +6,10 @@ finds the secrets in the raw text of the files, and hides them wherever a damage
 
 import html
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from functools import lru_cache
+
+from quorate.site import harmless
 
 MASK = "****"
 SECRET = (
@@ -44,18 +46,31 @@ DAMAGED = re.compile(
 )
 """Secrets in lines that have lost a quote, a space or an equals sign."""
 STATED = re.compile(
-    rf"""(?:(?:passw(?:or)?d|secret|community|api.?key)["']? *[:=] *| -p(?=\S)){VALUE}""",
+    r"""(?:(?:passw(?:or)?d|secret|community|api.?key)["']? *[:=] *| -p(?=\S)"""
+    r"|(?:passw(?:or)?d|secret) +(?:is +)?(?!(?:for|is|was|of|or|and|not|in|to|has|file|script|check"
+    rf"|authentication|failed|required|expired|changed|incorrect|wrong|mismatch)\b)){VALUE}",
     re.IGNORECASE,
 )
 """How programs log a secret, beside the forms of `PATTERNS`."""
 NAMES_PARAMETER = re.compile(r"(\bcrm_resource(?: [^\n]{0,300}?)?) -p ")
 """There, `-p` is no option for a password."""
-SUSPECT = re.compile(r"pass|pw|secret|commu|token|cred|psk|hook|key|://| -[pu-]|bearer|basic|<")
+ANYTHING = re.compile(
+    r"(@value=|<nvpair .*?value=|<recipient |digest=|COMMAND=|\bCMD(?:END)? \(\S+ "
+    r"|(?i:authorization)[\"']? *[:=] *).*|()(?<![\w+/])(?=[^ ]*[A-Z])[A-Za-z0-9+/]{60,}=*"
+)
+"""Pacemaker logs each change of the CIB, and sudo and cron each command. Any secret may follow."""
+PRIVATE_KEY = re.compile(r"(?<=PRIVATE KEY-----)(?:\s+[A-Za-z0-9+/=]{4,}(?=\s|$))+")
+SUSPECT = re.compile(
+    r"pass|pw|secret|commu|token|cred|psk|hook|key|://| -[pu-]|bearer|basic|<|@value=|digest="
+    r"|command=|cmd|authoriz|(?<![\w+/])[a-z0-9+/]{60}"
+)
 HARMLESS = re.compile(
     r"[+-]?(\d{1,6}(\.\d+)?(m?s|min|[hkmg])?|inf(inity)?)|true|false|yes|no|on|off"
 )
 PIECE = re.compile(r"""[^\s"'\\;#{}:=,`<>]+""")
 """What no parser splits."""
+KEY = re.compile(r".(?!/)[^\s:,=]{8,}.")
+"""An unknown value, in its quotes, that is hidden in logs too. A shorter one may be any word."""
 SHORTEST = 4
 """A shorter piece is hidden only after the name of its setting: alone, it is any word or number."""
 
@@ -80,7 +95,8 @@ def device(text: str) -> str:
 
 def masked(text: str) -> str:
     """Return a file without its secrets. Its syntax and its line numbers stay."""
-    text = PAIR.sub(_masked_pair, text)
+    compared = harmless.compared_names(text)
+    text = PAIR.sub(lambda pair: _masked_pair(pair[0], compared), text)
     # A digest of the parameters can be cracked.
     text = re.sub(rf"(\sop-(?:restart-)?digest=){QUOTED}", rf'\1"{MASK}"', text)
     for pattern in PATTERNS:
@@ -90,10 +106,14 @@ def masked(text: str) -> str:
 
 def masked_log(text: str) -> str:
     """Return the lines of a log without what looks like a secret. Few lines can have one."""
+    text = PRIVATE_KEY.sub(lambda key: re.sub(r"\S+", MASK, key[0]), text)
     return "\n".join(
-        STATED.sub(_without_secret, masked(line)) if SUSPECT.search(line.lower()) else line
-        for line in text.split("\n")
+        _masked_line(one) if SUSPECT.search(one.lower()) else one for one in text.split("\n")
     )
+
+
+def _masked_line(line: str) -> str:
+    return STATED.sub(_without_secret, masked(ANYTHING.sub(rf"\1{MASK}", line)))
 
 
 class Secrets:
@@ -140,9 +160,12 @@ def _words(text: str) -> frozenset[str]:
 def _values(text: str) -> Iterator[str]:
     text = re.sub(r"<lrm_rsc_op [^<>]*>", "", text)  # most of a CIB, and no message quotes it
     text = NAMES_PARAMETER.sub(r"\1 --set ", text)
+    compared = harmless.compared_names(text)
     pairs = filter(None, map(_secret_of_pair, PAIR.findall(text)))
     matches = (found for pattern in PATTERNS for found in pattern.finditer(text))
     values = [found["secret"] for found in (*pairs, *matches)]
+    unknown = (_unknown_value(pair, compared) for pair in PAIR.findall(text))
+    values += (found["secret"] for found in unknown if found and KEY.fullmatch(found["secret"]))
     without_comments = re.sub(r"(^|\s)#.*", "", text)
     values += map("".join, DAMAGED.findall(without_comments))
     for value in values:
@@ -157,9 +180,16 @@ def _secret_of_pair(pair: str) -> re.Match[str] | None:
     return re.fullmatch(rf".*?\svalue=(?P<secret>{QUOTED}).*", pair, re.DOTALL)
 
 
-def _masked_pair(pair: re.Match[str]) -> str:
-    found = _secret_of_pair(pair[0])
-    return _without_secret(found) if found else pair[0]
+def _unknown_value(pair: str, compared: Collection[str]) -> re.Match[str] | None:
+    name = "".join(re.findall(r"\sname=[\"']([^\"']*)", pair)[:1])
+    found = re.fullmatch(rf".*?\svalue=(?P<secret>{QUOTED}).*", pair, re.DOTALL)
+    is_kept = not found or name in compared or harmless.is_harmless(name, found["secret"][1:-1])
+    return None if is_kept else found
+
+
+def _masked_pair(pair: str, compared: Collection[str]) -> str:
+    found = _secret_of_pair(pair) or _unknown_value(pair, compared)
+    return _without_secret(found) if found else pair
 
 
 def _without_secret(found: re.Match[str]) -> str:

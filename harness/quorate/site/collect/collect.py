@@ -19,12 +19,13 @@ from pathlib import Path, PurePosixPath
 from quorate import machine
 from quorate.errors import InputError, LabError
 from quorate.files import write_text
+from quorate.site import outgoing
 from quorate.site.collect import fence_logins, logs as collect_logs, probes
 from quorate.site.fencing import status as fence_status
 from quorate.site.read.files import Files
 from quorate.site.read.reports import ASIDE
 from quorate.site.read.running import NO_ANSWER
-from quorate.site.secrets import MASK, SHARED_SECRET, masked
+from quorate.site.secrets import MASK, SHARED_SECRET, Secrets, masked
 from quorate.site.site import Site
 from quorate.text import named
 
@@ -191,7 +192,9 @@ def unpack(host: str, output: str, shared: list[str]) -> tuple[str, dict[str, st
     """
     pairs = _parts(output)
     raw = dict(pairs)
-    files = {n: _masked(text, shared) for n, text in raw.items() if not collect_logs.is_history(n)}
+    files = {
+        n: _masked(n, text, shared) for n, text in raw.items() if not collect_logs.is_history(n)
+    }
     files |= collect_logs.cleaned(raw)
     if unreadable := sorted({path for name, path in pairs if name == UNREADABLE}):
         files[UNREADABLE] = "".join(unreadable)
@@ -201,17 +204,27 @@ def unpack(host: str, output: str, shared: list[str]) -> tuple[str, dict[str, st
     return node, files
 
 
+def secrets_of(output: str) -> Secrets:
+    """Return the secrets that `unpack` takes out of `output`."""
+    return outgoing.secrets_in(text for _, text in _parts(output))
+
+
 def _parts(output: str) -> list[tuple[str, str]]:
     parts = output.split("\0")[1:]
     return [pair for pair in zip(parts[::2], parts[1::2], strict=False) if _stays_inside(pair[0])]
 
 
-def _masked(text: str, shared: list[str]) -> str:
+def _masked(name: str, text: str, shared: list[str]) -> str:
     """Number DRBD's secrets, so that a check still sees whether two nodes have the same one."""
-    secrets = [found["secret"].strip('"') for found in SHARED_SECRET.finditer(text)]
+    code = outgoing.COMMENT.sub(r"\1", text)
+    is_file = not name.startswith(("handlers/", "running/")) or name.startswith("running/guest-")
+    text_out = outgoing.configuration if is_file else masked
+    secrets = [found["secret"].strip('"') for found in SHARED_SECRET.finditer(code)]
     shared += [one for one in dict.fromkeys(secrets) if one and one not in shared]
     masks = (one and f"{MASK}{shared.index(one) + 1}" for one in secrets)  # `drbdsetup show` has ""
-    return SHARED_SECRET.sub(lambda found: found[0].replace(MASK, next(masks, MASK)), masked(text))
+    return SHARED_SECRET.sub(
+        lambda found: found[0].replace(MASK, next(masks, MASK)), text_out(text)
+    )
 
 
 def _numbered(digests: str, contents: list[str]) -> str:
@@ -231,7 +244,8 @@ def save_visits(visits: list[Visit], into: Path) -> list[str]:
     """Store the files of each node, and return what could not be read."""
     errors = [visit.error for visit in visits if visit.error]
     for visit in (visit for visit in visits if visit.files):
-        into.mkdir(mode=0o700, parents=True, exist_ok=True)
+        into.mkdir(parents=True, exist_ok=True)
+        into.chmod(0o700)  # also one that was there, and empty
         for name, text in visit.files.items():
             (into / visit.node / name).parent.mkdir(parents=True, exist_ok=True)
             write_text(into / visit.node / name, text)

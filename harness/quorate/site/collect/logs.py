@@ -2,20 +2,17 @@
 
 import base64
 import bz2
-import re
 import shlex
 from pathlib import Path
 
+from quorate.site import outgoing
 from quorate.site.read.files import LARGEST
-from quorate.site.secrets import Secrets, masked, masked_log
 
 SCRIPT = Path(__file__).with_name("collect_logs.sh")
 MOST_BYTES = 2**26
 """Of a longer log, the end is fetched."""
 BAD_TIME = 64
 """An exit status of the script."""
-CHANGE = re.compile(r"""(@value=|<nvpair .*?value=|<recipient |digest=|COMMAND=).*""")
-"""Pacemaker logs each change of the CIB, and sudo each command. Either may have any secret."""
 
 
 def script(since: str) -> bytes:
@@ -41,12 +38,10 @@ def cleaned(files: dict[str, str]) -> dict[str, str]:
     texts += {
         text.partition("<configuration")[2].partition("<status")[0] for text in inputs.values()
     }
-    names = (name for text in texts for name in re.findall(r' (?:id|uname|type)="([^"]*)', text))
-    secrets = Secrets(texts, " ".join(("pacemaker corosync", *names)))
     logs = {name: text for name, text in files.items() if "var/log/" in name and text}
-    return {name: masked(text) for name, text in inputs.items() if text} | {
-        name: masked_log(secrets.hide_known(CHANGE.sub(r"\1****", text)))
-        for name, text in logs.items()
+    known = [outgoing.secrets_in(texts)] if logs else []
+    return {name: outgoing.configuration(text) for name, text in inputs.items() if text} | {
+        name: outgoing.log(text, *known) for name, text in logs.items()
     }
 
 

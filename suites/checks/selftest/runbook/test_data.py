@@ -299,6 +299,7 @@ def test_a_replica_is_discarded_only_after_it_is_saved(two):
     two.ask("truncate -s 1M /var/lib/other")
     assert "is no copy of DRBD web" in paste(two, "Discard a replica", COPY="/var/lib/other").output
     assert paste(two, "Save a replica").output.endswith("conn( Connected -> NetworkFailure )")
+    assert two.ask("stat -c %a /var/lib/copy").strip() == "600"
     two.ask("cp /run/web /run/saved; echo later | /usr/bin/dd of=/run/web conv=notrunc status=none")
     assert "is no copy of DRBD web" in paste(two, "Discard a replica").output  # with the same UUID
     two.ask("cp /run/saved /run/web")

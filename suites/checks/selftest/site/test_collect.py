@@ -9,7 +9,7 @@ from itertools import product
 import pytest
 from quorate.errors import Exit
 from quorate.site.drbd.fence_peer import wrapper
-from quorate.site.secrets import masked
+from quorate.site.outgoing import configuration
 
 from suites.checks.selftest.site.test_wrappers import RELEASED
 
@@ -36,8 +36,8 @@ dpkg_query() { echo installed sbd 1.5; }; pacemakerd() { :; }"""
         "totem {\n\tkey: hunter2\n}",
     ],
 )
-def test_a_secret_is_masked(text):
-    assert "hunter2" not in masked(text)
+def test_a_secret_is_configuration(text):
+    assert "hunter2" not in configuration(text)
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_a_secret_is_masked(text):
     ],
 )
 def test_a_setting_stays(text):
-    assert masked(text) == text
+    assert configuration(text) == text
 
 
 def test_it_fetches_from_the_nodes_that_answer_and_only_into_its_folder(
