@@ -24,8 +24,10 @@ from quorate.programs.safe import Aftermath, Harm
 from quorate.progress import reporter
 from quorate.record.events import Diagnosed
 from quorate.record.timeline import Timeline
+from quorate.risks.file import risks_at
 from quorate.services import probes
 from quorate.site.check.check import BrokenRule, Checked, check_site
+from quorate.site.collect import fence_logins
 
 SETTLING = timedelta(minutes=5)
 
@@ -75,7 +77,8 @@ class Guard:
         target = self._target
         target.refresh()
         self._answers.clear()
-        if wrong := [*hazards.unfenced(target.site)] or [*target.power.defects()]:
+        logs_in = not fence_logins.is_fencing(target.site)  # else the cluster is degraded
+        if wrong := [*hazards.unfenced(target.site)] or (logs_in and [*target.power.defects()]):
             raise Refused(f"no fault is injected without fencing: {first_of(wrong)}")
         wrong = health.degraded(target.site, target.health.values())
         for node in target.topology.nodes.values():
@@ -91,7 +94,7 @@ class Guard:
 
     def errors(self) -> list[str]:
         """Return the errors in the cluster's files that keep all faults from it."""
-        return [*hazards.errors(self._broken_rules())]
+        return [*hazards.errors(self._check())]
 
     def require_harmless(self, fault: Allowable) -> None:
         """Raise Unsupported if a fault can do more harm than the inventory allows.
@@ -110,6 +113,7 @@ class Guard:
         self._answers[fault.step] = answer
         self.require_harmless(fault)
         harms = [one for one in question.harms(self._target, answer) if one.kind != "diverges"]
+        harms = [one for one in harms if not hazards.is_accepted(one, self._check)]
         if harms and isinstance(fault, Move) and self._only_stays(fault, harms):
             self.coverage.refused.add(fault.ALLOWED_AS)
             reporter.say(why := f"the {fault.name} is left out: {harms[0].text}")
@@ -251,13 +255,15 @@ class Guard:
         )
 
     def _broken_rules(self) -> list[BrokenRule]:
-        """Return the errors and warnings of `quorate check` that the user has not switched off."""
-        site, earlier = self._target.site, self._checked
+        """Return the errors and warnings of `quorate check` that the owner has not accepted."""
+        return self._check().of("error", "warning")
+
+    def _check(self) -> Checked:
+        site = self._target.site
         if not self._checked or self._checked.site is not site:
+            site.files.risks += risks_at(Path(), self._folder)
             self._checked = check_site(site, forecast=False)
-            for line in () if earlier else self._checked.failed:
-                reporter.say(f"warning: the files are checked only in part: {line}")
-        return self._checked.of("error", "warning")
+        return self._checked
 
     def _clean_up(self, injector: Injector, timeline: Timeline) -> None:
         """It raises nothing: the test has its result, and `state` tells what is left."""

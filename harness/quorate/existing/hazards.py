@@ -1,26 +1,48 @@
 """What keeps a fault from a cluster that is well: errors in its files, and the harm to come."""
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 
 from quorate.existing.faults import Allowable, CutLink, Fence
 from quorate.existing.target import ExistingCluster
 from quorate.programs.safe import Harm
-from quorate.site.check.check import BrokenRule
+from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.fencing import levels as fencing
 from quorate.site.rules.fencing import fence_device_missing
+from quorate.site.rules.placement import memory_short
 from quorate.site.rules.quorum import survivor_has_no_quorum
 from quorate.site.rules.rule import Stops
+from quorate.site.rules.vm_parts import disk_stays_behind, vm_part_unknown
 from quorate.site.site import Site
+from quorate.site.takeover import vm_parts
 
 Broken = Callable[[], list[BrokenRule]]
 """Most faults need no check of the files."""
 
 
-def errors(broken: list[BrokenRule]) -> Iterator[str]:
-    """Yield each error with which a node may not come back, or a service may not fail over."""
-    for one in broken:
-        if one.rule.severity == "error" and one.rule.stops == "faults":
+def errors(checked: Checked) -> Iterator[str]:
+    """Yield why a node may not come back, or a service may not fail over. Unknown is not sound."""
+    for one in checked.of("error"):
+        if one.rule.stops == "faults" or one.rule.is_unread:
             yield _worded(one)
+    yield from (f"the files are checked only in part: {line}" for line in checked.failed)
+    # The question before a fault asks the nodes for each path, but not for a storage pool.
+    parts = vm_parts.at_risk(checked.site, "unknown", "data")
+    unasked = {f"{part.guest.id}: {part.label}" for part in parts if not part.need.probe}
+    for one in (one for one in checked.of("warning") if one.rule.name == vm_part_unknown.name):
+        if spots := tuple(spot for spot in one.remarks if spot.text in unasked):
+            yield _worded(replace(one, remarks=spots))
+
+
+def is_accepted(harm: Harm, checked: Callable[[], Checked]) -> bool:
+    """Return whether the cluster's owner has accepted the finding that stands behind `harm`."""
+    rules = {"stale": disk_stays_behind.name, "memory": memory_short.name}
+    return harm.kind in rules and any(
+        one.rule.name == rules[harm.kind]
+        and (harm.kind == "memory" or harm.subject in spot.subject.split(","))
+        for one, _ in checked().accepted
+        for spot in one.remarks
+    )
 
 
 def risks(

@@ -25,13 +25,13 @@ OF_SERVICES = """config xmfile hypervisor migration_transport migrate_options fo
     repeat_count repeat_interval server configfile conffile extraconf config_dir named_config
     envfiles statusurl httpd bin binary binfile binpath bindir pgctl psql pgdata pgport pgdba
     datadir start_opts rep_mode node_list user group system_user pid pidfile identity_file key_file
-    autoset_utilization_hv_memory"""
+    allow_stonith_disabled autoset_utilization_hv_memory"""
 NAMES = frozenset(
     f"{OF_PACEMAKER} {OF_DEVICES} {OF_STORAGE} {OF_SERVICES}".replace("_", "-").split()
 )
 """The options and parameters that Quorate reads, and common ones whose change a gate must see."""
 MADE_BY_PACEMAKER = ("pcmk-", "#", "master-", "fail-count-", "last-failure-")
-AMOUNT = r"[+-]?(\d{1,6}(\.\d+)? ?(m?s(ec)?|min|hr|[hkmg])?|inf(inity)?)|pt?(\d{1,4}[dhms]t?)+"
+AMOUNT = r"[+-]?(\d{1,6}(\.\d+)? ?(m?s(ec)?|min|hr|[hkmg%])?|inf(inity)?)|pt?(\d{1,4}[dhms]t?)+"
 SWITCH = r"true|false|yes|no|on|off|[yn]|"
 PATH = r"/(bin|boot|data|dev|etc|export|home|lib|media|mnt|opt|proc|run|s?bin|srv|sys|tmp|usr|var)"
 SHAPES = re.compile(

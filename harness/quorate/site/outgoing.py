@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from quorate.site import harmless
-from quorate.site.secrets import MASK, Secrets, masked, masked_log
+from quorate.site.secrets import MASK, Secrets, masked, masked_log, without_unknown
 
 SECTION = re.compile(r"^\W*(?:totem|resource \S+|common|global)\s*\{", re.MULTILINE)
 ACCEPTS = r"(?!\s*(?i:quorate):)"
@@ -32,9 +32,9 @@ JOURNAL = "MESSAGE PRIORITY SYSLOG_IDENTIFIER _TRANSPORT pacemaker corosync"
 
 def configuration(text: str) -> str:
     """Return a file with what Quorate reads, and masks for the rest. No line moves."""
-    if text.lstrip("\ufeff \r\n").startswith("<"):
+    if text.lstrip("\ufeff \r\n").startswith("<") or "<nvpair" in text:
         text = METADATA.sub(lambda found: VALUES.sub(_blanked, found[0]), text)
-        return masked(QEMU_SECRET.sub(_blanked, FREE_TEXT.sub(_blanked, text)))
+        return masked(without_unknown(QEMU_SECRET.sub(_blanked, FREE_TEXT.sub(_blanked, text))))
     text = COMMENT.sub(lambda found: found[1] or f"# {MASK}", text)
     return masked(HANDLER.sub(_without_arguments, text))
 

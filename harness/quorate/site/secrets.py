@@ -47,8 +47,8 @@ DAMAGED = re.compile(
 """Secrets in lines that have lost a quote, a space or an equals sign."""
 STATED = re.compile(
     r"""(?:(?:passw(?:or)?d|secret|community|api.?key)["']? *[:=] *| -p(?=\S)"""
-    r"|(?:passw(?:or)?d|secret) +(?:is +)?(?!(?:for|is|was|of|or|and|not|in|to|has|file|script|check"
-    rf"|authentication|failed|required|expired|changed|incorrect|wrong|mismatch)\b)){VALUE}",
+    r"|(?:passw(?:or)?d|secret) +(?:is +)?(?!(?:for|is|was|of|or|and|not|in|to|has|file|script"
+    rf"|check|authentication|failed|required|expired|changed|incorrect|wrong|mismatch)\b)){VALUE}",
     re.IGNORECASE,
 )
 """How programs log a secret, beside the forms of `PATTERNS`."""
@@ -59,7 +59,7 @@ ANYTHING = re.compile(
     r"|(?i:authorization)[\"']? *[:=] *).*|()(?<![\w+/])(?=[^ ]*[A-Z])[A-Za-z0-9+/]{60,}=*"
 )
 """Pacemaker logs each change of the CIB, and sudo and cron each command. Any secret may follow."""
-PRIVATE_KEY = re.compile(r"(?<=PRIVATE KEY-----)(?:\s+[A-Za-z0-9+/=]{4,}(?=\s|$))+")
+PRIVATE_KEY = re.compile(r"(-----BEGIN [A-Z ]*PRIVATE KEY-----)((?:\s+[A-Za-z0-9+/=]{4,}(?!\S))+)")
 SUSPECT = re.compile(
     r"pass|pw|secret|commu|token|cred|psk|hook|key|://| -[pu-]|bearer|basic|<|@value=|digest="
     r"|command=|cmd|authoriz|(?<![\w+/])[a-z0-9+/]{60}"
@@ -95,8 +95,7 @@ def device(text: str) -> str:
 
 def masked(text: str) -> str:
     """Return a file without its secrets. Its syntax and its line numbers stay."""
-    compared = harmless.compared_names(text)
-    text = PAIR.sub(lambda pair: _masked_pair(pair[0], compared), text)
+    text = PAIR.sub(lambda pair: _masked_pair(pair[0], _secret_of_pair(pair[0])), text)
     # A digest of the parameters can be cracked.
     text = re.sub(rf"(\sop-(?:restart-)?digest=){QUOTED}", rf'\1"{MASK}"', text)
     for pattern in PATTERNS:
@@ -104,9 +103,15 @@ def masked(text: str) -> str:
     return text
 
 
+def without_unknown(cib: str) -> str:
+    """Return `cib` with a mask for each value that is not known to be harmless."""
+    compared = harmless.compared_names(cib)
+    return PAIR.sub(lambda pair: _masked_pair(pair[0], _unknown_value(pair[0], compared)), cib)
+
+
 def masked_log(text: str) -> str:
     """Return the lines of a log without what looks like a secret. Few lines can have one."""
-    text = PRIVATE_KEY.sub(lambda key: re.sub(r"\S+", MASK, key[0]), text)
+    text = PRIVATE_KEY.sub(lambda key: key[1] + re.sub(r"\S+", MASK, key[2]), text)
     return "\n".join(
         _masked_line(one) if SUSPECT.search(one.lower()) else one for one in text.split("\n")
     )
@@ -187,8 +192,7 @@ def _unknown_value(pair: str, compared: Collection[str]) -> re.Match[str] | None
     return None if is_kept else found
 
 
-def _masked_pair(pair: str, compared: Collection[str]) -> str:
-    found = _secret_of_pair(pair) or _unknown_value(pair, compared)
+def _masked_pair(pair: str, found: re.Match[str] | None) -> str:
     return _without_secret(found) if found else pair
 
 

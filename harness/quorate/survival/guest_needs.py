@@ -13,6 +13,7 @@ NeedKind = Literal[
 `package`: a package installs it. `device`: hardware or an address of the node. `setup`: a property
 that nodes usually share. `exclusive`: only one VM of a node can have it. `other`: anything else,
 also an element that is not known here."""
+SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.glusterfs", "gfs2", "ocfs2")
 PORT = "TCP port"
 CONSOLE_PORTS = ("port", "tlsPort", "websocket")
 FILES_OF_GUEST = "os/loader os/kernel os/initrd os/dtb os/shim os/acpi/table"

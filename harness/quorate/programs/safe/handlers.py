@@ -13,6 +13,9 @@ from quorate.survival.drbd_handler import WRAPPER_MARK, Handler, version_in
 
 GENTLE = "crm-fence-peer|drbd-peer-outdater|outdate-peer"
 """Handlers that only ban or outdate the replica."""
+CAN_RUN = r"""[ -x $path ] && [ -s $path ] && ! head -n 1 $path | grep -qa "^#!.*$(printf '\r')" &&
+{ ! head -n 1 $path | grep -qa '^#!.*sh$' || bash -O extglob -n $path; }"""
+"""A script is not empty, has no Windows line ends, and is not cut off."""
 
 
 def fencing_policies(nodes: Members, name: str, node: str) -> list[str]:
@@ -21,12 +24,12 @@ def fencing_policies(nodes: Members, name: str, node: str) -> list[str]:
 
 
 def handler_on(nodes: Members, name: str, node: str) -> tuple[str, str]:
-    """Return the command in a node's files, and the path of its program ("" if that is missing)."""
+    """Return the command in a node's files, and the path of its program ("" if that cannot run)."""
     files, option = nodes.drbd_files(node), "section[@name='handlers']/*[@name='fence-peer']"
     own = files.findall(f"resource[@name='{name}']//{option}")
     command = "".join(e.get("value", "") for e in (own or files.findall(f"common/{option}"))[:1])
     program = quote("".join(command.split()[:1]))
-    script = f"if path=$(command -v {program}) && [ -x $path ]; then echo $path; fi"
+    script = f"if path=$(command -v {program}) && {CAN_RUN}; then echo $path; fi"
     return command, command and nodes.run(script, node).strip()
 
 

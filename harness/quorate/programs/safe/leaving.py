@@ -76,7 +76,7 @@ def without(nodes: Members, gone: list[str], step: str, *earlier: Simulation) ->
     fences = acts and step != "stop" and nodes.option("stonith-enabled") != "false"
     failing = [*unstartable(nodes, result)]
     harms = [*stopped(nodes, result, left), *failing]
-    runs = result.layout.held_back(result.runs, [harm.subject for harm in failing])
+    runs = result.layout.held_back(result.runs, [h.subject for h in failing if h.kind == "stops"])
     if fences and (unfenced := [*unfenced_of(nodes, gone, left)]):
         fences, harms = False, harms + [harm for stuck in unfenced for harm in stuck]
         places = {name: [n for n in own if n not in gone] for name, own in before.items()}

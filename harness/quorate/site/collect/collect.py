@@ -145,6 +145,7 @@ def _ask(visits: list[Visit], login: Login, until_s: float) -> None:
         if not visit.answered:
             visit.files["running/paths.out"] = NO_ANSWER
     if login.asks_devices:
+        site = Site(as_files(visits, ""))  # now with the history of fencings
         _log_in(site, {members[one.node]: one for one in asked if one.answered}, login, until_s)
 
 
@@ -159,6 +160,8 @@ def _log_in(site: Site, nodes: dict[str, Visit], login: Login, until_s: float) -
             nodes[one.asker].files[STATUS] = text
             return None
         code, _, said = text.partition("\n")
+        if code == "busy":
+            return None
         return (int(code), fence_status.message(said)) if code.isdigit() else fence_logins.LATE
 
     accounts = fence_logins.by_account(site, nodes).values()

@@ -97,7 +97,6 @@ output missing-handlers.txt missing_handlers
 handlers 2>/dev/null | while read -r program; do
     is_wrapper "$program" && output "handlers/${program##*/}" cat "$program"
 done
-output running/own-handlers.out own_handlers
 output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \
     --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec,DropInPaths
 # A drop-in may hold a password, so only the lines about the cluster leave the node.

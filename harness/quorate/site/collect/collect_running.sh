@@ -83,6 +83,7 @@ what_runs() {
         answer running/drbd-version.out head -n 1 /proc/drbd
         answer running/drbdsetup-show.out soon drbdsetup show all --show-defaults
     fi
+    answer running/own-handlers.out own_handlers
     answer running/parsers.out parsers
     answer running/packages.out packages
     answer running/pacemakerd-features.out soon pacemakerd --features

@@ -15,8 +15,13 @@ in_time() {
     timeout -k 1 "$left" "$@"
 }
 
-# fence_status SCRIPT: prints its exit status, and its last lines.
+# fence_status SCRIPT: prints its exit status, and its last lines. A fencing may have begun since the
+# cluster was read, and may need the device's only login.
 fence_status() {
+    if in_time crm_mon --output-as xml | grep -qE 'unclean="true"|<fence_event .*"pending"'; then
+        echo busy
+        return
+    fi
     said=$(in_time bash -c "$1")
     echo $?
     printf '%s\n' "$said" | grep . | tail -n 3 | cut -c -300

@@ -27,6 +27,7 @@ HURRY_S = 10
 Result = tuple[int, str]
 """An agent's exit code and message."""
 LATE = TOO_SLOW[0], "no answer in time"
+BUSY = TOO_SLOW[0], "no login while a node is unclean or a fencing is pending"
 
 
 class Question(NamedTuple):
@@ -39,6 +40,16 @@ class Question(NamedTuple):
 
 Ask = Callable[[Question], Result | None]
 """Returns None if it has made no login."""
+
+
+def is_fencing(site: Site) -> bool:
+    """Return whether a node is unclean or a fencing is pending. A BMC may take only one login."""
+    members = site.cib.root.iterfind("status/node_state[@expected='member']")
+    is_lost = any(
+        {one.get("in_ccm"), one.get("crmd")} & {"false", "offline", "0"} for one in members
+    )
+    histories = (own.lines("fencings", '.*status="pending"') for own in site.running.values())
+    return is_lost or any(map(any, histories))
 
 
 def by_account(site: Site, askers: Collection[str]) -> dict[str, list[Question]]:
@@ -58,6 +69,8 @@ def by_account(site: Site, askers: Collection[str]) -> dict[str, list[Question]]
 
 def answers(site: Site, questions: list[Question], ask: Ask, calls: int) -> dict[Question, Result]:
     """Ask the questions of one account. `calls` machines do that, each with its own count."""
+    if is_fencing(site):
+        return dict.fromkeys(questions, BUSY)
     device = site.cib.resources[questions[0].device]
     if not any(re.search("user|login|pass|community", name) for name in device.params):
         return {one: ask(one) or LATE for one in questions}

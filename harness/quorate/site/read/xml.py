@@ -5,15 +5,11 @@ import re
 from lxml import etree
 
 from quorate.site.read.source import Place, Source, Unreadable
+from quorate.survival import guest_memory
 
 Element = etree._Element
 FROM_FILE = "quorate-file"
 """The attribute that names an element's file, where a CIB is joined from several."""
-TAKES_ALL = (
-    "devices/memballoon[@model='none'] | memoryBacking/hugepages | memoryBacking/locked"
-    " | devices/hostdev[@type='pci'] | devices/interface[@type='hostdev']"
-)
-"""A guest gives no memory back without a balloon, or if its memory is pinned."""
 
 
 def parse_all(source: Source) -> list[Element]:
@@ -68,17 +64,9 @@ class Guest:
     @property
     def memory_mib(self) -> int:
         """The memory that it takes, at which its balloon holds it; 0 if the file does not say."""
-        current_mib = 0 if self.root.xpath(TAKES_ALL) else self._mib("currentMemory")
-        return min(current_mib, self.maximum_mib) or self.maximum_mib
+        return guest_memory.taken_mib(self.root)
 
     @property
     def maximum_mib(self) -> int:
         """The memory that it boots with; 0 if the file does not say."""
-        return self._mib("memory") or self._mib("currentMemory")
-
-    def _mib(self, tag: str) -> int:
-        for memory in self.root.iterfind(tag):
-            unit, size = memory.get("unit", "k").lower(), (memory.text or "").strip()
-            factor = (1000 if len(unit) == 2 else 1024) ** "bkmgt".find(unit[:1])
-            return int(int(size[:18]) * factor) >> 20 if size.isdecimal() else 0
-        return 0
+        return guest_memory.boot_mib(self.root)

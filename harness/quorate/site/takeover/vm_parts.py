@@ -18,7 +18,7 @@ from quorate.site.read.source import Place
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.site.takeover import moved_paths, rivals, start_requirements, unmet_requirements
-from quorate.survival.guest_needs import GuestNeed, needs_of_guest
+from quorate.survival.guest_needs import SHARED_FILE_SYSTEMS, GuestNeed, needs_of_guest
 
 Answer = Literal["moves", "on each node", "stays", "missing", "taken", "unknown"]
 """`moves`: a resource or DRBD brings it along. `stays`: another node has at most an old copy, or
@@ -31,7 +31,6 @@ BY_SERIAL = re.compile(
 """Names that only one disk in the world has. Other names of SCSI hold a vendor's own text."""
 BY_LABEL = re.compile(r"/dev/disk/by-(id/(scsi|dm-uuid-mpath)-|(part)?(uuid|label)/)")
 """Names that a shared disk can have, but also two local ones."""
-SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.glusterfs", "gfs2", "ocfs2")
 
 
 class Part(NamedTuple):

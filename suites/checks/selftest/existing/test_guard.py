@@ -124,6 +124,32 @@ def test_an_error_that_shows_only_at_a_boot_stops_all_faults(connect, nodes):
     guard.require_sound()
 
 
+@pytest.mark.parametrize(
+    ("disk", "rule"),
+    [
+        ("<source dev='/dev/vg_guests/other'/>", "disk-stays-behind"),
+        ("<source pool='local' volume='other'/>", "vm-part-unknown"),
+    ],
+)
+def test_no_vm_is_moved_onto_a_disk_that_may_be_old(
+    connect, nodes, tmp_path, monkeypatch, disk, rule
+):
+    guard = guard_of(connect())
+    nodes.edit("collected", "</devices>", f"<disk device='disk'>{disk}</disk></devices>")
+    with pytest.raises(Refused, match=rule):
+        guard.require_sound()
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "accepted-risks.yml").write_text(f"- {{rule: {rule}, reason: swap, by: Ann}}")
+    guard.require_sound()
+
+
+def test_no_fault_while_a_file_was_not_read(connect, nodes):
+    guard = guard_of(connect())
+    nodes.edit("collected", "\x00cib.xml\x00", "\x00unreadable.txt\x00/etc/x\n\x00cib.xml\x00")
+    with pytest.raises(Refused, match=r"checked only in part: .*/etc/x"):
+        guard.require_sound()
+
+
 def test_no_fault_while_a_service_is_down(connect):
     target = connect(services={"web": {"probe": f"tcp://127.0.0.1:{free_port()}"}})
     with pytest.raises(Refused, match="degraded cluster: web does not answer"):

@@ -113,6 +113,46 @@ def test_no_node_is_taken_out_if_the_port_of_its_vm_is_in_use_on_the_other(two, 
     assert (status, "port 5901 is in use on bravo" in output) == (bool(listening),) * 2
 
 
+@pytest.mark.parametrize(
+    ("all_gib", "free_gib", "more", "why"),
+    [
+        (8, 1, "", "web would need 6144 MiB of memory, and bravo has 1024 MiB left"),
+        (10, 9, "", "bravo has 4096 MiB left"),
+        (16, 9, "", ""),
+        (16, 9, "<memoryBacking><hugepages/></memoryBacking>", "6144 MiB of huge pages"),
+        (0, 0, "", "bravo does not tell its free memory"),
+    ],
+)
+def test_no_node_is_taken_out_without_the_memory_for_its_vm(two, all_gib, free_gib, more, why):
+    places = location("web", "alpha", 50) + location("shop", "bravo", 50)
+    two.start(VM + VM.replace("web", "shop"), places)
+    for name in ("web", "shop"):
+        two.write(
+            "bravo", f"/etc/{name}.xml", f"<domain><memory unit='G'>6</memory>{more}</domain>"
+        )
+    lines = f"MemTotal: {all_gib << 20} kB\nMemAvailable: {free_gib << 20} kB\n"
+    two.write("bravo", "/proc/meminfo", lines * bool(all_gib))
+    status, output = paste(two, "Take out")
+    assert (status, bool(two.changes), why in output) == (bool(why), not why, True)
+
+
+@pytest.mark.parametrize(
+    ("source", "fstype", "serial", "is_safe"),
+    [
+        ("file='/etc/passwd'", "ext4", "", False),
+        ("file='/etc/passwd'", "nfs4", "", True),
+        ("dev='/dev/null'", "", "$(uname -n)", False),
+        ("dev='/dev/null'", "", "lun7", True),
+    ],
+)
+def test_no_vm_is_moved_onto_another_copy_of_its_disk(two, source, fstype, serial, is_safe):
+    two.start(VM, location("web", "alpha", 50)).prints("", "findmnt", fstype)
+    two.program("", "udevadm", f"echo ID_SERIAL={serial}")
+    two.write("bravo", "/etc/web.xml", DOMAIN.format(f"<disk><source {source}/></disk>"))
+    status, output = paste(two, "Take out")
+    assert (status == 0, "would start with other data" not in output) == (is_safe, is_safe)
+
+
 def test_what_moves_with_a_vm_is_not_missed_on_its_new_node(two):
     mount = pairs("instance_attributes", "fs", directory="/etc/")
     files = primitive("fs", mount, "ocf:heartbeat:Filesystem")
