@@ -11,6 +11,7 @@ from quorate.plan.mistakes import first_of
 from quorate.plan.topology import Topology
 from quorate.site.collect import collect
 from quorate.site.read.files import Files
+from quorate.site.secrets import Secrets
 from quorate.site.site import Site, short
 from quorate.site.topology.topology import key_of, topology_of
 from quorate.target.inventory import Inventory, other_nodes
@@ -19,14 +20,16 @@ from quorate.target.target import Shell
 NAME = "timeout 30 crm_node --name || uname -n"
 
 
-def read_site(shell: Shell, nodes: Iterable[Node]) -> Site:
-    """Read what `quorate collect` does, with the secrets masked.
+def read_site(
+    shell: Shell, nodes: Iterable[Node], secrets: dict[str, Secrets] | None = None
+) -> Site:
+    """Read what `quorate collect` does, with masks. `secrets` gets what they hide on each node.
 
     Raises:
         LabError: a node does not answer, or has no CIB.
         InputError: an address leads to another node.
     """
-    names, site = _read(shell, nodes)
+    names, site = _read(shell, nodes, secrets)
     for name, found in names.items():
         if short(found) != short(name):
             raise InputError(f"nodes.{name}: that address leads to {found}; correct the inventory")
@@ -39,7 +42,9 @@ def read_node(shell: Shell, node: Node) -> tuple[str, Site]:
     return names[node.name], site
 
 
-def _read(shell: Shell, nodes: Iterable[Node]) -> tuple[dict[str, str], Site]:
+def _read(
+    shell: Shell, nodes: Iterable[Node], secrets: dict[str, Secrets] | None = None
+) -> tuple[dict[str, str], Site]:
     command = f"{NAME}; sh -c {shlex.quote(collect.SCRIPT.read_text())}"
     files, shared, names = Files("the cluster"), list[str](), {}
     for name, output in shell.each(nodes, lambda node: shell.check(node, command)).items():
@@ -47,6 +52,8 @@ def _read(shell: Shell, nodes: Iterable[Node]) -> tuple[dict[str, str], Site]:
             _, found = collect.unpack(name, output, shared)
         except LabError:
             raise LabError(f"{name}: has no CIB; name only nodes that run Pacemaker") from None
+        if secrets is not None:
+            secrets[name] = collect.secrets_of(output)
         names[name] = output.partition("\0")[0].strip()
         for path, text in found.items():
             files.read(f"{name}/{path}", BytesIO(text.encode()))

@@ -1,7 +1,5 @@
 """A cluster that Quorate did not build, as a target."""
 
-import json
-import re
 from collections.abc import Collection, Sequence
 from datetime import timedelta
 from pathlib import Path
@@ -17,8 +15,9 @@ from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
 from quorate.progress import reporter
 from quorate.record.status import Pacemaker
+from quorate.site import outgoing
 from quorate.site.read.cib import Resource
-from quorate.site.secrets import masked
+from quorate.site.secrets import Secrets
 from quorate.target.inventory import Inventory
 from quorate.target.shell import Unreachable
 from quorate.target.target import Capability, Job, Needs, Unsupported
@@ -27,7 +26,6 @@ from quorate.target.user_ssh import UserSsh
 PATIENCE = {"patience_s": 1000, "rejoin_patience_s": 1800}
 """A wait outlasts any limit for an outage. A server needs minutes to boot and to resync."""
 WRITE_PERIOD_MS = 480
-JSON_TEXT = re.compile(r'"(?:[^"\\\n]|\\.)*"')
 
 
 class AsFound:
@@ -75,6 +73,7 @@ class ExistingCluster:
         """The nodes for which a timer runs that switches them on."""
         self._baseline, self._given_up = AsFound(), set[str]()
         self._logins = [Node(role=Role.DATA).named(name) for name in inventory.addresses]
+        self._secrets: dict[str, Secrets] = {}
         self.lacks = requirements.check(self.shell, self._logins)
         self.refresh()
         self.plan = plan.about(topology_for(self.site, inventory, self.health.values()))
@@ -82,7 +81,7 @@ class ExistingCluster:
     def refresh(self) -> None:
         """Read the configuration and the state anew. The fencings so far belong to no test."""
         nodes = self._logins
-        self.site = read_site(self.shell, nodes)
+        self.site = read_site(self.shell, nodes, self._secrets)
         self.health = self.shell.each(nodes, lambda node: health.ask(self.shell, node))
         self.before = self.look()
         """The nodes as they were before the fault."""
@@ -158,11 +157,8 @@ class ExistingCluster:
         return node.name in self._given_up
 
     def redact(self, text: bytes) -> bytes:
-        """See `Target.redact`. It masks what `quorate collect` does."""
-        plain = text.decode(errors="replace")
-        if '"__CURSOR"' in plain:  # the journal must stay JSON
-            return JSON_TEXT.sub(_masked_json, plain).encode()
-        return masked(plain).encode()
+        """See `Target.redact`. It masks what `quorate collect --since` does."""
+        return outgoing.output(text.decode(errors="replace"), *self._secrets.values()).encode()
 
     def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
         """See `Target.run_later`."""
@@ -185,10 +181,3 @@ def top_of(resource: Resource) -> str:
 
 def _lacking(capability: Capability) -> Unsupported:
     return Unsupported(f"this needs {capability}; your own cluster offers only SSH and fencing")
-
-
-def _masked_json(found: re.Match[str]) -> str:
-    try:
-        return json.dumps(masked(json.loads(found[0])))
-    except ValueError:
-        return masked(found[0])

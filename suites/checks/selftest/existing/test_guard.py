@@ -227,6 +227,15 @@ def test_limits_have_time_for_a_restart_and_yield_to_the_users(connect, tmp_path
     assert (hit.reads.longest_s, hit.writes.longest_s, hit.phases) == (7, quick + 100, None)
 
 
+def test_the_evidence_has_no_secret_of_a_command_or_of_the_cib(connect, nodes):
+    key = '<nvpair id="kg" name="hexadecimal_kg" value="0a1b2c3d4e"/>'
+    nodes.edit("collected", "</cluster_property_set>", f"{key}</cluster_property_set>")
+    log = "CRON[811]: (root) CMD (mysqldump -phunter2 shop)\nipmitool -y 0a1b2c3d4e\n"
+    redact = connect().redact
+    assert redact(log.encode()) == b"CRON[811]: (root) CMD (mysqldump ****\nipmitool -y ****\n"
+    assert b"0a1b" not in redact(f"<cib>{key}</cib>".encode())
+
+
 def test_a_journal_without_its_secrets_is_still_json(connect):
     line = json.dumps({"__CURSOR": "s=1", "MESSAGE": 'fence_ipmilan password="hunter2"'})
     assert json.loads(connect().redact(line.encode()))["MESSAGE"] == 'fence_ipmilan password="****"'

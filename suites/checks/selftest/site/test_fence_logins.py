@@ -117,6 +117,24 @@ def test_a_stale_password_costs_one_login_and_alerts_until_it_is_corrected(devic
     assert device.logins[1:] == [True] * 6
 
 
+@pytest.mark.parametrize("file", ["alpha", "cib.xml"], ids=["when it is read", "just afterwards"])
+def test_no_login_while_a_node_is_unclean(device, quorate, tmp_path, file):
+    device.configure(password="current-word")
+    for name in NODES if file == "alpha" else [file]:
+        text = (tmp_path / name).read_text()
+        (tmp_path / name).write_text(text.replace('in_ccm="true"', 'in_ccm="false"', 1))
+    done = quorate("monitor", *NODES, "--ssh=sh ssh", "--timeout=300")
+    assert (done.code != 0, device.logins) == (True, [])
+    device.configure(password="current-word")
+    assert quorate("monitor", *NODES, "--ssh=sh ssh", "--timeout=300").code == 0
+
+
+@pytest.mark.parametrize(("status", "is_busy"), [("pending", True), ("success", False)])
+def test_nor_while_a_fencing_is_pending(status, is_busy):
+    read = visits(f'bravo/running/fencings.out | | <fence_event target="a" status="{status}"/>')
+    assert fence_logins.is_fencing(Site(collect.as_files(read, "lab"))) == is_busy
+
+
 def test_collect_on_request_and_a_nightly_run_make_no_login(device, quorate, tmp_path):
     device.configure(password="former-word")
     assert quorate("collect", *NODES, "--ssh=sh ssh", "--no-fence-status").code == 0
