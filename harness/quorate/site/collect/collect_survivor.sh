@@ -18,7 +18,7 @@ in_time() {
 # fence_status SCRIPT: prints its exit status, and its last lines. A fencing may have begun since the
 # cluster was read, and may need the device's only login.
 fence_status() {
-    if in_time crm_mon --output-as xml | grep -qE 'unclean="true"|<fence_event .*"pending"'; then
+    if in_time stonith_admin --history '*' --output-as xml | grep -q 'status="pending"'; then
         echo busy
         return
     fi

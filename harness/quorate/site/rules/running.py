@@ -239,6 +239,6 @@ def not_seen(site: Site) -> Hits:
 
     The forecast supposes that all is well there. For `quorate monitor`, the status is UNKNOWN.
 
-    Read all nodes, as root. What no node can tell, acknowledge after you have tested it.
+    Read all nodes, as root. What no node can tell, accept after you have tested it.
     """
     yield from unanswered_probes.gaps(site)

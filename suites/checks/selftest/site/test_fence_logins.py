@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import time
 from base64 import b64decode
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -117,16 +118,24 @@ def test_a_stale_password_costs_one_login_and_alerts_until_it_is_corrected(devic
     assert device.logins[1:] == [True] * 6
 
 
-@pytest.mark.parametrize("file", ["alpha", "cib.xml"], ids=["when it is read", "just afterwards"])
-def test_no_login_while_a_node_is_unclean(device, quorate, tmp_path, file):
+def test_no_login_while_a_node_is_unclean(device, quorate, tmp_path):
     device.configure(password="current-word")
-    for name in NODES if file == "alpha" else [file]:
-        text = (tmp_path / name).read_text()
-        (tmp_path / name).write_text(text.replace('in_ccm="true"', 'in_ccm="false"', 1))
-    done = quorate("monitor", *NODES, "--ssh=sh ssh", "--timeout=300")
-    assert (done.code != 0, device.logins) == (True, [])
+    for file in (tmp_path / name for name in NODES):
+        file.write_text(re.sub(r'in_ccm="\w+"', 'in_ccm="false"', file.read_text(), count=1))
+    done = quorate("monitor", *NODES, "--ssh=sh ssh", "--timeout=300", "-v")
+    assert (fence_logins.BUSY[1] in done.out, device.logins) == (True, [])
+
+
+def test_nor_if_a_fencing_begins_after_the_nodes_were_read(device, quorate, tmp_path, monkeypatch):
     device.configure(password="current-word")
-    assert quorate("monitor", *NODES, "--ssh=sh ssh", "--timeout=300").code == 0
+    program = tmp_path / "stonith_admin"
+    program.write_text("""#!/bin/sh\necho '<fence_event status="pending"/>'""")
+    program.chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    call = "monitor", *NODES, "--ssh=sh ssh", "--timeout=300"
+    assert (quorate(*call).code, device.logins) == (3, [])
+    program.unlink()
+    assert quorate(*call).code == 0
 
 
 @pytest.mark.parametrize(("status", "is_busy"), [("pending", True), ("success", False)])
