@@ -4,7 +4,8 @@ from quorate import Cluster, NodePlan
 
 STOPS = (
     r"^(pacemaker\S*: .*(?i:allegedly|shut|exit|attrd|leav)"
-    r"|systemd: corosync\.service: Failed with result 'exit-code')"
+    r"|systemd: corosync(-qdevice)?\.service: Failed with result 'exit-code'"
+    r"|systemd: Failed to start corosync-qdevice|corosync-qdevice: .*(votequorum|cast vote))"
 )
 
 

@@ -114,7 +114,7 @@ def test_fencing_is_tried_again_until_the_device_accepts_it(
 @pytest.mark.returns
 @pytest.mark.needs("one peer")
 def test_fenced_node_that_returns_before_the_confirmation_joins(
-    cluster, guest, probe, bystander, inject, objectives
+    cluster, guest, clients, bystander, inject, objectives
 ):
     """Given a fence device that confirms each request after two thirds of the STONITH timeout,
     when the host of a guest loses power, and has it again before its fencing is confirmed,
@@ -134,5 +134,6 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
             cluster.wait_until(offline(host))
             sleep(cluster.timers.fence_delay_s)  # else the device would end its new boot
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
-        probe.wait_until_answered()
+        for client in clients.values():  # the next wait may fail at once, and end the test
+            client.wait_until_answered()
         cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)

@@ -12,7 +12,7 @@ BOOT_AT_ONCE = "rm /etc/quorate-booted && sync"
 
 @pytest.mark.needs("outside fencing")  # SBD_DELAY_START prevents a quick return
 def test_guest_serves_again_when_its_fenced_node_returns_at_once(
-    cluster, guest, probe, bystander, inject, objectives
+    cluster, guest, probe, bystander, clients, inject, objectives
 ):
     """Given a data node that boots within seconds,
     when it is fenced, so that it may be back before its guest has failed over,
@@ -27,6 +27,7 @@ def test_guest_serves_again_when_its_fenced_node_returns_at_once(
 
     with inject(Fencing(victim)):
         cluster.wait_until(fenced(victim))
-        probe.wait_until_answered()
+        for client in clients.values():  # the last wait may fail at once, and end the test
+            client.wait_until_answered()
         cluster.wait_until(nobody_fenced_but(victim))
     cluster.wait_until(online([victim]), within=cluster.timings.rejoin_patience)

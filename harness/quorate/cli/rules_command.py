@@ -2,6 +2,7 @@
 
 import inspect
 import re
+import tomllib
 from contextlib import suppress
 from typing import Annotated
 
@@ -10,6 +11,7 @@ import typer
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
+from quorate.paths import PACKAGE
 from quorate.report.site_check import explained
 from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
 
@@ -39,7 +41,19 @@ def rules(
 def _explanation(name: str) -> str:
     if invariant := re.fullmatch(r"(I\d+)(\..*)?", name.upper()):
         return _invariant(invariant[1])
+    if name not in RULES and (cause := _known_cause(name)):
+        return cause
     return "\n".join(line[2:] for line in explained(rule_named(name)))
+
+
+def _known_cause(name: str) -> str:
+    """Read from the table itself, because the light installation cannot import the judge."""
+    table = tomllib.loads((PACKAGE / "judge" / "known_causes.toml").read_text(encoding="utf-8"))
+    if not (cause := table.get(name)):
+        return ""
+    label = "Fix" if cause["verdict"] == "fail" else "What helps"
+    helps = f"\n  {label}: {cause['fix']}" if "fix" in cause else ""
+    return f"{cause['verdict']}: {cause['why']} [{name}]{helps}"
 
 
 def _invariant(number: str) -> str:

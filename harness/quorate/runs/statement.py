@@ -40,7 +40,7 @@ class Statement(BaseModel):
             "Cause": self._from_fault if self.fault else self.cause,
             "Cause not found": f"fetch {self.fetch}." if self.fetch and not self.fault else "",
             "Fix": self.fix,
-            "Also": " ".join(self.known),
+            "Also": " ".join(self.known).removeprefix("Cause: "),
             "Not as in the files": differences and f"{differences}.",
         }
         return {label: text for label, text in parts.items() if text}

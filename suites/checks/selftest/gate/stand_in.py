@@ -110,7 +110,7 @@ class StandIn:
             if not stops and (result := self._result(side, test)):
                 results[test] = result
                 has_failed |= result != SKIPPED and result.verdict == "fail"
-                stops |= "-x" in words and result != SKIPPED and result.verdict != "pass"
+                stops |= "-x" in words and result != SKIPPED and not result.verdict.is_green
         self.runs.append((side, [*results], words))
         run = store(results)
         if night := night_of(run.parent):

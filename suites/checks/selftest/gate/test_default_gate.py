@@ -288,7 +288,8 @@ def test_an_accepted_risk_needs_no_run_without_the_change(quorate, lab, verdict,
     lab.before = lab.after = {"its_node_loses_power": [limit(resync(96), verdict)]}
     edit = ("drbd.res", "net {", "disk { c-max-rate 200M; } net {")
     new = company(Path("new"), VMS, edit, node_gib=32)
-    assert (quorate("gate", new, "--against", "today").code, len(lab.runs)) == (Exit.OK, runs)
+    done = quorate("gate", new, "--against", "today")
+    assert (done.code, len(lab.runs)) == (Exit.OK, runs), done.out
 
 
 @pytest.mark.parametrize(("results", "code"), [({}, Exit.OK), ({".": LATE}, Exit.FAILED)])

@@ -230,6 +230,13 @@ def test_each_limit_has_evidence_and_a_bound_and_each_failure_a_fix():
         assert cause.verdict != "fail" or cause.fix, cause.name
 
 
+def test_the_command_for_rules_explains_a_cause(quorate):
+    first, fix = quorate("rules", "paused-vm-unnoticed").out.splitlines()
+    assert first.endswith("takes a paused guest for a running one [paused-vm-unnoticed]")
+    assert fix.startswith("  Fix: Set `monitor_scripts`")
+    assert quorate("rules", "paused").code == 2
+
+
 def test_the_reference_accepts_only_causes_that_have_a_fix():
     fixable = {cause.name for cause in TABLE if cause.verdict == "fail"}
     assert {risk.rule for risk in read_risks(FIXTURES / NAME)} < fixable

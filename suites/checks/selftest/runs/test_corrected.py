@@ -61,7 +61,7 @@ def test_a_run_with_known_gaps_shows_the_corrected_verdicts_and_keeps_its_own(ol
     assert outcomes(old) == CORRECT
     assert before == {file: file.read_bytes() for file in before}
     shown = quorate("report", old).out
-    assert "3 pass, 1 limit, 1 accepted, 0 invalid, 3 fail" in shown
+    assert "3 passed, 3 failed, 0 invalid, 1 limit, 1 accepted" in shown
     assert "  Fix: Delay the start of Corosync at boot" in shown
     assert "has closed" not in shown
 
