@@ -2,7 +2,7 @@
 
 import gc
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from datetime import datetime, timedelta
 from threading import Thread
 from typing import cast
@@ -165,19 +165,27 @@ class Observation:
         for observer in self._observers:
             observer.before_erasing(node)
 
-    def wait_until_served(self, *, after_s: float = 0.0) -> None:
-        """Wait until each guest answers, and each store takes a write sent `after_s` from now."""
-        since_s, within = lab_time.now_s() + after_s, self._target.timings.patience
-        for client in self.clients.values():
-            client.wait_until_answered()
-        served = "each store acknowledges a write"
-        wait_until(served, lambda: self._written_since(since_s), within=within, every=PROBE_PERIOD)
+    def wait_until_served(
+        self, *, after_s: float = 0.0, guests: Collection[str] | None = None
+    ) -> None:
+        """Wait until each guest answers, and each store takes a write sent `after_s` from now.
 
-    def _written_since(self, moment_s: float) -> bool:
+        With `guests`, only these count.
+        """
+        since_s, within = lab_time.now_s() + after_s, self._target.timings.patience
+        names = {*(self.clients if guests is None else guests)}
+        for client in (client for name, client in self.clients.items() if name in names):
+            client.wait_until_answered()
+        stores = {one for one in self._stores if guests is None or one.partition(".")[0] in names}
+        served = "each store acknowledges a write"
+        wait_until(
+            served, lambda: stores <= self._written(since_s), within=within, every=PROBE_PERIOD
+        )
+
+    def _written(self, since_s: float) -> set[str]:
         if gone := self._target.gone:
             raise Invalid(gone)
-        writes = [w for w in self._timeline.of(Write) if w.at_s >= moment_s and w.acknowledged_s]
-        return {write.store for write in writes} == set(self._stores)
+        return {w.store for w in self._timeline.of(Write) if w.at_s >= since_s and w.acknowledged_s}
 
     def stop(self) -> None:
         """Stop all observers except the power log. May be called again."""

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from quorate.errors import Unmet, one_line
 from quorate.incident.chain import Chain
+from quorate.incident.pacemaker.placement import START_PACEMAKER
 from quorate.incident.trial.cause import Inquiry
 from quorate.incident.trial.delays import slow_step
 from quorate.incident.trial.injected import beyond_faults, faults_behind
@@ -82,9 +83,13 @@ def promise_not_kept(judged: Judgement, finding: Finding) -> str:
 def _with_known_causes(found: Statement, judged: Judgement, lead: Finding) -> Statement:
     """Return `found` with the known cause and fix of `lead`, and with those of other failures."""
     failing = [one for one in judged.breaches if one.verdict is Verdict.FAIL]
-    for own in (one for one in failing if one.finding == lead and one.cause):
-        known = {"cause": f"{own.why} ({own.cause}).", "fix": own.fix}
+    for of_lead in (one for one in failing if one.finding == lead and one.cause):
+        known = {"cause": f"{of_lead.why} ({of_lead.cause}).", "fix": of_lead.fix}
         found = found.model_copy(update={**known, "fetch": "", "new_before": []})
+    stopped = (one for one in failing if one.cause and one.finding.is_of("expected"))
+    if START_PACEMAKER in found.fix and (own := next(stopped, None)):  # else it stops again
+        cause = f"{found.cause.rstrip('.')}, because {own.why} ({own.cause})."
+        found = found.model_copy(update={"cause": cause, "fix": own.fix})
     others = (one for one in failing if one.risk or (one.cause and one.fix != found.fix))
     return found.model_copy(update={"known": [*dict.fromkeys(map(explanation, others))]})
 
@@ -126,9 +131,7 @@ def _diagnosed(
         fault=one_line("; ".join(dict.fromkeys(one.fault for one in faults))),
         cause=one_line(cause.sentence if cause else noted),
         fetch="" if cause or noted or is_own_reason else one_line(cause.fetch or FETCH),
-        fix=one_line(
-            cause.fix or (HINTS[at.step].format(guest=at.guest, node=at.node) if at else "")
-        ),
+        fix=one_line(cause.fix or ("" if noted else _hint(at))),
         new_before=[]
         if is_own_reason or lack or cause.is_of_setting
         else inquiry.new_before(cause, lead),
@@ -139,6 +142,10 @@ def _diagnosed(
         ],
         also=[name for name in broken_rules(evidence.inputs.present) if name not in cause.fix],
     )
+
+
+def _hint(at: Recovery | None) -> str:
+    return HINTS[at.step].format(guest=at.guest, node=at.node) if at else ""
 
 
 def _beyond_lead(cause: Chain, lead: Finding) -> Chain:

@@ -3,6 +3,7 @@
 import shutil
 import uuid
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
@@ -23,7 +24,7 @@ from quorate.observe.own_vm import note_silent_vm
 from quorate.observe.stuck_boot import note_stuck_boots
 from quorate.plan.elements import Node
 from quorate.progress import log, reporter
-from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Recovered, Settled
+from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Read, Recovered, Settled
 from quorate.report.drawing import draw_levels
 from quorate.report.failure import state
 from quorate.report.story import story
@@ -33,6 +34,7 @@ from quorate.runs import confirmation
 from quorate.runs.store import write_verdict
 from quorate.target.target import Capability
 from quorate.trial.violation_watch import ViolationWatch
+from quorate.waiting import Impossible
 
 CHECK_PERIOD = timedelta(seconds=1)
 
@@ -187,6 +189,8 @@ class Trial:
             failure = Failure(
                 reason=first_line(error), blame=blame(error), since_s=since_s, unmet=unmet
             )
+            if isinstance(error, Impossible) and self._baseline:
+                self._let_guests_boot()
             self._timeline.note(failure)
             note_silent_vm(self._cluster.target, self._timeline)
             note_stuck_boots(self._cluster.target, self._timeline)
@@ -255,6 +259,14 @@ class Trial:
         """Delete the record of a test that was skipped before it injected a fault."""
         self.close()
         shutil.rmtree(self.folder, ignore_errors=True)
+
+    def _let_guests_boot(self) -> None:
+        """Wait for each guest that runs and does not answer yet, or its outage seems endless."""
+        status = self._cluster.last_seen
+        answers = {read.guest: read.answered_s for read in self._timeline.of(Read)}
+        booting = [name for name in self.clients if status.running(name) and not answers.get(name)]
+        with suppress(ClusterError, Invalid):
+            self._observation.wait_until_served(guests=booting)
 
     def _overdue(self) -> str | None:
         """A client asks many times a second, which is too often for a snapshot."""

@@ -28,6 +28,7 @@ SCORES = "the scores of {}: `crm_simulate -Ls`"
 Period = tuple[float, float]
 Injected = Callable[[Site], Collection[Element]]
 """Returns the settings that the faults of a test have made. They are no cause."""
+START_PACEMAKER = "systemctl start pacemaker"
 
 
 def why_down(
@@ -40,6 +41,8 @@ def why_down(
         if plan.resource in names:
             names.update(re.findall(r"(?:required|unrunnable|with) ([^\s:]+)", plan.detail))
     if cause := _blocked(evidence, from_s, until_s) or _failed(evidence, names, from_s, until_s):
+        return cause
+    if cause := _unprobed(evidence, name, from_s, until_s):
         return cause
     found = _asked(evidence, site, name, injected, Question.obstacles)
     setting = described(site, found, "forbids it") if site and found else Chain()
@@ -91,6 +94,19 @@ def _blocked(evidence: Evidence, from_s: float, until_s: float) -> Chain:
     if refusal := evidence.first(Kind.NO_DEVICE, last.at_s - SLACK_S if last else from_s, until_s):
         text = "fencing is on, and there is no fence device"
         return logged(text, refusal.line, "Add a fence device for each node.")
+    return Chain()
+
+
+def _unprobed(evidence: Evidence, name: str, from_s: float, until_s: float) -> Chain:
+    """Return that the last transition could not probe resource `name` on a node that is pending."""
+    probe = rf"Action {re.escape(name)}(?::\d+)?_monitor_0 on (\S+) is unrunnable \(.*pending\)"
+    for last in evidence.all(Kind.TRANSITION, from_s, until_s)[-1:]:
+        for line in evidence.lines(last.line.node, last.at_s - SLACK_S, last.at_s):
+            if found := re.search(probe, line.text):
+                text = f"the start of {name} waits for its probe on {found[1]}"
+                why = f"Corosync runs on {found[1]}, but Pacemaker does not"
+                fix = f"On {found[1]}, type `{START_PACEMAKER}`."
+                return logged(text, line).because(configured(why, line.place, fix))
     return Chain()
 
 

@@ -8,7 +8,7 @@ from quorate.incident.chain import Chain
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
-from quorate.incident.ranking.weights import of_boot
+from quorate.incident.ranking.weights import is_notable, of_boot
 from quorate.record.timeline import Record
 
 OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
@@ -19,7 +19,7 @@ OF_A_LOST_NODE = re.compile(
     r"|Token has not been received|A processor failed|Failed to receive the leave message"
     r"|link: \d+ is down|has no active links|state is now lost|Our peer on the DC"
     r"|waiting for reply from controller API|Command failed: Resource temporarily unavailable"
-    r"|st_notify_fence notification|Support for the Master role"
+    r"|st_notify_fence notification|Support for the Master role|context switch within RCU"
 )
 """What the others log about a node that is gone, and the links that say the same."""
 
@@ -34,9 +34,13 @@ def without_usual(cause: Chain, evidence: Evidence) -> Chain:
 
 def unusual_lines(record: Record, evidence: Evidence) -> Iterator[Line]:
     """Yield the lines of all nodes but those of a boot, of the harness, and of a lost node."""
-    lines = [line for node in record.topology.nodes for line in evidence.lines(node)]
-    is_of_boot, has_lost = of_boot(lines), bool(evidence.all(Kind.FAULT))
-    for line in lines:
-        is_usual = is_of_boot(line) or (has_lost and OF_A_LOST_NODE.search(line.text))
-        if not (is_usual or line.program.startswith(OF_HARNESS)):
-            yield line
+    has_lost = bool(evidence.all(Kind.FAULT))
+    for node in record.topology.nodes:
+        lines, boot = evidence.lines(node), evidence.first(Kind.BOOTED, record.settled_s, node=node)
+        is_early = of_boot(lines)
+        for line in lines:
+            is_later = boot and line.at_s >= boot.at_s
+            is_of_boot = is_early(line) or (is_later and not is_notable(line))
+            is_usual = is_of_boot or (has_lost and OF_A_LOST_NODE.search(line.text))
+            if not (is_usual or line.program.startswith(OF_HARNESS)):
+                yield line

@@ -4,6 +4,7 @@ import re
 
 import pytest
 from quorate.incident.chain import Chain, logged
+from quorate.incident.pacemaker.placement import why_down
 from quorate.incident.trial.delays import why_detected_late
 from quorate.incident.trial.recorded_evidence import evidence_of
 from quorate.incident.trial.running_state import running_site
@@ -16,7 +17,7 @@ from quorate.report.failure import state
 from quorate.site.drbd.fence_peer import wrapper
 
 from suites.checks.selftest.broken_runs import unpacked
-from suites.checks.selftest.doctored import changed, honest, unacknowledged, unanswered
+from suites.checks.selftest.doctored import changed, honest, named, unacknowledged, unanswered
 from suites.checks.selftest.judge.variations import journal
 from suites.checks.selftest.site.test_wrappers import RELEASED
 
@@ -89,6 +90,21 @@ def test_a_pacemaker_that_stays_down_is_named(tmp_path, is_started):
     lines = (journal(end_s - 0.2 + n / 10, "alpha", "pacemakerd", t) for n, t in enumerate(texts))
     found = state(judge(record), Record([*record.events, *lines]), tmp_path)
     assert ("Pacemaker on alpha stopped, and stayed down." in found.what) != is_started
+
+
+@pytest.mark.parametrize("state_of_alpha", ["node is pending", "node is offline"])
+def test_a_node_without_pacemaker_blocks_a_start_elsewhere(tmp_path, state_of_alpha):
+    record = changed(unanswered("web", 0, 999))
+    texts = [
+        f"warning: Action web_monitor_0 on alpha is unrunnable ({state_of_alpha})",
+        "notice: Calculated transition 99, saving inputs in /var/lib/pacemaker/pe-input-99.bz2",
+    ]
+    end_s = record.end_s - record.faults[0].at_s
+    lines = [journal(end_s - 0.01, "bravo", "pacemaker-schedulerd", text) for text in texts]
+    evidence = evidence_of(Record([*record.events, *lines]), tmp_path, None)
+    found = why_down(evidence, "web", record.settled_s, record.end_s)
+    is_blocked = found.fix == "On alpha, type `systemctl start pacemaker`."
+    assert is_blocked == ("pending" in state_of_alpha)
 
 
 def with_phases(record, **lengths_s):
@@ -178,3 +194,12 @@ def test_what_each_power_cut_logs_is_no_cause_and_nothing_new(tmp_path):
     assert without_usual(failed.because(lost), evidence) == Chain(failed.links)
     deeper = lost.because(logged("eth1 lost its carrier", line, "Check the cable."))
     assert without_usual(deeper, evidence) == deeper
+
+
+def test_a_pacemaker_that_stops_after_its_fencing_is_why_the_last_vm_stays_down(tmp_path):
+    record = named("pacemaker-stays-down")
+    found = state(judge(record), record, tmp_path)
+    assert found.what.endswith("Pacemaker on hv1 stopped, and stayed down.")
+    assert re.match(r"the start of vm-erp waits for its probe on hv1.*allegedly", found.cause)
+    assert "start-delay.conf" in found.fix
+    assert not found.known

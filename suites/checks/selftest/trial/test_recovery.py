@@ -1,13 +1,15 @@
 """When a cluster counts as recovered."""
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
 import pytest
+from quorate.errors import Invalid
 from quorate.judge.measures.outage import Sample, outages_of
 from quorate.plan.load import load
-from quorate.record.events import Closed, Recovered
-from quorate.waiting import Timeout
+from quorate.record.events import Closed, Read, Recovered
+from quorate.waiting import Impossible, Timeout
 
 from suites.checks.selftest.client_events import write
 from suites.checks.selftest.failover import END_S
@@ -97,3 +99,13 @@ def test_the_stop_of_another_resource_is_not_awaited(begun, stage):
     stage.status = stopping(stage, "ping")
     begun.passed()
     assert stage.done.count("web answered") == 1
+
+
+@pytest.mark.parametrize(("error", "is_awaited"), [(Impossible, True), (Timeout, False)])
+def test_a_wait_that_ends_early_lets_a_guest_finish_its_boot(begun, stage, error, is_awaited):
+    stage.timeline.note(Read(guest="web", connected_s=None, answered_s=None))
+    acknowledges(stage, *STORES)
+    stage.done.clear()
+    with suppress(Invalid):
+        begun.failed(error("not in 11 s: alpha is online"))
+    assert ("web answered" in stage.done, "shop answered" in stage.done) == (is_awaited, False)
