@@ -12,7 +12,7 @@ from quorate.incident.trial.cause import Inquiry
 from quorate.incident.trial.delays import slow_step
 from quorate.incident.trial.injected import beyond_faults, faults_behind
 from quorate.incident.trial.own_vm import inside
-from quorate.incident.trial.recorded_evidence import evidence_of
+from quorate.incident.trial.recorded_evidence import evidence_of, with_real_paths
 from quorate.incident.trial.running_state import broken_rules, differences, running_site
 from quorate.incident.trial.unmet import stays, unmet_of
 from quorate.judge.judgement import Judgement, Verdict
@@ -131,7 +131,7 @@ def _diagnosed(
         fault=one_line("; ".join(dict.fromkeys(one.fault for one in faults))),
         cause=one_line(cause.sentence if cause else noted),
         fetch="" if cause or noted or is_own_reason else one_line(cause.fetch or FETCH),
-        fix=one_line(cause.fix or ("" if noted else _hint(at))),
+        fix=one_line(with_real_paths(cause.fix) or ("" if noted else _hint(at))),
         new_before=[]
         if is_own_reason or lack or cause.is_of_setting
         else inquiry.new_before(cause, lead),

@@ -30,6 +30,11 @@ def evidence_of(record: Record, test: Path, schedule: Scheduler | None) -> Evide
     return Evidence(_lines(record), Inputs(_configuration(test), saved, schedule), _faults(record))
 
 
+def with_real_paths(fix: str) -> str:
+    """Return `fix` with the folder of DRBD's files on a node, instead of a test's copy of them."""
+    return re.sub(r"\S+-drbd-conf\.txt", "/etc/drbd.d", fix)
+
+
 def _lines(record: Record) -> Iterator[Line]:
     for entry in record.of(JournalLine):
         level, text = message(entry.who, entry.text, min(entry.priority, NOTICE))

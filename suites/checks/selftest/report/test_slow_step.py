@@ -59,6 +59,7 @@ def test_a_handler_that_misses_the_fencing_is_the_cause(tmp_path, pacemaker, is_
     )
     assert ("rules handler-misreads-cib" in found.fix) == is_blamed
     assert ("quorate fence-peer" in found.fix) == is_blamed
+    assert ".txt" not in found.fix
 
 
 def test_a_handler_that_ends_with_the_fencing_is_not_blamed(tmp_path):
