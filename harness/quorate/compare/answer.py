@@ -6,6 +6,7 @@ from textwrap import shorten
 
 from quorate.compare.comparison import Comparison
 from quorate.compare.one_test import Outcome, short_name
+from quorate.compare.story import Proof
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
 from quorate.risks.risk import Risk, why_not_accepted
@@ -28,9 +29,22 @@ def last_screen(found: Comparison) -> Iterator[str]:
     """Yield its lines, but for the answer."""
     rows = found.rows
     yield from _section("The change", [[text] for text in _parts(rows)])
+    fixed = [[_proved(one)] for one in found.proofs if one.fixed]
+    yield from _section("Fixed", fixed, 4 * MOST)
+    yield from _section("The steps", [[row.text] for row in rows if _has_run_steps(row)])
+    if still := [*dict.fromkeys(one.rule for one in found.proofs if not one.fixed)]:
+        yield f"Still found by the check, as before: {named(still, MOST)}"
     yield from _section("When it is applied", [[text] for text in _outages(rows)], len(rows))
     yield from _section("Tested", [[_tested(one)] for one in found.outcomes], 2 * MOST)
     yield from open_rows(rows)
+
+
+def _proved(proof: Proof) -> str:
+    return ": ".join(filter(None, (proof.rule, proof.test, proof.result)))
+
+
+def _has_run_steps(row: Row) -> bool:
+    return row.name == "steps" and row.standing is Standing.NOT_WORSE
 
 
 def _parts(rows: Iterable[Row]) -> list[str]:

@@ -18,6 +18,7 @@ from quorate.compare.one_test import (
     outcome_of,
     pooled_rows,
 )
+from quorate.compare.story import Proof
 from quorate.compare.warnings import new_warnings
 from quorate.errors import InputError
 from quorate.judge.judgement import Judgement
@@ -47,6 +48,8 @@ class Comparison:
     packages: tuple[Package, ...] = ()
     rows: tuple[Row, ...] = ()
     """The table that gives the answer."""
+    proofs: tuple[Proof, ...] = ()
+    """For a change of a cluster's files: what has become of the findings of the check."""
 
     def with_rows(self, rows: Iterable[Row], accepted: Collection[Risk]) -> "Comparison":
         """Return the comparison with further rows, and with those that a person accepts."""

@@ -14,6 +14,7 @@ from quorate.compare.comparison import Comparison, Outcome, Pair
 from quorate.compare.drawing import draw_distributions
 from quorate.compare.measures import Measure
 from quorate.compare.one_test import short_name
+from quorate.compare.story import summary
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
@@ -43,23 +44,33 @@ def show(comparison: Comparison, page: Path | None = None, pairs: Sequence[Pair]
 
 
 def write(
-    comparison: Comparison, pairs: Sequence[Pair], page: Path, remarks: Sequence[str] = ()
+    comparison: Comparison,
+    pairs: Sequence[Pair],
+    page: Path,
+    remarks: Sequence[str] = (),
+    subject: str = "",
 ) -> None:
     """Write the comparison of these runs as a page, with a drawing of the repeated outages.
 
-    `remarks` follow its conclusions.
+    `remarks` follow its conclusions, and `subject` names the change.
 
     Raises:
         InputError: a file of a run is damaged.
         LabError: the page cannot be written.
     """
-    folders = {"Before": [run for run, _ in pairs if run], "After": [run for _, run in pairs]}
+    folders = {
+        "Before": [run for run, _ in pairs if run],
+        "After": [*dict.fromkeys(run for _, run in pairs)],
+    }
     sides = {side: [Run(run.resolve().name, run) for run in own] for side, own in folders.items()}
     repeated = [one for one in comparison.measures if one.is_outage and one.pairs_s[1:]]
     write_page(
         "comparison",
         page,
         sides={side: runs for side, runs in sides.items() if runs},
+        subject=subject,
+        summary=summary(comparison.proofs),
+        story=_story(comparison),
         outcomes=comparison.outcomes,
         status=answer(comparison.rows),
         answer=ANSWERS[answer(comparison.rows)],
@@ -70,9 +81,11 @@ def write(
     )
 
 
-def store(found: Comparison, pairs: Sequence[Pair], run: Path, remarks: Sequence[str]) -> Path:
+def store(
+    found: Comparison, pairs: Sequence[Pair], run: Path, remarks: Sequence[str], subject: str
+) -> Path:
     """Write the page and the JSON of a gate into a folder, and return the page."""
-    write(found, pairs, run / f"{FILE}.html", remarks)
+    write(found, pairs, run / f"{FILE}.html", remarks, subject)
     values = plain(found) | {"remarks": remarks}
     write_text(run / f"{FILE}.json", json.dumps(values, indent=1, ensure_ascii=False) + "\n")
     return run / f"{FILE}.html"
@@ -131,6 +144,19 @@ def _remarks(outcome: Outcome) -> Iterator[str]:
         yield f"{how} compared: {outcome.test}: {outcome.rates}; {way_out}"
     elif not outcome.comparable:
         yield f"not compared: {outcome.test}: one side has no valid run"
+
+
+def _story(comparison: Comparison) -> dict[str, Rows]:
+    fixed = ((p.rule, p.found, p.fixed, p.test, p.result) for p in comparison.proofs if p.fixed)
+    still = ((p.rule, p.found, p.result) for p in comparison.proofs if not p.fixed)
+    steps = ((row.text,) for row in comparison.rows if row.name == "steps")
+    accepted = ((r.name, r.text, r.reason, r.accepted_by) for r in comparison.rows if r.accepted_by)
+    return {
+        "Found and fixed": [("rule", "found", "fixed", "test", "result"), *fixed],
+        "The steps for the running cluster": [("on the twin",), *steps],
+        "Still found": [("rule", "found", "state"), *still],
+        "Accepted risks": [("name", "what", "reason", "accepted by"), *accepted],
+    }
 
 
 def _tables(comparison: Comparison) -> dict[str, Rows]:

@@ -19,6 +19,8 @@ from quorate.text import named
 
 LIMITS = "limits"
 """The name of a row. Once it is accepted, the limits follow the new timers."""
+MEMORY = "forecast:memory"
+"""The row of VMs that need more of a node whose memory no file states."""
 OUTAGES = {
     "power_cut": "a failover",
     "guest_crash": "the restart of a crashed VM",
@@ -96,7 +98,7 @@ def _of_forecast(worse: Worse) -> Row:
     if worse.is_sure:
         return Row(row_name("forecast", after.event), Standing.WORSE, text)
     way_out = "`quorate collect` reads a node's memory; its utilization hv_memory states it"
-    return Row("forecast:memory", Standing.UNKNOWN, text, fix=way_out)
+    return Row(MEMORY, Standing.UNKNOWN, text, fix=way_out)
 
 
 def _largest(forecast: Forecast) -> dict[str, tuple[int, int]]:

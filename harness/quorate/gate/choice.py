@@ -96,11 +96,17 @@ class Choice:
 
 
 def choose(
-    tests: Sequence[Candidate], concerns: Concerns, seconds: float, *, grows: bool = False
+    tests: Sequence[Candidate],
+    concerns: Concerns,
+    seconds: float,
+    proofs: Mapping[Candidate, str] | None = None,
+    *,
+    grows: bool = False,
 ) -> Choice:
     """Take the tests by their importance, as long as they fit. The first one always does.
 
-    If the time `grows`, so do those that decide, and the project's own.
+    If the time `grows`, so do those that decide, and the project's own. The `proofs` of fixes
+    decide too.
     """
     chosen: dict[Candidate, str] = {}
     late: dict[Candidate, str] = {}
@@ -108,7 +114,8 @@ def choose(
     if concerns.only_moves:
         tests = [test for test in tests if MOVE in test.topics and test.guest in concerns.guests]
     able = [test for test in tests if test.can_run]
-    must = deciding(able, concerns)
+    must = dict(proofs or {})
+    must |= {t: why for t, why in deciding(able, concerns).items() if t not in must}
     for test, why in (*must.items(), *by_importance(able, concerns)):
         if test.fault not in faults:
             faults.add(test.fault)
@@ -129,7 +136,7 @@ def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, 
     """
     best: dict[tuple[str, str, bool], tuple[Candidate, str]] = {}
     for concern in sorted(concerns.topics, key=lambda one: one.topic != MOVE):
-        for test, why in _concerned([test for test in tests if not test.is_own], concern):
+        for test, why in concerned([test for test in tests if not test.is_own], concern):
             exhausts = "exhaustion" in test.marks and concern.topic in TOPICS
             if not exhausts or test.topics[0] == concern.topic:
                 for guest in (
@@ -179,17 +186,17 @@ def by_importance(tests: Sequence[Candidate], concerns: Concerns) -> Reasons:
     own = [test for test in tests if test.is_own]
     yield from ((test, OWN) for test in own if test.is_usual and not test.topics)
     broad = [*concerns.topics, *(concern.broad for concern in concerns.topics)]
-    yield from _in_turn(_concerned(own, concern) for concern in broad)
+    yield from _in_turn(concerned(own, concern) for concern in broad)
     yield from ((test, OWN) for test in own if test.is_usual and concerns.blind)
     core = [test for test in tests if test.is_core]
     yield from ((test, CORE) for test in core if test.node or test.is_cut)
     yield from ((test, CORE) for test in core if _is_for(test, concerns.guests[:1]))
-    yield from _in_turn(_concerned(tests, concern.broad) for concern in concerns.topics)
+    yield from _in_turn(concerned(tests, concern.broad) for concern in concerns.topics)
     blind = (Concern(topic, ["a blind choice"]) for topic in TOPICS if concerns.blind)
-    yield from _in_turn(iter([*_concerned(tests, concern)][:1]) for concern in blind)
+    yield from _in_turn(iter([*concerned(tests, concern)][:1]) for concern in blind)
 
 
-def _concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
+def concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
     """Yield the tests of a topic. A function gets its second turn after the first of each other."""
     own = [one for one in tests if concern.topic in one.topics and _is_for(one, concern.guests)]
     turns, seen = {}, Counter[tuple[str, str]]()

@@ -33,6 +33,12 @@ class Request:
     """Whether the tests go on after the change has failed."""
 
     @property
+    def subject(self) -> str:
+        """The change in words."""
+        old = ", ".join(map(str, self.against))
+        return f"{self.change} against {old}, on a twin" if old else self.change
+
+    @property
     def reports(self) -> Path:
         """The folder of the runs."""
         return launch(self.selection).reports

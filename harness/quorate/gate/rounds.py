@@ -48,6 +48,19 @@ class Rounds:
             if tests := to_repeat(self._compared().rows):
                 reporter.say("a difference may be chance, so its test runs again on both sides")
                 self._both(tests)
+        return self.result()
+
+    def run_unchanged(self, tests: Sequence[str], fixes: str = "") -> Path | None:
+        """Run those of `tests` without the change that have not run so; `fixes` as in a request."""
+        if not (left := process.not_run(tests, [run for run, _ in self.pairs if run])):
+            return None
+        reporter.say("the old cluster now shows what the fixes have changed")
+        run = process.own_run(self.unchanged, RunRequest(left, limits_of=UNCHANGED, fixes=fixes))
+        self.pairs.append((run, self.pairs[-1][1]))
+        return run
+
+    def result(self) -> Comparison:
+        """Return the comparison of the runs so far, with a row for each test that lacks one."""
         found = self._compared()
         if self.choice.chosen and self._is_over:  # the other tests have not had their turn
             known = (row for row in found.rows if row.standing is not Standing.UNKNOWN)

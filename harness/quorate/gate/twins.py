@@ -9,11 +9,13 @@ from pathlib import Path
 from quorate.build.sides import Sides
 from quorate.errors import InputError
 from quorate.gate import checked, parts
+from quorate.gate.checked import MEMORY
 from quorate.gate.concerns import changed_settings
 from quorate.plan.load import load
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.compare import Difference
 from quorate.site.read.files import Files
+from quorate.site.site import Site
 from quorate.site.twin import folder
 from quorate.site.twin.make import guest_names, make
 from quorate.site.twin.own_vm import Entries, entries_of
@@ -67,9 +69,15 @@ def _stored(files: Files, real: Sequence[str], twins: Path, entries: Entries) ->
 
 
 def of_difference(
-    difference: Difference, real: Sequence[str], reports: Path, plan: Path | None = None
+    difference: Difference,
+    real: Sequence[str],
+    reports: Path,
+    plan: Path | None = None,
+    fixed: Site | None = None,
 ) -> tuple[list[Row], Twins | None]:
     """Return the rows of a change of the files, and its twins if a test can tell them apart.
+
+    `fixed` is the old cluster with the written fixes. Those are no parts: they have their proofs.
 
     Raises:
         InputError: there can be no twin, and the check does not say what is wrong.
@@ -83,14 +91,16 @@ def of_difference(
         return [
             *rows,
             Row("twin", Standing.UNKNOWN, str(error)),
-            *parts.of_sites(old, new, None),
+            *parts.of_sites(fixed or old, new, None),
         ], None
     sides, moved = twins.sides, parts.moved(old, new)
     twins = replace(twins, moved=[one.id for name in moved for one in new.cib.members(name)])
     told = "when applied: moved by hand, with the outage of a move"
     rows += (Row(row_name("moves", one), Standing.NOT_WORSE, f"{told}: {one}") for one in moved)
-    found, differ = [*parts.of_sites(old, new, sides)], bool(changed_settings(sides))
-    if not (found := found or [*parts.of_plans(sides)]):
+    found, differ = [*parts.of_sites(fixed or old, new, sides)], bool(changed_settings(sides))
+    if fixed and not found:  # a survivor needs more only because its VMs now fail over
+        rows = [replace(r, standing=Standing.NOT_WORSE) if r.name == MEMORY else r for r in rows]
+    if not (fixed or (found := found or [*parts.of_plans(sides)])):
         why = "both versions are the same in all that Quorate reads; name the edited files"
         found = [Row("change", Standing.UNKNOWN, why)]
     return [*rows, *found, *checked.of_promises(sides)], twins if differ or moved else None

@@ -87,11 +87,16 @@ def _vm(workload: Workload, running: dict[str, list[str]]) -> Vm:
     return Vm(home, frozenset(names - {""}), is_service=not workload.domain)
 
 
-def concerned_vms(old: Site, new: Site, lineup: Lineup) -> list[list[str]]:
-    """Return, for each like part of a change, its VMs. A part that all VMs share is left out."""
+def concerned_vms(
+    old: Site, new: Site, lineup: Lineup, *, by_value: bool = True
+) -> list[list[str]]:
+    """Return, for each like part of a change, its VMs. A part that all VMs share is left out.
+
+    Without `by_value`, changes of the same setting are alike, whatever their values.
+    """
     alike: dict[object, list[str]] = {}
     for setting, (was, now) in differing_files(old, new).items():
-        alike.setdefault((setting.area, setting.name, *now), []).extend(
+        alike.setdefault((setting.area, setting.name, *now * by_value), []).extend(
             names_in(setting, was + now)
         )
     for edit in definitions.edits(old, new, None):
@@ -105,7 +110,7 @@ def concerned_vms(old: Site, new: Site, lineup: Lineup) -> list[list[str]]:
     ]
 
 
-def few_vms(sites: Sequence[Site], text: str) -> tuple[list[str], bool]:
+def few_vms(sites: Sequence[Site], text: str, *, by_value: bool) -> tuple[list[str], bool]:
     """Return the VMs to boot for the versions in `sites`, and whether a twin of all has more.
 
     They are those that the change concerns or that `text` names, and one on each node. If this
@@ -114,7 +119,9 @@ def few_vms(sites: Sequence[Site], text: str) -> tuple[list[str], bool]:
     lineups = [*map(Lineup.of, sites)]
     old, new = lineups[0], lineups[-1]
     groups = [[name] for name in new.vms if name not in old.vms]
-    groups += concerned_vms(sites[0], sites[1], new) if old.vms and sites[1:] else ()
+    groups += (
+        concerned_vms(sites[0], sites[1], new, by_value=by_value) if old.vms and sites[1:] else ()
+    )
     groups += ([name] for name in new.owners(re.findall(r"\w[\w-]*", text)))
     for wanted in ({name for vms in groups for name in vms}, {vms[0] for vms in groups}):
         booted = new.with_one_on_each_node(old.with_one_on_each_node(wanted))

@@ -12,7 +12,7 @@ from quorate.plan.plan import Plan
 from quorate.runs.rows import has_failed
 from quorate.runs.test_file import suite_of
 from quorate.runs.versions import read_versions
-from quorate.text import named
+from quorate.text import counted, named
 
 NO_TWINS = "No test ran, because the twins do not differ, or there are none."
 CHECK_FAILS = "No test ran, because the check fails the change. --test-anyway runs them."
@@ -41,6 +41,14 @@ def listed(choice: Choice, build_s: float, runs: int, default: int) -> Iterator[
     )
     if 0 < default < minutes(build_s + choice.seconds):
         yield f"That is more than the usual {default} minutes, because these tests must run."
+
+
+def of_proofs(tests: int, seconds: float, build_s: float) -> str:
+    """Return what follows on the old twin, and how long it takes."""
+    return (
+        f"Then the old twin runs the written steps, and {counted(tests, 'test')} without the "
+        f"fixes: about {minutes(seconds + build_s)} minutes more."
+    )
 
 
 def left_out(choice: Choice) -> Iterator[str]:

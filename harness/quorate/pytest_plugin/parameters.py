@@ -3,6 +3,7 @@
 import pytest
 
 from quorate.plan.plan import GuestPlan
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.settings import plan_of, settings
 from quorate.runs.request import CHOSEN
 
@@ -45,6 +46,7 @@ def is_usual(item: pytest.Item) -> bool:
 def for_other_clusters(config: pytest.Config, items: set[pytest.Item]) -> set[pytest.Item]:
     """Return the tests that cannot run on this run's cluster."""
     if not settings(config).inventory:
-        return {item for item in items if "allowed_fault" in getattr(item, "fixturenames", ())}
+        lacks = {"allowed_fault", *([] if request_of(config).fixes else ["written_steps"])}
+        return {item for item in items if lacks.intersection(getattr(item, "fixturenames", ()))}
     marks = ("lab_only", "as_planned")
     return {item for item in items if any(map(item.get_closest_marker, marks))}

@@ -24,6 +24,8 @@ class RunRequest:
     """The file of an earlier night's plan. It has the profiles and the settings already."""
     beside_suites: bool = False
     """Whether all suites run beside the user's named files."""
+    fixes: str = ""
+    """The folder with the steps of `check --fixes` that a test runs."""
     note: str = ""
     """The file into which the run writes the name of its folder."""
 

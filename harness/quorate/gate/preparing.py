@@ -1,0 +1,97 @@
+"""What the gate finds out without a lab: the check of a change, its parts, and its twins."""
+
+import os
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.changes.change import load_change
+from quorate.compare.story import accepted_findings
+from quorate.errors import InputError
+from quorate.gate.fixes import Fixes
+from quorate.gate.gating import Gating
+from quorate.gate.request import Request
+from quorate.gate.twins import Twins, of_difference
+from quorate.gate.vms import few_vms
+from quorate.plan.load import profile_file
+from quorate.project.options import with_project
+from quorate.runs.rows import Row
+from quorate.site.check.compare import Difference, both_sides, compare, one_cluster
+from quorate.site.site import Site
+
+
+class Prepared(NamedTuple):
+    """A change before its tests."""
+
+    rows: list[Row]
+    gating: Gating | None
+    """None if no test can tell both sides apart."""
+    difference: Difference | None = None
+    """None for a change of the plan."""
+    fixes: Fixes | None = None
+
+
+def prepare(request: Request) -> Prepared:
+    """Check the change of `request`, make its twins, and let pytest collect.
+
+    Raises:
+        InputError: the request has a mistake.
+        Ended: pytest has found one.
+    """
+    if request.guests and not request.against:
+        raise InputError("--guest chooses the VMs of a new twin; add --against FILES")
+    change = request.change
+    is_of_plan = change.endswith((".yml", ".yaml")) or (
+        "=" in change and not os.path.lexists(change)
+    )
+    return _of_files(request) if request.against and not is_of_plan else _of_plan(request)
+
+
+def _of_files(request: Request) -> Prepared:
+    difference = compare(*both_sides([Path(request.change)], request.against))
+    fixes = Fixes.of(Path(request.change), difference.old.site)
+
+    def with_vms(vms: Sequence[str]) -> Prepared:
+        fixed = fixes.site if fixes else None
+        rows, twins = of_difference(difference, vms, request.reports, request.plan, fixed)
+        gating = Gating(request.selection, "", twins) if twins else None
+        return Prepared([*rows, *accepted_findings(difference)], gating, difference, fixes)
+
+    versions = [difference.old.site, difference.new.site]
+    return _with_few_vms(request, with_vms, versions, "", by_value=not fixes)
+
+
+def _of_plan(request: Request) -> Prepared:
+    if Path(request.change).is_dir() and not Path(request.change, "plan.yml").exists():
+        raise InputError(f"{request.change}: for the files of a cluster, add --against OLD")
+    change = load_change(request.change)  # its mistakes are told before pytest starts
+    files = one_cluster(request.against) if request.against else None
+
+    def with_vms(vms: Sequence[str]) -> Prepared:
+        twins = Twins.of([files], vms, request.reports, request.plan) if files else None
+        gating = Gating(request.selection, request.change, twins)
+        return Prepared(gating.plan_rows(gating.sides), gating)
+
+    if not files:
+        return with_vms(())
+    return _with_few_vms(request, with_vms, [Site(files)], str(change.plan), by_value=True)
+
+
+def _with_few_vms(
+    request: Request,
+    with_vms: Callable[[Sequence[str]], Prepared],
+    versions: list[Site],
+    change: str,
+    *,
+    by_value: bool,
+) -> Prepared:
+    """Prepare twins of few VMs. Only pytest can tell whether a test may need the others."""
+    if request.guests:
+        return with_vms(request.guests)
+    options = with_project(request.selection)
+    profiles = [*map(profile_file, options.values("profile"))]
+    texts = [one.read_text(errors="replace") for one in profiles if one.is_file()]
+    named = " ".join([change, *options.values("set"), *options.others, *texts])
+    vms, has_others = few_vms(versions, named, by_value=by_value)
+    found = with_vms(vms)
+    return with_vms(()) if has_others and found.gating and found.gating.may_use_any_vm else found

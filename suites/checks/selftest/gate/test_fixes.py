@@ -1,0 +1,109 @@
+"""The gate for a folder of `quorate check --fixes`. The lab is left out."""
+
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from lxml import html
+from quorate.errors import Exit
+from quorate.gate.fix_tests import STEPS, TESTS
+from quorate.gate.gating import Gating
+from quorate.runs import pytest_process
+from quorate.site.fixes import folder
+from quorate.site.fixes.catalogue import RECIPES
+
+from suites.checks.selftest.gate.company import company
+from suites.checks.selftest.gate.stand_in import INVALID, STUCK, judged, outage, request_in
+
+pytestmark = pytest.mark.programs
+pytest_plugins = ["pytester"]
+VMS = {"shop": 8, "mail": 4, "dns": 4}
+REFUSED = "fencing_is_tried_again_until_the_device_accepts_it"
+LATE = [judged(outage(90))]
+RISK = "- rule: {}\n  reason: the second switch comes in May\n  by: Ann\n"
+
+
+@pytest.fixture
+def gate(quorate, stand_in):
+    """Writes the fixes of a cluster, and returns a call of their gate."""
+    company(Path("cluster"), VMS, node_gib=32)
+    quorate("check", "cluster", "--fixes", "new", "--choose", "all")
+    return lambda *words: quorate("gate", "new", "--against", "cluster", *words)
+
+
+def stored():
+    return json.loads(Path("reports/latest/comparison.json").read_text())
+
+
+def test_each_fix_has_its_proof_and_the_page_has_the_whole_story(gate, stand_in, quorate):
+    left = json.loads(quorate("check", "new", "--json").out)["clusters"][0]["findings"]
+    Path("accepted-risks.yml").write_text(RISK.format(left[0]["rule"]))
+    stand_in.before = {REFUSED: LATE}
+    done = gate()
+    assert (done.code, "Unknown" in done.out) == (Exit.OK, False), done.out
+    assert f"fencing-gives-up: {REFUSED}[shop]: turned green" in done.out
+    assert stand_in.sides == ["changed", "unchanged"]
+    assert stand_in.runs[1][1][0] == STEPS
+    proofs = {one["rule"]: one for one in stored()["proofs"]}
+    assert {fix.rule for fix in folder.read(Path("new")).fixes} <= {*proofs}
+    assert "returns_at_once" in proofs["fenced-node-returns-early"]["test"]
+    assert proofs["fenced-node-returns-early"]["result"] == "passes, also without the fix"
+    page = " ".join(html.parse("reports/latest/comparison.html").getroot().text_content().split())
+    for words in ("1 test turned green", "Repeat a fencing until", "in May", "Ann", "Approved by"):
+        assert words in page
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "status", "words"),
+    [
+        ({REFUSED: LATE}, {REFUSED: LATE}, Exit.INVALID, "[fix:fencing-gives-up]"),
+        ({"written_steps": [STUCK]}, {}, Exit.FAILED, "[steps] the written steps fail"),
+        ({"written_steps": [INVALID]}, {}, Exit.INVALID, "[steps] the test of the written steps"),
+    ],
+)
+def test_a_fix_that_does_not_help_or_a_step_that_fails_is_no_pass(
+    gate, stand_in, before, after, status, words
+):
+    stand_in.before, stand_in.after = before, after
+    done = gate()
+    assert (done.code, words in done.out, "turned green" in done.out) == (status, True, False)
+
+
+def test_an_edit_by_hand_beside_the_fixes_is_a_part_as_ever(gate):
+    file = Path("new/crm.txt")
+    file.write_text(file.read_text().replace("192.0.2.201", "192.0.2.209"))
+    out = gate("--co").out
+    assert out.count("[part:") == 1
+    assert "[part:fence-east:ip]" in out
+
+
+def test_the_steps_for_the_twin_turn_its_files_into_those_of_the_new_twin(
+    gate, stand_in, monkeypatch, pytester
+):
+    seen = []
+
+    def with_steps(module, words, **options):
+        if fixes := request_in(words).fixes:
+            done = pytester.inline_run(*words, "--collect-only", "--assert=plain")
+            [first, *_] = done.getcall("pytest_collection_finish").session.items
+            seen.extend((first.nodeid, *folder.read(Path(fixes)).fixes))
+            subprocess.run([f"{fixes}/fixes/quorate-edit", "-h"], check=True, capture_output=True)
+        return stand_in(module, words, **options)
+
+    monkeypatch.setattr(pytest_process, "run_module", with_steps)
+    gate()
+    test, *fixes = seen
+    edits = [edit for fix in fixes for edit in fix.edits]
+    assert test == STEPS
+    assert {"property", "drbd", "file"} <= {edit.kind for edit in edits}
+    assert not [edit for edit in edits if "dns" in edit.owner or "dns" in edit.resources]
+
+
+@pytest.mark.usefixtures("stand_in")
+def test_each_row_of_the_table_names_fixes_and_a_test():
+    ids = [test.id for test in Gating([], "corosync.token_ms=2000", None).candidates()]
+    assert STEPS not in ids
+    assert {rule for rules in TESTS.values() for rule in rules.split()} <= {*RECIPES}
+    assert [pattern for pattern in TESTS if not any(re.search(pattern, one) for one in ids)] == []
