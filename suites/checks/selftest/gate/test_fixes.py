@@ -22,13 +22,13 @@ pytest_plugins = ["pytester"]
 VMS = {"shop": 8, "mail": 4, "dns": 4}
 REFUSED = "fencing_is_tried_again_until_the_device_accepts_it"
 LATE = [judged(outage(90))]
-RISK = "- rule: {}\n  reason: the second switch comes in May\n  by: Ann\n"
+RISK = "- rule: fence-device-shares-power\n  reason: switched sockets come in May\n  by: Ann\n"
 
 
 @pytest.fixture
 def gate(quorate, stand_in):
     """Writes the fixes of a cluster, and returns a call of their gate."""
-    company(Path("cluster"), VMS, node_gib=32)
+    company(Path("cluster"), VMS, *[("crm.txt", "fence_apc", "fence_ipmilan")] * 2, node_gib=32)
     quorate("check", "cluster", "--fixes", "new", "--choose", "all")
     return lambda *words: quorate("gate", "new", "--against", "cluster", *words)
 
@@ -37,9 +37,8 @@ def stored():
     return json.loads(Path("reports/latest/comparison.json").read_text())
 
 
-def test_each_fix_has_its_proof_and_the_page_has_the_whole_story(gate, stand_in, quorate):
-    left = json.loads(quorate("check", "new", "--json").out)["clusters"][0]["findings"]
-    Path("accepted-risks.yml").write_text(RISK.format(left[0]["rule"]))
+def test_each_fix_has_its_proof_and_the_page_has_the_whole_story(gate, stand_in):
+    Path("accepted-risks.yml").write_text(RISK)
     stand_in.before = {REFUSED: LATE}
     done = gate()
     assert (done.code, "Unknown" in done.out) == (Exit.OK, False), done.out
@@ -79,7 +78,7 @@ def test_an_edit_by_hand_beside_the_fixes_is_a_part_as_ever(gate):
     assert "[part:fence-east:ip]" in out
 
 
-def test_the_steps_for_the_twin_turn_its_files_into_those_of_the_new_twin(
+def test_pytest_finds_the_test_of_the_steps_and_their_folder_has_each_kind_of_edit(
     gate, stand_in, monkeypatch, pytester
 ):
     seen = []
@@ -98,7 +97,7 @@ def test_the_steps_for_the_twin_turn_its_files_into_those_of_the_new_twin(
     edits = [edit for fix in fixes for edit in fix.edits]
     assert test == STEPS
     assert {"property", "drbd", "file"} <= {edit.kind for edit in edits}
-    assert not [edit for edit in edits if "dns" in edit.owner or "dns" in edit.resources]
+    assert {node for edit in edits for node in edit.nodes} == {"east", "west"}
 
 
 @pytest.mark.usefixtures("stand_in")
