@@ -54,13 +54,14 @@ def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
     for name in own.keys() - made.plan["guests"].keys():
         why = f"{name} has your image, and is not in the new twin"
         raise InputError(f"{folder / PLAN}: {why}; add --guest {name}, or remove that file")
+    bare = ABOUT_PLAN + _yaml(made.plan)
     files = made.files | {
         OBJECTIVES: limits_text(made.objectives),
         "README": summary(made),
-        PLAN: ABOUT_PLAN + _yaml(merge(made.plan, {"guests": own})),
+        PLAN: ABOUT_PLAN + _yaml(merge(made.plan, {"guests": own})) if own else bare,
     }
     known = _known(folder)
-    known |= {_digest(text.encode()) for text in (*files.values(), ABOUT_PLAN + _yaml(made.plan))}
+    known |= {_digest(text.encode()) for text in (*files.values(), bare)}
     known |= {*_limits(made.objectives["kvm"])}
     if entries and _digest((ABOUT_PLAN + _yaml(before)).encode()) in known:
         known.add(_digest((folder / PLAN).read_bytes()))
