@@ -26,8 +26,9 @@ RISK = "- rule: fence-device-shares-power\n  reason: switched sockets come in Ma
 
 
 @pytest.fixture
-def gate(quorate, stand_in):
+def gate(quorate, request):
     """Writes the fixes of a cluster, and returns a call of their gate."""
+    request.getfixturevalue("stand_in")
     company(Path("cluster"), VMS, *[("crm.txt", "fence_apc", "fence_ipmilan")] * 2, node_gib=32)
     quorate("check", "cluster", "--fixes", "new", "--choose", "all")
     return lambda *words: quorate("gate", "new", "--against", "cluster", *words)

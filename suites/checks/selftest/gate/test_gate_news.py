@@ -48,11 +48,11 @@ def pair(folder, *sides):
         ([PLAIN], [LIMIT, PLAIN], Exit.INVALID, "limit newly met, in 1 of 2"),
         ([PLAIN] * 3, [LIMIT, PLAIN, LIMIT], Exit.FAILED, "limit newly met, in 2 of 3"),
         ([LIMIT] * 3, [PLAIN] * 3, Exit.OK, ""),
-        ([PLAIN, LIMIT], [LIMIT, LIMIT], Exit.OK, "no outage or phase differs"),
+        ([PLAIN, LIMIT], [LIMIT, LIMIT], Exit.OK, "reads, longest: 47.0 s before, 65.0 s after"),
         ([PLAIN], [LOGGED, LOGGED], Exit.FAILED, "new error in the log: cron: error #"),
         ([PLAIN], [LOGGED, judged(verdict=Verdict.INVALID)], Exit.FAILED, "new error in the log"),
-        ([PLAIN], [LOGGED, PLAIN], Exit.OK, "no outage or phase differs"),
-        ([LOGGED, PLAIN], [LOGGED], Exit.OK, "no outage or phase differs"),
+        ([PLAIN], [LOGGED, PLAIN], Exit.OK, ""),
+        ([LOGGED, PLAIN], [LOGGED], Exit.OK, ""),
         ([PLAIN], [SLOW], Exit.INVALID, "not compared: test_cut: clock rate 1 before, 0.4 after"),
         ([PLAIN, SLOW], [SLOW], Exit.OK, "partly compared: test_cut: clock rate 1 and 0.4 before"),
     ],
@@ -61,7 +61,9 @@ def test_the_status_of_a_comparison(quorate, tmp_path, before, after, status, wo
     runs = pair(tmp_path, before, after)
     done = quorate("compare", *runs, "--json")
     assert (done.code, len(json.loads(done.out)["outcomes"])) == (status, 1)
-    assert next(conclusions(compare([runs]))).startswith(words)
+    first = next(conclusions(compare([runs])), "")
+    assert first.startswith(words)
+    assert words or "new" not in first
 
 
 def test_no_pair_has_two_rates(tmp_path):

@@ -27,7 +27,7 @@ OF_OPERATIONS = "interval timeout start-delay on-fail interval-origin enabled ro
 
 def known_settings():
     for one in of_plan(load().model_dump(mode="json")):
-        is_repeated = re.search(r"shop|bravo|arbiter|\.kvm", one.name)
+        is_repeated = re.search(r"shop|bravo|arbiter", one.name)
         if not (re.match(NO_SETTING, one.name) or is_blind(one) or is_repeated):
             yield one
     yield from (Setting("drbd", "", name) for name in dialects.OF_9.section)
