@@ -69,8 +69,9 @@ def punch_list(entries: Iterable[Entry]) -> list[tuple[Item, list[Entry]]]:
     """Return one row for each cause of a broken promise, with its tests; the failures first."""
     rows: dict[tuple[str, ...], tuple[Item, list[Entry]]] = {}
     for entry in entries:
-        for key, item in {item.key: item for item in reversed([*_items(entry)])}.items():
-            rows.setdefault(key, (item, []))[1].append(entry)
+        for item in _items(entry):
+            if entry not in (tests := rows.setdefault(item.key, (item, []))[1])[-1:]:
+                tests.append(entry)
     return sorted(rows.values(), key=lambda row: WORST.index(row[0].verdict))
 
 
