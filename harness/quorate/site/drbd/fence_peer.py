@@ -1,5 +1,7 @@
 """The lab's wrapper of DRBD's fence-peer handler, for the nodes of any cluster."""
 
+from functools import cache
+
 from jinja2 import Environment, StrictUndefined
 
 from quorate.paths import FIXTURES
@@ -7,6 +9,7 @@ from quorate.paths import FIXTURES
 TEMPLATE = FIXTURES / "stack" / "templates" / "fence-peer.sh.j2"
 
 
+@cache
 def wrapper(timeout_s: int) -> str:
     """Return the script. A promotion waits for it for at most `timeout_s`."""
     template = Environment(undefined=StrictUndefined).from_string(TEMPLATE.read_text("utf-8"))

@@ -8,12 +8,14 @@ from pathlib import Path
 
 import pytest
 from lxml import html
+from quorate.site.collect.collect import save_visits
 from quorate.site.fixes import folder
 from quorate.site.read.files import find
 from quorate.site.site import Site
 
 from suites.checks.selftest.fixes.node import Node
 from suites.checks.selftest.manual import assert_is_excerpt, sample
+from suites.checks.selftest.site.collected import visits
 from suites.checks.selftest.site.example import edited, found
 
 pytestmark = pytest.mark.programs
@@ -125,3 +127,18 @@ def test_it_overwrites_only_what_it_has_written(cluster, quorate):
     Path("new/crm.txt").write_text("property mine=1\n")
     quorate("check", "cluster", "--fixes", "new").refuses("edits of yours")
     assert Path("new/crm.txt").read_text() == "property mine=1\n"
+
+
+def test_collected_files_are_fixed_as_collect_would_show_them_afterwards(tmp_path, quorate):
+    mistakes = (
+        "*/etc/drbd.d/*.res | ko-count 3; | ko-count 9;",
+        "*/running/drbdsetup-show.out | ko-count | #",
+        "bravo/systemctl_show.txt | -900 | 0",
+        "bravo/handlers/fence-peer | , revision | , revision 4.\\n#",
+    )
+    save_visits(visits(*mistakes), tmp_path / "cluster")
+    done = quorate("check", tmp_path / "cluster", "--fixes", tmp_path / "new", "--fail-on=warning")
+    fixes = {one.rule: one for one in folder.read(tmp_path / "new").fixes}
+    assert fixes.keys() >= {"slow-peer-holds-writes", "corosync-killable", "wrapper-outdated"}
+    assert {edit.nodes for edit in fixes["wrapper-outdated"].edits} == {("bravo",)}
+    assert (done.code, found(tmp_path / "new")) == (0, set()), done.out
