@@ -6,7 +6,7 @@ import hashlib
 from dataclasses import dataclass, replace
 
 IN_CIB = ("property", "default", "attribute", "utilization", "param", "meta", "op", "constraint")
-ON_NODES = ("file", "kernel", "service", "drbd", "corosync", "variable")
+ON_NODES = ("file", "kernel", "service", "drbd", "corosync", "variable", "vm")
 
 
 class Stop(Exception):
@@ -29,6 +29,7 @@ class Edit:
     | service | | a unit | `enabled` or `disabled` |
     | drbd, corosync | a section | an option | |
     | variable | a file | a variable | |
+    | vm | a file | `TAG[WORD]/ATTRIBUTE`, of each such tag that has the word | |
     """
 
     kind: str

@@ -24,6 +24,8 @@ def values(texts: Texts, edit: Edit) -> set[str]:
         return {value for found in each for value in [one.value for one in found] or [""]}
     if edit.kind == "corosync":
         return {one.value for one in _keys(texts, edit)[1]} or {""}
+    if edit.kind == "vm":
+        return {found["value"] or "" for _, found in _attributes(texts, edit)}
     lines = [found for text in texts.values() for found in _variables(text, edit)]
     return {lines[-1]["value"].strip("\"'") if lines else ""}
 
@@ -34,8 +36,8 @@ def written(texts: Texts, edit: Edit) -> Texts:
     Raises:
         Stop: the files have no place for it.
     """
-    change = {"drbd": _of_drbd, "corosync": _of_corosync, "variable": _of_variable}[edit.kind]
-    return braces.changed(texts, change(texts, edit))
+    kinds = {"drbd": _of_drbd, "corosync": _of_corosync, "variable": _of_variable, "vm": _of_vm}
+    return braces.changed(texts, kinds[edit.kind](texts, edit))
 
 
 class _Drbd:
@@ -118,3 +120,26 @@ def _of_variable(texts: Texts, edit: Edit) -> list[Change]:
         return [(file, *lines[-1].span("value"), value)]
     newline = "" if text.endswith("\n") else "\n"
     return [(file, len(text), len(text), f"{newline}{edit.name}={value}\n")]
+
+
+def _attributes(texts: Texts, edit: Edit) -> list[tuple[str, re.Match[str]]]:
+    """Return each tag that `edit` is for, with the groups `pair` and `value` if it has them."""
+    tag, word, name = map(re.escape, re.split(r"\[|\]/", edit.name))
+    pair = rf"""(?P<pair>\s+{name}=(?P<quote>['"])(?P<value>.*?)(?P=quote))"""
+    pattern = rf"(?s)<!--.*?-->|<{tag}(?=\s)(?=[^<>]*\b{word}\b)(?:[^<>]*?{pair}|)"
+    tags = ((file, one) for file, text in texts.items() for one in re.finditer(pattern, text))
+    found = [(file, one) for file, one in tags if not one[0].startswith("<!--")]
+    if not found:
+        raise Stop(f"{edit.owner} has no such tag")
+    return found
+
+
+def _of_vm(texts: Texts, edit: Edit) -> list[Change]:
+    changes = []
+    for file, tag in _attributes(texts, edit):
+        if not tag["pair"]:
+            new = f" {edit.name.rpartition('/')[2]}='{edit.new}'"
+            changes += [(file, tag.end(), tag.end(), new)] if edit.new else []
+        else:
+            changes.append((file, *tag.span("value" if edit.new else "pair"), edit.new))
+    return changes

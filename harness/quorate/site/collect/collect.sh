@@ -100,7 +100,7 @@ done
 output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \
     --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec,DropInPaths
 # A drop-in may hold a password, so only the lines about the cluster leave the node.
-known='^\s*(\[Service]|(OOMScoreAdjust|CPUWeight|TimeoutStartSec)=|-?kernel.sched_rr_timeslice_ms|w\S*\s+/sys/kernel/mm/)'
+known='^\s*(\[Service]|(OOMScoreAdjust|CPUWeight|TimeoutSt(art|op)Sec)=|-?kernel.sched_rr_timeslice_ms|w\S*\s+/sys/kernel/mm/)'
 delay="^\s*ExecStartPre=(\S*sleep [0-9]+|/bin/sh -c 'until [^;]*/proc/uptime[^;]*; do sleep 1; done')$"
 for file in /etc/systemd/system/corosync.service.d/*.conf /etc/systemd/system/pacemaker.service.d/*.conf \
     /etc/sysctl.conf /etc/sysctl.d/*.conf /etc/tmpfiles.d/*.conf; do

@@ -52,7 +52,7 @@ class Copy:
         """
         if edit.kind in IN_CIB:
             self._in_cib(edit)
-        elif edit.kind in ("drbd", "corosync", "variable"):
+        elif edit.kind in ("drbd", "corosync", "variable", "vm"):
             self._in_texts(edit)
         for node in edit.nodes if edit.kind in ("file", "kernel", "service") else ():
             self._on_node(edit, node)
@@ -106,7 +106,7 @@ class Copy:
         elif edit.kind == "corosync":
             groups = [[one.name] for one in self._editable("corosync")]
         else:
-            ending = PurePosixPath(edit.owner).name
+            ending = re.escape(PurePosixPath(edit.owner).name)
             groups = [[name] for node in edit.nodes for name in self._of_node(node, ending)]
         for names in groups:
             own = {name: self._text(name) for name in names}
@@ -138,7 +138,7 @@ class Copy:
                     )
             for unit in re.findall(r"(\w+)\.service\.d/", edit.name):
                 for line in edit.new.splitlines()[1:]:
-                    self._show(node, unit, line)
+                    self._show(node, unit, line.replace("StopSec=", "StopUSec="))
 
     def _show(self, node: str, unit: str, line: str) -> None:
         """Put a `NAME=VALUE` of `unit` into the output of `systemctl show`, if that has NAME."""

@@ -1,10 +1,12 @@
 """Fixes of a node's own settings: systemd's drop-ins, the kernel, services and LVM."""
 
 from collections.abc import Iterator
+from math import ceil
 
 from quorate.site import node_settings
 from quorate.site.fixes.fix import Edit, Edits, recipe
-from quorate.site.fixes.settings import name
+from quorate.site.fixes.settings import name, option
+from quorate.site.read.source import Place
 from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
 
@@ -68,6 +70,17 @@ def keep_used_pages(site: Site, hit: Hit) -> Edits:
     yield from (
         Edit("kernel", "", path, "", new, _nodes(site, hit)) for path, new in MEMORY.items()
     )
+
+
+@recipe("stop-outlasts-node")
+def wait_for_stop(site: Site, _: Hit) -> Edits:
+    """Let a node that shuts down wait until its VMs have stopped."""
+    wait_s = ceil(max(1200, *(2 * guest.timeout_s("stop") for guest in site.guests)))
+    if site.options["shutdown-escalation"].seconds(1200) < wait_s:
+        yield from option(site, "shutdown-escalation", f"{wait_s}s")
+    on_each_node = Hit(Place(site.files.name), "")
+    text = f"[Service]\nTimeoutStopSec={wait_s + 600}s\n"
+    yield from _file(site, on_each_node, DROP_IN.format("pacemaker", "stop"), text)
 
 
 @recipe("service-competes")

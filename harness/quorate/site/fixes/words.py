@@ -14,7 +14,7 @@ from quorate.text import named
 MOST = 8
 """Edits that an advice spells out."""
 AFTERWARDS = {
-    "drbd": "When all have it, type `drbdadm adjust all` on one node after the other.",
+    "drbd": "When all have it, type `drbdadm adjust all` on each one that is not in standby.",
     "corosync": "When all have it, type `corosync-cfgtool -R` on one node.",
 }
 
@@ -61,6 +61,9 @@ def _phrase(site: Site, edit: Edit) -> str:
         return f"install the output of `{edit.hint}` as {edit.name} with mode 755"
     if edit.kind == "file":
         return f"write {listed([f'`{line}`' for line in edit.new.splitlines()])} into {edit.name}"
+    if edit.kind == "vm":
+        tag, _, name = re.split(r"\[|\]/", edit.name)
+        return f"write `{name}='{edit.new}'` in <{tag}> of {edit.owner}"
     text = edit.new or edit.old
     quoted = f'"{text}"' if " " in text or "/" in text else text
     line, where = {

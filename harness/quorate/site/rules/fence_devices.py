@@ -90,7 +90,7 @@ def fence_device_shares_power(site: Site) -> Hits:
     until the administrator confirms it.
 
     Add a switched socket or SBD as a later level: `pcs stonith level add 1 NODE CONTROLLER` and
-    `pcs stonith level add 2 NODE SWITCH`. crmsh takes one line for all nodes: `fencing_topology
+    `pcs stonith level add 2 NODE SWITCH`. In crmsh, one line has all nodes: `fencing_topology
     LEVELS`.
     """
     found = [
@@ -194,7 +194,7 @@ def fence_cuts_one_supply(site: Site) -> Hits:
 
     With two power supplies the node goes on running, while its resources start elsewhere.
 
-    Put both devices in one level: `pcs stonith level add 1 NODE DEVICES`. crmsh takes one line for
+    Put both devices in one level: `pcs stonith level add 1 NODE DEVICES`. In crmsh, one line has
     all nodes: `fencing_topology LEVELS`.
     """
     found = {}

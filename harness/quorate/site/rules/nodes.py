@@ -11,6 +11,7 @@ from quorate.site.remedy import Code
 from quorate.site.rules.rule import Hits, Severity, rule, shared
 from quorate.site.site import Site
 from quorate.site.takeover import start_requirements
+from quorate.survival.durations import seconds_in
 
 
 @rule("error")
@@ -131,6 +132,9 @@ def stop_outlasts_node(site: Site) -> Hits:
     `TimeoutStopSec=70min` with `systemctl edit pacemaker`.
     """
     stated = [unit["TimeoutStopUSec"].seconds(INFINITY) for _, unit in units(site, "pacemaker")]
+    files = (one for one in site.files.of("setting") if "pacemaker.service.d/" in one.name)
+    lines = (line for file in files for _, line in file.matches(r"TimeoutStopSec *=(.+)"))
+    stated = stated or [seconds_in(line[1].strip(), INFINITY) for line in lines]
     limit_s = min(site.options["shutdown-escalation"].seconds() or 1200, *(stated or [1800]))
     for guest in site.guests:
         if (stop_s := guest.timeout_s("stop")) >= limit_s:

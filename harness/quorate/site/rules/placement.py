@@ -112,7 +112,7 @@ def utilization_ignored(site: Site) -> Hits:
     First give each node every attribute that a resource needs, or that resource stops. For VMs:
     `crm_attribute --node NODE --utilization -n hv_memory -v MIB`, `crm_attribute --node NODE
     --utilization -n host_memory -v MIB` and `crm_attribute --node NODE --utilization -n cpu -v
-    VCPUS`, with the virtual CPUs of all VMs together. Last, type `crm_attribute -n
+    1000`, since VMs share the CPUs of a node. Last, type `crm_attribute -n
     placement-strategy -v utilization`. A VM that does not fit then moves or stops.
     """
     option = site.options["placement-strategy"]

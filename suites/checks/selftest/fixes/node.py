@@ -22,6 +22,7 @@ HEAD |= dict.fromkeys(("admin_epoch", "epoch", "num_updates"), "1")
 PLACES = {
     "drbd.res": "etc/drbd.d/all.res",
     "corosync.conf": "etc/corosync/corosync.conf",
+    "mail.xml": "etc/guests/mail.xml",
     "sbd": "etc/default/sbd",
     "lvm.conf": "etc/lvm/lvm.conf",
 }

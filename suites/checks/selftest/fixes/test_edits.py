@@ -44,6 +44,12 @@ FILES = {
         Edit("corosync", "totem", "token", "", "3000"),
         "totem {\n    version: 2\n    interface {\n        token: 1\n    }\n    token: 3000\n}\n",
     ),
+    "a VM": (
+        "<!-- <backend type='emulator'/> --><backend model='random'/><backend type='emulator'/>",
+        Edit("vm", "/a.xml", "backend[emulator]/keep", "", "yes"),
+        "<!-- <backend type='emulator'/> --><backend model='random'/>"
+        "<backend keep='yes' type='emulator'/>",
+    ),
     "a variable": (
         '#SBD_OPTS="-n x"\nSBD_OPTS="-v -n a" # mine\n',
         Edit("variable", "/etc/default/sbd", "SBD_OPTS", "-v -n a", "-v -n b"),
