@@ -101,9 +101,9 @@ output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests 
     --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec,DropInPaths
 # A drop-in may hold a password, so only the lines about the cluster leave the node.
 known='^\s*(\[Service]|(OOMScoreAdjust|CPUWeight|TimeoutSt(art|op)Sec)=|-?kernel.sched_rr_timeslice_ms|w\S*\s+/sys/kernel/mm/)'
-delay="^\s*ExecStartPre=(\S*sleep [0-9]+|/bin/sh -c 'until [^;]*/proc/uptime[^;]*; do sleep 1; done')$"
+delay="^\s*ExecStartPre=(\S*sleep [0-9]+|\S*udevadm wait \S+ /dev/kvm|/bin/sh -c 'until [^;]*/proc/uptime[^;]*; do sleep 1; done')$"
 for file in /etc/systemd/system/corosync.service.d/*.conf /etc/systemd/system/pacemaker.service.d/*.conf \
-    /etc/sysctl.conf /etc/sysctl.d/*.conf /etc/tmpfiles.d/*.conf; do
+    /etc/systemd/system/libvirtd.service.d/*.conf /etc/sysctl.conf /etc/sysctl.d/*.conf /etc/tmpfiles.d/*.conf; do
     grep -qsE -e "$known" -e "$delay" "$file" &&
         output "${file#/}" sed -E -e "\#$known#b" -e "\#$delay#b" -e 's/.*//' "$file"
 done

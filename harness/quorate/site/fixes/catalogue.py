@@ -22,7 +22,16 @@ from quorate.site.rules.rule import Hit, Rule
 from quorate.site.secrets import MASK, masked
 from quorate.site.site import Site
 
-MODULES = (of_constraints, of_drbd, of_fencing, of_handlers, of_membership, of_nodes, of_options, of_resources)
+MODULES = (
+    of_constraints,
+    of_drbd,
+    of_fencing,
+    of_handlers,
+    of_membership,
+    of_nodes,
+    of_options,
+    of_resources,
+)
 RECIPES = {
     rule: one
     for module in MODULES

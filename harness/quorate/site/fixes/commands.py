@@ -62,8 +62,8 @@ def command(edit: Edit, tool: Tool = "pacemaker") -> list[str]:
 
 
 def _value(edit: Edit, tool: Tool) -> list[str]:
-    own = {"pcs": IN_PCS, "crmsh": IN_CRMSH if edit.new else {}}.get(tool, {})
-    if not (form := re.fullmatch(r"[\w.:]*", edit.new) and own.get(edit.kind)):
+    own = {"pcs": IN_PCS, "crmsh": IN_CRMSH}.get(tool, {})
+    if not (form := re.fullmatch(r"[\w.:]+", edit.new) and own.get(edit.kind)):
         ending = "-v {new}" if edit.new else "" if "{flag}" in OF_VALUES[edit.kind] else "--delete"
         form = f"{OF_VALUES[edit.kind]} {ending}"
     return [word.format(flag="-p" if edit.new else "-d", **vars(edit)) for word in form.split()]

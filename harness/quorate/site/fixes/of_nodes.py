@@ -11,6 +11,8 @@ from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
 
 DROP_IN = "/etc/systemd/system/{}.service.d/quorate-{}.conf"
+AFTER_KVM = "[Service]\nExecStartPre=-/usr/bin/udevadm wait --timeout=60 /dev/kvm\n"
+"""With weights, udev gets less CPU at a boot, and libvirtd can start before /dev/kvm is there."""
 MEMORY = {
     "/sys/kernel/mm/lru_gen/enabled": "1",
     "/sys/kernel/mm/lru_gen/min_ttl_ms": "1000",
@@ -48,7 +50,9 @@ def oom_score(site: Site, hit: Hit) -> Edits:
 @recipe("cpu-weight-missing")
 def cpu_weight(site: Site, hit: Hit) -> Edits:
     """Give Pacemaker a CPU share of its own."""
-    return _file(site, hit, DROP_IN.format("pacemaker", "cpu"), "[Service]\nCPUWeight=100\n")
+    yield from _file(site, hit, DROP_IN.format("pacemaker", "cpu"), "[Service]\nCPUWeight=100\n")
+    if site.cib.of_type("VirtualDomain"):
+        yield from _file(site, hit, DROP_IN.format("libvirtd", "after-kvm"), AFTER_KVM)
 
 
 @recipe("corosync-holds-cpu")

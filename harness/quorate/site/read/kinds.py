@@ -10,7 +10,8 @@ BY_NAME = {
     "units": r"systemctl_show[^/]*",
     "meminfo": r"proc/meminfo",
     "kernel": r"min_ttl_ms|sched_rr_timeslice_ms",
-    "setting": r"((corosync|pacemaker)\.service|tmpfiles|sysctl)\.d/[^/]+\.conf|etc/sysctl\.conf",
+    "setting": r"((corosync|pacemaker|libvirtd)\.service|tmpfiles|sysctl)\.d/[^/]+\.conf"
+    r"|etc/sysctl\.conf",
     "missing": r"missing-handlers\.txt",
     "unreadable": r"unreadable\.txt",
     "ignore": r"\.quorate-ignore",

@@ -133,6 +133,8 @@ def meaning(root):
         own = {key: text for key, text in one.items() if key not in ("id", FROM_FILE)}
         if own.get("interval") == "0s":
             own["interval"] = "0"
+        if own.get("rsc-role") == "Started":  # pcs writes the default
+            del own["rsc-role"]
         if own and one.tag != "node":
             owners = one.xpath("ancestor::node/@uname|ancestor::*[@class or primitive]/@id")
             found.add((*owners, one.getparent().tag, one.tag, *sorted(own.items())))

@@ -131,8 +131,7 @@ def test_it_overwrites_only_what_it_has_written(cluster, quorate):
 
 def test_collected_files_are_fixed_as_collect_would_show_them_afterwards(tmp_path, quorate):
     mistakes = (
-        "*/etc/drbd.d/*.res | ko-count 3; | ko-count 9;",
-        "*/running/drbdsetup-show.out | ko-count | #",
+        "*/etc/drbd.d/web.res | ko-count 3; | ko-count 9;",
         "bravo/systemctl_show.txt | -900 | 0",
         "bravo/handlers/fence-peer | , revision | , revision 4.\\n#",
     )

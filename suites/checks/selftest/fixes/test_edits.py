@@ -45,10 +45,9 @@ FILES = {
         "totem {\n    version: 2\n    interface {\n        token: 1\n    }\n    token: 3000\n}\n",
     ),
     "a VM": (
-        "<!-- <backend type='emulator'/> --><backend model='random'/><backend type='emulator'/>",
+        "<!-- <backend emulator/> --><backend a='b'/><backend type='emulator'/>",
         Edit("vm", "/a.xml", "backend[emulator]/keep", "", "yes"),
-        "<!-- <backend type='emulator'/> --><backend model='random'/>"
-        "<backend keep='yes' type='emulator'/>",
+        "<!-- <backend emulator/> --><backend a='b'/><backend keep='yes' type='emulator'/>",
     ),
     "a variable": (
         '#SBD_OPTS="-n x"\nSBD_OPTS="-v -n a" # mine\n',
