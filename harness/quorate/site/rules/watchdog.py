@@ -5,7 +5,7 @@ from math import ceil
 
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.pacemaker import sbd
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.rule import Hit, Hits, rule
 from quorate.site.site import Site
 from quorate.survival.sbd_name import wrong_sbd_name
 
@@ -145,4 +145,7 @@ def sbd_outlasts_fencing(site: Site) -> Hits:
     for one, (place, wait_s) in product(fencing.devices(site), waits or guessed):
         if "sbd" in one.type and wait_s >= (limit_s := fencing.timeout_s(site, one)):
             names = {"SECONDS": str(ceil(1.2 * wait_s)), "DISK": None if waits else ""}
-            yield place, f"{one.id} waits {wait_s:g} s (timeout {limit_s:g} s)", names
+            text = f"{one.id} waits {wait_s:g} s (timeout {limit_s:g} s)"
+            yield Hit(
+                place, text, names, unless="" if waits else "unless the disk has another msgwait"
+            )
