@@ -55,7 +55,7 @@ def _progress(config: pytest.Config) -> Progress:
     reports = home(config) / "reports"
     if (night := night_of(reports)) is None or night.proves:
         return None
-    since = night.began if config.getoption("quorate_chosen", None) else None  # they have an order
+    since = night.began if request_of(config).chosen else None  # they have an order
     last = {test: began.timestamp() for test, began in last_judged(reports, since).items()}
     return night.began.timestamp(), last
 

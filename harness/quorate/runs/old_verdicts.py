@@ -1,10 +1,10 @@
 """Verdicts that earlier releases stored. Their reasons are sentences, which stay as they were."""
 
-import json
 import re
 from collections.abc import Iterable
 
 from pydantic import Field, TypeAdapter
+from pydantic_core import from_json, to_json
 
 from quorate.judge.judgement import (
     WORST,
@@ -103,13 +103,13 @@ def read_judgement(content: bytes) -> Judgement:
         ValidationError: it is damaged.
     """
     try:
-        keys = json.loads(content)
+        keys = from_json(content)
     except (ValueError, RecursionError):
         keys = None
     if isinstance(keys, dict) and "doubts" in keys:
         keys.pop("unfit", None)  # it only repeats them
-        gaps = _GAPS.validate_json(json.dumps(keys.pop("gaps", [])))
-        return _with_gaps(Judgement.model_validate_json(json.dumps(keys)), gaps)
+        gaps = _GAPS.validate_json(to_json(keys.pop("gaps", [])))
+        return _with_gaps(Judgement.model_validate_json(to_json(keys)), gaps)
     if isinstance(keys, dict) and "unfit" in keys:
         old = _Third.model_validate_json(content)
         return _with_gaps(_of_third(old), (_Gap(finding=one) for one in _findings(old.gaps)))

@@ -9,7 +9,8 @@ from lxml import html
 from quorate.cli import exploring, night_commands, night_steps
 from quorate.errors import Exit
 from quorate.explore.store import Result
-from quorate.night import running
+from quorate.night import history, running
+from quorate.night.stored import read_run
 from quorate.project.launch import PLUGINS
 from quorate.runs.pytest_process import NO_TESTS, Ended, run_module, selects_none
 from quorate.runs.request import RunRequest
@@ -191,3 +192,19 @@ def test_the_given_time_is_the_next_one_on_the_clock(hours, ahead):
     now = datetime(2026, 1, 10, tzinfo=UTC).astimezone()
     end_s = night_commands.next_time(now + timedelta(hours=hours), now)
     assert end_s - now.timestamp() == 3600 * ahead
+
+
+def test_the_pytest_of_a_night_reads_no_earlier_night(quorate, here, monkeypatch):
+    quorate(*OWN, "-k", "[b]")
+    earlier, read, run_here = (here / "latest").resolve(), [], running.run_module
+
+    def watched(*call, **options):
+        with monkeypatch.context() as patch:
+            patch.setattr(history, "read_run", lambda run: read.append(run) or read_run(run))
+            read.append("pytest")
+            return run_here(*call, **options)
+
+    monkeypatch.setattr(running, "run_module", watched)
+    assert quorate(*OWN, "-k", "[b]").code == Exit.OK
+    assert "pytest" in read
+    assert earlier not in read
