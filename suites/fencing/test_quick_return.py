@@ -10,6 +10,7 @@ BOOT_AT_ONCE = "rm /etc/quorate-booted && sync"
 """A node of the lab waits for `boot_delay_s` only if it has this file."""
 
 
+@pytest.mark.concerns("fencing.return")
 @pytest.mark.needs("outside fencing")  # SBD_DELAY_START prevents a quick return
 def test_guest_serves_again_when_its_fenced_node_returns_at_once(
     cluster, guest, probe, bystander, clients, inject, objectives

@@ -9,6 +9,7 @@ from quorate.gate.settings import (
     OF_A_VM,
     Changed,
     Setting,
+    Table,
     differing,
     differing_files,
     names_in,
@@ -16,13 +17,14 @@ from quorate.gate.settings import (
 )
 from quorate.gate.topics import INSIDE, MOVE, Use, use_of
 from quorate.plan.plan import Plan
-from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES
+from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES, WRAPPER
+from quorate.programs.quorate_edit.edit import digest
 from quorate.site.site import Site
 from quorate.site.twin.make import read_back
 from quorate.text import named
 
 NO_SETTING = (
-    r"twin\.(?!disks|versions|sbd_|others_mib)"
+    r"twin\.(?!disks|versions|sbd_|others_mib|start_delay|time_slice)"
     r"|timings\.\w+\.(\w*patience_s|calculation_ms|\w+_period_ms)|guests\.\S+\.image_mib"
 )
 """Keys of a plan that describe a cluster or a run."""
@@ -125,6 +127,7 @@ def changed_settings(sides: Sides) -> Changed:
     if sides.unchanged.twin.digest != sides.changed.twin.digest:
         skipped += f"|{FROM_FILES}"
         found |= differing_files(*map(_files, plans))
+        found |= differing(*map(_wrapper, plans))
     is_real = (key for key in found if not (key.area == "plan" and re.match(skipped, key.name)))
     return {key: found[key] for key in is_real}
 
@@ -132,6 +135,11 @@ def changed_settings(sides: Sides) -> Changed:
 def _files(plan: Plan) -> Site:
     names = (CIB, COROSYNC, DRBD) if plan.twin else ()
     return read_back({name: plan.twin.text(name) for name in names})
+
+
+def _wrapper(plan: Plan) -> Table:
+    text = plan.twin.text(WRAPPER) if plan.twin.wrapper_on else ""
+    return {Setting("drbd", "", f"wrapper {WRAPPER}"): [digest(text)]} if text else {}
 
 
 def acts(sides: Sides) -> Iterator[str]:

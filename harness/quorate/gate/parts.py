@@ -22,7 +22,9 @@ from quorate.gate.settings import (
 from quorate.gate.topics import Use, use_of
 from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
+from quorate.plan.twin import WRAPPER
 from quorate.runs.rows import Row, Standing, row_name
+from quorate.site import node_settings
 from quorate.site.check.check import secrets_of
 from quorate.site.node_settings import units
 from quorate.site.read.source import Source
@@ -47,7 +49,9 @@ TRANSLATED = r"constraint .*|stonith (delay|pcmk_host_list|fencing level)|replic
 """A twin has them in other words."""
 UNITS = ("corosync", "pacemaker", "drbd", "libvirt-guests")
 """Those that `quorate collect` reads."""
-OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "wrapper")
+BESIDE_A_SETTING = r"\[Service\]|TimeoutStartSec|w \S+/(lru_gen|transparent_hugepage)/enabled"
+"""What belongs to the start delay and to min_ttl_ms."""
+OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "setting")
 """The kinds of files that a twin has at most a few settings of."""
 
 
@@ -77,6 +81,7 @@ def of_sites(old: Site, new: Site, twins: Sides | None) -> Iterator[Row]:
         *_settings(old, new, kept, plan),
         *definitions.edits(old, new, plan),
         *_protections(old, new, plan if kept else None),
+        *_of_nodes(old, new, plan if kept else None),
         *_files(old, new),
         *_moves(old, new, plan),
     ]
@@ -178,10 +183,24 @@ def _protections(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
     in_twin |= {(unit, "OOMScoreAdjust"): score for unit in ("corosync", "pacemaker")}
     for unit, key in product(UNITS, ("CPUWeight", "OOMScoreAdjust")):
         was, now = ({own[key].number for _, own in units(one, unit)} for one in (old, new))
-        if was != now:
+        if was != now and ((was and now) or (was | now) - {0}):
             then, after = ([*map(str, sorted(own - {0}))] for own in (was, now))
             is_kept = plan and now == {in_twin.get((unit, key))}
             yield Edit([unit, key], f"{key} of {unit}", then, after, "" if is_kept else LACKS)
+
+
+def _of_nodes(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
+    """Yield the other settings that a twin takes from the nodes, and DRBD's handler."""
+    was, now = map(node_settings.settings_of, (old, new))
+    told = {edit.name[1] for edit in _protections(old, new, plan)}
+    for name in (name for name in now if was[name] != now[name] and name not in told):
+        values = [str(was[name])], [str(now[name])]
+        yield Edit(["nodes", name], f"{name} of the nodes", *values, "" if plan else LACKS)
+    before, after = ({one.text.strip() for one in site.files.of("wrapper")} for site in (old, new))
+    if before != after:
+        is_kept = plan and plan.twin.wrapper_on and after == {plan.twin.text(WRAPPER).strip()}
+        how = "changed" if before and after else "added" if after else "removed"
+        yield Edit([WRAPPER], f"the wrapper {WRAPPER} is {how}", [], [], "" if is_kept else LACKS)
 
 
 def _files(old: Site, new: Site) -> Iterator[Edit]:
@@ -189,7 +208,8 @@ def _files(old: Site, new: Site) -> Iterator[Edit]:
     was, now = _lines(old), _lines(new)
     for name in sorted(was | now):
         then, after = was.get(name, {}), now.get(name, {})
-        if {*map(tuple, then.values())} != {*map(tuple, after.values())}:
+        has_lines = any((*then.values(), *after.values()))
+        if has_lines and {*map(tuple, then.values())} != {*map(tuple, after.values())}:
             after = {node: [] for node in then if after.keys() <= then.keys()} | after
             for where, *sides in [*on_nodes(then, after)] or [("", [], [])]:
                 gone, came = ([_safe_line(one) for one in own if one[0] != "#"] for own in sides)
@@ -221,7 +241,10 @@ def _safe_line(line: str) -> str:
 
 
 def _other_settings(source: Source) -> str:
-    """Return a file without its comments, and without what `_protections` compares."""
+    """Return a file without its comments, and without the settings that have their own rows."""
+    if source.kind == "setting":
+        known = "|".join([*(one.line for one in node_settings.SETTINGS.values()), BESIDE_A_SETTING])
+        return re.sub(rf"(?m)^\s*(?:{known}|#).*", "", source.text)
     blocks = re.split(r"\n\s*\n", source.text)
     for place, block in enumerate(blocks):
         if source.kind == "units" and re.search(rf"(?m)^Id=({'|'.join(UNITS)})\.service", block):

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -107,3 +108,15 @@ def test_each_row_of_the_table_names_fixes_and_a_test():
     assert STEPS not in ids
     assert {rule for rules in TESTS.values() for rule in rules.split()} <= {*RECIPES}
     assert [pattern for pattern in TESTS if not any(re.search(pattern, one) for one in ids)] == []
+
+
+@pytest.mark.parametrize(("more", "unknown"), [("", 0), ("ExecStartPost=/bin/true\n", 1)])
+def test_fixes_that_were_made_by_hand_are_known_parts_too(gate, more, unknown):
+    shutil.rmtree("new/fixes")
+    [drop_in, *_] = Path("new").rglob("*start-delay.conf")
+    drop_in.write_text(drop_in.read_text() + more)
+    out = gate("--co").out
+    assert "fencing.return: twin.start_delay_s" in out
+    assert "fencing-gives-up: the check no longer finds it" in out
+    unknown_files = re.findall(r"\[part:\S*(?:\.conf|fence-peer|nodes:\S+)\]", out)
+    assert (len(unknown_files), "grep" in out) == (unknown, False)
