@@ -73,7 +73,7 @@ def test_the_survivor_is_promoted_only_if_its_handler_works(two, program, utils,
     with_primary = colocation("web", "drbd-clone", more='with-rsc-role="Promoted"')
     two.start(DRBD + primitive("web"), with_primary, of_nodes=scores, dc_version="3.0.0")
     two.drbd(drbd_9, fencing="resource-and-stonith")
-    for name, text in (("wrapper", wrapper(80)), ("crm-fence-peer.9.sh", "")):
+    for name, text in (("wrapper", wrapper(80)), ("crm-fence-peer.9.sh", "#!/bin/sh\nexit 7\n")):
         two.write("", name, text).chmod(0o755)
     files = two.write("", "files", FILES.format(two.folder / program))
     two.answers("", "drbdadm", {"--version": f"echo DRBDADM_VERSION={utils}", "": f"cat {files}"})
