@@ -61,11 +61,15 @@ def _parsed_by_crmsh(statements: Sequence[str]) -> list[str]:
     return [*json.loads(_output("crmsh", done).splitlines()[-1])]
 
 
-@lru_cache(64)  # a gate asks about each version for its check, and again for its twin
 def schedule(cib: bytes, *options: str) -> tuple[bytes, bytes]:
     """Return the report of crm_simulate on the next transition, and its graph."""
+    return _scheduled(find("crm_simulate"), cib, *options)
+
+
+@lru_cache(64)  # a gate asks about each version for its check, and again for its twin
+def _scheduled(program: str, cib: bytes, *options: str) -> tuple[bytes, bytes]:
     files = ("--xml-file=input", "--save-graph=output", "--output-as=xml")
-    done, graph = _run([find("crm_simulate"), "--run", *files, *options], cib)
+    done, graph = _run([program, "--run", *files, *options], cib)
     report = _output("crm_simulate", done)
     return report[report.find(b"<pacemaker-result") :], graph
 

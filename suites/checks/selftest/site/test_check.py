@@ -11,7 +11,6 @@ from pathlib import Path
 import pytest
 from lxml import html
 from quorate.errors import Exit
-from quorate.site import tools
 
 from suites.checks.selftest.site.example import EXAMPLE, edited, found
 
@@ -154,7 +153,6 @@ def test_what_was_not_read_comes_first(tmp_path, quorate):
 @pytest.mark.parametrize("program", ["drbdadm", "crm_simulate"])
 def test_a_missing_program_is_told_once_and_is_no_pass(quorate, monkeypatch, program):
     real = shutil.which
-    tools.schedule.cache_clear()
     monkeypatch.setattr(
         "shutil.which", lambda n, **where: None if n == program else real(n, **where)
     )
