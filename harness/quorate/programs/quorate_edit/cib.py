@@ -40,9 +40,8 @@ def plain_sets(owner: Any, edit: Edit) -> list[Any]:
     return [one for one in owner.findall(SETS[edit.kind]) if one.find("rule") is None]
 
 
-def elements(root: Any, edit: Edit) -> list[Any]:
-    """Return the elements that state the setting of `edit`."""
-    owner = owner_in(root, edit)
+def elements(owner: Any, edit: Edit) -> list[Any]:
+    """Return the elements in `owner` that state the setting of `edit`."""
     if owner is None:
         return []
     if edit.kind == "constraint":
@@ -64,8 +63,13 @@ def _interval(op: Any) -> str:
 
 
 def value_in(root: Any, edit: Edit) -> str:
-    """Return the value that a CIB has for `edit`. That of a constraint is only `present`."""
-    for one in elements(root, edit):
+    """Return the value that a CIB has for `edit`."""
+    return value_of(owner_in(root, edit), edit)
+
+
+def value_of(owner: Any, edit: Edit) -> str:
+    """Return the value that `owner` has for `edit`. That of a constraint is only `present`."""
+    for one in elements(owner, edit):
         if edit.kind == "op":
             own = {**one.attrib, "interval": _interval(one)}
             names = sorted(own.keys() - {"id", "name", "quorate-file"})

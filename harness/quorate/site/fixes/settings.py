@@ -8,7 +8,6 @@ from dataclasses import replace
 from lxml import etree
 
 from quorate.programs.quorate_edit import cib
-from quorate.programs.quorate_edit.edit import Stop
 from quorate.site.drbd import replication
 from quorate.site.fixes.fix import ByHand, Edit
 from quorate.site.once import once
@@ -30,13 +29,15 @@ def name(hit: Hit, word: str) -> str:
     return found
 
 
+def _owner(site: Site, edit: Edit) -> Element | None:
+    known = site.cib.by_id.get(edit.owner) if edit.kind in ("param", "meta") else None
+    return cib.owner_in(site.cib.root, edit) if known is None else known
+
+
 def value(site: Site, kind: str, owner: str, setting: str, new: object) -> Iterator[Edit]:
     """Yield the edit of a value in the CIB, unless it has that value."""
     edit = Edit(kind, owner, setting, "", str(new))
-    try:
-        old = cib.value_in(site.cib.root, edit)
-    except Stop:
-        raise ByHand from None
+    old = cib.value_of(_owner(site, edit), edit)
     if old != edit.new:
         yield replace(edit, old=old)
 
@@ -57,10 +58,11 @@ def meta(site: Site, resource: str, found: Value, new: object) -> Iterator[Edit]
 def operation(site: Site, resource: str, op: str, /, **values: str) -> Iterator[Edit]:
     """Yield the edit that gives an operation some values, or adds it. `op` is as in `Edit`."""
     edit, (action, _, interval) = Edit("op", resource, op, "", ""), op.partition("/")
-    own, found = site.cib.resources[resource], cib.elements(site.cib.root, edit)
+    own = site.cib.resources[resource]
+    found = cib.elements(own.element, edit)
     if own.element.xpath("@template|operations/@id-ref") or found[1:] or any(map(len, found)):
         raise ByHand("the operation is shared, or has settings of its own")
-    old = cib.value_in(site.cib.root, edit)
+    old = cib.value_of(own.element, edit)
     if not re.fullmatch(r"([\w-]+=[\w.:+-]+( |$))*", old):
         raise ByHand("the operation has a description")
     pairs = dict(pair.split("=") for pair in old.split()) | {"interval": interval or "0"} | values
@@ -88,10 +90,10 @@ def constraint(site: Site, tag: str, wanted_id: str, attributes: dict[str, str])
 
 def without(site: Site, constraint_id: str) -> Edit:
     """Return the edit that deletes a constraint."""
-    found = cib.elements(site.cib.root, Edit("constraint", "", constraint_id, "", ""))
-    if not found or found[0].xpath("resource_set"):
+    found = site.cib.by_id.get(constraint_id)
+    if found is None or not found.xpath("parent::constraints") or found.xpath("resource_set"):
         raise ByHand("the constraint is also about other resources")
-    return Edit("constraint", "", constraint_id, _xml(found[0]), "")
+    return Edit("constraint", "", constraint_id, _xml(found), "")
 
 
 def _xml(element: Element) -> str:

@@ -20,7 +20,7 @@ def in_xml(text: str, edit: Edit) -> str:
     start, end = re.search(r"<\w", text), text.rfind(">") + 1
     before, parser = text[: start.start() if start else 0], etree.XMLParser(resolve_entities=False)
     root = etree.fromstring(f"<all>{text[len(before) : end]}</all>", parser)
-    owner, found = cib.owner_in(root, edit), cib.elements(root, edit)
+    found = cib.elements(owner := cib.owner_in(root, edit), edit)
     if owner is None:
         if (configuration := root.find(".//configuration")) is None:
             raise Stop("the XML is only a part")

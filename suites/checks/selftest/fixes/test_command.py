@@ -141,3 +141,36 @@ def test_collected_files_are_fixed_as_collect_would_show_them_afterwards(tmp_pat
     assert fixes.keys() >= {"slow-peer-holds-writes", "corosync-killable", "wrapper-outdated"}
     assert {edit.nodes for edit in fixes["wrapper-outdated"].edits} == {("bravo",)}
     assert (done.code, found(tmp_path / "new")) == (0, set()), done.out
+
+
+def as_archive(cluster):
+    return shutil.make_archive("cluster", "gztar", cluster)
+
+
+def as_script_of_pcs(cluster):
+    shutil.rmtree(cluster)
+    Path("setup.sh").write_text(
+        "pcs cluster setup two east west\n"
+        "pcs stonith create power fence_apc ip=192.0.2.1 'pcmk_host_map=east:1;west:2'\n"
+        "pcs resource create data Filesystem device=/dev/sdb directory=/d fstype=xfs "
+        "op stop timeout=5s\n"
+    )
+    return "setup.sh"
+
+
+def as_one_file(cluster):
+    return cluster / "drbd.res"
+
+
+@pytest.mark.parametrize(
+    ("form", "rule"),
+    [
+        (as_archive, "slow-peer-holds-writes"),
+        (as_one_file, "slow-peer-holds-writes"),
+        (as_script_of_pcs, "timeout-short"),
+    ],
+)
+def test_other_forms_of_the_files_get_a_copy_too(cluster, quorate, form, rule):
+    done = quorate("check", form(cluster), "--fixes", "new")
+    assert rule in rules(folder.read(Path("new")).fixes), done.out
+    assert rule not in {name for name, _ in found(Path("new"))}
