@@ -237,7 +237,8 @@ def test_a_first_night_is_checked_too_and_a_frozen_one_forgets_nothing(night):
     assert "maintenance mode" in line(done := night(), "Worse")
     assert line(done, "The twin's files").endswith("less than a day ago")
     assert (done.code, night("--frozen").code) == (1, 1)
-    assert night(*re.findall(r"(--accept) (\S+)", done.out)[0]).code == 0
+    rows = re.findall(r"\[(\w+:[\w-]+)]", line(done, "Worse"))
+    assert night(*(f"--accept={row}" for row in rows)).code == 0
     assert "accepted by" in Path("reports/history.html").read_text()
     assert not [
         one
