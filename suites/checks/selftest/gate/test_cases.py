@@ -234,7 +234,8 @@ def test_an_untested_cluster_does_not_become_the_good_one(stand_in, night):
 
 def test_a_first_night_is_checked_too_and_a_frozen_one_forgets_nothing(night):
     files("cluster", MAINTENANCE, ("crm.txt", "plug=1", "plug=1 password=sesame42"))
-    assert "maintenance mode" in line(done := night(), "Worse")
+    done = night()
+    assert "maintenance mode" in line(done, "Worse")
     assert line(done, "The twin's files").endswith("less than a day ago")
     assert (done.code, night("--frozen").code) == (1, 1)
     rows = re.findall(r"\[(\w+:[\w-]+)]", line(done, "Worse"))

@@ -56,7 +56,8 @@ def test_and_it_is_critical_for_monitor(rule, edit):
 
 
 def test_a_guess_is_a_warning(tmp_path):
-    folder = edited(tmp_path, "crm.txt | drbd_resource=mail | drbd_resource=elsewhere")
+    cd = "<disk device='cdrom'><source file='/srv/a.iso'/><readonly/></disk>"
+    folder = edited(tmp_path, f"mail.xml | </devices> | {cd}</devices>")
     found = checked(folder)
     assert (found.of("error"), bool(found.of("warning"))) == ([], True)
 
