@@ -132,8 +132,10 @@ class Twin(StrictModel):
     """How long after a boot the real nodes start Corosync. It needs the component node_settings."""
     time_slice_ms: int = Field(default=0, ge=0, description="milliseconds")
     """kernel.sched_rr_timeslice_ms of the real nodes. With 0, it is that of the reference plan."""
-    wrapper_on: list[Id] | None = Field(default=None, description="a list of nodes")
-    """The nodes that get the twin's file `fence-peer`. Without a list, all get this release's."""
+    stand_in_wrapper: bool = Field(default=True, description="true or false")
+    """Whether each node gets this release's fence-peer wrapper, in place of the real handler."""
+    wrapper_on: list[Id] = Field(default=[], description="a list of nodes")
+    """Without the stand-in, the nodes that get the twin's file `fence-peer`."""
     folder: str = ""
     digest: str = ""
     """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""

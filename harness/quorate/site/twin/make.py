@@ -192,7 +192,8 @@ def _made(
         "mixed": mixed_in(twin, settings),
         "lacks": lacking(site, vms),
         "versions": versions,
-        **({} if wrapper_on is None else {"wrapper_on": wrapper_on}),
+        "stand_in_wrapper": wrapper_on is None,
+        "wrapper_on": wrapper_on or [],
         "is_small": len(vms) <= FEW_GUESTS,
         **({"has_drbd_9": True} if of_9 else {}),
     }
