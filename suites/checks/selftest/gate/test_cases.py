@@ -180,6 +180,8 @@ def test_the_night(quorate, stand_in, night, case):
     quorate("accept", "reports/latest", "--reason", "known")
     stand_in.is_edited = files("cluster", *case.edits, vms=case.vms)
     done, status = night(*case.options), case.at_night or case.status
+    has_no_good_night = any(one.is_of("I5") for one in getattr(case.before[0], "broken", ()))
+    case = case._replace(row="test:") if has_no_good_night else case
     check(case, status, done, night_of(Path("reports/latest")).model_dump()["rows"])
     subject = {
         0: "(Passed|Accepted): .*; nothing new",
@@ -187,7 +189,10 @@ def test_the_night(quorate, stand_in, night, case):
         10: "Incomplete: ",
     }[status]
     assert re.match(subject, done.out)
-    assert not line(done, "Changed since").endswith("nothing")
+    if has_no_good_night:
+        assert "Nobody can accept a lost write" in done.out
+    else:
+        assert not line(done, "Changed since").endswith("nothing")
 
 
 def test_the_gate_reads_its_own_run(quorate, stand_in, monkeypatch):
