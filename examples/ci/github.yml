@@ -1,5 +1,8 @@
 # As .github/workflows/failover.yml of your project. Set the repository's variable QUORATE_SOURCE
 # to what pipx shall install: a wheel in the project, or git+URL@TAG.
+# To accept a run, start the job by hand with `RUN: your reason`, and commit its accepted-risks.yml.
+# The history is lost with its cache, which GitHub deletes after 7 days without a run.
+# A hosted runner cannot reach your nodes, so commit the twin. Check an edit with actionlint.
 name: failover
 on:
   schedule:

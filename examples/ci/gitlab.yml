@@ -1,6 +1,10 @@
 # As .gitlab-ci.yml of your project, started by a schedule. The runner must be privileged.
 # It needs GitLab 17.11 or later.
 # Set the CI/CD variable QUORATE_SOURCE to what pipx shall install: a wheel in the project, or git+URL@TAG.
+# To accept a run, start the job by hand with `RUN: your reason`, and commit its accepted-risks.yml.
+# The history is lost with its cache, which GitLab.com deletes after 14 days without a run.
+# A hosted runner cannot reach your nodes, so commit the twin.
+# Check the part below --- with `check-jsonschema --builtin-schema vendor.gitlab-ci`.
 spec:
   inputs: # a manual run may set these, also where pipeline variables are forbidden
     accept:
