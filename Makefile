@@ -117,7 +117,7 @@ testbed-packages: tools
 	@flock --close Makefile $(INSTALL) suites/checks/testbed/packages.txt
 
 page-libraries: tools
-	@$(PIP) --no-build-isolation --editable '.[pages]'
+	@$(PIP) --no-build-isolation --editable '.[pages,docs]'
 
 kvm-proof: ready ### check the lab on an emulated host with KVM and AppArmor (minutes; ARGS=--whole-lab)
 	$(BIN)/python -m suites.checks.kvm_proof $(ARGS)

@@ -14,7 +14,7 @@ theme:
   name: readthedocs
   highlightjs: false  # it would load a script from another host
 plugins:
-  - search: {min_search_length: 2}  # VM, DC, I5
+  - search: {min_search_length: 2}  # VM, DC, I5; docs/search/worker.js does the searching
 markdown_extensions:
   - toc: {permalink: true}
 
@@ -23,10 +23,10 @@ nav:
       - README.md
       - first-run.md
       - tutorial.md
-      - verdicts.md
   - Your own cluster:
       - check.md
       - fixes.md
+      - risks.md
       - twin.md
       - own-vm.md
       - changes.md
@@ -34,7 +34,8 @@ nav:
       - existing-cluster.md
       - monitoring.md
       - explain.md
-  - The lab:
+  - Tests:
+      - verdicts.md
       - lab.md
       - own-suite.md
   - Procedures:
@@ -42,23 +43,17 @@ nav:
       - migration.md
       - findings.md
   - Reference:
+      - reference/glossary.md
       - reference/commands.md
-      - reference/inputs.md
       - reference/outputs.md
-      - reference/judging.md
-      - reference/gate.md
-      - reference/lab.md
+      - reference/rules.md
+      - reference/limits.md
+      - reference/plan.md
+      - reference/change.md
       - reference/faults.md
       - reference/conditions.md
       - reference/fixtures.md
-      - reference/rules.md
-      - reference/plan.md
-      - reference/change.md
-      - reference/limits.md
-      - reference/glossary.md
-      - reference/field-cases.md
   - About:
       - tested.md
-      - architecture.md
       - CONTRIBUTING.md
       - CHANGELOG.md

@@ -14,13 +14,15 @@ from quorate.cli import fault_words
 from quorate.cli.help import GROUPS
 from quorate.cli.options import app
 from quorate.cli.run import load
+from quorate.gate.topics import FAULTS, TOPICS
 from quorate.judge.invariants.catalogue import CATALOGUE
 from quorate.judge.known_causes import TABLE
 from quorate.judge.limits import CLASSES, load as load_limits
 from quorate.paths import CHECKOUT, FIXTURES
 from quorate.plan.load import load as load_plan
 from quorate.plan.plan import Plan
-from quorate.pytest_plugin.options import MARKS
+from quorate.pytest_plugin.options import MARKS, OPTIONS
+from quorate.record.expected_lines import Alarm
 from quorate.report.site_check import measured
 from quorate.site.rules.catalogue import RULES, SEVERITIES
 
@@ -38,6 +40,10 @@ def commands() -> Iterator[str]:
         yield f"## {title}"
         for name in names:
             yield from _help(top.commands[name], context)
+    yield "## Options of a test run\n\n`test`, `gate` and `night` take these, and those of pytest."
+    for name, one in OPTIONS.items():
+        value = one.get("metavar", "").strip("{}").replace(",", "|")
+        yield f"- `{f'--{name} {value}'.strip()}`: {one['help']}"
 
 
 def _help(command: Any, parent: typer.Context) -> Iterator[str]:
@@ -85,12 +91,18 @@ def fixtures() -> Iterator[str]:
                 yield _function(f"{fixture}.{name}", one)
     yield "## Marks"
     yield "\n".join("- `{}`: {}".format(*mark.split(": ", 1)) for mark in MARKS)
+    yield "## Topics of the mark concerns"
+    yield "\n".join(f"- `{name}`: {about}" for name, about in TOPICS.items())
+    yield "Most settings need one fault of their topic. Its test does this:"
+    yield "\n".join(f"- `{name}`: {does}" for name, does in FAULTS.items())
 
 
 def rules() -> Iterator[str]:
     """Rules and invariants"""
     yield "## Invariants of each test"
     yield "\n".join(f"- **{one.number}**: {one.sentence}" for one in CATALOGUE)
+    yield "## Alarms\n\nThese kinds of log line break I9, unless a fault or the test expects them:"
+    yield ", ".join(f"`{alarm}`" for alarm in Alarm)
     for verdict, title in (("fail", "Known causes with a fix"), ("limit", "Limits of the stack")):
         yield f"## {title}"
         label = "Fix" if verdict == "fail" else "What helps"

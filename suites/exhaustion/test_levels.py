@@ -21,7 +21,9 @@ RAMPS: dict[str, Callable[[NodePlan], list[Fault]]] = {
         SlowTraffic(node, ("backplane",), rate_kbit=kbit) for kbit in (2000, 500, 60)
     ],
 }
-"""The last level of memory and replication is more than the node can bear."""
+"""The last level of memory and replication is more than the node can bear.
+
+The median of a write was 0.13 s at 2000 kbit/s and 0.4 s at 500. At 60, none came in 18 s."""
 
 
 @pytest.mark.parametrize(

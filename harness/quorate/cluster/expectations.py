@@ -87,9 +87,13 @@ class Expectations:
         `rule` names the findings, as `I8.failure`, or `I8` for all of I8; several are separated by
         spaces. `subject` is a regular expression for the whole name of the guest, store or action,
         and may begin with the name of the objective. `evidence` is one for the journal lines that
-        show the cause. `most` is the largest value. `lengthens` names the only phase that the cause
-        lengthens, see docs/reference/judging.md. `why` is the fact of the stack behind it, `remedy`
-        what helps. `strict` has no effect.
+        show the cause. `most` is the largest value. `why` is the fact of the stack behind it,
+        `remedy` what helps. `strict` has no effect.
+
+        `lengthens` names the only time that the cause explains; the rest must meet the limit. That
+        time begins with the first evidence. It ends with the `fault`, with the last evidence before
+        the `fencing` or the guest's `start`, 15 s after the guest's first answer after a `restart`,
+        or with the test if the guest cannot `stop`.
 
         Example:
             cluster.known_gap(

@@ -69,7 +69,8 @@ class Plan(Partial):
     """
 
     version: int = Field(default=1, ge=1, le=1, exclude=True, description="1, or update Quorate")
-    """That of the file's format. Files of earlier releases have none."""
+    """That of the file's format. Always write it: a file without it gets only the nodes and guests
+    that it names."""
     release: Literal["bookworm", "trixie"]
     """The nodes' Debian. Choose it with `--profile debian-12` or `debian-13`."""
     networks: dict[str, Network] = Field(

@@ -79,7 +79,7 @@ def failed_stop_not_fenced(site: Site) -> Hits:
             yield reaction.place, f"{one.id}: {reaction}"
 
 
-@rule("note", "Not fixed: DRBD's monitor times out")
+@rule("note", "DRBD's monitor times out")
 def monitor_waits_for_attrd(site: Site) -> Hits:
     """A monitor of DRBD times out before Pacemaker has replaced a hung attribute daemon.
 

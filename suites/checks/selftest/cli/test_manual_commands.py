@@ -76,6 +76,13 @@ def prepare_own_vm(quorate):
         subprocess.run(["qemu-img", "convert", "-O", "qcow2", "db.raw", name], check=True)
 
 
+def prepare_fixes():
+    """Give the cluster a mistake with a plain fix, and make room for the fixed copy."""
+    crm = Path("cluster/crm.txt")
+    crm.write_text(crm.read_text().replace("max-attempts=INFINITY", "max-attempts=10"))
+    shutil.rmtree("new")
+
+
 def parsed(name, *words):
     command, words = commands()[name], [*words]
     if hasattr(command, "commands"):
@@ -128,6 +135,8 @@ def test_each_command_works_after_those_above_it(page, collected, quorate):
         prepare_project(quorate)
     if page.name == "own-vm.md":
         prepare_own_vm(quorate)
+    if page.name == "fixes.md":
+        prepare_fixes()
     for line in COMMAND.findall(page.read_text("utf-8").replace("\\\n", "")):
         type_in(shlex.split(re.split(r" [>|] ", line)[0], comments=True), collected)
 

@@ -2,15 +2,14 @@
 
 import lzma
 import re
+import shutil
 from collections import Counter
 from datetime import datetime
 from random import Random
 
 import pytest
-from quorate.explore.coverage import coverage
 from quorate.explore.draw import draw
 from quorate.explore.run import SAFETY_AND_RETURN
-from quorate.explore.source import source_of
 from quorate.explore.step import in_words
 from quorate.judge.verdict import judge
 from quorate.night.history import History
@@ -65,16 +64,20 @@ def test_the_summary_of_a_nightly_run(reports):
 
 
 def test_the_steps_of_the_tutorial_that_need_no_lab(quorate, tmp_path, monkeypatch):
-    monkeypatch.chdir(CHECKOUT)
+    monkeypatch.chdir(tmp_path)
     example = "examples/cluster-with-mistakes"
+    shutil.copytree(CHECKOUT / example, example)
     assert_is_excerpt(sample("tutorial-check"), quorate("check", example).out)
-    assert_is_excerpt(
-        sample("tutorial-twin"), quorate("twin", example, "--into", tmp_path / "twin").out
-    )
-    assert_is_excerpt(sample("tutorial-fixed"), quorate("check", "examples/cluster").out)
+    assert_is_excerpt(sample("tutorial-twin"), quorate("twin", example, "--into", "twin").out)
     assert "longest_s: 41" in (tmp_path / "twin/objectives.yml").read_text()
-    change = (CHECKOUT / "examples/changes/two-fixes.yml").read_text()
-    assert change == sample("tutorial-change")
+    chosen = "--choose=fence-device-missing", "--choose=replication-asynchronous"
+    written = quorate("check", example, "--fixes", "new", *chosen)
+    assert_is_excerpt(sample("tutorial-fixes"), written.out)
+    assert_is_excerpt(sample("tutorial-fixed"), quorate("check", "new").out)
+
+
+def test_the_file_of_a_change():
+    assert (CHECKOUT / "examples/changes/two-fixes.yml").read_text() == sample("change-file")
 
 
 def test_a_passed_test_says_what_it_has_not_tested(tmp_path):
@@ -89,10 +92,6 @@ def test_a_passed_test_says_what_it_has_not_tested(tmp_path):
         assert re.findall(r"not tested: \d+ of \d+ invariants.*", block) == [untested]
 
 
-def test_the_schedules():
-    topology = load().topology
-    schedules = [draw(topology, Counter(), Random(seed)) for seed in (1, 2, 14047)]
-    assert [*map(in_words, schedules)] == sample("explore-schedules").splitlines()
-    assert sample("explore-result").splitlines()[0].endswith(f": {in_words(schedules[2])}")
-    assert_is_excerpt(sample("explore-coverage"), "\n".join(coverage(topology, Counter())))
-    assert_is_excerpt(sample("explore-steps"), source_of(schedules[0], "name", []))
+def test_the_seed_of_the_manual_draws_its_schedule():
+    schedule = draw(load().topology, Counter(), Random(14047))
+    assert sample("explore-result").splitlines()[0].endswith(f": {in_words(schedule)}")

@@ -35,9 +35,7 @@ def anchors(page):
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize(
-    "page", [*PAGES, *CHECKS.parent.glob("*/README.md"), CHECKS, *BROKEN], ids=name_of
-)
+@pytest.mark.parametrize("page", [*PAGES, *CHECKS.parent.glob("**/*.md"), *BROKEN], ids=name_of)
 def test_each_link_path_and_target_of_make_exists(page):
     text, makefile = page.read_text(encoding="utf-8"), (CHECKOUT / "Makefile").read_text()
     for link, anchor in LINK.findall(text):
@@ -89,6 +87,13 @@ def test_the_reference_is_current_and_gives_each_key_a_meaning(monkeypatch):
     text = "".join(pages.values())
     assert "| `token_ms` | Time without" in text
     assert re.findall(r"(?m)^\| `(\w+)` \|  \|", text) == []
+
+
+def test_the_handwritten_pages_can_be_read_in_an_evening(monkeypatch):
+    monkeypatch.syspath_prepend(CHECKOUT / "docs/site")
+    generated = {f"docs/{name}" for name in import_module("reference").pages()}
+    pages = (p for p in PAGES if name_of(p) not in {*generated, "CHANGELOG.md", "CONTRIBUTING.md"})
+    assert sum(len(page.read_text("utf-8").split()) for page in pages) <= 24_000
 
 
 def test_limits_as_the_manual_shows_them_have_an_effect(tmp_path):
