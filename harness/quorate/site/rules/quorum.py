@@ -55,6 +55,7 @@ def survivor_has_no_quorum(site: Site) -> Hits:
     The others then fence nobody, and start nothing.
 
     Add a quorum device or a third node; or, with two nodes and fencing, set `two_node: 1`.
+    With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
     """
     corosync = site.corosync
     if corosync.votes > 1 and site.cib.whole and not site.options["no-quorum-policy"].is_("ignore"):
@@ -76,6 +77,7 @@ def two_node_with_third_vote(site: Site) -> Hits:
     alone, and they fence each other.
 
     Give each node one vote, and then remove `two_node`.
+    With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
     """
     corosync = site.corosync
     if corosync.two_node and (corosync.device or corosync.nodes[2:]):

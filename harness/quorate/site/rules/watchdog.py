@@ -19,6 +19,7 @@ def watchdog_needs_third_vote(site: Site) -> Hits:
     Add a third node, a shared disk for SBD, or a quorum device: `pcs quorum device add model net
     host=HOST algorithm=ffsplit`, or `crm cluster init qdevice`. Before a device, raise the timeouts
     as in watchdog-before-quorum-device.
+    With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
     """
     tie = site.corosync.votes == 2 and not site.corosync.quorum["auto_tie_breaker"].number(0)
     if tie and any(own.watchdog and not own.levels for own in fencing.of_each(site).values()):

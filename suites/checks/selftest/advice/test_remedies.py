@@ -18,6 +18,8 @@ NEEDS_A_NODE = re.compile(
     r"stonith_admin|systemctl|systemd-tmpfiles|drbdadm|apt-get|install |crm_node|sbd -d|man "
 )
 """These commands cannot be tried on files. The other steps of their remedy are."""
+ON_THE_WAY = {"not-managed", "replica-out-of-sync", "service-runs-nowhere", "service-stays-down"}
+"""States between two steps, as in maintenance or before an agent reports. None may stay."""
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -50,9 +52,11 @@ def follow(remedy, folder):
         if kind in steps:
             steps[kind](text)
             assert may_stop or not cluster.stopped, f"{text}: stops {sorted(cluster.stopped)}"
-            assert not (new := cluster.new_findings("error")), f"{text}: gives {new}"
+            assert not (new := cluster.new_findings("error") - ON_THE_WAY), f"{text}: gives {new}"
     assert not (rule and rule.remarks(cluster.site)), "the finding stays"
-    assert not (new := cluster.new_findings("warning")), f"it gives {new}"
+    assert not (new := cluster.new_findings("warning") | cluster.new_findings("error")), (
+        f"it gives {new}"
+    )
     for command in remedy.of("then $"):
         cluster.type(command)
     assert {*remedy.of("expect")} <= {*map(" ".join, cluster.actions)}
