@@ -1,7 +1,7 @@
 """Fixes of fence devices, and of how Pacemaker uses them."""
 
 from quorate.site.drbd import replication
-from quorate.site.fixes.fix import ByHand, Edits, recipe
+from quorate.site.fixes.fix import ByHand, Edits, Price, recipe
 from quorate.site.fixes.settings import constraint, meta, name, option, value, without
 from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
@@ -87,13 +87,18 @@ def priority_delay(site: Site, hit: Hit) -> Edits:
 def fencing_timeout(site: Site, hit: Hit) -> Edits:
     """Give a fencing more time than its device waits."""
     if limit := hit.names.get("LIMIT"):
-        return value(site, "param", name(hit, "DEVICE"), limit, name(hit, "LONGER"))
-    return option(site, "stonith-timeout", name(hit, "SECONDS"))
+        yield Price("The fence device restarts.")
+        yield from value(site, "param", name(hit, "DEVICE"), limit, name(hit, "LONGER"))
+    else:
+        yield from option(site, "stonith-timeout", name(hit, "SECONDS"))
 
 
 @recipe("fence-action-parameter")
 def reboot_action(site: Site, hit: Hit) -> Edits:
-    """State the fence device's action where Pacemaker looks for it."""
+    """State the fence device's action where Pacemaker looks for it.
+
+    The fence device restarts.
+    """
     return _renamed(site, name(hit, "DEVICE"), "action", "pcmk_reboot_action")
 
 
