@@ -10,7 +10,7 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.history import SLOWER, lasting_harm
 from quorate.paths import project_at
 from quorate.risks.file import NAME, append_risks
-from quorate.risks.risk import Risk, never_accepted
+from quorate.risks.risk import Risk
 from quorate.runs import night as nights
 from quorate.runs.results import verdicts
 from quorate.runs.rows import Row, Standing
@@ -56,7 +56,7 @@ def _check(run: Path, failed: dict[str, Judgement], terms: Risk) -> None:
     night = nights.night_of(run)
     rows = [row for row in (night.rows if night else ()) if _is_wrong(row)]
     harms = {test: lasting_harm(judged) for test, judged in failed.items()}
-    harms |= {row.name: never_accepted(row.name.removeprefix("check:")) for row in rows}
+    harms |= {row.name: row.harm for row in rows}
     for name in filter(harms.get, harms):
         raise InputError(f"{run}: {name} shows {harms[name]}, which nobody can accept; fix that")
     if harms and not terms.reason.strip():

@@ -17,7 +17,7 @@ from quorate.risks.risk import never_accepted
 from quorate.runs.night import acceptance, accepted, all_runs, begun, nights, runs_on
 from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
 from quorate.runs.results import WORST
-from quorate.runs.rows import Row, Standing
+from quorate.runs.rows import Row, Standing, row_name
 from quorate.runs.run_folder import had_longer_timers
 from quorate.runs.test_file import by_current_ids, folder_name, read_selection
 
@@ -260,7 +260,10 @@ def _rows(
     if not valid(after):
         yield unknown(test, "no valid run")
     elif is_red and not was_red:
-        yield replace(unknown(test, "it fails"), standing=Standing.WORSE)
+        row = replace(unknown(test, "it fails"), standing=Standing.WORSE)
+        broken = (found for one in after if one.verdict == "fail" for found in one.broken)
+        harm = next((found for found in broken if never_accepted(found.rule)), None)
+        yield replace(row, name=row_name(harm.rule, harm.subject), rule=harm.rule) if harm else row
     elif before:
         outcome = outcome_of(test, before, after, seen)
         lacks_times = is_red and not outcome.comparable

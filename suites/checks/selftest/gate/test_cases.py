@@ -181,7 +181,6 @@ def test_the_night(quorate, stand_in, night, case):
     stand_in.is_edited = files("cluster", *case.edits, vms=case.vms)
     done, status = night(*case.options), case.at_night or case.status
     has_no_good_night = any(one.is_of("I5") for one in getattr(case.before[0], "broken", ()))
-    case = case._replace(row="test:") if has_no_good_night else case
     check(case, status, done, night_of(Path("reports/latest")).model_dump()["rows"])
     subject = {
         0: "(Passed|Accepted): .*; nothing new",

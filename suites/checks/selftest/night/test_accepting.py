@@ -13,6 +13,7 @@ from quorate.night.summary import summary
 from quorate.record.events import StoreRead
 from quorate.risks.file import NAME, read_risks
 from quorate.runs.night import Night
+from quorate.runs.rows import accepted_risks, accepting, answer
 
 from suites.checks.selftest.doctored import changed, edited, honest, unanswered
 from suites.checks.selftest.gate.stand_in import STUCK, store
@@ -85,3 +86,10 @@ def test_a_run_that_an_earlier_release_has_accepted_counts_but_for_a_lost_write(
     run, _ = night(judged := lost_write() if is_lost else STUCK)
     (run / "accepted.json").write_text('{"by": "root", "at": "2026-01-01T08:00:00Z"}')
     assert night(judged, 1)[1][0].startswith(subject)
+
+
+@pytest.mark.parametrize(("is_lost", "status"), [(False, Exit.OK), (True, Exit.FAILED)])
+def test_the_row_of_a_red_test_can_be_accepted_but_for_a_lost_write(is_lost, status):
+    run, _ = night(lost_write() if is_lost else STUCK)
+    [row] = History(run.parent, TODAY).rows
+    assert answer(accepting([row], accepted_risks([row.name, "test:cut-web"]))) == status
