@@ -105,7 +105,7 @@ class _Gate:
 
     def _end(self, found: Comparison, pairs: Sequence[Pair], remarks: list[str]) -> Answer:
         """Return the final answer, and store its page unless the tests are only listed."""
-        found = self._with_story(replace(found, rows=tuple(blaming_the_change(found.rows))))
+        found = self._with_story(replace(found, rows=tuple(blaming_the_change(found.rows))), pairs)
         remarks += (*words.other_versions(pairs), *unused(found.rows, self.request.accepted))
         if self._only_lists:
             return Answer(found, remarks)
@@ -114,9 +114,9 @@ class _Gate:
         point_latest(folder)
         return Answer(found, remarks, stored)
 
-    def _with_story(self, found: Comparison) -> Comparison:
+    def _with_story(self, found: Comparison, pairs: Sequence[Pair] = ()) -> Comparison:
         difference = self.prepared.difference
-        proofs = story(difference, self.proving.proofs(found)) if difference else ()
+        proofs = story(difference, self.proving.proofs(found, pairs)) if difference else ()
         return replace(found, proofs=(*proofs,))
 
     @property

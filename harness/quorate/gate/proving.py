@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Self
 
-from quorate.compare.comparison import Comparison, by_test, own_verdicts
+from quorate.compare.comparison import Comparison, Pair, by_test, own_verdicts
 from quorate.compare.one_test import Outcome, short_name
 from quorate.compare.story import GREEN, Proof
 from quorate.gate.choice import Candidate
@@ -86,16 +86,25 @@ class Proving:
         but = f", but for {lacks}: a twin lacks those settings" if lacks else ""
         return Row("steps", Standing.NOT_WORSE, f"the written steps ran while clients wrote{but}")
 
-    def proofs(self, found: Comparison) -> Iterator[Proof]:
-        """Yield what the tests show of each fix."""
+    def proofs(self, found: Comparison, pairs: Sequence[Pair]) -> Iterator[Proof]:
+        """Yield what the tests show of each fix. `pairs` are the runs that were compared."""
         outcomes = {plain_name(one.test): one for one in found.outcomes}
         for fix in self.fixes:
             if test := self.tests.get(fix.rule):
                 result = _result(outcomes.get(plain_name(test.id)))
+                if GREEN in result and (other := self._other_cause(fix, test, pairs)):
+                    result = f"passes; without the fixes, it failed for {other}"
                 yield Proof(fix.rule, fixed=fix.title, test=short_name(test.id), result=result)
             else:
                 why = "no test has a fault that meets it" if self.nodes else "its test has not run"
                 yield Proof(fix.rule, fixed=fix.title, result=f"only checked: {why}")
+
+    def _other_cause(self, fix: Fix, test: Candidate, pairs: Sequence[Pair]) -> str:
+        """Return the rule of another fix for whose lack alone `test` failed on the old twin."""
+        said = (read_statement(run / folder_name(test.id)) for run, _ in pairs if run)
+        advice = " ".join(one.fix for one in said if one)
+        blamed = [one.rule for one in self.fixes if one.rule in advice]
+        return "" if fix.rule in blamed else next(iter(blamed), "")
 
     def rows(self, found: Comparison) -> Iterator[Row]:
         """Yield a row for each fix whose test fails with it as it does without it."""
@@ -119,5 +128,5 @@ def _result(outcome: Outcome | None) -> str:
     if not before:
         return f"{state}; it has no valid run without the fix"
     if max(before) < min(after):
-        return f"{GREEN}: it {state}, and did not pass without the fix"
+        return f"{GREEN}: it {state}, and did not pass without the fixes"
     return f"{state}, also without the fix"

@@ -12,6 +12,7 @@ from quorate.errors import Exit
 from quorate.gate.fix_tests import STEPS, TESTS
 from quorate.gate.gating import Gating
 from quorate.runs import pytest_process
+from quorate.runs.statement import Statement
 from quorate.site.fixes import folder
 from quorate.site.fixes.catalogue import RECIPES
 
@@ -70,6 +71,22 @@ def test_a_fix_that_does_not_help_or_a_step_that_fails_is_no_pass(
     stand_in.before, stand_in.after = before, after
     done = gate()
     assert (done.code, words in done.out, "turned green" in done.out) == (status, True, False)
+
+
+@pytest.mark.parametrize(
+    ("blamed", "result"),
+    [
+        ("fencing-gives-up", "turned green"),
+        ("resync-slow", "passes; without the fixes, it failed for resync-slow"),
+    ],
+)
+def test_a_failure_for_the_lack_of_another_fix_proves_nothing(
+    gate, stand_in, monkeypatch, blamed, result
+):
+    said = Statement(what="It was late.", fix=f"See `quorate rules {blamed}`.")
+    monkeypatch.setattr("quorate.gate.proving.read_statement", lambda _: said)
+    stand_in.before = {REFUSED: LATE}
+    assert f"fencing-gives-up: {REFUSED}[shop]: {result}" in gate().out
 
 
 def test_an_edit_by_hand_beside_the_fixes_is_a_part_as_ever(gate):
