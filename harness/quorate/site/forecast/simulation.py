@@ -20,7 +20,7 @@ from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.site.takeover import obstacles
 from quorate.site.takeover.obstacles import Obstacle
-from quorate.survival.cib_edits import child, join, lose, put_in_standby
+from quorate.survival.cib_edits import child, join, lose, put_in_standby, set_value
 from quorate.survival.transitions import transitions
 
 LATER = b' name="quorate-later-'
@@ -192,6 +192,7 @@ def settle(site: Site, cib: bytes) -> State:
     """Let Pacemaker work until all runs that should, or until nothing changes."""
     root = etree.fromstring(cib)
     _drop_monitors(root)
+    _drop_thresholds(root)
     runs = cib_status.running(root)
     known = [*obstacles.lasting(site), *obstacles.out_of_sync(site, {}, {}, site.nodes)]
     known += obstacles.failures(site) if has_state(site) else ()
@@ -210,6 +211,13 @@ def _drop_monitors(root: Element) -> None:
             for op in one.findall("operations/op[@name='monitor']"):
                 if not len(op) and not op.get("on-fail"):
                     next(op.iterancestors()).remove(op)
+
+
+def _drop_thresholds(root: Element) -> None:
+    """Without a fail count they move nothing. The search for one takes two thirds of the time."""
+    if not root.xpath("status//nvpair[starts-with(@name, 'fail-count-')]"):
+        defaults = child(child(root, "configuration"), "rsc_defaults")
+        set_value(defaults, "meta_attributes", "migration-threshold", "0")
 
 
 def _settle(site: Site, root: Element) -> State:
