@@ -6,7 +6,6 @@ processes read.
 
 import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from copy import deepcopy
 from functools import cache, reduce
 from pathlib import Path
 from typing import Any
@@ -20,7 +19,7 @@ from quorate.plan import own_vm
 from quorate.plan.consistency import inconsistencies
 from quorate.plan.mistakes import first_of
 from quorate.plan.parts import KINDS, inherited, without_removed, wrong_names
-from quorate.plan.plain_yaml import DEEPEST, NotPlain, parse
+from quorate.plan.plain_yaml import DEEPEST, NotPlain, copied, parse
 from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.plan.sources import anchored
@@ -215,13 +214,11 @@ def nested(settings: Mapping[str, object]) -> dict[str, Any]:
 
 def merge(base: Overlay, overlay: Overlay) -> dict[str, Any]:
     """Return a copy of `base` with the values of `overlay`. Mappings are merged recursively."""
-    merged = deepcopy(dict(base))
-    for key, value in overlay.items():
-        old = merged.get(key)
-        if isinstance(old, Mapping) and isinstance(value, Mapping):
-            merged[key] = merge(old, value)
-        else:
-            merged[key] = deepcopy(value)
+    merged = {}
+    for key, value in {**base, **overlay}.items():
+        is_in_both = key in overlay and isinstance(base.get(key), Mapping)
+        is_nested = is_in_both and isinstance(value, Mapping)
+        merged[key] = merge(base[key], value) if is_nested else copied(value)
     return merged
 
 

@@ -2,14 +2,15 @@
 
 import re
 import stat
-from copy import deepcopy
 from functools import lru_cache
 from pathlib import Path
+from typing import Any
 
 from ruamel.yaml import YAML, tokens
 from ruamel.yaml.constructor import DuplicateKeyError
 from ruamel.yaml.error import MarkedYAMLError
 from ruamel.yaml.reader import ReaderError
+from ruamel.yaml.scanner import Scanner
 
 from quorate.encoding import text_of
 
@@ -64,7 +65,7 @@ def parse(text: str) -> object:
     if len(text) > LARGEST_KIB * 1024:
         raise NotPlain(f"larger than {LARGEST_KIB} KiB, write less")
     try:
-        return deepcopy(_value(text))
+        return copied(_value(text))
     except DuplicateKeyError as error:
         raise NotPlain(_duplicate_key(error)) from None
     except ReaderError as error:
@@ -76,6 +77,13 @@ def parse(text: str) -> object:
             line = text.count("\n", 0, fence.start()) + 1
             raise NotPlain(f"line {line}: a code fence, remove the lines with {fence[1]}") from None
         raise NotPlain(_explain(error)) from None
+
+
+def copied(value: Any) -> Any:
+    """Return a copy of nested mappings and lists. `deepcopy` takes five times as long."""
+    if isinstance(value, dict):
+        return {key: copied(one) for key, one in value.items()}
+    return [*map(copied, value)] if isinstance(value, list) else value
 
 
 def read_text(file: Path) -> str:
@@ -99,20 +107,32 @@ def read_text(file: Path) -> str:
         raise NotPlain(f"cannot be read ({error.strerror}), name a file that exists") from None
 
 
+class _PlainScanner(Scanner):
+    """Hands the parser only tokens of the subset."""
+
+    _depth = 0
+
+    def get_token(self) -> tokens.Token:
+        token: tokens.Token = super().get_token()
+        self._depth += isinstance(token, OPENING) - isinstance(token, CLOSING)
+        too_deep = f"more than {DEEPEST} levels, write fewer" if self._depth > DEEPEST else ""
+        if why := REFUSED.get(type(token), too_deep):
+            raise NotPlain(f"line {token.start_mark.line + 1}: {why}")
+        return token
+
+
 @lru_cache(maxsize=64)
 def _value(text: str) -> object:
     """Return the value in YAML 1.2: `1:30` and `yes` are texts, duplicate keys are errors.
 
     A run reads its plan and objectives several times, at a tenth of a second each.
     """
-    depth = 0
-    for token in YAML(typ="safe", pure=True).scan(text):
-        depth += isinstance(token, OPENING) - isinstance(token, CLOSING)
-        too_deep = f"more than {DEEPEST} levels, write fewer" if depth > DEEPEST else ""
-        if why := REFUSED.get(type(token), too_deep):
-            raise NotPlain(f"line {token.start_mark.line + 1}: {why}")
+    yaml = YAML(typ="safe", pure=True)
+    yaml.Scanner = _PlainScanner
     try:
-        return YAML(typ="safe", pure=True).load(text)
+        return yaml.load(text)
+    except NotPlain:
+        raise
     except ValueError:  # 5000 digits, or the 13th month
         raise NotPlain("no such number or date, write another value") from None
 
