@@ -1,6 +1,5 @@
 """The night: all suites without a person, and the run that it is compared with."""
 
-import gc
 import time
 from datetime import datetime, timedelta
 from math import inf
@@ -57,7 +56,6 @@ def night(
     from quorate.cli import night_steps  # pytest is slow to import
     from quorate.night.inputs import Request
 
-    gc.set_threshold(100_000, 50, 100)  # searching the stored verdicts took a quarter of their time
     start = launch([*(tests or ()), *context.args])
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     hours = Hours(end_s, time.time() + 60 * minutes if minutes else inf)

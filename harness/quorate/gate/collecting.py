@@ -32,7 +32,12 @@ from quorate.site.check.compare import compare
 from quorate.site.read.files import Files
 from quorate.site.twin.systems import PACEMAKER
 
-ONLY_COLLECTS = ("--collect-only", "--assert=plain", "-p", "no:cacheprovider")
+ONLY_COLLECTS = (
+    "--collect-only",
+    "--assert=plain",
+    "-pno:cacheprovider",
+    "-pno:unraisableexception",
+)
 OF_A_LAB = {"lab", "living_cluster", "bare_machines"}
 """Fixtures."""
 CHANGING = {"trial", "cluster"}

@@ -17,9 +17,6 @@ from contextlib import suppress
 from pathlib import Path
 from typing import BinaryIO
 
-from paramiko import SSHException
-from paramiko.pkey import PKey, UnknownKeyType
-
 from quorate.command import run
 from quorate.errors import AS_ROOT, InputError, LabError, one_line
 from quorate.lab.images.disk import SEE_LOG
@@ -90,6 +87,9 @@ def check_files(state: State, plan: Plan) -> None:
 
 
 def _is_plain_key(file: str) -> bool:
+    from paramiko import SSHException  # slow to import
+    from paramiko.pkey import PKey, UnknownKeyType
+
     with suppress(OSError, ValueError, TypeError, SSHException, UnknownKeyType):
         return Path(file).stat().st_size < 2**16 and PKey.from_path(file).can_sign()
     return False

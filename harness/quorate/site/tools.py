@@ -57,19 +57,14 @@ def _parsed_by_crmsh(statements: Sequence[str]) -> list[str]:
     # crmsh 4 imports distutils. With the one of setuptools, it takes twice as long to start.
     given = json.dumps(statements).encode()
     distutils = "stdlib" if sys.version_info < (3, 12) else "local"
-    done, _ = _run([*python, "-I", str(parser)], given, SETUPTOOLS_USE_DISTUTILS=distutils)
+    done, _ = _run((*python, "-I", str(parser)), given, SETUPTOOLS_USE_DISTUTILS=distutils)
     return [*json.loads(_output("crmsh", done).splitlines()[-1])]
 
 
 def schedule(cib: bytes, *options: str) -> tuple[bytes, bytes]:
     """Return the report of crm_simulate on the next transition, and its graph."""
-    return _scheduled(find("crm_simulate"), cib, *options)
-
-
-@lru_cache(64)  # a gate asks about each version for its check, and again for its twin
-def _scheduled(program: str, cib: bytes, *options: str) -> tuple[bytes, bytes]:
     files = ("--xml-file=input", "--save-graph=output", "--output-as=xml")
-    done, graph = _run([program, "--run", *files, *options], cib)
+    done, graph = _run((find("crm_simulate"), "--run", *files, *options), cib)
     report = _output("crm_simulate", done)
     return report[report.find(b"<pacemaker-result") :], graph
 
@@ -81,14 +76,14 @@ def scores(cib: bytes) -> bytes:
 
 def verify(cib: bytes) -> list[str]:
     """Return the errors that crm_verify finds."""
-    done, _ = _run([find("crm_verify"), "--xml-file=input", "-V"], cib)
+    done, _ = _run((find("crm_verify"), "--xml-file=input", "-V"), cib)
     return re.findall(r"\berror: +(.+)", done.stderr.decode(errors="replace"))
 
 
 def drbd_complaints(text: str, host: str) -> Iterator[list[tuple[int, str]]]:
     """Yield what each version of drbdadm refuses in a text, by line. It may quote secrets."""
     for version in DRBD_VERSIONS:
-        command = [find("drbdadm"), "-c", "input", "dump"]
+        command = (find("drbdadm"), "-c", "input", "dump")
         given = f"global {{ usage-count no; disable-ip-verification; }} {text}".encode()
         done, _ = _run(command, given, __DRBD_NODE__=host, DRBD_DRIVER_VERSION_OVERRIDE=version)
         said = done.stderr.decode(errors="replace") if done.returncode else ""
@@ -96,8 +91,9 @@ def drbd_complaints(text: str, host: str) -> Iterator[list[tuple[int, str]]]:
         yield [(int(line), words) for line, words in found if not NO_REFUSAL.search(words)]
 
 
+@lru_cache(128)  # a gate asks about each version for its check, and again for its twin
 def _run(
-    command: Sequence[str], given: bytes, **variables: str
+    command: tuple[str, ...], given: bytes, **variables: str
 ) -> tuple["subprocess.CompletedProcess[bytes]", bytes]:
     with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
         Path(folder, "input").write_bytes(given)

@@ -21,7 +21,7 @@ for line in open(0):
 """
 """Runs a script for each line of its input."""
 _COMMANDS = {}
-_run, _values = cache(tools._run), secrets._values
+_run, _values = cache(tools._run.__wrapped__), secrets._values
 
 
 class Programs(ExitStack):
@@ -33,7 +33,7 @@ class Programs(ExitStack):
 
     def run(self, words, given, **env):
         if not words[-1].endswith("crmsh_parser.py"):
-            return _run((*words,), given, **env)
+            return _run(words, given, **env)
         with self._lock:
             if self._parser is None or self._parser.poll() is not None:
                 self._parser = self._started(*words, **env)
