@@ -215,7 +215,7 @@ def _drop_monitors(root: Element) -> None:
 
 def _drop_thresholds(root: Element) -> None:
     """Without a fail count they move nothing. The search for one takes two thirds of the time."""
-    if not root.xpath("status//nvpair[starts-with(@name, 'fail-count-')]"):
+    if not root.xpath("//nvpair[starts-with(@name, 'fail-count-')]"):
         defaults = child(child(root, "configuration"), "rsc_defaults")
         set_value(defaults, "meta_attributes", "migration-threshold", "0")
 

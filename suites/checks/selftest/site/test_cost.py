@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 from quorate.site import tools
 from quorate.site.check.check import check, clusters
-from quorate.site.forecast import spare_nodes
+from quorate.site.forecast import simulation, spare_nodes
 
 from suites.checks.bench.inputs import cluster
-from suites.checks.selftest.site.example import EXAMPLE
+from suites.checks.selftest.site.example import EXAMPLE, checked, edited
 
 pytestmark = pytest.mark.programs
 
@@ -33,6 +33,18 @@ def test_more_nodes_without_a_replica_cost_no_more_questions(tmp_path, monkeypat
     each_on_its_own, more = forecast(monkeypatch, 6)
     assert forecasts == each_on_its_own
     assert few == many < more
+
+
+@pytest.mark.parametrize(("failures", "nodes"), [(0, ["west"]), (2, ["west"]), (3, None)])
+def test_the_scheduler_keeps_a_threshold_that_can_count(tmp_path, monkeypatch, failures, nodes):
+    count = f"crm.txt | 2: west | 2: west attributes fail-count-mail#start_0={failures}"
+    limit = "crm.txt | rsc_defaults | rsc_defaults migration-threshold=3"
+    found = checked(edited(tmp_path, limit, *[count] * bool(failures)))
+    site, now = found.site, simulation.present(found.site)
+    after = simulation.after(site, now, lost=["east"], standby=(), quorum=True)
+    assert after.running.get("mail") == nodes
+    monkeypatch.setattr(simulation, "_drop_thresholds", lambda _: None)
+    assert checked(tmp_path).forecasts == found.forecasts
 
 
 def terminated(tmp_path, *words):
