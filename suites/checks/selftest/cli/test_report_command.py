@@ -57,7 +57,9 @@ def pytest_results(run, *results):
 def shown(done):
     """Return the verdicts in the table, and the count below it."""
     lines = done.out.splitlines()
-    counts = [line.partition("worst run: ")[2] for line in lines if "worst run" in line]
+    counts = [
+        line.partition("1 test: ")[2].partition(";")[0] for line in lines if "1 test: " in line
+    ]
     rows = [line.removeprefix(TEST).strip() for line in lines if line.startswith(f"{TEST}  ")]
     return [*(row.partition("  ")[0] for row in rows), *counts]
 
@@ -69,16 +71,16 @@ def test_a_pass_in_another_run_hides_no_failure(quorate, tmp_path):
     runs = [pytest_results(tmp_path / "one", FAILED), pytest_results(tmp_path / "two", "")]
     for order in (runs, runs[::-1]):
         done = quorate("report", "--table", *order)
-        assert sorted(shown(done)) == ["0 pass, 0 invalid, 1 fail", "fail", "pass"]
+        assert sorted(shown(done)) == ["0 passed, 1 failed, 0 invalid", "fail", "pass"]
         assert f"\n{TEST} in one\n  broken: web is nowhere\n" in done.out
 
 
 @pytest.mark.parametrize(
     ("results", "verdicts"),
     [
-        ([INVALID, ""], ["invalid, ran again", "pass", "1 pass, 0 invalid, 0 fail"]),
-        ([INVALID, INVALID], ["invalid, ran again", "invalid", "0 pass, 1 invalid, 0 fail"]),
-        ([FAILED, "<error/>"], ["fail", "0 pass, 0 invalid, 1 fail"]),
+        ([INVALID, ""], ["invalid, ran again", "pass", "1 passed, 0 failed, 0 invalid"]),
+        ([INVALID, INVALID], ["invalid, ran again", "invalid", "0 passed, 0 failed, 1 invalid"]),
+        ([FAILED, "<error/>"], ["fail", "0 passed, 1 failed, 0 invalid"]),
     ],
     ids=["passed later", "not run again", "failed twice"],
 )

@@ -34,8 +34,8 @@ ANYWHERE = Awaited("web", ("alpha", "bravo"))
 BARRED = Barred("drbd-web", "bravo", "its fail count is 3, the limit 3")
 WHY = "drbd-web may not run on bravo, its fail count is 3, the limit 3"
 PATIENCE_S = 360
-NOTICE_S = 66
-"""46 s to notice the loss of the ping target, and 20 s to act."""
+NOTICE_S = 100
+"""20 s between two monitors of a replica, 60 s for one that hangs, 20 s to act."""
 Doctor = Callable[[ClusterStatus], ClusterStatus]
 Ask = Callable[..., str | None]
 

@@ -45,6 +45,7 @@ def existing(lab, plan):
 @pytest.mark.parametrize("profile", ["", "live-migration", "qdevice", "shared-disk", "two-nodes"])
 def test_the_files_of_a_real_lab_say_what_its_plan_does(lab, cluster, profile):
     timers = [f"timings.kvm.{one}" for one in AS_CAPTURED]
+    timers.append("operations.drbd_monitor_timeout_s=20")
     lab.plan = load(profiles=[profile] if profile else [], settings=timers)
     planned = lab.topology
     lab.shell.answer(FILES, collected_answer(f"collected-{profile}".rstrip("-")))

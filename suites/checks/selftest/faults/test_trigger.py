@@ -172,14 +172,14 @@ def test_a_fault_comes_when_its_trigger_does_and_its_lateness_is_on_record(injec
 
 def test_a_trigger_that_never_comes_is_named_and_no_fault_is_injected(inject, timeline):
     def never(*_, **__):
-        raise Timeout("not in 360 s: it is asked for")
+        raise Timeout("not in 120 s: it is asked for")
 
     never_comes = Trigger("it is asked for", never)
     fault = FakeFault((ALPHA,))
     with (
         pytest.raises(
             Invalid,
-            match=r"^no honest test: the trigger did not come, not in 360 s: it is asked for$",
+            match=r"^no honest test: the trigger did not come, not in 120 s: it is asked for$",
         ),
         inject(fault, when=never_comes),
     ):

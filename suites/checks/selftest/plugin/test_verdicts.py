@@ -83,10 +83,14 @@ def test_a_test_that_the_same_fault_has_served_gets_its_limit_and_none_counts_as
     pytester.makepyfile(
         STASH
         + """
+from quorate.judge.judgement import Judgement, Verdict
 from quorate.pytest_plugin.per_node import NEIGHBOURS
+from quorate.pytest_plugin.stash import folder_of
+from quorate.runs.store import write_verdict
 
 def test_it(timeline, guest, request):
     request.node.stash[NEIGHBOURS] = ["web", "shop"]
+    write_verdict(folder_of(request.node), Judgement(verdict=Verdict.LIMIT))
     assert False, "LIMIT: a race"
 """
     )

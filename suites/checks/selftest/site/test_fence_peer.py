@@ -100,8 +100,8 @@ def test_only_a_promotion_has_a_limit(handler, minor, ends):
     """Its answer is then none that DRBD accepts."""
     (handler.parent / "quorate").write_text("Yes\n")
     program(handler.parent / "crm-fence-peer.sh", "#!/bin/sh\nexec tail -f /dev/null\n")
-    assert "exec timeout 80.0 " in handler.read_text()
-    program(handler, handler.read_text().replace("exec timeout 80.0 ", "exec timeout 0.5 "))
+    assert "exec timeout 20.0 " in handler.read_text()
+    program(handler, handler.read_text().replace("exec timeout 20.0 ", "exec timeout 0.5 "))
     if ends:
         assert run(handler, minor=minor).returncode == 124
     else:

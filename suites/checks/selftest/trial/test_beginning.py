@@ -2,8 +2,10 @@
 
 import gc
 import re
+from functools import partial
 
 import pytest
+from quorate.observe import observation
 from quorate.observe.observation import Observation
 from quorate.record.events import Opened, Settled
 from quorate.record.timeline import Timeline
@@ -36,12 +38,16 @@ def test_the_cluster_counts_as_settled_when_all_observe_and_it_was_verified(tria
     assert noted(stage)[-1] is Settled
 
 
-def test_no_full_garbage_collection_stops_the_observers(trial):
+def test_no_full_garbage_collection_stops_the_observers(trial, monkeypatch, request):
     def full_collections():
         before = gc.get_stats()[2]["collections"]
         _ = [[] for _ in range(len(gc.get_objects()) + 300_000)]
         return gc.get_stats()[2]["collections"] - before
 
+    request.addfinalizer(partial(gc.set_threshold, *gc.get_threshold()))
+    monkeypatch.setattr(observation, "USUAL_GC", (700, 10, 10))  # the self-tests collect less often
+    monkeypatch.setattr(observation, "YOUNG_GC", (700, 10, observation.YOUNG_GC[2]))
+    gc.collect()  # it still counts the objects that were frozen after an import
     trial.begin()
     assert not full_collections()
     trial.stop()

@@ -115,7 +115,7 @@ def test_values_are_written_not_referred_to(file):
         ("# nothing\n", "empty, write a mapping with the keys"),
         ("- kvm\n- tcg\n", "found ['kvm', 'tcg'], write a mapping with the keys"),
         ("tcg", "found 'tcg', write a mapping with the keys"),
-        (b"\xff\xfe\xfa", "found 'ÿþú', write a mapping with the keys"),
+        (b"\xff\xfe\xfa", "found '\ufffd', write a mapping with the keys"),
         ("kvm: {}\nx: !!int 00:40\n", "line 2: has a tag (`!`), write plain values"),
         ("x: !!timestamp never", "line 1: has a tag (`!`), write plain values"),
     ],
