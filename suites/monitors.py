@@ -21,10 +21,3 @@ def reaction_time(
     monitor = cluster.topology.monitor(*kinds, promoted=promoted)
     longest_s = monitor.interval_s + (monitor.timeout_s if hangs else 0)
     return timedelta(seconds=longest_s + cluster.timers.transition_delay_s) + MARGIN
-
-
-def reacted(cluster: Cluster, interval_s: int, *, timeout_s: int = 0) -> timedelta:
-    """Return the same for a monitor of `cluster.plan.operations`. It is for older suites."""
-    timings = cluster.timings
-    longest_s = interval_s * timings.monitor_scale + timeout_s * timings.agent_scale
-    return timedelta(seconds=longest_s) + MARGIN

@@ -10,7 +10,7 @@ from quorate.record.events import (
     KnownGap,
 )
 from quorate.record.events.trial import Lengthened, Occasion
-from quorate.record.expected_lines import Alarm
+from quorate.record.expected_lines import ABOUT_DATA, Alarm
 from quorate.record.rules.catalogue import RULES
 from quorate.record.timeline import Timeline
 
@@ -43,7 +43,8 @@ class Expectations:
         The expression is searched in `who: text`, for example `kernel: drbd web: ...`. The verdict
         counts these lines as known, with the reason `why`.
 
-        `alarms` names the only alarms that may be among them, separated by spaces. `on` names the
+        `alarms` names the only alarms that may be among them, separated by spaces. An alarm about
+        data is expected only by its name, and a VM that is active twice never. `on` names the
         only machines: nodes, or a guest's console as `alpha-web`. With `during_faults`, they are
         expected only from the first fault until 120 s after the last revert.
 
@@ -55,12 +56,13 @@ class Expectations:
             ValueError: there is no such alarm.
         """
         re.compile(pattern)
-        if unknown := sorted({*(alarms or "").split()} - {*Alarm}):
+        names = sorted({*Alarm} - {*ABOUT_DATA}) if alarms is None else alarms.split()
+        if unknown := sorted({*names} - {*Alarm}):
             raise ValueError(f"expects: no alarm {unknown[0]}, write some of {' '.join(Alarm)}")
         expected = ExpectedError(
             pattern=pattern,
             why=why,
-            alarms=None if alarms is None else tuple(map(Alarm, alarms.split())),
+            alarms=tuple(map(Alarm, names)),
             machines=None if on is None else tuple(map(str, on)),
             during_faults=during_faults,
         )

@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 _NEVER_ACCEPTED = {
-    r"I5|I7\.copies(\..*)?|limit\.lost_writes": "a lost write",
-    r"I[12](\..*)?|resource-runs-twice": "a VM that ran twice",
+    r"I5|I7\.copies(\..*)?|I9\.line\.data\.split_brain|limit\.lost_writes": "a lost write",
+    r"I[12](\..*)?|I9\.line\.data\.twice|resource-runs-twice": "a VM that ran twice",
+    r"unread": "a store that may have lost all writes",
 }
 """By the pattern of a rule's name. Copies that differ, or had two primaries, are of these kinds."""
 

@@ -71,7 +71,7 @@ def as_stored(judgement: Judgement) -> dict[str, Any]:
 
 
 def read_verdict(test: Path) -> Judgement:
-    """Return the verdict that counts for a test. One with known gaps is judged anew, once.
+    """Return the verdict that counts for a test. An old one that excused a harm is judged anew.
 
     Raises:
         NoVerdict: there is none, or it is damaged.
@@ -79,8 +79,10 @@ def read_verdict(test: Path) -> Judgement:
     if (test / CORRECTED).exists():
         return _read(test / CORRECTED)
     judged = _as_run(test)
-    has_gaps = judged.format < 10 and WITH_GAPS.search(_file_of_run(test).read_bytes())
-    return (correct(test, always=True) if has_gaps else None) or judged
+    is_stale = judged.format < 10 and (
+        judged.differing or WITH_GAPS.search(_file_of_run(test).read_bytes())
+    )
+    return (correct(test, always=True) if is_stale else None) or judged
 
 
 def correct(test: Path, *, always: bool = False) -> Judgement | None:

@@ -45,11 +45,6 @@ def is_healthy(replica: Replica) -> bool:
     return in_step and not replica.held
 
 
-def may_write(replica: Replica) -> bool:
-    """Return whether its node may write to it."""
-    return replica.writable
-
-
 def is_alone(replica: Replica) -> bool:
     """Return whether it is up, and exchanges no data with its peer."""
     return replica.connection in ALONE

@@ -14,7 +14,7 @@ from quorate.judge.invariants.known_lines import EXPECTED
 from quorate.judge.invariants.periods import PERIODS, at_boot, at_guest_start, in_fault, is_over
 from quorate.judge.measures.defaults import timely_retries
 from quorate.record.events import ExpectedError, FirstBoot, JournalLine
-from quorate.record.expected_lines import ABOUT_DATA, Expected
+from quorate.record.expected_lines import ABOUT_DATA, Alarm, Expected
 from quorate.record.finding import Finding
 from quorate.record.rules import conduct
 from quorate.record.rules.rule import Rule
@@ -30,21 +30,27 @@ PROBED = re.compile(r"error(,| on) dev (sd|nvme|mmcblk)\w+, .*(\(READ\)|page rea
 """A failed read of a drive. An empty card reader or a passive path of a SAN has one at boot."""
 AS_AT_FIRST = "the kernel also logged this when the healthy node first booted and started its guest"
 RETRIED = "the promotion was repeated in time, which is a finding of its own"
+WORST = (conduct.active_twice, conduct.split_brain, conduct.line_about_data, conduct.line)
 
 
 def nothing_unexpected(record: Record) -> Iterator[Finding]:
     """I9: no journal and no console holds an alarm. Yields each text once, the worst first."""
     found = [same for same in _unknown(record) if same[0].alarm or record.opened.fail_on_new_lines]
-    found.sort(key=lambda same: (same[0].alarm not in ABOUT_DATA, same[0].alarm is None))
+    found.sort(key=lambda same: (WORST.index(_rule(record, same[0])), same[0].alarm is None))
     for same in found[:MOST_SHOWN]:
         alarm = same[0].alarm
-        yield _finding(
-            conduct.line_about_data if alarm in ABOUT_DATA else conduct.line,
-            same,
-            alarm=alarm and alarm.value,
-        )
+        yield _finding(_rule(record, same[0]), same, alarm=alarm and alarm.value)
     if rest_s := [line.at_s for same in found[MOST_SHOWN:] for line in same]:
         yield conduct.more_lines("", (min(rest_s), max(rest_s)), len(found) - MOST_SHOWN)
+
+
+def _rule(record: Record, line: ErrorLine) -> Rule[Finding, ...]:
+    vms = {guest.resource for guest in record.topology.guests.values()}
+    if line.alarm is Alarm.ACTIVE_TWICE and not vms.isdisjoint(line.text.split()):
+        return conduct.active_twice
+    if line.alarm is Alarm.SPLIT_BRAIN:
+        return conduct.split_brain
+    return conduct.line_about_data if line.alarm in ABOUT_DATA else conduct.line
 
 
 def retried_promotions(record: Record) -> Iterator[Finding]:
@@ -77,10 +83,11 @@ def _with_reasons(record: Record) -> list[tuple[ErrorLine, str | None]]:
 
 def _unknown(record: Record) -> list[list[ErrorLine]]:
     """Return the lines without a reason, those with the same text together."""
-    alike: dict[tuple[str, str | None], list[ErrorLine]] = {}
+    alike: dict[tuple[str, str | None, str], list[ErrorLine]] = {}
     for line, why in _with_reasons(record):
         if why is None:
-            alike.setdefault((key_of(line.who, line.text), line.alarm), []).append(line)
+            key = key_of(line.who, line.text), line.alarm, _rule(record, line).name
+            alike.setdefault(key, []).append(line)
     return [*alike.values()]
 
 
@@ -107,6 +114,7 @@ def _declares(expected: ExpectedError, record: Record, line: ErrorLine) -> bool:
         and (expected.alarms is None or line.alarm in (None, *expected.alarms))
         and bool(expected.pattern or line.alarm or expected.alarms is None)
         and re.search(expected.pattern, line.full_text) is not None
+        and _rule(record, line) is not conduct.active_twice
         and not is_over(record, line, expected.fault)
         and (not expected.during_faults or in_fault(record, line))
     )

@@ -12,6 +12,8 @@ def line(f: Finding, *, machines: list[str], text: str, alarm: str | None = None
 
 
 line_about_data = rule("I9.line.data", By.CAUSE)(line.write)
+split_brain = rule("I9.line.data.split_brain")(line.write)
+active_twice = rule("I9.line.data.twice")(line.write)
 more_lines = rule("I9.more", TIMING, period="repeated")(says("and {value:.0f} more"))
 
 

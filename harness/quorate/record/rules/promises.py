@@ -97,7 +97,7 @@ no_write = rule("no_write", TIMING)(
 )
 
 
-@rule("unread", TIMING)
+@rule("unread", TIMING & ~By.CAUSE)
 def unread(f: Finding, *, problem: str) -> str:
     return f"{f.subject}: cannot be read at the end ({problem})"
 

@@ -12,7 +12,7 @@ from quorate.plan.load import load, resolve
 from quorate.plan.plan import Acceleration
 from quorate.record.timeline import Timeline
 from quorate.site import tools
-from quorate.suites.monitors import reacted, reaction_time
+from quorate.suites.monitors import reaction_time
 
 from suites.checks.selftest.fake_lab import FILES, collected_answer, run_with
 
@@ -66,7 +66,6 @@ def test_what_a_script_has_changed_in_a_lab_counts(lab, cluster):
     assert (cluster.plan.corosync.token_ms, cluster.timers.membership_s) == (10000, 22)
     assert cluster.plan.pacemaker.preference == lab.plan.pacemaker.preference
     assert reaction_time(cluster, "guest").seconds == 110
-    assert reacted(cluster, cluster.plan.operations.guest_monitor_s).seconds == 110
     assert lab.plan.pacemaker.stonith_enabled, "the next build is as planned"
 
 

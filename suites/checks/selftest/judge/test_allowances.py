@@ -80,7 +80,7 @@ def test_a_guest_may_stay_without_quorum_only_while_its_stop_hangs(stop_s, wrote
 
 def test_no_load_explains_a_split_brain():
     split = variations.journal(48, "bravo", "kernel", "block drbd1: Split-Brain detected")
-    assert unexplained(beside(changed(busy(40, 46)), split)) == "I9.line.data"
+    assert unexplained(beside(changed(busy(40, 46)), split)) == "I9.line.data.split_brain"
 
 
 def test_seconds_of_load_explain_no_minute_without_a_failover():

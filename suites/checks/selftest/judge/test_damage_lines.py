@@ -35,7 +35,8 @@ def alarms(record):
 
 @pytest.mark.parametrize("text", DAMAGE.splitlines())
 def test_damaged_data_is_an_alarm_that_no_load_explains(text):
-    assert alarms(logging(honest(), "bravo", 30, "kernel", text, priority=4)) == ["I9.line.data"]
+    [rule] = alarms(logging(honest(), "bravo", 30, "kernel", text, priority=4))
+    assert rule == ("I9.line.data.split_brain" if "I am primary" in text else "I9.line.data")
 
 
 def test_a_recovery_an_empty_drive_and_a_refused_discard_are_none():

@@ -28,7 +28,7 @@ ALARMS = {
     "split_brain": "kernel: drbd web/0 drbd1: Split-Brain detected but unresolved, dropping",
     "out_of_sync": "kernel: block drbd1: Online verify found 3 4k block out of sync!",
     "io_error": "kernel: block drbd1: local WRITE IO error sector 2048+8 on dm-0",
-    "active_twice": "pacemaker-schedulerd:  error: ocf resource web might be active on 2 nodes",
+    "active_twice": "pacemaker-schedulerd:  error: ocf resource web-ip might be active on 2 nodes",
     "foreign_start": "libvirt-guests.sh: Resuming guest web: done",
     "kernel_panic": "kernel: Kernel panic - not syncing: Fatal exception",
     "hung_task": f"kernel: {HUNG}",
