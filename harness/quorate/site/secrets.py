@@ -55,7 +55,7 @@ STATED = re.compile(
 NAMES_PARAMETER = re.compile(r"(\bcrm_resource(?: [^\n]{0,300}?)?) -p ")
 """There, `-p` is no option for a password."""
 ANYTHING = re.compile(
-    r"(@value=|<nvpair .*?value=|<recipient |digest=|COMMAND=|\bCMD(?:END)? \(\S+ "
+    r"(@value=|<nvpair .*?value=|<recipient |digest=|COMMAND=|\bCMD(?:END)? \((?:(?=\S+=)|\S+ )"
     r"|(?i:authorization)[\"']? *[:=] *).*|()(?<![\w+/])(?=[^ ]*[A-Z])[A-Za-z0-9+/]{60,}=*"
 )
 """Pacemaker logs each change of the CIB, and sudo and cron each command. Any secret may follow."""

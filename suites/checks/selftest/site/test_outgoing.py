@@ -101,6 +101,7 @@ def test_the_masks_change_no_finding_and_no_forecast(base):
 LINES = [
     f"CRON[811]: (root) CMD (mysqldump -p{KEY} shop)",
     f"CRON[811]: (root) CMD (backup {KEY})",
+    f"CRON[811]: (root) CMD (SITE_PIN={KEY} backup)",
     f"sudo[9]: ann : COMMAND=/usr/bin/tell {KEY}",
     f"pacemaker-based: + /cib/nvpair[@id='p']: @value={KEY}",
     f"app: the password is {KEY}",
