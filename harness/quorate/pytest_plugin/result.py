@@ -5,6 +5,7 @@ from contextlib import suppress
 
 import allure
 import pytest
+from _pytest.skipping import xfailed_key
 
 from quorate.errors import ClusterError, Invalid, LabError
 from quorate.observe.evidence import Evidence
@@ -83,7 +84,8 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
                 trial = None
             pytest.skip(str(error))
         _collect_evidence(item)
-        cause = _unfit_lab(item) or error
+        is_xfail = trial and isinstance(error, pytest.xfail.Exception)
+        cause = _unfit_lab(item) or (_translate(error) if is_xfail else error)
         if not trial or _failed(item, trial, cause):
             raise cause from None
     finally:
@@ -189,6 +191,8 @@ def pytest_runtest_makereport(
     invalid = call.excinfo is not None and call.excinfo.errisinstance(Invalid)
     if invalid:
         item.user_properties.append(INVALID)
+    if TRIAL in item.stash or "judged_in" in dict(item.user_properties):
+        item.stash[xfailed_key] = None  # the mark xfail would hide a failure, also a lost write
     report = yield
     if verdict := tolerated_as(report):
         item.user_properties.append(("verdict", verdict))

@@ -182,6 +182,7 @@ class Trial:
 
         Raises:
             Invalid: the verdict is `invalid`, so the failure proves nothing about the cluster.
+            Broken: the lab or a skip has ended the test, and it has failed all the same.
         """
         if self._judgement is None:
             since_s = lab_time.now_s() - getattr(error, "waited_s", 0.0)
@@ -203,6 +204,8 @@ class Trial:
             state(judgement, self._timeline.record(), self.folder, on_node).write(self.folder)
         if failed and self._freeze and not self.folder.name.startswith(confirmation.PREFIX):
             self._freeze_lab()
+        if failed and blame(error) == "lab":  # or the test would count as invalid, and run again
+            self._raise(judgement)
         return failed
 
     def amend(self, error: BaseException) -> None:

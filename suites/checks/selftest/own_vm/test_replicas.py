@@ -18,12 +18,14 @@ from quorate.record.timeline import Record
 from quorate.report.ending import brief
 from quorate.report.failure import state
 from quorate.runs.rows import Standing
+from quorate.runs.store import read_verdict
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, outcome, unacknowledged
 from suites.checks.selftest.judge.test_drbd_defaults import slow, sped_up, twin
 from suites.checks.selftest.node_events import power
 from suites.checks.selftest.own_vm.doctored_vm import SHIPPED, own, plus, requiring
 from suites.checks.selftest.report.test_page import page_of, store, text
+from suites.checks.selftest.runs.test_corrected import store as store_record
 
 NOT_RESYNCED = "fail", {"I7.copies.not_resynced"}
 
@@ -141,6 +143,11 @@ def test_a_long_reason_gets_a_line_of_its_own(tmp_path, length, count):
     assert len(lines) == count
     assert len(lines[0]) - len("cut") <= 120
     assert lines[-1].endswith("x" * length)
+
+
+def test_a_stored_pass_of_an_earlier_release_with_differing_replicas_is_judged_anew(tmp_path):
+    passed = judge(differing()).model_copy(update={"format": 9})
+    assert read_verdict(store_record(tmp_path, differing(harmless=()), passed)).verdict == "invalid"
 
 
 def test_the_first_screen_is_not_green_if_they_differ(tmp_path):

@@ -137,6 +137,20 @@ def test_a_test_that_skips_itself_while_it_is_observed_is_invalid(suite):
     result.stdout.fnmatch_lines([f"*INVALID: {reason}*"])
 
 
+@pytest.mark.parametrize(
+    ("mark", "body", "status"),
+    [
+        ("@pytest.mark.xfail", "raise ClusterError('I5: a write is lost')", Exit.FAILED),
+        ("", "pytest.xfail('it is flaky')", Exit.FAILED),
+        ("@pytest.mark.xfail", "raise Invalid('too slow')", Exit.INVALID),
+        ("@pytest.mark.xfail(strict=True)", "pass", Exit.OK),
+    ],
+)
+def test_xfail_changes_no_verdict(suite, mark, body, status):
+    result = run(suite, f"{STASH}\n{mark}\ndef test_it(): {body}")
+    assert (result.ret, {"xfailed", "xpassed"} & {*result.parseoutcomes()}) == (status, set())
+
+
 def test_a_test_that_nobody_observes_may_skip_itself(suite):
     code = "import pytest\ndef test_it(): pytest.skip('no')"
     result = run(suite, code, "-rs")

@@ -114,6 +114,15 @@ def test_any_other_failure_is_the_labs(begun, error, line):
     assert stored(begun) == ("invalid", [], [line])
 
 
+@pytest.mark.parametrize("error", [Invalid("it skipped itself"), LabError("alpha: no answer")])
+def test_a_harm_that_the_lab_does_not_explain_fails_and_does_not_run_again(begun, stage, error):
+    split = {"who": "kernel", "text": "block drbd1: Split-Brain detected but unresolved"}
+    stage.timeline.note(OOPS.model_copy(update=split))
+    with pytest.raises(Broken, match="Split-Brain"):
+        begun.failed(error)
+    assert stored(begun)[0] == "fail"
+
+
 def test_it_is_judged_once(begun, stage):
     stage.timeline.note(OOPS)
     with pytest.raises(Broken) as broken:
