@@ -10,7 +10,6 @@ from itertools import takewhile
 import pytest
 import typer.main
 from quorate.site import secrets, tools
-from quorate.site.read import post
 
 AGAIN = """
 import io, runpy, sys
@@ -72,7 +71,6 @@ def remembered(home):
     """Let the real programs and parsers see each input once."""
     with pytest.MonkeyPatch.context() as patch, Programs(home) as programs:
         patch.setattr(tools, "_run", programs.run)
-        patch.setattr(post, "split", lru_cache(512)(post.split))
         patch.setattr(secrets, "_values", lru_cache(512)(lambda text: (*_values(text),)))
         patch.setattr(typer.main, "get_command", get_command)
         yield

@@ -4,6 +4,7 @@ import re
 from bisect import bisect
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import lru_cache
 
 from quorate.site.read import gaps, paste, prose, wraps
 from quorate.site.read.kinds import OMISSION
@@ -24,6 +25,13 @@ HEADER = re.compile(
 
 def split(name: str, text: str, *, is_quoted: bool = False) -> paste.Split:
     """Return a source for each kind of text. Only a file that no program gets may be a post."""
+    folder = "handlers" if paste.HANDLER.search(name) else ""
+    found = _split(f"{folder}/{name.rpartition('/')[2]}", text, is_quoted=is_quoted)
+    return found._replace(sources=[replace(one, name=name) for one in found.sources])
+
+
+@lru_cache(256)  # each node has a copy of most files
+def _split(name: str, text: str, *, is_quoted: bool) -> paste.Split:
     text = HEADER.sub(lambda comment: "\n" * comment[0].count("\n"), text)
     is_long_xml = paste.only_xml(text) and not re.search(r"\.\.\.|\u2026|snip|x\.x|=\"<", text)
     if is_installed(name, text) or is_long_xml:
