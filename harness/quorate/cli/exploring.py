@@ -30,8 +30,9 @@ from quorate.runs.store import TIMELINE, judged_tests, read_verdict
 
 FOR_SUITES = ("shard", "shard-by", "repeat", "confirm", "fail-on-new-lines")
 """Options without a meaning for a schedule."""
-ONLY_OPTIONS = ("-qq", "--assert=plain", "-p", "no:cacheprovider", "--pyargs")
+ONLY_OPTIONS = ("-qq", "--assert=plain", "--pyargs")
 """With --pyargs, nobody looks for tests before the collection."""
+UNNEEDED = ("-pno:cacheprovider", "-pno:unraisableexception")
 ONE_RUN = ("-o", "addopts=", "-p", "no:quorate.pytest_plugin.reruns", "--quorate-keep-lab")
 """An invalid schedule is not repeated: the next one is worth more."""
 
@@ -42,7 +43,7 @@ class Exploration:
     def __init__(self, start: Launch) -> None:
         """Let pytest read the options, as for any test. It prints their mistakes."""
         self._reports = start.reports
-        status = pytest.main([*start.arguments, *ONLY_OPTIONS], plugins=[self])
+        status = pytest.main([*start.arguments, *ONLY_OPTIONS, *UNNEEDED], plugins=[self])
         if not hasattr(self, "config"):
             raise typer.Exit(status)
         self._settings = settings(self.config)

@@ -20,7 +20,7 @@ from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB, COROSYNC, DRBD, IN_FILES, WRAPPER
 from quorate.programs.quorate_edit.edit import digest
 from quorate.site.site import Site
-from quorate.site.twin.make import read_back
+from quorate.site.twin.reading import read_back
 from quorate.text import named
 
 NO_SETTING = (

@@ -22,7 +22,7 @@ from quorate.site.fixes.fix import Edit, Fix
 from quorate.site.fixes.steps import steps_of
 from quorate.site.read.reports import FIXES
 from quorate.site.site import Site
-from quorate.site.twin.make import read_back
+from quorate.site.twin.reading import read_back
 
 
 @dataclass(frozen=True)

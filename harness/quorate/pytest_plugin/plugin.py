@@ -7,8 +7,7 @@ from __future__ import annotations
 
 import gc
 import sys
-from contextlib import ExitStack
-from importlib import import_module
+from contextlib import ExitStack, contextmanager, nullcontext
 from pathlib import Path
 
 import pytest
@@ -32,7 +31,7 @@ from quorate.pytest_plugin.use import (
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
+    from collections.abc import Generator, Iterator, Sequence
 
     from _pytest.fixtures import SubRequest
 
@@ -83,22 +82,23 @@ def pytest_configure(config: pytest.Config) -> None:
     if config.getoption("hosts", None) is None and (any_given(config) or is_project(config)):
         config.pluginmanager.import_plugin("quorate.pytest_plugin.hosts")
     if any_given(config) or config.rootpath == CHECKOUT:
-        _import_quickly("quorate.pytest_plugin.settings")
-        from quorate.pytest_plugin.settings import check
+        is_first = "quorate.pytest_plugin.settings" not in sys.modules
+        with _importing() if is_first and gc.isenabled() else nullcontext():
+            from quorate.pytest_plugin.settings import check
 
-        config.stash[USED] = True
-        check(config)
+            config.stash[USED] = True
+            check(config)  # it imports the stack
 
 
-def _import_quickly(module: str) -> None:
+@contextmanager
+def _importing() -> Iterator[None]:
     """Imports leave no garbage. pytest would search them for it meanwhile, and again at its end."""
-    if module not in sys.modules and gc.isenabled():
-        gc.disable()
-        try:
-            import_module(module)
-            gc.freeze()
-        finally:
-            gc.enable()
+    gc.disable()
+    try:
+        yield
+        gc.freeze()
+    finally:
+        gc.enable()
 
 
 def _add_workers(config: pytest.Config) -> None:

@@ -11,7 +11,7 @@ from quorate.judge.derived_limits import timed_limits
 from quorate.plan.load import merge, nested, plan_from
 from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
-from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS, WRAPPER
+from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
 from quorate.risks.risk import Risk
 from quorate.site import tools
 from quorate.site.check.accepted import risks_of
@@ -34,6 +34,7 @@ from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes, Topics
 from quorate.site.twin.own_vm import SMALL_VM, Entries, devices_of, label_of
 from quorate.site.twin.placement import placement_of, unsettled
+from quorate.site.twin.reading import read_back
 from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons
 from quorate.site.twin.servers import page_of
 from quorate.site.twin.syntax import text_of
@@ -44,8 +45,6 @@ from quorate.site.twin.workloads import Workload, candidates
 from quorate.storage.catalogue import storage_of
 from quorate.text import named
 
-KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd", DRBD_9: "drbd", "sbd": "sbd"}
-KINDS |= {WRAPPER: "wrapper"}
 ON_PAGE = 12
 """Names for each sentence in the plan, and so on the first screen of a report."""
 DOMAIN = """<domain type="kvm"><name>{vm.domain}</name><devices><disk>
@@ -105,11 +104,6 @@ def make(files: Files, wanted: Sequence[str] = (), own: Entries | None = None) -
         raise InputError(hide(f"no twin of {files.name}: {error}")) from None
     except tools.Failed as error:
         raise LabError(hide(str(error))) from None
-
-
-def read_back(files: Mapping[str, str]) -> Site:
-    """Return the site that files of a twin describe."""
-    return Site(Files("the twin", [Source(n, KINDS[n], text) for n, text in files.items()]))
 
 
 def guest_names(files: Files) -> list[str]:

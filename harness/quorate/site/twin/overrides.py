@@ -15,7 +15,7 @@ from quorate.site.read.xml import Element
 from quorate.site.site import MEMORY, Site
 from quorate.site.topology import settings
 from quorate.site.twin.dialects import OF_8_4, OF_9
-from quorate.site.twin.make import read_back
+from quorate.site.twin.reading import read_back
 from quorate.site.twin.syntax import text_of
 from quorate.survival.cib_edits import add_set, child, set_value
 

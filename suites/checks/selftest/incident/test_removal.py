@@ -6,7 +6,7 @@ import subprocess
 import pytest
 from lxml import etree
 from quorate.incident.pacemaker.settings import described
-from quorate.site.twin.make import read_back
+from quorate.site.twin.reading import read_back
 
 HERE = os.uname().nodename
 """crm_attribute looks for the node on which it runs."""

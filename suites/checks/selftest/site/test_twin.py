@@ -17,6 +17,7 @@ from quorate.site.site import Site
 from quorate.site.topology.settings import settings_of
 from quorate.site.topology.topology import topology_of
 from quorate.site.twin import folder, make, overrides
+from quorate.site.twin.reading import read_back
 
 from suites.checks.selftest.site.example import EXAMPLE, crm_statements, edited
 from suites.checks.selftest.site.twins import twin_of
@@ -262,7 +263,7 @@ def test_each_number_of_the_plan_reaches_the_files(twin):
     cib, drbd = overrides.cib(plan, {"dc-version": "3.0.0"}), overrides.drbd(plan)
 
     files = {"cib.xml": cib, "drbd.res": drbd, "corosync.conf": overrides.corosync(plan)}
-    assert settings_of(make.read_back(files)) == read | wanted
+    assert settings_of(read_back(files)) == read | wanted
     assert not tools.verify(cib.encode())
     assert not next(tools.drbd_complaints(drbd, "east"))
     with pytest.raises(InputError, match="no such setting"):

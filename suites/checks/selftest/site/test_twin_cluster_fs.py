@@ -10,6 +10,7 @@ from quorate.plan.load import load
 from quorate.site.check.check import clusters
 from quorate.site.forecast.simulation import present
 from quorate.site.twin import folder, make
+from quorate.site.twin.reading import read_back
 
 pytestmark = pytest.mark.programs
 NODES = """node 1: east
@@ -41,7 +42,7 @@ def twin(tmp_path):
         (tmp_path / "crm.txt").write_text(NODES + "".join(parts))
         made = make.make(*clusters([tmp_path / "crm.txt"]))
         folder.write(made, tmp_path / "twin")
-        return load(tmp_path / "twin"), make.read_back(made.files)
+        return load(tmp_path / "twin"), read_back(made.files)
 
     return write
 

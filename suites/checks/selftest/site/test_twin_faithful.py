@@ -16,7 +16,7 @@ from quorate.site.check.check import clusters
 from quorate.site.site import Site
 from quorate.site.twin import make, overrides
 from quorate.site.twin.disks import disk_of
-from quorate.site.twin.make import read_back
+from quorate.site.twin.reading import read_back
 
 from suites.checks.selftest.manual import sample
 from suites.checks.selftest.site.example import EXAMPLE, edited

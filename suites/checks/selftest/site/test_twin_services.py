@@ -6,7 +6,7 @@ from quorate.errors import InputError
 from quorate.faults.operations import Move
 from quorate.fixtures.stack import node_services, shared_disk
 from quorate.site.forecast.simulation import present, settle
-from quorate.site.twin.make import read_back
+from quorate.site.twin.reading import read_back
 
 from suites.checks.selftest.site.twins import reported, succeeds, twin_of
 

@@ -1,0 +1,16 @@
+"""The files of a twin as a site. Each start of pytest imports this, so it needs no rules."""
+
+from collections.abc import Mapping
+
+from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, WRAPPER
+from quorate.site.read.files import Files
+from quorate.site.read.source import Source
+from quorate.site.site import Site
+
+KINDS = {CIB: "cib", COROSYNC: "corosync", DRBD: "drbd", DRBD_9: "drbd", "sbd": "sbd"}
+KINDS |= {WRAPPER: "wrapper"}
+
+
+def read_back(files: Mapping[str, str]) -> Site:
+    """Return the site that files of a twin describe."""
+    return Site(Files("the twin", [Source(n, KINDS[n], text) for n, text in files.items()]))
