@@ -55,11 +55,16 @@ def _one_import_of_each_module(tmp_path_factory):
     """
     written, snapshot = str(tmp_path_factory.getbasetemp()), pytester.SysModulesSnapshot
 
-    def is_installed(name):
-        return written not in repr(getattr(sys.modules[name], "__spec__", None))
+    def is_new_and_installed(known, name):
+        module = sys.modules[name]
+        is_new = module is not known.get(name)  # the snapshot has the others
+        return is_new and written not in repr(getattr(module, "__spec__", None))
+
+    def keeping(**_):
+        return snapshot(partial(is_new_and_installed, {**sys.modules}))
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(pytester, "SysModulesSnapshot", lambda **_: snapshot(is_installed))
+        patch.setattr(pytester, "SysModulesSnapshot", keeping)
         yield
 
 

@@ -34,8 +34,12 @@ def log(story, form=SYSLOG, *, lead_s=0, only=r"\w+"):
 
 
 def explained(*paths):
+    return lines_of(explain(paths))
+
+
+def lines_of(explanation):
     """Return the lines for a terminal, without the account of the files and the quotes."""
-    title, *rest = text(explain(paths))
+    title, *rest = text(explanation)
     return [title, *(line for line in rest[rest.index("") + 1 :] if not re.match(r" {14}\|", line))]
 
 

@@ -3,12 +3,13 @@
 import bz2
 import re
 import shutil
+from functools import cache
 
 import pytest
 from quorate.incident.explain import explain
 from quorate.site import tools
 
-from suites.checks.selftest.incident.logs import HERE, explained, log, unpack_incidents
+from suites.checks.selftest.incident.logs import HERE, explained, lines_of, log, unpack_incidents
 from suites.checks.selftest.incident.test_obstacles import after_fix
 
 REPORTS = {
@@ -40,9 +41,14 @@ def real(tmp_path_factory):
     return unpack_incidents(tmp_path_factory.mktemp("incidents"))
 
 
+@pytest.fixture(scope="module")
+def explanation(real):
+    return cache(lambda name: explain([real / name]))
+
+
 @pytest.mark.parametrize("name", REPORTS | COLLECTED)
-def test_three_lines_have_the_cause(real, name):
-    assert re.search((REPORTS | COLLECTED)[name], " ".join(explained(real / name)[:3]))
+def test_three_lines_have_the_cause(explanation, name):
+    assert re.search((REPORTS | COLLECTED)[name], " ".join(lines_of(explanation(name))[:3]))
 
 
 @pytest.mark.parametrize("logs", ["journal.log", "pacemaker.log*"])
@@ -51,8 +57,8 @@ def test_one_kind_of_log_is_enough(real, name, logs):
     assert re.search(REPORTS[name], " ".join(explained(*(real / name).rglob(logs))[:3]))
 
 
-def test_steps_and_resources_have_their_lines(real):
-    (incident,) = explain([real / "bad_include"]).incidents
+def test_steps_and_resources_have_their_lines(real, explanation):
+    (incident,) = explanation("bad_include").incidents
     lengths_s = [(step.what, round(step.until_s - step.from_s)) for step in incident.steps]
     assert lengths_s[:2] == [("detection", 5), ("fencing", 10)]
     assert [outcome[:4] for outcome in incident.outcomes] == [
@@ -63,19 +69,19 @@ def test_steps_and_resources_have_their_lines(real):
     assert "shop.conf" in (real / file).read_text().split("\n")[line - 1]
 
 
-def test_a_power_cut_soon_after_the_start_has_no_cause_in_the_log(real):
-    (incident,) = explain([real / "bad_include"]).incidents
+def test_a_power_cut_soon_after_the_start_has_no_cause_in_the_log(explanation):
+    (incident,) = explanation("bad_include").incidents
     assert incident.chains[1].links[-1].text == "pcmk-1 left the cluster"
     assert "BMC" in incident.chains[1].fetch
 
 
-def test_the_move_that_shows_a_bad_stop_has_its_reason(real):
-    first = explain([real / "stop_times_out"]).incidents[0].first
+def test_the_move_that_shows_a_bad_stop_has_its_reason(explanation):
+    first = explanation("stop_times_out").incidents[0].first
     assert "to move Queue, because the constraint cli-prefer-web" in first.text
 
 
-def test_the_plans_of_the_loser_of_a_split_move_nothing(real):
-    assert explain([real / "link_cut"]).incidents[0].outcomes == []
+def test_the_plans_of_the_loser_of_a_split_move_nothing(explanation):
+    assert explanation("link_cut").incidents[0].outcomes == []
 
 
 def test_pacemaker_logs_in_two_zones(real, tmp_path):
