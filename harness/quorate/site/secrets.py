@@ -6,7 +6,7 @@ finds the secrets in the raw text of the files, and hides them wherever a damage
 
 import html
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable
 from functools import lru_cache
 
 from quorate.site import harmless
@@ -162,7 +162,8 @@ def _words(text: str) -> frozenset[str]:
     return frozenset((*PIECE.findall(text.lower()), *re.findall(r"[^\W_]+", text.lower())))
 
 
-def _values(text: str) -> Iterator[str]:
+@lru_cache(maxsize=256)  # versions of a cluster, and their twins, share most files
+def _values(text: str) -> tuple[str, ...]:
     text = re.sub(r"<lrm_rsc_op [^<>]*>", "", text)  # most of a CIB, and no message quotes it
     text = NAMES_PARAMETER.sub(r"\1 --set ", text)
     compared = harmless.compared_names(text)
@@ -173,8 +174,7 @@ def _values(text: str) -> Iterator[str]:
     values += (found["secret"] for found in unknown if found and KEY.fullmatch(found["secret"]))
     without_comments = re.sub(r"(^|\s)#.*", "", text)
     values += map("".join, DAMAGED.findall(without_comments))
-    for value in values:
-        yield from (one.strip("\"' ") for one in (value, html.unescape(value)))
+    return tuple(one.strip("\"' ") for value in values for one in (value, html.unescape(value)))
 
 
 def _secret_of_pair(pair: str) -> re.Match[str] | None:

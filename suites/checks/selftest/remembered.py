@@ -4,12 +4,12 @@ import os
 import subprocess
 import threading
 from contextlib import ExitStack, contextmanager
-from functools import cache, lru_cache
+from functools import cache
 from itertools import takewhile
 
 import pytest
 import typer.main
-from quorate.site import secrets, tools
+from quorate.site import tools
 
 AGAIN = """
 import io, runpy, sys
@@ -20,7 +20,7 @@ for line in open(0):
 """
 """Runs a script for each line of its input."""
 _COMMANDS = {}
-_run, _values = cache(tools._run.__wrapped__), secrets._values
+_run = cache(tools._run.__wrapped__)
 
 
 class Programs(ExitStack):
@@ -71,6 +71,5 @@ def remembered(home):
     """Let the real programs and parsers see each input once."""
     with pytest.MonkeyPatch.context() as patch, Programs(home) as programs:
         patch.setattr(tools, "_run", programs.run)
-        patch.setattr(secrets, "_values", lru_cache(512)(lambda text: (*_values(text),)))
         patch.setattr(typer.main, "get_command", get_command)
         yield
