@@ -28,7 +28,7 @@ TESTS = {
     r"the_kernel_ends_it_to_free_memory": "corosync-killable",
     r"uses_up_a_resource_of_a_node\[.*memory-host\]": "node-hangs-without-memory",
     r"processors_of_a_node_are_busy": "cpu-weight-missing",
-    r"the_attribute_daemon_is_killed": "monitor-waits-for-attrd",
+    r"a_daemon_stands_still\[.*attrd\]": "monitor-waits-for-attrd",
     r"freezes_for_three_seconds": "token-short",
     r"one_data_node_carries_all_guests": "utilization-ignored utilization-missing",
     r"its_qemu_is_killed": "monitor-missing",
