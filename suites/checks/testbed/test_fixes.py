@@ -36,6 +36,9 @@ def test_the_steps_fix_the_cluster_and_their_undo_restores_it(bed):
 
     def findings(folder):
         quorate("collect", "pcmk-1", "pcmk-2", "--into", folder, "--no-fence-status")
+        accepted = sorted({*USUAL, *OF_THE_HOST} - FIXED)
+        entries = (f"- {{rule: {rule}, reason: not for this test, by: us}}" for rule in accepted)
+        (bed.folder / folder / "accepted-risks.yml").write_text("\n".join(entries))
         [cluster] = json.loads(quorate("check", folder, "--json"))["clusters"]
         return {one["rule"] for one in cluster["findings"]}
 
@@ -47,9 +50,6 @@ def test_the_steps_fix_the_cluster_and_their_undo_restores_it(bed):
                 output += bed.rack.sh(f"ssh {node.partition('.')[0]} {typed}")
         return output
 
-    accepted = sorted({*USUAL, *OF_THE_HOST} - FIXED)
-    entries = (f"- {{rule: {rule}, reason: not for this test, by: the test}}" for rule in accepted)
-    (bed.folder / "accepted-risks.yml").write_text("\n".join(entries))
     bed.vary(*MISTAKES)
     before = findings("before")
     assert before >= FIXED
