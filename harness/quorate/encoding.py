@@ -1,8 +1,13 @@
 """Files as text: UTF-8, or UTF-16 with a byte-order mark, as PowerShell saves it."""
 
+import re
 from collections.abc import Iterable, Iterator
 
 import webencodings
+
+ZEROS_BETWEEN = re.compile(r"(?:[\t\n\r -~]\0{1,3}){16}")
+"""What is left of a text of which `UNMARKED` is true. Such a file is named, and not read."""
+UNMARKED = "it is in UTF-32, or in UTF-16 without a byte-order mark; save it as UTF-8"
 
 
 def decode_chunks(chunks: Iterable[bytes]) -> tuple[Iterator[str], str]:

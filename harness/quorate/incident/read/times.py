@@ -21,6 +21,9 @@ nov november lis kas marras ноя лис
 dec december dez déc dic des gru pro ara joulu дек гру
 """  # noqa: RUF001  Russian and Ukrainian
 MONTHS = {name: n for n, names in enumerate(NAMES.split("\n")) for name in names.split()}
+MONTHS |= {re.sub("[^a-z]", "\ufffd", name): n for name, n in MONTHS.items() if min(name) <= "z"}
+"""In a log that is not in UTF-8, each letter with an accent has become U+FFFD."""
+LETTER = r"[^\0-@\[-`{-\xbf]"
 BEFORE = (
     r"[-+#>|`*\" \t]{0,60}+(?:\[code\])?(?:[\w/.@+-]{1,200}(?:: ?|-| +\| ))??"
     r"(?:\d{1,9}[-:|\t ][ \t]{0,9})??"
@@ -29,8 +32,8 @@ BEFORE = (
 """What a mail, `grep`, `cat -n`, `pdsh` and the syslog protocol put before a line."""
 STAMP = re.compile(
     rf"{BEFORE}(?:(?P<agent>[^\s\[]+(?:\)|(?=\S+\s+\d+/\d\d/\d\d_)))\[\d+\]:\s+)?"
-    r"(?:(?P<bracket>\[)?(?:[^\W\d_]{1,5}\.?,? +)??"
-    r"(?P<minute>(?:(?P<month>[^\W\d_]{3,9}|\d\d?[^\0-\x7f]{1,3})\.? *\d\d?,? +(?:\d{4} )?"
+    rf"(?:(?P<bracket>\[)?(?:{LETTER}{{1,5}}\.?,? +)??"
+    rf"(?P<minute>(?:(?P<month>{LETTER}{{3,9}}|\d\d?[^\0-\x7f]{{1,3}})\.? *\d\d?,? +(?:\d{{4}} )?"
     r"|\d{4}[-/]\d\d[-/]\d\d[T _])\d\d:\d\d)(?::(?P<second>\d\d(?:[.,]\d+)?)|(?=\]))"
     r"(?P<zone>Z| UTC| ?[+-]\d\d(?::?\d\d)?)?(?: (?:[A-Z]{2,3}T|MSK|WIB)(?= \S+ \S+:))?"
     r"(?: (?P<year>[12]\d{3})(?![^\] ]))?\]?"

@@ -12,6 +12,7 @@ from itertools import chain, count, islice
 from pathlib import Path
 from typing import IO, NamedTuple
 
+from quorate.encoding import UNMARKED, ZEROS_BETWEEN
 from quorate.incident.inputs import INPUT
 from quorate.incident.read import saved
 from quorate.incident.read.formats import LOST, Reader
@@ -118,7 +119,10 @@ class Unpacked:
         else:
             if restored := saved.restored(head, chunks):
                 head, chunks, path = next(restored), restored, None
-            if _is_log(name, saved.decoded(head)):
+            is_log = _is_log(name, saved.decoded(head))
+            if is_log and ZEROS_BETWEEN.search(head[: 2**12].decode(errors="replace")):
+                self.unread.append(f"{name}: {UNMARKED}")
+            elif is_log:
                 path = path or self._copy(name, chain([head], chunks))
                 self.logs.append(Stored(name, path, at_s))
             elif not any(line.startswith(f"{name}: ") for line in self.unread[-1:]):

@@ -6,8 +6,10 @@ Pacemaker may not know that of a CIB.
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 
-from quorate.site.read.source import Place
+from quorate.site.read import cib_schema, xml
+from quorate.site.read.source import Place, Unreadable
 from quorate.site.site import Site
 
 BOOLEAN = "true|false|1|0"
@@ -45,3 +47,18 @@ def wrong_values(site: Site) -> Iterator[tuple[Place, str]]:
                 one.place,
                 f"the agent of {one.id} must have a provider, as in ocf:heartbeat:Dummy",
             )
+
+
+def wrong_names(site: Site) -> Iterator[tuple[Place, str]]:
+    """Yield each unknown name and each id that is taken. A post's writer may have changed them."""
+    for source in (one for one in site.files.of("cib") if not one.is_post):
+        with suppress(Unreadable):  # `not-understood` has it
+            for top in xml.parse_all(source):
+                for element, why in cib_schema.refusals(top):
+                    yield xml.place_of(source.name, element), why
+    seen: set[str | None] = set()
+    for one in (*site.cib.find("resources/*"), *site.cib.find("constraints/*")):
+        place = site.cib.at(one)
+        if one.get("id") in seen and all(x.name != place.file for x in site.files.of("cib")):
+            yield place, f"an earlier statement has the id {one.get('id')}; give it its own"
+        seen.add(one.get("id"))

@@ -8,6 +8,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import IO
 
+from quorate.encoding import UNMARKED, ZEROS_BETWEEN
 from quorate.errors import InputError
 from quorate.risks.file import NAME as RISKS
 from quorate.risks.risk import Risk
@@ -29,7 +30,7 @@ HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
 500 resources has 2 MiB."""
 OF_REPORT = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
 FOREIGN = "no part of a cluster's configuration"
-DOCUMENT = "a document with a configuration, which may be an example; name the file to read it"
+DOCUMENT = "a document with a configuration, which may not be in use; name the file to read it"
 STATUS = "a status, not the configuration; type `pcs cluster cib > cib.xml`"
 AUTOMATION = "files of Ansible are not read; give the output of `cibadmin -Q` instead"
 
@@ -126,6 +127,8 @@ class Files:
         if why := _why_not_read(name, text, is_named=name == self.name):
             self.skip(name, why)
             self.digests[name] = _digest(text)
+        elif ZEROS_BETWEEN.search(text) and _is_promising(name, _without_zeros(head, name)):
+            self.damaged.append(f"{name}: {UNMARKED}")
         elif _has_holes(name, text):
             self.damaged.append(f"{name}: it has zero bytes in its text; copy it again")
         elif "\0" in text or (len(head) == HEAD and not _is_promising(name, text)):
@@ -229,6 +232,10 @@ def _has_holes(name: str, head: str) -> bool:
     """Return whether it is a configuration with zeros in a few places, and no binary file."""
     text, holes = re.subn("\0+", "", head)
     return 0 < holes < 4 and bool(post.split(name, text).sources)
+
+
+def _without_zeros(head: bytes, name: str) -> str:
+    return decode(head.replace(b"\0", b"").lstrip(b"\xff\xfe"), name)
 
 
 def _is_promising(name: str, head: str) -> bool:

@@ -21,6 +21,8 @@ REST = re.compile(r"(op|meta|clone|promotable|master|setoptions|rule|monitor)(\s
 CHANGES = re.compile(
     rf"(?!echo|printf|logger|[A-Z]).*\b{CHANGING_TOOL}"
     r"|crm_shadow .*(-C|--commit)|crm_node .*(-R|--remove)"
+    r"|stonith_admin (.* )?(-[rRdD]|--(de)?reg)|attrd_updater (.* )?(-[UBYDv]|--(update|delete))"
+    r"|crm_ticket (.* )?(-[grsaSD]|--(grant|revoke|standby|activate|set-attr|delete-attr))"
     r"|(?!echo|printf|linstor|drbdmanage|az |[A-Z])(\S+ ){0,6}"
     r"(resource (create|update|meta|group|clone)|property set"
     r"|stonith (create|update|level)|constraint (location|order|colocation)|cluster setup) "

@@ -35,6 +35,22 @@ def two_nodes_do_not_wait(site: Site) -> Hits:
         yield waits.place, str(waits)
 
 
+@rule("error", explains=["quorum"])
+def quorum_provider_missing(site: Site) -> Hits:
+    """corosync.conf names no provider of the quorum.
+
+    Pacemaker ends with "Corosync quorum is not configured". After its next reboot, the node runs
+    nothing.
+
+    Write `provider: corosync_votequorum` into the section `quorum`, on each node.
+    """
+    installed = {source.name for source in site.files.of("corosync") if not source.is_post}
+    for one in site.corosyncs:
+        is_whole = one.totem and one.nodes and one.totem.place.file in installed
+        if is_whole and not one.quorum["provider"]:  # Corosync 1 had neither it nor a nodelist
+            yield (one.quorum or one.totem).place, "no provider"
+
+
 @rule("warning")
 def quorum_freezes(site: Site) -> Hits:
     """A node without quorum keeps its guests.

@@ -61,10 +61,11 @@ def corosync_syntax_error(site: Site) -> Hits:
 
 @rule("error")
 def pacemaker_refuses_value(site: Site) -> Hits:
-    """A constraint, an operation or a resource has a value that Pacemaker does not take.
+    """A constraint, an operation or a resource has a value, name or id that Pacemaker refuses.
 
     The command or the CIB is refused, and the cluster lacks that part.
 
-    Write one of the values that the line names.
+    Write what the line names.
     """
+    yield from schema.wrong_names(site)
     yield from schema.wrong_values(site)

@@ -192,8 +192,8 @@ def corosync_3_differs(site: Site) -> Hits:
     nodes must change at once.
     """
     corosync, totem = site.corosync, site.corosync.totem
-    if totem and not (corosync.nodes and corosync.quorum["provider"]):
-        yield totem.place, "no quorum provider" if corosync.nodes else "no nodelist"
+    if totem and not corosync.nodes:
+        yield totem.place, "no nodelist"
     keyed = (totem["crypto_hash"] or totem["secauth"]).value not in ("", "none", "off")
     if (transport := totem["transport"]).value.startswith("udp") and (keyed or corosync.rings > 1):
         yield transport.place, f"{transport} with {'a key' if keyed else 'several rings'}"

@@ -36,6 +36,8 @@ SAVED = {
     "string.json": lambda text: json.dumps(text).encode(),
     "old-mac.txt": lambda text: text.replace("\n", "\r").encode(),
     "french.txt": lambda text: text.replace("Mar ", "déc. ").encode(),
+    "latin-1.txt": lambda text: text.replace("Mar ", "déc. ").encode("latin-1"),
+    "latin-2.txt": lambda text: text.replace("Mar ", "říj ").encode("iso8859-2"),
     "euc-jp.txt": lambda text: text.replace("Mar ", " 3月 ").encode("euc-jp"),
     "markdown.md": lambda text: re.sub(r"([][_*])", r"\\\1", text).encode(),
     "page.html": lambda text: html.escape(text).replace("\n", "<br>\n").encode(),
@@ -116,6 +118,15 @@ def test_the_journal_as_json(tmp_path):
 def test_each_way_to_save_it_gives_the_same_cause(tmp_path, name):
     (tmp_path / name).write_bytes(SAVED[name](log(BUSY)))
     assert explained(tmp_path / name)[2].startswith(CAUSE)
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be", "utf-32"])
+def test_a_log_in_an_encoding_that_is_not_read_is_named(tmp_path, encoding):
+    (tmp_path / "a").write_text(log(BUSY, only="a"))
+    assert explain([tmp_path]).account.is_whole
+    (tmp_path / "b").write_text(log(BUSY, only="b"), encoding=encoding)
+    assert not explain([tmp_path]).account.is_whole
+    assert "save it as UTF-8" in " ".join(" ".join(explained(tmp_path)).split())
 
 
 def test_an_incident_spans_a_rotation_at_new_year(tmp_path):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from quorate.errors import Exit
+from quorate.errors import Exit, InputError
 
 from suites.checks.selftest.site.example import EXAMPLE, edited, found
 
@@ -47,6 +47,16 @@ def test_the_form_and_the_name_of_a_file_change_nothing(tmp_path, saved):
         file.write_bytes(saved(file.read_text()))
         file.rename(tmp_path / f"copy {number}")
     assert found(tmp_path) == WANTED
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be", "utf-32", "utf-32-be"])
+def test_a_file_in_an_encoding_that_is_not_read_is_named(tmp_path, encoding):
+    (edited(tmp_path) / "photo.jpg").write_bytes("The camera of the firm".encode(encoding))
+    assert found(tmp_path) == set()
+    (tmp_path / "change").write_bytes("pcs property set stonith-enabled=false\n".encode(encoding))
+    assert found(tmp_path) == {("not-understood", 1)}
+    with pytest.raises(InputError, match="without a byte-order mark; save it as UTF-8"):
+        found(tmp_path / "change")
 
 
 @pytest.mark.parametrize("form", ["gztar", "bztar", "xztar", "zip"])

@@ -2,9 +2,12 @@
 
 import os
 import subprocess
+from pathlib import Path
 
 import pytest
+from lxml import etree
 from quorate.site import tools
+from quorate.site.read.cib_schema import ATTRIBUTES
 from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.site.read.reading import site_of
@@ -39,7 +42,9 @@ admin_epoch="0"><configuration><crm_config><cluster_property_set id="o">
 <rule id="u" score="7" boolean-op="or"><expression id="e" attribute="x" operation="defined"/></rule>
 </rsc_location></constraints></configuration><status/></cib>"""
 OF_CIB = """"7" "seven"; "INFINITY" "inf"; "Optional" "optional"; "start" "strat"; "or" "xor"
-"defined" "set"; "lsb" "lbs"; provider= description=; "true" "nope"; "90" "long"; "7" "-7\""""
+"defined" "set"; "lsb" "lbs"; provider= description=; "true" "nope"; "90" "long"; "7" "-7"
+"c" "r"; "p" "a"; "o2" "o1"; "u" "1u"; "e" "e:1"; kind= knid=; enabled= disabled=; uname= name=
+<rsc_order <rsc_ordre; <nodes> <nodes><host/>"""
 
 
 def rows(table):
@@ -88,3 +93,20 @@ def test_an_address_that_is_none(tmp_path, address, is_wrong):
     site = site_of(tmp_path, drbd, COROSYNC.replace("127.0.0.1", f"192.0.{address}"))
     for name in ("corosync-syntax-error", "drbd-syntax-error"):
         assert bool(RULES[name].hits(site)) == is_wrong
+
+
+def test_each_attribute_of_the_installed_schemas_is_known():
+    names = {"": "http://relaxng.org/ns/structure/1.0"}
+    schemas = [*Path("/usr/share/pacemaker").glob("*-[0-9]*.rng")]
+    assert schemas
+    for element in (e for file in schemas for e in etree.parse(file).iterfind(".//element", names)):
+        for one in element.iterfind(".//attribute[@name]", names):
+            if next(one.iterancestors("{*}element")) is element:
+                name = one.get("name").strip()
+                assert name in ATTRIBUTES.get(element.get("name"), [name])
+
+
+@pytest.mark.parametrize("schema", ["none", "pacemaker-9.0"])
+def test_a_cib_without_a_known_schema_may_have_any_attribute(tmp_path, schema):
+    text = CIB.replace("pacemaker-3.7", schema).replace("kind=", "new=")
+    assert not RULES["pacemaker-refuses-value"].hits(site_of(tmp_path, **{"cib.xml": text}))

@@ -3,7 +3,7 @@
 from lxml import etree
 
 from quorate.programs.quorate_edit.cib import name_of
-from quorate.site.read import edits, xml
+from quorate.site.read import cib_schema, edits, xml
 from quorate.site.read.cib import REFERENCES
 from quorate.site.read.draft import Draft, NotUnderstood
 from quorate.site.read.pacemaker_tools.options import Options
@@ -103,6 +103,8 @@ def _xml(draft: Draft, given: Options, *, may_have_xpath: bool = False) -> Eleme
         [top] = xml.parse_all(Source(draft.place.file, "cib", given["xml-text"]))
     except Unreadable:
         raise NotUnderstood("has damaged XML") from None
+    for _, why in () if given["command"].startswith("delete") else cib_schema.refusals(top):
+        raise NotUnderstood(f"is refused: {why}")
     return top
 
 

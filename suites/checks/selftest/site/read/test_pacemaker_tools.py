@@ -134,6 +134,10 @@ def test_a_call_does_to_the_model_what_it_does_to_a_cib(tmp_path, line):
         ("CIB_file=try.xml crm_attribute -n batch-limit -v 7", "only a copy"),
         ("on east crm_attribute --attr-name batch-limit --attr-value 7", "not read"),
         ("crm_shadow --commit work", "not read"),
+        ("stonith_admin --register-level east --index 1 --device x", "not read"),
+        ("attrd_updater -n standby -U on", "not read"),
+        ("crm_ticket -t a --revoke --force", "not read"),
+        ('cibadmin -C -o constraints -X \'<rsc_order id="z" frist="g"/>\'', "write first"),
     ],
 )
 def test_a_call_that_cannot_be_followed_is_named(tmp_path, line, said):
