@@ -1,6 +1,7 @@
 """Folders of Quorate, and paths that a person gives."""
 
 import os
+import re
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -15,6 +16,9 @@ SUITES = PACKAGE / "suites"
 CHECKOUT = SOURCE.parent
 """The checkout, if the package is imported from one."""
 INI = "pytest.ini"
+LAB_PATH = re.compile(r"[\w/ .:+@=~()-]+")
+"""A path with allowed characters. ssh, QEMU, libvirt or a shell interpret others, such as `%h`, a
+comma or a quote."""
 
 
 def project_at(folder: Path) -> Path | None:
@@ -32,6 +36,11 @@ def project_at(folder: Path) -> Path | None:
 IN_CHECKOUT = (CHECKOUT / INI).is_file()
 HOME = project_at(Path.cwd()) or (CHECKOUT if IN_CHECKOUT else Path.cwd())
 """The folder of `.lab`: the project, or else the checkout, or else the working folder."""
+
+
+def labs_of(home: Path) -> Path:
+    """Return the usual folder of labs. A project whose path no lab can have uses the checkout's."""
+    return (CHECKOUT if IN_CHECKOUT and not LAB_PATH.fullmatch(str(home)) else home) / ".lab"
 
 
 def reports_of(folder: Path) -> Path:

@@ -9,7 +9,7 @@ from quorate.errors import InputError, LabError
 from quorate.host.tree.common import VENV, TreeError
 from quorate.host.tree.installed import command_in
 from quorate.host.where import Where, where
-from quorate.paths import HOME, lacks_lab
+from quorate.paths import HOME, labs_of, lacks_lab
 from quorate.project.options import Options, with_project
 
 STARTS_LAB = ("test", "gate", "night", "explore", "up")
@@ -41,7 +41,7 @@ def labs_with_tree(words: Sequence[str], *, is_light: bool) -> Path | None:
     if not words or os.geteuid() or not (is_light or words[0] in USES_LAB):
         return None
     options = _options(words)
-    labs = (options.file("lab-dir") or HOME / ".lab").resolve()
+    labs = (options.file("lab-dir") or labs_of(HOME)).resolve()
     place = where(labs)
     if place is Where.INSIDE or (place is Where.HOST and (not is_light or _is_refused())):
         return None

@@ -9,10 +9,10 @@ import typer
 
 from quorate.cli.help import BY_HAND, GROUPS, App, Group
 from quorate.errors import Exit, InputError
-from quorate.paths import HOME, given_path, reports_of
+from quorate.paths import HOME, given_path, labs_of, reports_of
 from quorate.project.launch import lab_defaults
 
-LAB_DIR = HOME / ".lab"
+LAB_DIR = labs_of(HOME)
 REPORTS = Path(os.path.relpath(reports_of(Path.cwd())))
 LATEST = REPORTS / "latest"
 LITERAL = {"allow_interspersed_args": False}

@@ -19,7 +19,7 @@ from quorate.lab import accel
 from quorate.lab.capsule import Capsule
 from quorate.lab.images.image import NEEDED_MIB, built
 from quorate.lab.state import State
-from quorate.paths import HOME, IN_CHECKOUT, PACKAGE
+from quorate.paths import HOME, IN_CHECKOUT, PACKAGE, labs_of
 from quorate.plan.load import load
 
 HOST_PACKAGES = PACKAGE / "host" / "packages.txt"
@@ -101,7 +101,7 @@ def acceleration(state: State) -> Requirement:
 
 def speed(plan_file: Path, state: State | None = None) -> Requirement:
     """Measure this machine as a first run does, and say which clock rate a run would use."""
-    plan, state = load(plan_file), state or State(HOME / ".lab")
+    plan, state = load(plan_file), state or State(labs_of(HOME))
     image = built(state, "node")
     if image is None:
         detail = "not measured yet: the first run measures it"

@@ -13,13 +13,11 @@ from typing import IO
 import psutil
 
 from quorate.errors import InputError, LabError
+from quorate.paths import LAB_PATH
 from quorate.progress import reporter
 
 NAME = re.compile(r"[a-z0-9](?:-?[a-z0-9]){0,39}")
 WRONG_NAME = "write small letters, digits and single dashes, 40 characters at most, not `images`"
-ROOT = re.compile(r"[\w/ .:+@=~()-]+")
-"""A path with allowed characters. ssh, QEMU, libvirt or a shell interpret others, such as `%h`, a
-comma or a quote."""
 
 
 class LabBusy(LabError):
@@ -192,7 +190,7 @@ def _is_name(name: str) -> bool:
 
 
 def _check_root(root: Path) -> None:
-    if not ROOT.fullmatch(str(root)):
+    if not LAB_PATH.fullmatch(str(root)):
         why = "write a path of letters, digits, spaces and ./:+@=~()-"
         raise InputError(f"--lab-dir {root}: {why}")
     try:

@@ -10,7 +10,7 @@ import os
 
 import pytest
 
-from quorate.paths import FIXTURES, HOME
+from quorate.paths import FIXTURES, HOME, labs_of
 
 ACCELERATIONS = ("auto", "kvm", "tcg")
 OPTIONS: dict[str, dict[str, str]] = {
@@ -114,7 +114,7 @@ DEFAULTS = {
     "plan": str(FIXTURES / "lab.yml"),
     "objectives": str(FIXTURES / "objectives.yml"),
     "lab": "default",
-    "lab-dir": str(HOME / ".lab"),
+    "lab-dir": str(labs_of(HOME)),
     "accel": "auto",
     "until-broken": "",
     "repeat": "1",

@@ -14,7 +14,7 @@ from quorate.errors import InputError
 from quorate.judge.invariants.catalogue import unknown_numbers
 from quorate.judge.limits import check as check_objectives
 from quorate.lab.state import State
-from quorate.paths import FIXTURES, IN_CHECKOUT, given_path, project_at
+from quorate.paths import FIXTURES, IN_CHECKOUT, given_path, labs_of, project_at
 from quorate.plan.load import Overlay, load
 from quorate.plan.plan import Plan
 from quorate.plan.strict_yaml import content
@@ -109,7 +109,7 @@ def settings(config: pytest.Config) -> Settings:
     kept = request_of(config).kept_plan
     plan = Path(kept) if kept else plan_file(path("plan"))
     is_at_home = (project_at(home(config)) or not IN_CHECKOUT) and not _given(config, "lab-dir")
-    lab_dir = home(config) / ".lab" if is_at_home else path("lab-dir")
+    lab_dir = labs_of(home(config)) if is_at_home else path("lab-dir")
     return Settings(
         plan_file=plan,
         profiles=[] if kept else listed("profile"),

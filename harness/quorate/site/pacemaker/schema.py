@@ -57,7 +57,9 @@ def wrong_names(site: Site) -> Iterator[tuple[Place, str]]:
                 for element, why in cib_schema.refusals(top):
                     yield xml.place_of(source.name, element), why
     seen: set[str | None] = set()
-    for one in (*site.cib.find("resources/*"), *site.cib.find("constraints/*")):
+    for one in (
+        e for tag in ("resources", "constraints", "tags") for e in site.cib.find(f"{tag}/*")
+    ):
         place = site.cib.at(one)
         if one.get("id") in seen and all(x.name != place.file for x in site.files.of("cib")):
             yield place, f"an earlier statement has the id {one.get('id')}; give it its own"

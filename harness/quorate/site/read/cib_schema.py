@@ -11,10 +11,11 @@ from quorate.site.read.cib import REFERENCES
 from quorate.site.read.xml import Element
 
 AGENT = "class provider type"
+SETS = "cluster_property_set meta_attributes instance_attributes utilization"
 ELEMENTS = {
     "configuration crm_config nodes resources constraints rsc_defaults op_defaults tags tag obj_ref"
     " fencing-topology group clone master operations resource_ref lifetime": "",
-    "cluster_property_set meta_attributes instance_attributes utilization": "score",
+    SETS: "score",
     "nvpair": "name value",
     "node": "uname type score",
     "primitive template": f"{AGENT} template",
@@ -41,6 +42,16 @@ ATTRIBUTES = {
     for tags, names in ELEMENTS.items()
     for tag in tags.split()
 }
+PARENTS = {
+    "nvpair": SETS,
+    "op": "operations",
+    "operations": "primitive template",
+    "primitive": "resources group clone master",
+    "node": "nodes",
+    "cluster_property_set": "crm_config",
+    "expression": "rule",
+    **dict.fromkeys(("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"), "constraints"),
+}
 NOT_ENTERED = ("bundle", "acls", "alerts", "status")
 KNOWN_SCHEMA = re.compile(r"pacemaker-([123]\.\d+|4\.0)")
 
@@ -61,6 +72,9 @@ def _refusals(element: Element, ids: set[str]) -> Iterator[tuple[Element, str]]:
     if tag not in ATTRIBUTES:
         yield element, f"Pacemaker knows no element <{tag}>{_hint(tag, [*ATTRIBUTES])}"
         return
+    parent, wanted = element.getparent(), PARENTS.get(tag, "").split()
+    if wanted and parent is not None and parent.tag not in wanted:
+        yield element, f"<{tag}> must be inside <{'> or <'.join(wanted)}>"
     for key in (str(key) for key in element.attrib if key not in ATTRIBUTES[tag]):
         if not key.startswith("__crm_diff"):
             yield element, f"<{tag}> has no attribute {key}{_hint(key, ATTRIBUTES[tag])}"

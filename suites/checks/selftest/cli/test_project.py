@@ -170,3 +170,15 @@ def test_the_lab_is_in_the_project_also_with_the_quorate_of_a_checkout(
     assert settings(config).state.root == lab
     asked = "from quorate.paths import HOME; print(HOME / '.lab')"
     assert pytester.run(sys.executable, "-c", asked).outlines == [str(lab)]
+
+
+@pytest.mark.parametrize("name", ["feature%2Fx", "a,b", "Büro (alt)"])
+def test_a_project_whose_path_no_lab_can_have_uses_the_lab_of_the_checkout(
+    quorate, pytester, monkeypatch, name
+):
+    monkeypatch.delenv("QUORATE_LAB_DIR", raising=False)
+    project = pytester.path / name
+    assert quorate("init", project).code == 0
+    monkeypatch.chdir(project)
+    config = pytester.parseconfigure("-p", "quorate.pytest_plugin.plugin")
+    assert settings(config).state.root == (project if "Büro" in name else CHECKOUT) / ".lab"

@@ -126,7 +126,7 @@ def test_a_log_in_an_encoding_that_is_not_read_is_named(tmp_path, encoding):
     assert explain([tmp_path]).account.is_whole
     (tmp_path / "b").write_text(log(BUSY, only="b"), encoding=encoding)
     assert not explain([tmp_path]).account.is_whole
-    assert "save it as UTF-8" in " ".join(" ".join(explained(tmp_path)).split())
+    assert explain([tmp_path]).account.unread[0].endswith("mark; save it as UTF-8")
 
 
 def test_an_incident_spans_a_rotation_at_new_year(tmp_path):

@@ -44,7 +44,7 @@ admin_epoch="0"><configuration><crm_config><cluster_property_set id="o">
 OF_CIB = """"7" "seven"; "INFINITY" "inf"; "Optional" "optional"; "start" "strat"; "or" "xor"
 "defined" "set"; "lsb" "lbs"; provider= description=; "true" "nope"; "90" "long"; "7" "-7"
 "c" "r"; "p" "a"; "o2" "o1"; "u" "1u"; "e" "e:1"; kind= knid=; enabled= disabled=; uname= name=
-<rsc_order <rsc_ordre; <nodes> <nodes><host/>"""
+<rsc_order <rsc_ordre; <nodes> <nodes><host/>; <nodes> <nodes><op/>"""
 
 
 def rows(table):
