@@ -49,7 +49,10 @@ TRANSLATED = r"constraint .*|stonith (delay|pcmk_host_list|fencing level)|replic
 """A twin has them in other words."""
 UNITS = ("corosync", "pacemaker", "drbd", "libvirt-guests")
 """Those that `quorate collect` reads."""
-BESIDE_A_SETTING = r"\[Service\]|TimeoutStartSec|w \S+/(lru_gen|transparent_hugepage)/enabled"
+BESIDE_A_SETTING = (
+    r"\[Service\]|TimeoutStartSec|w \S+/(lru_gen|transparent_hugepage)/enabled"
+    r"|ExecStartPre=\S+/udevadm wait \S+ /dev/kvm$"  # each twin's libvirtd waits so
+)
 """What belongs to the start delay and to min_ttl_ms."""
 OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "setting")
 """The kinds of files that a twin has at most a few settings of."""
