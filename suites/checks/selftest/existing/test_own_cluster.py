@@ -57,8 +57,10 @@ def test_no_node_is_known_to_be_off(cluster):
         (b'<nvpair name="SNMP_Secret" id="b" value="hunter2"/>', b'value="****"'),
         (b'<nvpair name="ipaddr" value="192.0.2.9"/>', b'value="192.0.2.9"'),
         (b'<nvpair name="passive" value="yes"/>', b'value="yes"'),
+        (b'<nvpair name="hexadecimal_kg" value="hunter2"/>', b'value="****"'),
     ],
 )
 def test_what_looks_like_a_secret_is_not_kept(cluster, text, kept):
-    assert kept in cluster.redact(text)
-    assert b"hunter2" not in cluster.redact(text)
+    cib = b"<cib><primitive><instance_attributes>%b</instance_attributes></primitive></cib>" % text
+    assert kept in cluster.redact(cib)
+    assert b"hunter2" not in cluster.redact(cib) + cluster.redact(text)

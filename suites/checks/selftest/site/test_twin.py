@@ -246,10 +246,10 @@ def test_user_chooses_the_vms_that_do_not_all_fit(twin, monkeypatch):
 
 def test_limits_follow_the_timers(twin):
     path = twin("corosync.conf | token: 3000 | token: 8000")
-    plan, derived = load(path), limits.load("kvm", path / "objectives.yml")
+    plan, derived = load(path), limits.load(path / "objectives.yml")
 
     assert derived.power_cut.hit.limits.reads.longest_s == 24 + 11 + 15
-    assert derived == limits.load("kvm", timers=plan.topology.timers)
+    assert derived == limits.load(timers=plan.topology.timers)
     assert plan.topology.timers.ping_attempts_s == 36
 
 

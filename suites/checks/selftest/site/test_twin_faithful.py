@@ -184,7 +184,7 @@ def test_folder_of_version_0_3_0_opens_with_its_limits():
     assert [component.name for component in load_stack(plan.stack)][-2:] == ["guests", "resources"]
     assert "processor" in plan.stack
     assert overrides.drbd(plan) == (FORMER / "drbd.res").read_text()
-    assert limits.load("kvm", FORMER / "objectives.yml").power_cut.hit.limits.reads.longest_s == 39
+    assert limits.load(FORMER / "objectives.yml").power_cut.hit.limits.reads.longest_s == 39
 
 
 @pytest.mark.parametrize("value", [500, 200, 7])

@@ -46,7 +46,6 @@ DOWN = {
 """Each leaves the services of east down."""
 DIFFERENT = {
     "node-cannot-be-fenced sbd:1": "quorate-safe's check of health sees that no disk is watched",
-    "sbd-outlasts-fencing sbd:1": "here too, no disk is watched",
     "quorum-device-votes-wrong corosync.conf:27": "the device does not start, but votes on paper",
 }
 """The mistakes for which the answers differ, each with its reason."""
