@@ -14,7 +14,7 @@ from quorate.compare.comparison import Comparison, Outcome, Pair
 from quorate.compare.drawing import draw_distributions
 from quorate.compare.measures import Measure
 from quorate.compare.one_test import short_name
-from quorate.compare.story import summary
+from quorate.compare.story import Proof, summary
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
@@ -52,7 +52,7 @@ def write(
 ) -> None:
     """Write the comparison of these runs as a page, with a drawing of the repeated outages.
 
-    `remarks` follow its conclusions, and `subject` names the change.
+    `remarks` stand above the signatures, and `subject` names the change.
 
     Raises:
         InputError: a file of a run is damaged.
@@ -64,6 +64,7 @@ def write(
     }
     sides = {side: [Run(run.resolve().name, run) for run in own] for side, own in folders.items()}
     repeated = [one for one in comparison.measures if one.is_outage and one.pairs_s[1:]]
+    warnings = [*_warnings(comparison)]
     write_page(
         "comparison",
         page,
@@ -75,7 +76,9 @@ def write(
         status=answer(comparison.rows),
         answer=ANSWERS[answer(comparison.rows)],
         rows=[*cells(comparison.rows)],
-        conclusions=[*conclusions(comparison), *remarks],
+        conclusions=[line for line in conclusions(comparison) if line not in warnings],
+        remarks=remarks,
+        warnings=warnings,
         tables=_tables(comparison),
         svg=draw_distributions(repeated) if repeated else "",
     )
@@ -123,13 +126,17 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
             yield f"{row.text} ({row.test})"
     for outcome in comparison.outcomes:
         yield from _remarks(outcome)
-    yield from (f"new warning: {one}" for one in comparison.warnings[:WARNINGS])
-    if more := len(comparison.warnings[WARNINGS:]):
-        yield f"new warnings: {more} more; comparison.json or `quorate compare --json` has all"
+    yield from _warnings(comparison)
     for one in (one for one in comparison.measures if one.is_outage and one.differs):
         runs = f"medians of {len(one.pairs_s)} runs" if one.pairs_s[1:] else "one run"
         figures = f"{one.before_s:.1f} s before, {one.after_s:.1f} s after"
         yield f"{one.name}: {figures}; {runs} each ({one.test})"
+
+
+def _warnings(comparison: Comparison) -> Iterator[str]:
+    yield from (f"new warning: {one}" for one in comparison.warnings[:WARNINGS])
+    if more := len(comparison.warnings[WARNINGS:]):
+        yield f"new warnings: {more} more; comparison.json or `quorate compare --json` has all"
 
 
 def _remarks(outcome: Outcome) -> Iterator[str]:
@@ -147,16 +154,21 @@ def _remarks(outcome: Outcome) -> Iterator[str]:
 
 
 def _story(comparison: Comparison) -> dict[str, Rows]:
-    fixed = ((p.rule, p.found, p.fixed, p.test, p.result) for p in comparison.proofs if p.fixed)
+    fixed = ((f"{p.found} [{p.rule}]", p.fixed, _proved(p)) for p in comparison.proofs if p.fixed)
     still = ((p.rule, p.found, p.result) for p in comparison.proofs if not p.fixed)
     steps = ((row.text,) for row in comparison.rows if row.name == "steps")
     accepted = ((r.name, r.text, r.reason, r.accepted_by) for r in comparison.rows if r.accepted_by)
     return {
-        "Found and fixed": [("rule", "found", "fixed", "test", "result"), *fixed],
+        "Found and fixed": [("found", "fixed", "proved"), *fixed],
         "The steps for the running cluster": [("on the twin",), *steps],
         "Still found": [("rule", "found", "state"), *still],
         "Accepted risks": [("name", "what", "reason", "accepted by"), *accepted],
     }
+
+
+def _proved(proof: Proof) -> str:
+    """Return the result of a fix's test, with its name in words, which fit into a column."""
+    return f"{proof.result} (test: {proof.test.replace('_', ' ')})" if proof.test else proof.result
 
 
 def _tables(comparison: Comparison) -> dict[str, Rows]:

@@ -3,12 +3,14 @@
 import lzma
 import re
 import shutil
+from dataclasses import replace
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 import pytest
 from quorate.compare import page as comparison
 from quorate.compare.comparison import compare
+from quorate.compare.story import GREEN, Proof
 from quorate.incident.explain import explain
 from quorate.judge.judgement import Verdict
 from quorate.night.history import History
@@ -62,7 +64,8 @@ def pages(tmp_path_factory):
     for run in runs:
         (night := Night()).write(run)
     write_report(by_name(runs), folder / "report.html")
-    comparison.write(compare([runs]), [runs], folder / "comparison.html")
+    proof = Proof("a-rule", "x" * 60, "Fix it", f"no_write_is_lost{'_at_all' * 9}[web]", GREEN)
+    comparison.write(replace(compare([runs]), proofs=(proof,)), [runs], folder / "comparison.html")
     write_history(History(folder, night.began), [], folder / "history.html")
     write_check(
         [checked(edited(folder / "site", "drbd.res | ko-count 3; |"))], folder / "check.html"
@@ -99,6 +102,15 @@ def test_page_fits_and_everyone_can_read_it(browser, pages, name, view, scheme):
         assert seen == [address]
         assert page.evaluate("document.documentElement.scrollWidth") <= width
         assert not (found := Axe().run(page)).violations_count, found.generate_report()
+
+
+def test_the_comparison_has_all_its_columns_on_a4(browser, pages):
+    """Paper has no scrollbar."""
+    with browser.new_page(viewport={"width": VIEWS["A4"][0], "height": 900}) as page:
+        page.emulate_media(media="print")
+        page.goto((pages / "comparison.html").as_uri())
+        hidden = "all => all.map(one => one.scrollWidth - one.clientWidth)"
+        assert {*page.eval_on_selector_all(".wide", hidden)} == {0}
 
 
 def test_the_reason_of_a_failure_needs_neither_a_click_nor_a_script(browser, pages):
