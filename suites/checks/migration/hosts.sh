@@ -41,6 +41,7 @@ printf '%s\n' "IdentityFile $PWD/key" "UserKnownHostsFile $PWD/known_hosts" > ss
 echo "old $(< key.pub)" > known_hosts
 printf '%s\n' "HostKey $PWD/key" "AuthorizedKeysFile $PWD/key.pub" 'StrictModes no' 'UsePAM yes' \
     'ListenAddress old' > sshd_config
+# shellcheck disable=SC2029 # both hosts have this folder
 bin/ssh old "mkdir /run/sshd; /usr/sbin/sshd -f '$PWD/sshd_config'"
 touch ssh.log
 echo ready
