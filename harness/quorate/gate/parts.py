@@ -51,9 +51,9 @@ UNITS = ("corosync", "pacemaker", "drbd", "libvirt-guests")
 """Those that `quorate collect` reads."""
 BESIDE_A_SETTING = (
     r"\[Service\]|TimeoutStartSec|w \S+/(lru_gen|transparent_hugepage)/enabled"
-    r"|ExecStartPre=\S+/udevadm wait \S+ /dev/kvm$"  # each twin's libvirtd waits so
+    r"|ExecStartPre=-/usr/bin/udevadm wait --timeout=60 /dev/kvm$"
 )
-"""What belongs to the start delay and to min_ttl_ms."""
+"""What belongs to the start delay and to min_ttl_ms, and the wait that each twin has."""
 OF_THE_NODES = ("hosts", "lvm", "network", "sbd", "units", "setting")
 """The kinds of files that a twin has at most a few settings of."""
 

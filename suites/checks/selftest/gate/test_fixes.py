@@ -127,7 +127,14 @@ def test_each_row_of_the_table_names_fixes_and_a_test():
     assert [pattern for pattern in TESTS if not any(re.search(pattern, one) for one in ids)] == []
 
 
-@pytest.mark.parametrize(("more", "unknown"), [("", 0), ("ExecStartPost=/bin/true\n", 1)])
+@pytest.mark.parametrize(
+    ("more", "unknown"),
+    [
+        ("", 0),
+        ("ExecStartPost=/bin/true\n", 1),
+        ("ExecStartPre=/usr/bin/udevadm wait --timeout=900 /dev/kvm\n", 1),
+    ],
+)
 def test_fixes_that_were_made_by_hand_are_known_parts_too(gate, more, unknown):
     shutil.rmtree("new/fixes")
     [drop_in, *_] = Path("new").rglob("*start-delay.conf")
