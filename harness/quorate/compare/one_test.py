@@ -128,11 +128,11 @@ def pooled_rows(outcomes: Collection[Outcome], served: Collection[str] = ()) -> 
         valid_runs = (len(side) - side.count(Verdict.INVALID) for side in (one.before, one.after))
         runs.update(dict.fromkeys(one.new_lines, min(valid_runs)))
     sure = {f"{NEW_LINE}{line}" for line, count in runs.items() if count >= RUNS_FOR_A_RACE}
-    for row in (row for one in outcomes for row in _told(one.rows)):
+    for row in (row for one in outcomes for row in _rows_to_show(one.rows)):
         yield replace(row, may_be_chance=False) if row.text in sure else row
 
 
-def _told(rows: Sequence[Row]) -> list[Row]:
+def _rows_to_show(rows: Sequence[Row]) -> list[Row]:
     """Return the `rows` of a test. If one is open, none calls the whole test not worse."""
     is_open = any(row.is_open for row in rows)
     return [row for row in rows if row.is_open or not (is_open and row.name.startswith("test:"))]

@@ -49,13 +49,13 @@ def _blanked(found: re.Match[str]) -> str:
 
 
 def _without_arguments(found: re.Match[str]) -> str:
-    def kept(word: re.Match[str]) -> str:
+    def mask_unread(word: re.Match[str]) -> str:
         is_read = harmless.OF_HANDLERS.fullmatch(word[0]) or harmless.SHAPES.fullmatch(word[0])
         return word[0] if is_read else MASK
 
     if re.search(r"/crm-(un)?fence-peer[.\d]*\.sh$", found["program"]):
         return found[0]
-    words = re.sub(r"(?<=\s)--[a-z-]+=|[;&|<>]+|[^\s;&|<>]+", kept, found["words"])
+    words = re.sub(r"(?<=\s)--[a-z-]+=|[;&|<>]+|[^\s;&|<>]+", mask_unread, found["words"])
     return f'{found["hook"]}{found["program"]}{words}"'
 
 

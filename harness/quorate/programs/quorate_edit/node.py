@@ -31,7 +31,7 @@ def values(edit: Edit) -> set[str]:
     if edit.kind == "file":
         return {digest(_text(at(edit.name)))}
     if edit.kind == "kernel":
-        return {_of_kernel(edit) if _kept(edit.name).exists() else ""}
+        return {_of_kernel(edit) if _backup_of(edit.name).exists() else ""}
     return texts.values(_files(edit), edit)
 
 
@@ -89,7 +89,7 @@ def _replace(file: Path, text: str, mode: int | None = None) -> None:
     part.replace(file)
 
 
-def _kept(name: str) -> Path:
+def _backup_of(name: str) -> Path:
     return at(KEPT) / name.strip("/").replace("/", "-")
 
 
@@ -97,11 +97,11 @@ def _install(edit: Edit, source: Path | None) -> None:
     """Without `source`, the new text is one that an earlier edit has replaced."""
     file = at(edit.name)
     if edit.new:
-        source = source or _kept(edit.new)
+        source = source or _backup_of(edit.new)
         if digest(text := _text(source)) != edit.new:
             raise Stop(f"{source} is missing or changed; copy it again")
     if edit.old:
-        _replace(_kept(edit.old), _text(file), 0o600)
+        _replace(_backup_of(edit.old), _text(file), 0o600)
     if edit.new:
         _replace(file, text, 0o755 if text.startswith("#!") else 0o644)
     else:
@@ -116,7 +116,7 @@ def _of_kernel(edit: Edit) -> str:
 
 
 def _set_kernel(edit: Edit) -> None:
-    kept = _kept(edit.name)
+    kept = _backup_of(edit.name)
     if edit.new:
         _replace(kept, _of_kernel(edit), 0o600)
     at(edit.name).write_text(f"{edit.new or _text(kept)}\n")

@@ -53,7 +53,7 @@ def terminated(tmp_path, *words):
     env = os.environ | {"TMPDIR": str(scratch), "PATH": f"{tmp_path}:{os.environ['PATH']}"}
     with subprocess.Popen([Path(sys.executable).with_name("quorate"), *words], env=env) as process:
         while process.poll() is None and not [*scratch.glob("quorate-*/*")]:
-            time.sleep(0.01)
+            time.sleep(0.01)  # nothing else tells when the scratch folder is there
         process.terminate()
     assert process.returncode == 128 + signal.SIGINT
     return [*scratch.iterdir()]

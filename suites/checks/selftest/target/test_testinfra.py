@@ -36,7 +36,7 @@ def test_sudo_needs_no_sudo(lab):
 def test_a_command_that_outlasts_its_timeout_fails_and_a_lost_node_does_not(plan, timeout, error):
     def run(_node, _command, *, deadline):
         assert deadline == timedelta(seconds=timeout)
-        time.sleep(0.02)
+        time.sleep(0.02)  # longer than the short timeout
         raise Unreachable("alpha: no end")
 
     with pytest.raises(error, match="alpha: no end"):
