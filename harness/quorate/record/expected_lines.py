@@ -41,6 +41,8 @@ ABOUT_DATA = (
     *(Alarm.ACTIVE_TWICE, Alarm.FOREIGN_START),
 )
 """Alarms about damaged data, or about a second writer. No load explains them."""
+UNNAMED = tuple(sorted({*Alarm} - {*ABOUT_DATA}))
+"""The alarms that a pattern covers if it names none."""
 
 
 class Period(Enum):

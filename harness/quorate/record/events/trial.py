@@ -188,7 +188,8 @@ class ExpectedError(Event):
     pattern: str = ""
     """Regular expression, searched in `who: text`. Without one, only the alarms are expected."""
     alarms: tuple[Alarm, ...] | None = None
-    """The alarms that may be among the lines; None for any that the pattern finds."""
+    """The alarms that may be among the lines; None for any that the pattern finds. A fault's None
+    goes on record as all that are not about data."""
     why: str
     machines: tuple[str, ...] | None = None
     """The machines that may log them; None for any."""

@@ -8,6 +8,7 @@ from quorate.errors import ClusterError, Invalid
 from quorate.faults.guest import GuestStress
 from quorate.faults.inject import Injector
 from quorate.record.events import ExpectedError, FaultInjecting, FaultStep, PowerChange
+from quorate.record.expected_lines import Alarm
 from quorate.record.timeline import Timeline
 from quorate.target.target import Capability, Unsupported
 
@@ -67,6 +68,17 @@ def test_the_fault_is_on_record_with_all_it_may_cause_before_it_does_harm(
         *("fault", ("alpha", "bravo"), ("bravo",)),
     )
     assert event.disturbs_guests is False
+
+
+@pytest.mark.parametrize(("named", "is_expected"), [(None, False), ((Alarm.IO_ERROR,), True)])
+def test_a_fault_expects_an_alarm_about_data_only_by_its_name(
+    inject, fault, timeline, named, is_expected
+):
+    fault.causes = [ExpectedError(pattern="^kernel: ", why="it is noisy", alarms=named)]
+    with inject(fault):
+        [noted] = timeline.of(ExpectedError)
+    assert (Alarm.IO_ERROR in noted.alarms) is is_expected
+    assert Alarm.SPLIT_BRAIN not in noted.alarms
 
 
 def test_nothing_is_done_before_all_is_ready(target, fault, timeline):
