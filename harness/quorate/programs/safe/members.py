@@ -99,11 +99,25 @@ class Members:
 
     def runs_qnetd(self, node: str) -> bool:
         """Return whether a node has the address of the quorum device's server."""
-        if not (host := self.corosync_setting("quorum.device.net.host")):
+        if not (wanted := self._qnetd_addresses(node)):
             return False
-        answer = self.run(f"getent ahosts {quote(host)}; ip -o address", node)
-        wanted = {host, *re.findall(r"(?m)^(\S+) +STREAM", answer)}
-        return bool(wanted.intersection(re.findall(r"inet6? ([^/\s]+)", answer)))
+        own = re.findall(r"inet6? ([^/\s]+)", self.run("ip -o address", node))
+        return not wanted.isdisjoint(own)
+
+    def has_vm_with_qnetd(self, node: str) -> bool:
+        """Return whether a VM of the node has the card behind which the node reaches qnetd."""
+        if not (wanted := self._qnetd_addresses(node)):
+            return False
+        cards = self.run("grep -hs '<mac address' /run/libvirt/qemu/*.xml || true", node)
+        neighbours = self.run("ip neighbour", node) if cards else ""
+        found = re.findall(r"(?m)^(\S+) .*\blladdr (\S+)", neighbours)
+        return any(address in wanted and mac in cards for address, mac in found)
+
+    def _qnetd_addresses(self, node: str) -> set[str]:
+        if not (host := self.corosync_setting("quorum.device.net.host")):
+            return set()
+        answer = self.run(f"getent ahosts {quote(host)} || true", node)
+        return {host, *re.findall(r"(?m)^(\S+) +STREAM", answer)}
 
     def own_vms(self, node: str) -> list[str]:
         """Return the VMs that run on a node, and are no resource of Pacemaker."""

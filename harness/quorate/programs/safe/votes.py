@@ -22,5 +22,15 @@ def running_votes(nodes: Members) -> Votes:
 def lack_of_quorum(nodes: Members, gone: Collection[str], step: str) -> str:
     """Return why the others would have no quorum, or "" if they would have it."""
     votes = running_votes(nodes)
-    server = next((node for node in gone if votes.device and nodes.runs_qnetd(node)), "")
+    server = _qnetd_among(nodes, gone, step) if votes.device else ""
     return votes.lack_without([nodes.ids.get(node, "") for node in gone], step, server)
+
+
+def _qnetd_among(nodes: Members, gone: Collection[str], step: str) -> str:
+    """Return the machine with qnetd, if it goes with these nodes. VMs move before a `stop`."""
+    for node in gone:
+        if nodes.runs_qnetd(node):
+            return node
+        if step != "stop" and nodes.has_vm_with_qnetd(node):
+            return f"a VM of {node}"
+    return ""

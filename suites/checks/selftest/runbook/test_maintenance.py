@@ -119,6 +119,19 @@ def test_the_node_with_qnetd_is_not_rebooted(two):
     assert two.changes == []
 
 
+@pytest.mark.parametrize(
+    ("step", "card", "is_safe"), [("lose", "01", False), ("lose", "02", True), ("stop", "01", True)]
+)
+def test_a_qnetd_in_a_vm_is_lost_with_its_node_but_moves_before_a_stop(two, step, card, is_safe):
+    two.start(VM).corosync({"quorum.device.net.host": "192.0.2.9"}, device=1)
+    two.write("alpha", "/etc/web.xml", "<name>web</name>")
+    two.write("alpha", "/run/libvirt/qemu/web.xml", f"<mac address='52:54:00:00:00:{card}'/>\n")
+    two.prints("alpha", "ip", "192.0.2.9 dev br0 lladdr 52:54:00:00:00:01 REACHABLE\n")
+    done = two.run(f"quorate-safe --if {step} alpha")
+    assert (done.returncode == 0) is is_safe
+    assert ("because qnetd runs on a VM of alpha" in done.stdout + done.stderr) is not is_safe
+
+
 def test_a_program_that_reads_the_terminal_takes_no_line_of_the_block(two):
     is_out(two).program("alpha", "apt-get", f"{RECORD}; timeout --foreground 0.1 cat; true")
     assert paste(two, "Update") == (0, "safe")

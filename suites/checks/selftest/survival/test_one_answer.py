@@ -106,12 +106,8 @@ def ask(site, folder, command, node, stdin):
         "quorumtool": lambda: counted(site, ids),
         "cmapctl": lambda: "".join(values),
         "default/sbd": lambda: "".join(file.read_text() for file in folder.glob(f"{node}/sbd")),
-        "ip -o address": lambda: "".join(
-            (
-                f"{rings.get(server.partition('.')[0], server)} STREAM\n",
-                *(f"inet {each}/24\n" for each in addresses),
-            )
-        ),
+        "getent": lambda: f"{rings.get(server.partition('.')[0], server)} STREAM\n",
+        "ip -o address": lambda: "".join(f"inet {each}/24\n" for each in addresses),
         "cat -- ": lambda: "<domain/>",
     }
     return next((answer() for word, answer in answers.items() if word in command), "")
