@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import cache
 from itertools import chain
 from pathlib import Path
 from typing import Any
@@ -14,6 +15,7 @@ from quorate.errors import InputError, Invalid, LabError, one_line
 from quorate.files import write_text
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import judge_file, unjudged
+from quorate.progress import reporter
 from quorate.record.events import FORMATS
 from quorate.record.rules.first_wording import first_wording
 from quorate.risks.risk import Risk, never_accepted
@@ -82,7 +84,16 @@ def read_verdict(test: Path) -> Judgement:
     is_stale = judged.format < 10 and (
         judged.differing or WITH_GAPS.search(_file_of_run(test).read_bytes())
     )
-    return (correct(test, always=True) if is_stale else None) or judged
+    if not is_stale:
+        return judged
+    _announce_correction(test.parent)
+    return correct(test, always=True) or judged
+
+
+@cache
+def _announce_correction(run: Path) -> None:
+    """Show the progress through a long history, with one line for each run."""
+    reporter.say(f"judging the run {run.name} anew, since it is of an earlier release")
 
 
 def correct(test: Path, *, always: bool = False) -> Judgement | None:

@@ -66,6 +66,11 @@ def test_a_run_with_known_gaps_shows_the_corrected_verdicts_and_keeps_its_own(ol
     assert "has closed" not in shown
 
 
+def test_one_line_for_each_run_shows_that_it_is_judged_anew(tmp_path, terminal):
+    stored(unpacked(tmp_path))
+    assert terminal.getvalue().count("judging the run night-1 anew") == 1
+
+
 def test_it_is_judged_anew_only_once(old, monkeypatch):
     stored(old)
     monkeypatch.setattr("quorate.runs.store.judge_file", None)
