@@ -135,7 +135,7 @@ def _profile_of(parts: Iterable[Overlay]) -> str:
 def _reference_for(own: Overlay, release: str) -> dict[str, Any]:
     """Return what a plan inherits from the reference plan and the profile of a release.
 
-    A plan without a version is of an earlier release: it names all packages.
+    A plan without a version is whole, as the `plan.json` of a lab or a night: it has all packages.
     """
     reference = merge(content(DEFAULT_PLAN, Plan), content(profile_file(release), Plan))
     reference |= {kind: inherited(own, reference, kind) for kind in KINDS}

@@ -12,7 +12,7 @@ def inherited(own: Raw, reference: Raw, kind: str) -> dict[str, Any]:
     """Return the nodes or the guests of the reference plan on which a plan builds.
 
     A plan with a new name lists all that it wants, unless it removes the others with `null`. A plan
-    without a version is of an earlier release, and does the same. So does a twin.
+    without a version is whole, as the `plan.json` of a lab or a night. So is a twin.
     """
     names, known = own.get(kind), dict(reference[kind])
     if not isinstance(names, Mapping):
