@@ -29,6 +29,8 @@ with suppress(ImportError):  # tests can be listed where libvirt is not installe
 
 FORGET = "`quorate down --discard` forgets the checkpoint"
 STARTS = 3
+KEY_ENTER = 28
+"""In linux/input-event-codes.h."""
 
 
 class Hypervisor:
@@ -130,6 +132,12 @@ class Hypervisor:
             libvirt.VIR_DOMAIN_LIFECYCLE_ACTION_DESTROY,
             libvirt.VIR_DOMAIN_AFFECT_LIVE,
         )
+
+    def press_enter(self, name: str) -> None:
+        """Press that key on the machine's keyboard. Does nothing if its power is off."""
+        with suppress(libvirt.libvirtError):
+            domain = self._libvirt.lookupByName(name)
+            domain.sendKey(libvirt.VIR_KEYCODE_SET_LINUX, 0, [KEY_ENTER], 1)
 
     def pause(self, name: str) -> None:
         """Stop the machine's processors, whatever they do at that moment.

@@ -74,6 +74,10 @@ class LabHost:
         """See `Host.logs`."""
         return {name: self.state.folder / name for name in LOGS}
 
+    def end_boot_delay(self, node: Node) -> None:
+        """See `Host.end_boot_delay`. The node's initrd waits for this key."""
+        self.hypervisor.press_enter(node.name)
+
     def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
         """See `Host.compare_copies`."""
         with self._replicas(sizes_mib) as volumes:

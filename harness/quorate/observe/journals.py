@@ -20,7 +20,7 @@ from quorate.record.overload import hangs
 from quorate.record.power import SILENT_S, away, losses_of_power
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
-from quorate.target.target import Target
+from quorate.target.target import Capability, Target
 from quorate.waiting import Timeout, wait_until
 
 BOOT = "read -r boot < /proc/sys/kernel/random/boot_id; echo $boot"
@@ -128,6 +128,8 @@ class Journals(Observer):
         try:
             return self._target.shell.run(node, "true").ok
         except Unreachable:
+            if Capability.HOST in self._target.capabilities:  # nothing is measured any more
+                self._target.host.end_boot_delay(node)
             return False
 
     def _read(self, node: Node) -> None:

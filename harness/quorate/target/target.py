@@ -167,6 +167,9 @@ class Host(Protocol):
     def console_of(self, node: Node, guest: Guest) -> Path:
         """Return the file with the output of a guest on a node."""
 
+    def end_boot_delay(self, node: Node) -> None:
+        """Let a node go on at once if it waits for `boot_delay_s` now."""
+
     def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
         """Compare both copies of each volume, by default with the sizes of the plan.
 

@@ -44,6 +44,9 @@ class FakeHypervisor(FakePower, Hypervisor):
         self.restored_from = ""
         """The path of a disk in a saved definition, as it was restored."""
 
+    def press_enter(self, name):
+        self.done.append(f"Enter on {name}")
+
     def power_off_all(self, names):
         self.done.append("power off")
         for name in names:

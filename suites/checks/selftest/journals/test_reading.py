@@ -55,8 +55,10 @@ def test_the_journal_of_a_node_that_boots_is_read_when_it_answers(journals, lab,
     journals.start()
     lab.shell.silent.add("alpha")
     clock.after(40, lambda: lab.shell.silent.discard("alpha"))
+    assert lab.hypervisor.done == []
     journals.collect()
     assert gaps(timeline) == []
+    assert {*lab.hypervisor.done} == {"Enter on alpha"}
 
 
 @pytest.mark.parametrize(
