@@ -3,11 +3,12 @@
 For each file in `fixtures/changes/broken/`, pytest runs the tests that it names, on a derived
 checkpoint, until an invariant in `breaks` is violated. The cluster is caught if a test fails,
 violates all of them, and has the finding in `shows`. At the end each of these tests must pass on
-the healthy cluster.
+the healthy cluster. The tests in `SURE_LIMITS` must still meet their limits of the stack.
 
     python -m suites.checks.prove                 # all broken clusters
     python -m suites.checks.prove stickiness-0    # one of them
     python -m suites.checks.prove healthy         # the tests of all, on the healthy cluster
+    python -m suites.checks.prove limits          # whether the stack still has its limits
     python -m suites.checks.prove --accel tcg     # options after the names are passed to pytest
     python -m suites.checks.prove --stamps=DIR    # only those that have no stamp of this week there
 """
@@ -35,7 +36,15 @@ from rich.console import Console
 from rich.markup import escape
 from rich.table import Table
 
-HEALTHY = "healthy"
+HEALTHY, LIMITS = "healthy", "limits"
+SURE_LIMITS = {
+    "attributes-lost-with-attrd": "suites/failover/test_daemons.py::"
+    "test_guest_stays_when_the_attribute_daemon_is_killed",
+    "monitor-waits-for-libvirt": "suites/failover/test_libvirt.py::"
+    "test_guest_stays_when_libvirt_hangs",
+    "large-packets-lost": "suites/links/test_mtu.py",
+}
+"""The limits in `known_causes.toml` that a test meets in each run. The others depend on a race."""
 STAMPS = "--stamps="
 LATEST = HOME / "reports" / "latest"
 
@@ -67,6 +76,8 @@ class Proof:
     status: int
     """Exit status of pytest."""
     seconds: float
+    gone: tuple[str, ...] = ()
+    """The limits of the stack that no test has met."""
 
     @property
     def missing(self) -> tuple[Wanted, ...]:
@@ -76,8 +87,8 @@ class Proof:
     @property
     def holds(self) -> bool:
         """Whether a broken cluster was caught, or the healthy one passed."""
-        if self.cluster == HEALTHY:
-            return self.status == Exit.OK
+        if self.cluster in (HEALTHY, LIMITS):
+            return self.status == Exit.OK and not self.gone
         return self.status == Exit.FAILED and not self.missing
 
     @property
@@ -93,7 +104,9 @@ class Proof:
             return "ok"
         if self.status == Exit.INVALID:
             return "INVALID"
-        return "NOT GREEN" if self.cluster == HEALTHY else "NOT CAUGHT"
+        if self.status == Exit.OK and self.gone:
+            return f"GONE; remove {', '.join(self.gone)} from known_causes.toml"
+        return "NOT GREEN" if self.cluster in (HEALTHY, LIMITS) else "NOT CAUGHT"
 
 
 def wanted_of(change: Change) -> tuple[Wanted, ...]:
@@ -110,7 +123,9 @@ def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proo
     status = run_pytest(arguments, cwd=HOME)
     verdicts = stored(LATEST).values()
     found = tuple(from_fault(one, finding) for one in verdicts for finding in one.broken)
-    proof = Proof(name, tuple(wanted), found, status, time.monotonic() - begin_s)
+    met = {breach.cause for one in verdicts for breach in one.breaches}
+    gone = tuple(cause for cause in SURE_LIMITS if name == LIMITS and cause not in met)
+    proof = Proof(name, tuple(wanted), found, status, time.monotonic() - begin_s, gone)
     print(f"prove: {name}: {proof.result} in {proof.seconds:.0f} s: {proof.shown}", flush=True)
     return proof
 
@@ -120,7 +135,7 @@ def proofs(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
 
     If `healthy` is among the names, it gets the tests of all broken clusters.
     """
-    changes = [load_change(name) for name in names if name != HEALTHY]
+    changes = [load_change(name) for name in names if name not in (HEALTHY, LIMITS)]
     tested = map(load_change, broken_names()) if HEALTHY in names else changes
     selections = dict.fromkeys(tuple(change.test) for change in tested)
     by_profiles: dict[tuple[str, ...], list[str]] = {}
@@ -129,12 +144,14 @@ def proofs(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
         by_profiles.setdefault(profiles, []).extend(tests_of(selection))
     for change in changes:
         yield prove(change.name, wanted_of(change), [*options, *change.test, *_broken(change)])
+    if LIMITS in names:
+        yield prove(LIMITS, [], [*options, *SURE_LIMITS.values()])
     healthy = [
         prove(HEALTHY, [], [*options, *profiles, *dict.fromkeys(tests)])
         for profiles, tests in by_profiles.items()
     ]
-    worst = min(healthy, key=lambda proof: proof.holds)
-    yield replace(worst, seconds=sum(proof.seconds for proof in healthy))
+    if worst := min(healthy, key=lambda proof: proof.holds, default=None):
+        yield replace(worst, seconds=sum(proof.seconds for proof in healthy))
 
 
 def stamped(names: Sequence[str], options: Sequence[str]) -> Iterator[Proof]:
@@ -198,7 +215,7 @@ def main(arguments: Sequence[str]) -> int:
     if {"-h", "--help"} & {*options}:
         print(__doc__)
         return Exit.OK
-    known = [*broken_names(), HEALTHY]
+    known = [*broken_names(), LIMITS, HEALTHY]
     found: list[Proof] = []
     try:
         if unknown := [name for name in names if name not in known]:

@@ -7,11 +7,13 @@ from subprocess import CompletedProcess
 import pytest
 from quorate.changes.change import BROKEN, load_change
 from quorate.errors import Exit, InputError
+from quorate.judge.known_causes import TABLE
 from quorate.record.finding import Finding
 from rich.console import Console
 
 from suites.checks.prove import __main__ as module
 from suites.checks.prove.__main__ import Proof, Wanted
+from suites.checks.selftest.runs.test_corrected import unpacked
 
 pytestmark = pytest.mark.programs
 LOST = Finding(rule="I5", subject="web.redis", facts={"losses": {"lost": [3]}})
@@ -75,7 +77,7 @@ def runs(monkeypatch):
 
     def prove(name, wanted, arguments):
         done.append((name, *arguments))
-        return Proof(name, tuple(wanted), (), int(name not in ("healthy", "two-node")), 1.0)
+        return Proof(name, tuple(wanted), (), int(name not in ("healthy", "limits", "two-node")), 1.0)
 
     def missing(_):
         return ()
@@ -98,7 +100,7 @@ def test_each_test_runs_on_each_broken_cluster_and_then_on_the_healthy_one_once(
 def test_a_cluster_that_is_not_caught_is_an_error(runs, capsys, monkeypatch):
     monkeypatch.setattr(module, "tests_of", lambda _: ["one"])
     assert module.main([]) == 1
-    assert {run[0] for run in runs} == {"healthy", *(file.stem for file in BROKEN.iterdir())}
+    assert {run[0] for run in runs} == {"healthy", "limits", *(f.stem for f in BROKEN.iterdir())}
     assert capsys.readouterr().out.count("NOT CAUGHT") == 1
 
 
@@ -115,7 +117,7 @@ def test_healthy_by_name_gets_the_tests_of_all_broken_clusters(runs, monkeypatch
 @pytest.mark.parametrize(
     ("names", "at", "left"),
     [
-        ([], "two-node", "two-node two-nodes-unfenced vote-too-many healthy"),
+        ([], "two-node", "two-node two-nodes-unfenced vote-too-many limits healthy"),
         ([], "healthy", "healthy"),
         (["cache-unsafe", "one-ring", "two-node"], "one-ring", "one-ring two-node"),
         (["cache-unsafe", "--set", "clock_rate=0.5"], "healthy", "healthy --set clock_rate=0.5"),
@@ -141,6 +143,20 @@ def test_the_status_of_a_run_is_that_of_its_proof(monkeypatch, tmp_path):
     monkeypatch.setattr(module, "LATEST", tmp_path)
     monkeypatch.setattr(module, "run_pytest", lambda *_, **__: Exit.INVALID)
     assert module.prove("bad", [I5], []).status == Exit.INVALID
+
+
+def test_a_limit_that_no_test_meets_is_named(monkeypatch, tmp_path):
+    monkeypatch.setattr(module, "LATEST", unpacked(tmp_path))  # only its MTU is a limit
+    monkeypatch.setattr(module, "run_pytest", lambda *_, **__: Exit.OK)
+    [proof] = module.proofs(["limits"], [])
+    assert proof.result.startswith("GONE; remove attributes-lost-with-attrd, monitor-waits-for-l")
+    monkeypatch.setattr(module, "SURE_LIMITS", {"large-packets-lost": "test"})
+    assert [proof.result for proof in module.proofs(["limits"], [])] == ["ok"]
+
+
+def test_each_sure_limit_is_a_known_one_and_has_a_test():
+    assert {*module.SURE_LIMITS} < {cause.name for cause in TABLE if cause.verdict == "limit"}
+    assert len(module.tests_of([*module.SURE_LIMITS.values()])) == len(module.SURE_LIMITS)
 
 
 def test_a_selection_without_a_test_is_refused(monkeypatch):
