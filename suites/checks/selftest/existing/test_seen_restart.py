@@ -70,6 +70,7 @@ def test_restart_s_excuses_only_a_stop_and_a_boot(real, parts, late):
     [
         ("db", "start", False),
         ("db", "stop", False),
+        ("db", "demote", False),
         ("db", "monitor", True),
         ("drbd-web", "promote", True),
     ],

@@ -1,9 +1,13 @@
 """What the gate takes for one promise, and when two red runs cannot be compared."""
 
-from quorate.compare.one_test import outcome_of
+from dataclasses import replace
+
+from quorate.compare.one_test import outcome_of, pooled_rows
 from quorate.compare.promises import Promises
 from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.record.finding import Finding
+
+from suites.checks.selftest.gate.stand_in import PASSED, judged, limit, outage, refused, resync
 
 
 def failed(*broken, guests=("web", "shop")):
@@ -33,3 +37,26 @@ def test_runs_on_different_clocks_say_which_rates_differ():
     [row] = outcome_of("test_cut", [slow], [fast]).rows
     assert "0.1" in row.text
     assert "0.9" in row.text
+
+
+def test_a_limit_that_stays_is_called_a_limit_and_a_risk_a_risk():
+    def label(verdict):
+        run = limit(refused("shop"), verdict)
+        return outcome_of("test_cut", [run], [run]).rows[0].text.partition(":")[0]
+
+    assert [label(Verdict.LIMIT), label(Verdict.ACCEPTED)] == ["limit as before", "accepted risk"]
+
+
+def test_the_row_of_a_limit_shows_the_run_in_which_it_has_grown():
+    after = [limit(resync(96, "shop")), limit(resync(300, "mail")), limit(resync(96, "shop"))]
+    row = outcome_of("test_cut", [limit(resync(96))], after).rows[0]
+    assert "newly met, in 1 of 3" in row.text
+    assert "300" in row.text
+
+
+def test_no_row_calls_a_test_not_worse_while_one_of_its_rows_is_open():
+    good = outcome_of("test_cut", [PASSED], [PASSED])
+    bad = outcome_of("test_cut", [PASSED], [judged(outage(99))])
+    mixed = replace(bad, rows=(*bad.rows, *good.rows))
+    assert [*pooled_rows([good])] == [*good.rows] != []
+    assert [*pooled_rows([mixed])] == [*bad.rows]

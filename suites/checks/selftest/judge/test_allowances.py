@@ -1,10 +1,13 @@
 """A known gap, load, a lifted fault and an allowed fencing cover their cause, and nothing else."""
 
 import pytest
+from quorate.judge.allowances import held_s
 from quorate.judge.breaches import breach_of
 from quorate.judge.invariants.fencing import only_intended_nodes_lose_power
+from quorate.judge.measures.outage import SLOW_WRITE, writes
 from quorate.record.events import Failure, FencingAllowed, KnownGap
 from quorate.record.events.effects import Effects
+from quorate.record.power import Stretch
 from quorate.record.rules import safety
 
 from suites.checks.selftest.client_events import write
@@ -157,3 +160,11 @@ def test_one_more_reset_is_a_limit_if_the_dc_was_faster_than_a_persons_fencing(
     read = record(by_hand, told, *resets)
     [finding] = only_intended_nodes_lose_power(read)
     assert breach_of(read, finding).verdict == ("limit" if is_limit else "fail")
+
+
+def test_reads_may_notice_held_writes_a_moment_sooner_and_later():
+    real, edge_s = honest(), SLOW_WRITE.total_seconds()
+    held = [one for store in ("web.redis", "web.file") for one in writes(real, store)]
+    began_s, ended_s = min(one.began_s for one in held), max(one.ended_s for one in held)
+    whole = Stretch(began_s - 10, ended_s + 10)
+    assert held_s(real, "web", whole) == pytest.approx(ended_s - began_s + 2 * edge_s)

@@ -87,3 +87,15 @@ def test_a_wait_counts_from_its_first_evidence_to_the_last_before_its_end(
         tolerated_s(record(stated, cut(10, "alpha"), events), outage(), Stretch(10, 60))
         == expected_s
     )
+
+
+def test_the_start_of_another_vm_does_not_end_the_wait_for_a_start():
+    stated = gap("limit.reads", lengthens="start", evidence="^agent: busy")
+    events = [line(at_s, "bravo", "agent", "busy") for at_s in (15, 20, 30)]
+    events += node_samples(25, 27, "bravo", runs="shop", born_s=25)
+    assert tolerated_s(record(stated, cut(10, "alpha"), events), outage(), Stretch(10, 60)) == 15
+
+
+def test_a_gap_of_a_restart_covers_nothing_if_the_vm_was_not_started_again():
+    stated = gap("limit.reads", lengthens="restart")
+    assert not covers(record(stated, cut(10, "alpha")), outage())

@@ -4,10 +4,13 @@ import subprocess
 
 import pytest
 from quorate.faults.operations import SCRIPT
+from quorate.judge.breaches import tolerated_s
 from quorate.judge.objectives import measured
 from quorate.plan.load import load
 from quorate.plan.timers import Timers
-from quorate.record.events import FaultInjecting, FaultStep, Opened, OutageObjective
+from quorate.record.events import FaultInjecting, FaultStep, KnownGap, Opened, OutageObjective
+from quorate.record.power import Stretch
+from quorate.record.rules import promises
 from quorate.record.timeline import Record
 
 from suites.checks.selftest.doctored import at, edited, honest, logging
@@ -62,3 +65,10 @@ def test_the_limit_grows_by_what_it_does_not_hold_yet(case, limit_s):
 )
 def test_only_what_waits_for_the_fencing_gets_the_delay(name, service, grows):
     assert (result(delayed(1, 8, timeout_s=4), name, service).limit > 25) is grows
+
+
+def test_a_known_cause_gets_no_credit_for_the_injected_delay():
+    gap = KnownGap(at_s=at(-1), rule="limit.reads", why="so", remedy="none", lengthens="stop")
+    record = Record([*delayed(1, 8, timeout_s=4).events, gap])
+    late = promises.reads("web", (at(0), at(29)), 29, 20, objective="fence_retry.hit")
+    assert tolerated_s(record, late, Stretch(at(1), at(21))) == pytest.approx(15, abs=0.2)

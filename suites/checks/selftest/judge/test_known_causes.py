@@ -20,6 +20,7 @@ from quorate.judge.objectives import missed
 from quorate.judge.verdict import judge
 from quorate.paths import FIXTURES
 from quorate.plan.load import load
+from quorate.plan.topology import Topology
 from quorate.record.events import (
     Failure,
     FaultInjecting,
@@ -284,6 +285,22 @@ def test_a_risk_counts_for_its_subject_within_its_bound_on_the_day_of_the_test(
     record = paused(risks=(accepted,), day=date(2001, 1, 2))
     found = breach_of(record, missed(record)[0])
     assert (found.verdict, found.risk, found.subject) == (verdict, words, "web,test_cut")
+
+
+def test_a_risk_turns_no_limit_of_the_stack_into_an_accepted_one():
+    case = CASES["large-packets-lost"]
+    risks = (risk("large-packets-lost"), risk("limit.writes"))
+    record = under(*case.faults, line=case.line, limits=case.limits, risks=risks)
+    found = breach_of(record, case.finding or missed(record)[0])
+    assert (found.verdict, found.risk) == ("limit", "")
+
+
+def test_a_risk_can_name_a_vm_by_its_drbd_resource():
+    topology = PLAN.topology.model_copy(deep=True)
+    topology.volumes["r0"] = topology.volumes.pop("web").model_copy().named("r0")
+    topology.guests["web"] = topology.guests["web"].model_copy(update={"volume": "r0"})
+    record = paused(topology=Topology(**topology.model_dump()), risks=(risk(subject="r0"),))
+    assert breach_of(record, missed(record)[0]).verdict == "accepted"
 
 
 def test_the_risk_of_the_manual():
