@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from datetime import timedelta
+from math import inf
 
 from quorate import lab_time
 from quorate.errors import LabError, first_line
@@ -39,6 +40,9 @@ many."""
 FIRST_WRITES = timedelta(seconds=60)
 ATTEMPTS = 5
 """Attempts to read a store at the end. On a busy machine an answer may exceed its time-out."""
+LAST_CHANCE_S = 15.0
+"""Time in which the attempts begin if a store took no writes in the end. Each attempt to read a
+frozen VM takes its whole time-out."""
 
 
 class WriteWorkload(Observer):
@@ -109,9 +113,11 @@ class WriteWorkload(Observer):
         own = (w for w in self._timeline.of(Write) if w.store == store.name and not w.problem)
         owed = {entry(self._run, store.name, write.number) for write in own}
         end_s = lab_time.now_s() + (service.delivery.total_seconds() if service else 0.0)
+        is_down = sum(not write.acknowledged_s for write in self._latest[store.name]) == IN_A_ROW
+        within_s = LAST_CHANCE_S if is_down else inf
         with closing(store):
             while True:
-                is_last, found = lab_time.now_s() >= end_s, _found(store, self._run)
+                is_last, found = lab_time.now_s() >= end_s, _found(store, self._run, within_s)
                 if is_last or not isinstance(found, StoreRead) or owed <= {*found.found}:
                     return found
                 lab_time.sleep(RETRY.total_seconds())
@@ -200,13 +206,15 @@ def _push(store: Writer, run: str, number: int) -> Write:
     )
 
 
-def _found(store: Writer, run: str) -> StoreRead | StoreUnread | Blind:
+def _found(store: Writer, run: str, within_s: float) -> StoreRead | StoreUnread | Blind:
     """Read a store. Return its content, or why it is not known and whose failure that is.
 
     Of the user's own VM, only the entries of this run are taken: the others may be secret.
     """
-    problem = ""
+    problem, end_s = "", lab_time.now_s() + within_s
     for _ in range(ATTEMPTS):
+        if lab_time.now_s() > end_s:
+            break
         try:
             found = (e for e in store.read_all() if not store.guest.image or str(e).startswith(run))
             return StoreRead(store=store.name, found=tuple(found))

@@ -2,10 +2,14 @@
 
 import threading
 
+import pytest
+from quorate import lab_time
 from quorate.errors import LabError
-from quorate.observe.write_workload import ATTEMPTS
+from quorate.observe.write_workload import ATTEMPTS, LAST_CHANCE_S
 from quorate.record.events import Blind, StoreRead, StoreUnread, Write
 from quorate.services.connection import RefusedError
+
+from suites.checks.selftest.client_events import write
 
 
 def collected(workload, timeline):
@@ -40,6 +44,21 @@ def test_a_store_that_hands_out_nothing_is_unread_and_a_machine_that_cannot_ask_
     )
     assert redis.reads == ATTEMPTS
     assert file.reads == 1
+
+
+@pytest.mark.parametrize(("failed", "reads"), [(1, ATTEMPTS), (2, 1)])
+def test_a_store_that_took_no_writes_in_the_end_gets_one_slow_attempt(
+    workload, redis, clock, monkeypatch, failed, reads
+):
+    def hang():
+        redis.reads += 1
+        lab_time.sleep(LAST_CHANCE_S + 1)
+        raise RefusedError("TimeoutError")
+
+    monkeypatch.setattr(redis, "read_all", hang)
+    workload._latest[redis.name] = tuple(write(n, n, good=n > failed) for n in (1, 2))
+    workload.collect()
+    assert redis.reads == reads
 
 
 def test_stores_are_read_side_by_side(workload, redis, file, monkeypatch):
