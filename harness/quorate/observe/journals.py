@@ -17,7 +17,7 @@ from quorate.record.boots import Life, life_of
 from quorate.record.events import Blind, ClockReading, FirstBoot, JournalLine, JournalRead
 from quorate.record.observers import JOURNALS
 from quorate.record.overload import hangs
-from quorate.record.power import SILENT_S, away, losses_of_power
+from quorate.record.power import SILENT_S, away, is_silent, losses_of_power
 from quorate.record.timeline import Timeline
 from quorate.target.shell import Unreachable
 from quorate.target.target import Capability, Target
@@ -125,11 +125,17 @@ class Journals(Observer):
         return early and record.observed_until_s < back_s + SILENT_S
 
     def _answers(self, node: Node) -> bool:
+        """Nothing is measured any more, so a lab's node need not wait as a server's firmware does.
+
+        It hears that only once its kernel runs, and a login that is too early takes 15 s to fail.
+        """
+        if Capability.HOST in self._target.capabilities:
+            self._target.host.end_boot_delay(node)
+        if is_silent(self._timeline, node.name):
+            return False
         try:
             return self._target.shell.run(node, "true").ok
         except Unreachable:
-            if Capability.HOST in self._target.capabilities:  # nothing is measured any more
-                self._target.host.end_boot_delay(node)
             return False
 
     def _read(self, node: Node) -> None:

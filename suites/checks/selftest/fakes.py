@@ -168,6 +168,9 @@ class FakeHost:
     def logs(self):
         return {}
 
+    def end_boot_delay(self, node):
+        pass
+
     def compare_copies(self):
         return {}
 
