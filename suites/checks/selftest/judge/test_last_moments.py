@@ -76,6 +76,7 @@ def test_a_node_is_lost_without_power_or_if_a_majority_has_dropped_it(events, lo
         ([done(105, "stop", "bravo")], False),
         ([done(105, "stop"), done(106, "start", "bravo")], False),
         ([done(50, "start"), done(105, "stop")], True),
+        ([done(105, "start"), done(105, "stop")], True),
     ],
 )
 def test_a_resource_is_stopped_if_it_ran_there_and_starts_nowhere_again(events, is_stopped):

@@ -2,10 +2,12 @@
 
 import pytest
 from quorate.judge.measures.performance import Latency, Load, loads, performance
+from quorate.judge.verdict import judge
 from quorate.record.events import NodeLoad
 from quorate.record.status import Pacemaker
 
 from suites.checks.selftest.client_events import sample, write
+from suites.checks.selftest.doctored import honest
 from suites.checks.selftest.node_events import line, power, view
 from suites.checks.selftest.records import fault, record, step
 from suites.checks.selftest.sentences import texts
@@ -34,6 +36,10 @@ def test_latency_is_that_of_requests_sent_while_the_fault_was_in_place():
     assert (under.fault, under.length_s) == ("fault", 10.0)
     assert under.reads == {"web": Latency(15.0, 90.0)}
     assert under.writes == {"web": Latency(150.0, 200.0)}
+
+
+def test_the_verdict_has_the_performance_under_each_fault():
+    assert [one.fault for one in judge(honest()).performance] == [honest().faults[0].fault]
 
 
 def test_a_fault_that_was_never_in_place_has_no_performance():

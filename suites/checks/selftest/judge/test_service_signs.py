@@ -36,6 +36,14 @@ def test_signs_that_no_node_ever_had_prove_nothing(cut):
     assert states(edited(cut, NodeSample, lambda _: {"signs": ()})) == ("pass", {"not tested"})
 
 
+def test_the_place_of_a_service_is_not_tested_only_without_its_signs(cut):
+    def is_untested(record):
+        return any("where web ran" in one.subject for one in judge(record).untested)
+
+    assert is_untested(edited(cut, NodeSample, lambda _: {"signs": ()}))
+    assert not is_untested(cut)
+
+
 def test_its_address_may_not_be_on_both_nodes(cut, survivor):
     both = edited(cut, NodeSample, lambda e: {"signs": e.signs or (ADDRESS,)}, node=survivor)
     assert outcome(both) == ("fail", {"I1.two_nodes"})

@@ -120,6 +120,11 @@ def test_a_slow_machine_lengthens_an_outage_as_far_as_a_node_computes(busy, limi
     assert judge(Record(counted)).verdict is expected
 
 
+def test_a_limit_that_a_slow_machine_explains_has_that_as_its_doubt():
+    [doubt] = judge(real(1.5, limit_s=20)).doubts
+    assert (doubt.rule, doubt.value) == ("load.slow", pytest.approx(1.5, abs=0.1))
+
+
 def test_a_machine_that_is_slow_after_an_outage_does_not_excuse_it():
     assert judge(real(1.7, limit_s=20, since_s=35)).verdict is Verdict.FAIL
 
