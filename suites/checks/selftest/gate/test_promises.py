@@ -7,7 +7,7 @@ from quorate.compare.promises import Promises
 from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.record.finding import Finding
 
-from suites.checks.selftest.gate.stand_in import PASSED, judged, limit, outage, refused, resync
+from suites.checks.selftest.gate.stand_in import PASSED, VMS, judged, limit, outage, refused, resync
 
 
 def failed(*broken, guests=("web", "shop")):
@@ -60,3 +60,17 @@ def test_no_row_calls_a_test_not_worse_while_one_of_its_rows_is_open():
     mixed = replace(bad, rows=(*bad.rows, *good.rows))
     assert [*pooled_rows([good])] == [*good.rows] != []
     assert [*pooled_rows([mixed])] == [*bad.rows]
+
+
+def test_one_failed_run_that_breaks_no_promise_further_is_not_known():
+    [row] = outcome_of("test_cut", [PASSED], [failed(guests=VMS)]).rows
+    assert row.text == "not known: it fails only with the change, and one side has only one run"
+    assert row.is_open
+
+
+def test_replicas_that_newly_differ_are_named_with_their_runs():
+    differs = PASSED.model_copy(
+        update={"untested": (Finding(rule="untested.copies", subject="shop"),)}
+    )
+    [row] = outcome_of("test_cut", [PASSED], [differs]).rows
+    assert row.text == "the replicas of shop newly differ, in 1 of 1 runs"

@@ -77,7 +77,9 @@ def runs(monkeypatch):
 
     def prove(name, wanted, arguments):
         done.append((name, *arguments))
-        return Proof(name, tuple(wanted), (), int(name not in ("healthy", "limits", "two-node")), 1.0)
+        return Proof(
+            name, tuple(wanted), (), int(name not in ("healthy", "limits", "two-node")), 1.0
+        )
 
     def missing(_):
         return ()
