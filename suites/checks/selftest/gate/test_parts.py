@@ -148,6 +148,13 @@ def test_a_protection_has_its_own_row_only_for_a_service_of_the_cluster(gate):
     assert ": CPUWeight=50 -> CPUWeight=500;" in texts["part:systemctl_show.txt"]
 
 
+def test_a_protection_that_stays_has_no_row(gate):
+    shown = "Id=pacemaker.service\nCPUWeight=100\n"
+    both = [(f"{node}/systemctl_show.txt", "", shown) for node in ("east", "west")]
+    rows, _ = gate(parameter("shop", "force_stop=true"), both=both)
+    assert [row.name for row in rows if row.name.startswith("part:pacemaker")] == []
+
+
 def test_a_larger_maximum_of_a_vm_is_unknown_on_nodes_of_unknown_size(tmp_path):
     balloon = "shop.xml", "</memory>", "</memory><currentMemory unit='GiB'>8</currentMemory>"
     old = company(tmp_path / "old", VMS, balloon)
