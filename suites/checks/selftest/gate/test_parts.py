@@ -12,6 +12,8 @@ from quorate.gate.twins import of_difference
 from quorate.judge.limits import DEFAULT
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
+from quorate.site.drbd.fence_peer import wrapper
+from quorate.site.node_settings import drop_in
 from quorate.site.read.files import find
 from quorate.site.site import Site
 
@@ -277,3 +279,16 @@ def test_a_new_medium_passes_only_if_a_boot_does_without_it(gate, policy, is_ope
     source = f"<source file='/srv/a.iso' startupPolicy='{policy}'/>"
     found, _ = gate(device("shop", f"<disk type='file' device='cdrom'>{source}</disk>"))
     assert any(name.startswith("part:") for name in open_texts(found)) == is_open
+
+
+def test_a_start_delay_and_a_wrapper_that_the_twin_has_are_known_parts(gate):
+    handlers = 'common { disk { fencing resource-and-stonith; } handlers { fence-peer "%s"; } }\n'
+    files = {"fence-peer": wrapper(80), "corosync.service.d/start-delay.conf": drop_in(9)}
+    edits = [(f"{n}/{name}", "", text) for n in ("east", "west") for name, text in files.items()]
+    old, new = "/usr/lib/drbd/crm-fence-peer.sh", "/usr/local/sbin/fence-peer"
+    rows, _ = gate(*edits, ("drbd.res", old, new), both=[("drbd.res", "", handlers % old)])
+    texts = {row.name: row.text for row in rows if not row.is_open}
+    assert texts["part:fence-peer"] == "the wrapper fence-peer is added"
+    assert [text for name, text in texts.items() if name.startswith("part:nodes:")] == [
+        "start delay of the nodes: 0 -> 9"
+    ]
