@@ -216,8 +216,9 @@ def test_a_dropped_promise_is_worse_though_another_vm_never_had_it(gate):
     ],
 )
 def test_each_widened_limit_is_worse(gate, edit, words):
-    rows = checked.of_limits(gate(edit)[1].sides, DEFAULT)
-    assert [words in row.text for row in rows if row.is_open] == [True] * bool(words)
+    rows = [row for row in checked.of_limits(gate(edit)[1].sides, DEFAULT) if row.is_open]
+    assert [words in row.text for row in rows] == [True] * bool(words)
+    assert all(row.fix.startswith("keep the old timers") for row in rows)
 
 
 def test_each_restart_is_on_the_screen(gate):
