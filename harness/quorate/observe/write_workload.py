@@ -206,7 +206,7 @@ def _push(store: Writer, run: str, number: int) -> Write:
     )
 
 
-def _found(store: Writer, run: str, within_s: float) -> StoreRead | StoreUnread | Blind:
+def _found(store: Writer, run: str, within_s: float = inf) -> StoreRead | StoreUnread | Blind:
     """Read a store. Return its content, or why it is not known and whose failure that is.
 
     Of the user's own VM, only the entries of this run are taken: the others may be secret.

@@ -47,8 +47,9 @@ def test_a_store_that_hands_out_nothing_is_unread_and_a_machine_that_cannot_ask_
 
 
 @pytest.mark.parametrize(("failed", "reads"), [(1, ATTEMPTS), (2, 1)])
+@pytest.mark.usefixtures("clock")
 def test_a_store_that_took_no_writes_in_the_end_gets_one_slow_attempt(
-    workload, redis, clock, monkeypatch, failed, reads
+    workload, redis, monkeypatch, failed, reads
 ):
     def hang():
         redis.reads += 1
