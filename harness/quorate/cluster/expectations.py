@@ -10,7 +10,7 @@ from quorate.record.events import (
     KnownGap,
 )
 from quorate.record.events.trial import Lengthened, Occasion
-from quorate.record.expected_lines import UNNAMED, Alarm
+from quorate.record.expected_lines import NOT_ABOUT_DATA, Alarm
 from quorate.record.rules.catalogue import RULES
 from quorate.record.timeline import Timeline
 
@@ -56,7 +56,7 @@ class Expectations:
             ValueError: there is no such alarm.
         """
         re.compile(pattern)
-        names = UNNAMED if alarms is None else alarms.split()
+        names = NOT_ABOUT_DATA if alarms is None else alarms.split()
         if unknown := sorted({*names} - {*Alarm}):
             raise ValueError(f"expects: no alarm {unknown[0]}, write some of {' '.join(Alarm)}")
         expected = ExpectedError(

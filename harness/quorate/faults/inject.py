@@ -17,7 +17,7 @@ from quorate.plan.plan import Plan
 from quorate.progress import reporter
 from quorate.record.events import FaultInjecting, FaultStep, PowerChange, Step, Triggered
 from quorate.record.events.effects import Effects
-from quorate.record.expected_lines import UNNAMED
+from quorate.record.expected_lines import NOT_ABOUT_DATA
 from quorate.record.overload import hangs
 from quorate.record.power import POWER_LOST
 from quorate.record.rules.disturbed import STEPS
@@ -155,7 +155,7 @@ class Injector:
         self._avoided.enter_context(avoiding(self._target, leaving))
         if hasattr(fault, "expects"):  # optional in a user's fault
             for line in fault.expects(running_plan(self._target)):
-                alarms = UNNAMED if line.alarms is None else line.alarms
+                alarms = NOT_ABOUT_DATA if line.alarms is None else line.alarms
                 self._timeline.note(line.model_copy(update={"fault": name, "alarms": alarms}))
         if isinstance(fault, ShellFault) and fault.deadline > DEFAULT_DEADLINE:
             reporter.say(f"injecting (at most {fault.deadline.total_seconds():.0f} s) {name}")

@@ -134,7 +134,7 @@ class Hypervisor:
         )
 
     def press_enter(self, name: str) -> None:
-        """Press that key on the machine's keyboard. Does nothing if its power is off."""
+        """Press that key on the machine's keyboard. It is lost if the machine does not run."""
         with suppress(libvirt.libvirtError):
             domain = self._libvirt.lookupByName(name)
             domain.sendKey(libvirt.VIR_KEYCODE_SET_LINUX, 0, [KEY_ENTER], 1)

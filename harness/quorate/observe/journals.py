@@ -125,9 +125,10 @@ class Journals(Observer):
         return early and record.observed_until_s < back_s + SILENT_S
 
     def _answers(self, node: Node) -> bool:
-        """Nothing is measured any more, so a lab's node need not wait as a server's firmware does.
+        """Return whether `node` accepts a login. In a lab, first end its boot delay.
 
-        It hears that only once its kernel runs, and a login that is too early takes 15 s to fail.
+        Nothing is measured any more, so that delay has no use. It can be ended only once the kernel
+        runs, and a login that is too early takes 15 s to fail.
         """
         if Capability.HOST in self._target.capabilities:
             self._target.host.end_boot_delay(node)

@@ -41,8 +41,8 @@ FIRST_WRITES = timedelta(seconds=60)
 ATTEMPTS = 5
 """Attempts to read a store at the end. On a busy machine an answer may exceed its time-out."""
 LAST_CHANCE_S = 15.0
-"""Time in which the attempts begin if a store took no writes in the end. Each attempt to read a
-frozen VM takes its whole time-out."""
+"""If a store's last writes have failed, no further attempt begins after this time. Each attempt to
+read a frozen VM takes its whole timeout."""
 
 
 class WriteWorkload(Observer):

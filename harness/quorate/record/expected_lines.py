@@ -41,7 +41,7 @@ ABOUT_DATA = (
     *(Alarm.ACTIVE_TWICE, Alarm.FOREIGN_START),
 )
 """Alarms about damaged data, or about a second writer. No load explains them."""
-UNNAMED = tuple(sorted({*Alarm} - {*ABOUT_DATA}))
+NOT_ABOUT_DATA = tuple(sorted({*Alarm} - {*ABOUT_DATA}))
 """The alarms that a pattern covers if it names none."""
 
 

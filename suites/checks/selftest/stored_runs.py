@@ -1,9 +1,20 @@
-"""Stored runs to compare, with verdicts and without records."""
+"""Stored runs: made ones with verdicts and without records, and a night of version 0.8.0."""
+
+import tarfile
+from pathlib import Path
 
 from suites.checks.selftest.verdicts import verdict_of_reads
 
 TOKEN = "power_cut.hit web membership"
 """The name of a limit."""
+ARCHIVE = Path(__file__).parent / "captured" / "known-gaps-of-0.8.0.tar.xz"
+
+
+def night_of_0_8_0(reports):
+    """Unpack a night with known gaps, and return its run."""
+    with tarfile.open(ARCHIVE) as archive:
+        archive.extractall(reports, filter="data")
+    return reports / "night-1"
 
 
 def run(folder, verdicts):

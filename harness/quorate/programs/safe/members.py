@@ -105,7 +105,7 @@ class Members:
         return not wanted.isdisjoint(own)
 
     def has_vm_with_qnetd(self, node: str) -> bool:
-        """Return whether a VM of the node has the card behind which the node reaches qnetd."""
+        """Return whether a VM on `node` has qnetd's MAC address, by the node's ARP table."""
         if not (wanted := self._qnetd_addresses(node)):
             return False
         cards = self.run("grep -hs '<mac address' /run/libvirt/qemu/*.xml || true", node)

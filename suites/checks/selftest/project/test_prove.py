@@ -13,7 +13,7 @@ from rich.console import Console
 
 from suites.checks.prove import __main__ as module
 from suites.checks.prove.__main__ import Proof, Wanted
-from suites.checks.selftest.runs.test_corrected import unpacked
+from suites.checks.selftest.stored_runs import night_of_0_8_0
 
 pytestmark = pytest.mark.programs
 LOST = Finding(rule="I5", subject="web.redis", facts={"losses": {"lost": [3]}})
@@ -148,7 +148,7 @@ def test_the_status_of_a_run_is_that_of_its_proof(monkeypatch, tmp_path):
 
 
 def test_a_limit_that_no_test_meets_is_named(monkeypatch, tmp_path):
-    monkeypatch.setattr(module, "LATEST", unpacked(tmp_path))  # only its MTU is a limit
+    monkeypatch.setattr(module, "LATEST", night_of_0_8_0(tmp_path))  # only its MTU is a limit
     monkeypatch.setattr(module, "run_pytest", lambda *_, **__: Exit.OK)
     [proof] = module.proofs(["limits"], [])
     assert proof.result.startswith("GONE; remove attributes-lost-with-attrd, monitor-waits-for-l")

@@ -2,9 +2,7 @@
 
 import json
 import shutil
-import tarfile
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 from quorate.compare.one_test import outcome_of
@@ -19,8 +17,8 @@ from quorate.runs.run_folder import INTERRUPTED, UNFINISHED
 from quorate.runs.store import CORRECTED, TIMELINE, judged_anew, stored, write_verdict
 
 from suites.checks.selftest.doctored import changed, honest, running, unanswered
+from suites.checks.selftest.stored_runs import night_of_0_8_0
 
-ARCHIVE = Path(__file__).parents[1] / "captured" / "known-gaps-of-0.8.0.tar.xz"
 CORRECT = {
     "plain": ("pass", set()),
     "stays_out": ("fail", {"fenced-node-returns-early"}),
@@ -32,12 +30,6 @@ CORRECT = {
     "wrong_password": ("fail", {"I8.failure"}),
 }
 """All of them had passed, but for `paused_and_back`, whose gap had closed."""
-
-
-def unpacked(reports):
-    with tarfile.open(ARCHIVE) as archive:
-        archive.extractall(reports, filter="data")
-    return reports / "night-1"
 
 
 def by_name(run):
@@ -53,7 +45,7 @@ def outcomes(run):
 
 @pytest.fixture(scope="module")
 def old(tmp_path_factory):
-    return unpacked(tmp_path_factory.mktemp("reports"))
+    return night_of_0_8_0(tmp_path_factory.mktemp("reports"))
 
 
 def test_a_run_with_known_gaps_shows_the_corrected_verdicts_and_keeps_its_own(old, quorate):
@@ -67,7 +59,7 @@ def test_a_run_with_known_gaps_shows_the_corrected_verdicts_and_keeps_its_own(ol
 
 
 def test_one_line_for_each_run_shows_that_it_is_judged_anew(tmp_path, terminal):
-    stored(unpacked(tmp_path))
+    stored(night_of_0_8_0(tmp_path))
     assert terminal.getvalue().count("judging the run night-1 anew") == 1
 
 
@@ -78,7 +70,7 @@ def test_it_is_judged_anew_only_once(old, monkeypatch):
 
 
 def test_without_its_records_each_gap_gets_the_verdict_of_its_cause(tmp_path):
-    run = unpacked(tmp_path)
+    run = night_of_0_8_0(tmp_path)
     for record in run.glob(f"*/{TIMELINE}"):
         record.unlink()
     assert outcomes(run) == CORRECT | {"wrong_password": ("pass", set())}
