@@ -1,6 +1,6 @@
 """Corosync's votes, from a site's files and from what its nodes have counted."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from functools import partial
 
 from quorate.site.corosync.networks import listed
@@ -27,6 +27,18 @@ def device_host(site: Site) -> str:
     return "" if in_other_domain else node
 
 
+def device_resource(site: Site) -> str:
+    """Return the cluster's own VM or address that the quorum device's `host` names, or ""."""
+    if not (host := site.corosync.device["net"]["host"].value):
+        return ""
+    for guest in site.guests:
+        definition = site.definition_of(guest)
+        if node_named(host, [definition.name if definition else guest.id]):
+            return guest.id
+    own = site.cib.of_type("IPaddr", "IPaddr2")
+    return next((one.id for one in own if one.params["ip"].is_(host.lower())), "")
+
+
 def device_refusal(site: Site) -> str:
     """Return why corosync-qdevice does not start, or ""."""
     device, nodes = site.corosync.device, site.corosync.nodes
@@ -39,10 +51,12 @@ def device_refusal(site: Site) -> str:
     return ""
 
 
-def stays_quorate(site: Site, online: Collection[str], lost: str) -> bool:
-    """Return whether the others that are online have quorum without a node."""
+def stays_quorate(
+    site: Site, online: Collection[str], active: Mapping[str, Collection[str]], lost: str
+) -> bool:
+    """Return whether the others have quorum without `lost`. `active` has each resource's nodes."""
     corosync, left = site.corosync, {*site.nodes} & {*online} - {lost}
-    server = lost if device_host(site) == lost else ""
+    server = lost if lost in (device_host(site), *active.get(device_resource(site), ())) else ""
     if counts := [(node, tally) for node, tally in counted(site) if node != lost]:
         return not all(_lack_by(site, node, tally, lost, server) for node, tally in counts)
     if len(site.nodes) == 2 and left and not (corosync.votes or corosync.device):

@@ -136,7 +136,8 @@ def _all_simulated(site: Site, now: State, events: list[Forecast]) -> list[Forec
 
 
 def _power_cut(site: Site, now: State, node: str) -> Forecast:
-    found = Forecast("power", (node,), quorate=votes.stays_quorate(site, now.online, node))
+    quorate = votes.stays_quorate(site, now.online, now.active, node)
+    found = Forecast("power", (node,), quorate=quorate)
     if not fencing.is_on(site):
         found.fencing = "off"
     elif site.options["maintenance-mode"].on:

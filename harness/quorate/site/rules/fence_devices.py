@@ -89,8 +89,8 @@ def fence_device_shares_power(site: Site) -> Hits:
     When the node loses all power, so does the controller. The fencing fails, and nothing fails over
     until the administrator confirms it.
 
-    Add a switched socket or SBD as a later level: `pcs stonith level add 1 NODE CONTROLLER` and
-    `pcs stonith level add 2 NODE SWITCH`. In crmsh, one line has all nodes: `fencing_topology
+    Add a switched socket or SBD as a later level. Type `pcs stonith level add 1 NODE CONTROLLER`
+    and `pcs stonith level add 2 NODE SWITCH`. In crmsh, one line has all nodes: `fencing_topology
     LEVELS`.
     """
     found = [

@@ -136,14 +136,14 @@ def quorum_options_conflict(site: Site) -> Hits:
 
 @rule("error", explains=["quorum"])
 def quorum_device_on_node(site: Site) -> Hits:
-    """The server of the quorum device is a node of the cluster.
+    """The server of the quorum device is a node of the cluster, or runs on one.
 
     When that node is lost, two votes are lost, and the survivor has no quorum.
 
     Type `apt-get install corosync-qnetd` on a third machine, and name that in `host`.
     """
-    if node := votes.device_host(site):
-        yield site.corosync.device["net"]["host"].place, node
+    if server := votes.device_host(site) or votes.device_resource(site):
+        yield site.corosync.device["net"]["host"].place, server
 
 
 @rule("error", explains=["quorum"])

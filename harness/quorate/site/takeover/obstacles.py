@@ -150,7 +150,8 @@ def without(
         for node in site.nodes if server in lost else ():
             yield Obstacle("lost node", user, node, f"its server is {server}")
     ignores_quorum = site.options["no-quorum-policy"].is_("ignore")
-    in_minority = ignores_quorum and not all(votes.stays_quorate(site, online, n) for n in lost)
+    quorate = (votes.stays_quorate(site, online, active, node) for node in lost)
+    in_minority = ignores_quorum and not all(quorate)
     for user, drbd in storage_dependencies.promoters(site) if lost else ():
         hosts = replication.hosts_by_node(site, drbd)
         gone = {hosts[node] for node in lost if node in hosts}

@@ -63,6 +63,10 @@ def test_a_healthy_cluster_fails_over():
             "Nobody fences it: the others have no quorum",
         ),
         (
+            "corosync.conf | two_node: 1 | device { net { host: mail } }",
+            "Nobody fences it: the others have no quorum",
+        ),
+        (
             "crm.txt | | colocation apart -inf: mail fence-east",
             "Down (apart keeps it away from fence-east on west): mail",
         ),
