@@ -19,7 +19,7 @@ TESTS = {
         guest-cannot-fail-over move-not-cleared not-managed node-in-standby fence-device-stopped
         fence-device-banned fence-device-missing fence-device-for-any-node timeout-short""",
     r"firewall_cuts_the_host|one_node_survives_a_split": """drbd-does-not-fence
-        two-primaries-go-on isolated-primary-writes""",
+        two-primaries-go-on isolated-primary-writes fencing-off""",
     r"one_node_survives_a_split": "fence-race priority-delay-short",
     r"its_fenced_node_returns_at_once": "fenced-node-returns-early wrapper-outdated",
     r"waits_for_a_slow_fence_device": "handler-ends-before-fencing",

@@ -3,8 +3,12 @@
 from quorate.site import versions
 from quorate.site.fixes.fix import ByHand, Edit, Edits, recipe
 from quorate.site.fixes.settings import constraint, name, without
+from quorate.site.names import nearest, node_named
 from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
+
+LOCATION = ("rsc", "rsc-pattern", "role", "score", "resource-discovery")
+"""The attributes of a location without a rule, beside its id and its node."""
 
 
 def _other(hit: Hit) -> str:
@@ -88,6 +92,23 @@ def not_on_node(site: Site, hit: Hit) -> Edits:
     """Keep the replica from the node that has no disk for it."""
     ban = {"rsc": name(hit, "CLONE"), "node": name(hit, "NODE"), "score": "-INFINITY"}
     yield constraint(site, "rsc_location", name(hit, "ID"), ban | {"resource-discovery": "never"})
+
+
+@recipe("node-unknown")
+def known_node(site: Site, hit: Hit) -> Edits:
+    """Spell the node's name as Pacemaker does.
+
+    The constraint was ignored so far. It may move or stop the resource.
+    """
+    for deleted in _wrong(site, hit, "rsc_location"):
+        old = site.cib.by_id[deleted.name]
+        alike = [one for one in site.nodes if nearest(old.get("node", ""), [one])]
+        node = node_named(old.get("node", ""), site.nodes) or (alike[0] if len(alike) == 1 else "")
+        if not node:
+            raise ByHand("the name does not tell which node is meant")
+        kept = {key: old.get(key, "") for key in LOCATION} | {"node": node}
+        yield constraint(site, old.tag, f"{deleted.name}-{node}", kept)
+        yield deleted
 
 
 @recipe("move-not-cleared")

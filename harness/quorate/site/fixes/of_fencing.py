@@ -7,6 +7,19 @@ from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
 
 
+@recipe("fencing-off")
+def switch_on(site: Site, hit: Hit) -> Edits:
+    """Switch fencing on, and repeat a fencing until it succeeds.
+
+    First test each device with `stonith_admin --reboot NODE`, in standby: with a broken one,
+    nothing fails over. A node that is away now may be fenced at once.
+    """
+    if not any(one.is_fence_device for one in site.resources):
+        raise ByHand("the cluster has no fence device")
+    yield from never_give_up.make(site, hit)
+    yield from option(site, "stonith-enabled", "true")
+
+
 @recipe("fencing-gives-up")
 def never_give_up(site: Site, _: Hit) -> Edits:
     """Repeat a fencing until it succeeds."""

@@ -30,6 +30,7 @@ CASES = [
         ["crm.txt | | location cli-ban-router-on-west routers -inf: west"],
         "`crm configure delete cli-ban-router-on-west`",
     ),
+    ("node-unknown", ["crm.txt | 50: east | 50: east.example.net"], "mail 50: east`"),
     ("expected-votes-wrong", ["corosync.conf | two_node | expected_votes: 3\\ntwo_node"], "remove"),
     (
         "expected-votes-wrong",
@@ -76,6 +77,8 @@ def test_the_remedy_has(tmp_path, name, edits, words):
             ["drbd.res | fence-peer.sh | fence-peer.sh --password hunter2"],
             "may hold a password",
         ),
+        ("node-unknown", ["crm.txt | 50: east | 50: north"], "which node is meant"),
+        ("node-unknown", ["crm.txt | 50: east | 50: weast"], "which node is meant"),
     ],
 )
 def test_a_value_that_is_unknown_or_secret_needs_a_person(tmp_path, name, edits, why):
