@@ -14,6 +14,13 @@ touch etc/initramfs-tools/modules initrd.img; echo kernel > vmlinuz
 printf %s "$FSTAB" > etc/fstab
 mke2fs -qF -t ext4 -E offset=$OFFSET -d . $TARGET 12M"""
 PARTITIONS = "printf '2048,2048\n4096,\n' | sfdisk -q --no-tell-kernel --no-reread $TARGET"
+SLOW_UDEV = """cd "$(mktemp -d)"; PATH=$PWD:$PATH
+cat > umount << 'END'; chmod +x umount
+#!/bin/bash
+exec 7< "$(findmnt -no SOURCE "$2")"; sleep 2 <&7 &> /dev/null &
+exec /usr/bin/umount "$@"
+END"""
+"""Each loop device stays open for a while after its unmount."""
 
 
 def machine(hosts, fstab, offset=2 * MIB):
@@ -35,6 +42,13 @@ def test_the_root_need_not_be_the_first_partition(hosts):
     hosts.follow("quorate-migrate adapt-physical $TARGET --dry-run")
     assert hosts.state() == before
     hosts.follow("Adapt a physical machine", "Adapt a physical machine")
+    assert fstab_of(hosts) == "/dev/vda2 / ext4\n"
+
+
+def test_a_read_only_loop_device_that_lingers_is_not_used(hosts):
+    """The one of the search for the root stays for as long as udev has it open."""
+    machine(hosts, "/dev/sda2 / ext4\n")
+    hosts.follow(f"{SLOW_UDEV}\nquorate-migrate adapt-physical $TARGET")
     assert fstab_of(hosts) == "/dev/vda2 / ext4\n"
 
 

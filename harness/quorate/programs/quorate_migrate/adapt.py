@@ -83,10 +83,23 @@ def _probe(target: str, offset: int, tag: str) -> str:
 def _mounted(target: str, offset: int, options: str) -> Iterator[Path]:
     folder = mkdtemp(prefix="quorate-migrate-")
     try:
-        HERE.run("mount", "-o", f"loop,offset={offset},{options}", target, folder)
+        _mount(target, offset, options, folder)
         try:
             yield Path(folder)
         finally:
             HERE.run("umount", "--recursive", folder)
     finally:
         Path(folder).rmdir()
+
+
+def _mount(target: str, offset: int, options: str, folder: str) -> None:
+    """Mount through a new loop device, which ends with the mount.
+
+    `mount -o loop` would reuse a read-only one that udev still has open, and mount it read-only.
+    """
+    mode = ["--read-only"] if options.startswith("ro") else []
+    device = HERE.run("losetup", "--find", "--show", f"--offset={offset}", *mode, target).strip()
+    try:
+        HERE.run("mount", "-o", options, device, folder)
+    finally:
+        HERE.run("losetup", "--detach", device)
