@@ -1,9 +1,19 @@
 """Each step of the runbook begins with a check."""
 
 import pytest
-from quorate import CarrierLoss, SlowResync
+from quorate import CarrierLoss, Condition, SlowResync
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.operations]
+
+
+def _each_member_lacks_a_link(status):
+    ends = [survey.membership.links if survey else () for survey in status.nodes.values()]
+    return not any(all(link.connected for link in links) for links in ends)
+
+
+NOTICED = Condition(
+    "Corosync has noticed the lost link", _each_member_lacks_a_link, membership=True
+)
 
 
 @pytest.mark.needs("drbd", "one primary", "second ring", "arbitrator", "fast resync")
@@ -22,9 +32,11 @@ def test_each_step_refuses_a_degraded_cluster(cluster, guest, runbook, inject):
         inject(CarrierLoss(cluster.arbitrator, (ring,))),
         inject(SlowResync(cluster.peer_of(host, guest), guest)),
     ):
+        cluster.wait_until(NOTICED)
         for heading in runbook.sections:
             pasted = runbook.paste(heading, host)
             why = pasted.stderr.strip().splitlines()[-1]
-            assert (pasted.code, why[:9]) == (1, "not safe:"), heading
-            assert f"DRBD {guest.volume} has disk:Inconsistent" in why, heading
-            assert f"link 1 to node {cluster.arbitrator.id} is down" in why, heading
+            said = f"{heading} says: {why}"
+            assert (pasted.code, why[:9]) == (1, "not safe:"), said
+            assert f"DRBD {guest.volume} has disk:Inconsistent" in why, said
+            assert f"link 1 to node {cluster.arbitrator.id} is down" in why, said
