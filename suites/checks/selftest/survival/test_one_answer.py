@@ -14,7 +14,7 @@ from quorate.site.forecast.forecast import power_cuts
 from quorate.site.read.files import find
 from quorate.site.rules import fencing, quorum, watchdog
 from quorate.site.rules.catalogue import RULES
-from quorate.site.site import Site
+from quorate.site.site import Site, short
 
 from suites.checks.drawn import files
 from suites.checks.drawn.draw import draw
@@ -102,7 +102,13 @@ def ask(site, folder, command, node, stdin):
     for number, entry in enumerate(site.corosync.nodes):
         values += loaded(entry, f"nodelist.node.{number}")
     addresses = [e.value for n in site.corosync.nodes if n["name"].value == node for e in n.entries]
+    active = simulation.present(site).active
+    own = [one for one in site.resources if (node or site.nodes[0]) in active.get(one.id, ())]
+    addresses += [one.params["ip"].text for one in own if one.type == "IPaddr2"]
+    vms = [one.id for one in own if one.is_guest]
     answers = {
+        "mac address": lambda: "".join(f"<mac address='card-of-{vm}'/>\n" for vm in vms),
+        "ip neighbour": lambda: f"{server} dev br0 lladdr card-of-{short(server)} REACHABLE\n",
         "quorumtool": lambda: counted(site, ids),
         "cmapctl": lambda: "".join(values),
         "default/sbd": lambda: "".join(file.read_text() for file in folder.glob(f"{node}/sbd")),
