@@ -9,11 +9,9 @@ from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import BOOT_MARK, BOOTED, NodeFault
 from quorate.faults.impact import NODE_LEAVES, NODE_LOST
-from quorate.faults.process import FORCED_EXIT, STUCK_THREAD
 from quorate.plan.plan import Plan
 from quorate.record.events import ExpectedError
 from quorate.record.events.effects import Effects
-from quorate.record.expected_lines import Alarm
 from quorate.target.target import Capability, Needs, Target
 from quorate.waiting import wait_until
 
@@ -126,7 +124,6 @@ class Shutdown(NodeFault):
         pattern = r"^libvirtd: Cannot write data: Broken pipe$"
         why = "systemd ends the clients of libvirt's daemon before the daemon"
         yield self.logs(pattern, why)
-        yield self.logs(FORCED_EXIT, STUCK_THREAD, Alarm.CRASHED_DAEMON)
 
     def bites(self, target: Target) -> bool:
         """Check the power first: SSH to a node that is off waits for its whole timeout."""

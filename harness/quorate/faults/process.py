@@ -46,11 +46,6 @@ LIBVIRT = (
     r"|systemd: libvirtd\.service: Failed with result 'signal')"
 )
 MISSED = "libvirt's clients and the guests' monitors miss its daemon"
-FORCED_EXIT = (
-    r"^(libvirtd: Make forcefull daemon shutdown"
-    r"|systemd: libvirtd\.service: Failed with result 'exit-code'\.)$"
-)
-STUCK_THREAD = "libvirt's daemon sometimes waits for a thread at its stop, and exits after 30 s"
 REFUSED = EARLY_PROMOTION
 NO_SCORE = (
     r"^drbd\(\S+\): ERROR: \S+: "
@@ -154,7 +149,6 @@ class ServiceFault(NodeFault):
         """An orderly stop is no error but for those who need the service all the time."""
         if self.service == "libvirtd":
             yield self.logs(LIBVIRT, MISSED, Alarm.FAILED_AGENT)
-            yield self.logs(FORCED_EXIT, STUCK_THREAD, Alarm.CRASHED_DAEMON)
 
 
 @dataclass(frozen=True)

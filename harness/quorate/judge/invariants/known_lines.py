@@ -59,6 +59,12 @@ EXPECTED = (
         (Period.AT_GUEST_STOP,),
     ),
     Expected(
+        r"^systemd: libvirtd\.service: Failed with result 'exit-code'\.$",
+        "libvirt's daemon was told to stop, and exited with 1 because its threads took over 30 s",
+        (Period.IN_PLACE,),
+        beside=r"^libvirtd: Make forcefull daemon shutdown$",
+    ),
+    Expected(
         r"^libvirtd: Unable to find 'dnsmasq' binary in \$PATH: No such file or directory$",
         "libvirt 9 looks for dnsmasq at each start; the guests use a bridge of the node, and no "
         "libvirt network needs it",

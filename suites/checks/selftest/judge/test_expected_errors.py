@@ -44,6 +44,16 @@ def test_noise_ends_some_time_after_the_last_lift():
     assert found(done, again[:1], errors) == []
 
 
+def test_libvirtd_may_exit_with_an_error_only_at_its_own_slow_stop_during_a_fault():
+    forced = line(130, "alpha", "libvirtd", "Make forcefull daemon shutdown")
+    failed = line(130.1, "alpha", "systemd", "libvirtd.service: Failed with result 'exit-code'.")
+    again = failed.model_copy(update={"at_s": 140.0})
+    assert found(fault(100, "alpha"), forced, failed) == []
+    assert len(found(fault(100, "alpha"), failed)) == 1
+    assert len(found(fault(100, "alpha"), forced, failed, again)) == 1
+    assert len(found(forced, failed)) == 1
+
+
 def test_a_token_is_lost_only_while_a_fault_is_in_place_or_soon_after_a_change():
     done = [fault(100, "alpha"), step(150, "lifted")]
     lost = line(155, "bravo", "corosync", TOKEN[0])
