@@ -46,7 +46,7 @@ def test_the_root_need_not_be_the_first_partition(hosts):
 
 
 def test_a_read_only_loop_device_that_lingers_is_not_used(hosts):
-    """The one of the search for the root stays for as long as udev has it open."""
+    """The search for the root uses such a device, and udev may keep it open."""
     machine(hosts, "/dev/sda2 / ext4\n")
     hosts.follow(f"{SLOW_UDEV}\nquorate-migrate adapt-physical $TARGET")
     assert fstab_of(hosts) == "/dev/vda2 / ext4\n"
