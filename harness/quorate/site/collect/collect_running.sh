@@ -127,6 +127,16 @@ resolve() {
     done
 }
 
+# Whether this node has an address of the quorum device's server, or which MAC address has it.
+qnetd() {
+    soon getent ahosts -- "$1" | awk '$2 == "STREAM" { print $1 }' | while read -r address; do
+        own=$(soon ip -o address show to "$address") &&
+            other=$(soon ip neighbour show to "$address") || exit
+        [ -z "$own" ] || echo own
+        printf '%s\n' "$other" | sed -n 's/.* lladdr \([^ ]*\).*/card \1/p'
+    done
+}
+
 # A path on a file server may hang, so a program looks at them, and not this shell.
 paths() {
     soon sh -c 'for path; do

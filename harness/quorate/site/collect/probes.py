@@ -58,6 +58,8 @@ def _calls(site: Site, node: str) -> Iterator[str]:
         yield _answer("routes", "routes")
     if names := _ring_names(site):
         yield _answer("names", "resolve", names)
+    if server := site.corosync.device["net"]["host"].value:
+        yield _answer("qnetd", "qnetd", [server])
     if disks := sbd.disks(site, node):
         yield _answer("sbd-dump", "sbd_disks", disks)
         yield _answer("sbd-slots", "soon", ("sh", "-c", RUNNING_NAMES))

@@ -75,8 +75,14 @@ def member_at(site: Site, host: str) -> str:
         names += [endpoint(drbd, node)[0] for drbd in site.drbds]
         if address in (known.get(name.lower(), name.lower()) for name in names if name):
             return node
-    aliases = (name for name in (wanted, *known) if known.get(name, name) == address)
-    return next(filter(None, (node_named(name, site.nodes) for name in aliases)), "")
+    return next(filter(None, (node_named(name, site.nodes) for name in aliases(site, wanted))), "")
+
+
+def aliases(site: Site, host: str) -> list[str]:
+    """Return a host, and its address and other names in the `hosts` files, in small letters."""
+    address = hosts(site).get(host.lower(), host.lower())
+    names = (name for line in _hosts_lines(site) if line[0] == address for name in line[1:])
+    return [*dict.fromkeys(map(str.lower, (host, address, *names)))]
 
 
 def ping_targets(site: Site) -> list[str]:
@@ -87,9 +93,12 @@ def ping_targets(site: Site) -> list[str]:
 
 def hosts(site: Site) -> dict[str, str]:
     """Return the address of each name in the `hosts` files, but for those of the loopback."""
+    return {name.lower(): line[0] for line in reversed(_hosts_lines(site)) for name in line[1:]}
+
+
+def _hosts_lines(site: Site) -> list[list[str]]:
     lines = [found[0].split() for file in site.files.of("hosts") for _, found in file.matches(".+")]
-    remote = (line for line in reversed(lines) if not re.match(r"127\.|::1$", line[0]))
-    return {name.lower(): line[0] for line in remote for name in line[1:]}
+    return [line for line in lines if not re.match(r"127\.|::1$", line[0])]
 
 
 def _ring_addresses(site: Site) -> list[str]:

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Mapping
 from functools import partial
 
-from quorate.site.corosync.networks import listed
+from quorate.site.corosync.networks import aliases, listed
 from quorate.site.names import node_named
 from quorate.site.once import once
 from quorate.site.read.corosync import addresses, name_of
@@ -16,27 +16,40 @@ UNNAMED = 2**32
 """Ids from here on stand for those that no file has."""
 
 
+@once
 def device_host(site: Site) -> str:
     """Return the node that runs the server of the quorum device, or "" if it is another machine."""
-    host = site.corosync.device["net"]["host"].value.lower()
-    for entries in site.corosync.nodes:
-        if host in (entry.value.lower() for entry in addresses(entries)):
-            return name_of(entries)
-    node = node_named(host, site.nodes)
-    in_other_domain = "." in host and "." in node and host != node.lower()
-    return "" if in_other_domain else node
+    for host in _device_names(site):
+        for entries in site.corosync.nodes:
+            if host in (entry.value.lower() for entry in addresses(entries)):
+                return name_of(entries)
+        node = node_named(host, site.nodes)
+        in_other_domain = "." in host and "." in node and host != node.lower()
+        if node and not in_other_domain:
+            return node
+    having = (node for node, own in site.running.items() if any(own.lines("qnetd", "own$")))
+    return "" if device_resource(site) else next(having, "")
 
 
+@once
 def device_resource(site: Site) -> str:
-    """Return the cluster's own VM or address that the quorum device's `host` names, or ""."""
-    if not (host := site.corosync.device["net"]["host"].value):
-        return ""
+    """Return the cluster's own VM or address at which the quorum device's server is, or ""."""
+    names = _device_names(site)
+    cards = {m[1] for own in site.running.values() for _, m in own.lines("qnetd", r"card (\S+)")}
     for guest in site.guests:
         definition = site.definition_of(guest)
-        if node_named(host, [definition.name if definition else guest.id]):
+        macs = definition.root.iterfind("devices/interface/mac") if definition else ()
+        has_card = any(mac.get("address", "").lower() in cards for mac in macs)
+        own_name = definition.name if definition else guest.id
+        if has_card or any(node_named(name, [own_name]) for name in names):
             return guest.id
     own = site.cib.of_type("IPaddr", "IPaddr2")
-    return next((one.id for one in own if one.params["ip"].is_(host.lower())), "")
+    return next((one.id for one in own if one.params["ip"].is_(*names)), "")
+
+
+def _device_names(site: Site) -> list[str]:
+    host = site.corosync.device["net"]["host"].value
+    return aliases(site, host) if host else []
 
 
 def device_refusal(site: Site) -> str:

@@ -27,6 +27,7 @@ COMMANDS = {
     "links": "ip link",
     "routes": "ip route",
     "names": "getent ahosts",
+    "qnetd": "ip neighbour",
     "units": "systemctl show",
     "firewall": "nft list ruleset",
     "all-routes": "ip route",
