@@ -77,7 +77,9 @@ class Proof:
     """Exit status of pytest."""
     seconds: float
     gone: tuple[str, ...] = ()
-    """The limits of the stack that no test has met."""
+    """The limits of the stack whose tests ran, and did not meet them."""
+    untested: tuple[str, ...] = ()
+    """The limits whose tests were skipped."""
 
     @property
     def missing(self) -> tuple[Wanted, ...]:
@@ -88,7 +90,7 @@ class Proof:
     def holds(self) -> bool:
         """Whether a broken cluster was caught, or the healthy one passed."""
         if self.cluster in (HEALTHY, LIMITS):
-            return self.status == Exit.OK and not self.gone
+            return self.status == Exit.OK and not (self.gone or self.untested)
         return self.status == Exit.FAILED and not self.missing
 
     @property
@@ -106,6 +108,8 @@ class Proof:
             return "INVALID"
         if self.status == Exit.OK and self.gone:
             return f"GONE; remove {', '.join(self.gone)} from known_causes.toml"
+        if self.status == Exit.OK and self.untested:
+            return f"NOT TESTED: {', '.join(self.untested)}; run it on the reference"
         return "NOT GREEN" if self.cluster in (HEALTHY, LIMITS) else "NOT CAUGHT"
 
 
@@ -121,11 +125,14 @@ def prove(name: str, wanted: Sequence[Wanted], arguments: Sequence[str]) -> Proo
     """Run pytest, and return what its verdicts say about the cluster."""
     begin_s = time.monotonic()
     status = run_pytest(arguments, cwd=HOME)
-    verdicts = stored(LATEST).values()
+    by_test = stored(LATEST)
+    verdicts = by_test.values()
     found = tuple(from_fault(one, finding) for one in verdicts for finding in one.broken)
     met = {breach.cause for one in verdicts for breach in one.breaches}
-    gone = tuple(cause for cause in SURE_LIMITS if name == LIMITS and cause not in met)
-    proof = Proof(name, tuple(wanted), found, status, time.monotonic() - begin_s, gone)
+    unmet = [cause for cause in SURE_LIMITS if name == LIMITS and cause not in met]
+    gone = tuple(one for one in unmet if any(test.startswith(SURE_LIMITS[one]) for test in by_test))
+    untested = tuple(cause for cause in unmet if cause not in gone)
+    proof = Proof(name, tuple(wanted), found, status, time.monotonic() - begin_s, gone, untested)
     print(f"prove: {name}: {proof.result} in {proof.seconds:.0f} s: {proof.shown}", flush=True)
     return proof
 

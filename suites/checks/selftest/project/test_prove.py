@@ -147,13 +147,19 @@ def test_the_status_of_a_run_is_that_of_its_proof(monkeypatch, tmp_path):
     assert module.prove("bad", [I5], []).status == Exit.INVALID
 
 
-def test_a_limit_that_no_test_meets_is_named(monkeypatch, tmp_path):
+@pytest.mark.parametrize(
+    ("limit", "test", "result"),
+    [
+        ("large-packets-lost", "test_mtu", "ok"),
+        ("other", "test_plain", "GONE; remove other from known_causes.toml"),
+        ("other", "test_skipped", "NOT TESTED: other; run it on the reference"),
+    ],
+)
+def test_a_limit_is_gone_only_if_its_test_has_run(limit, test, result, monkeypatch, tmp_path):
     monkeypatch.setattr(module, "LATEST", night_of_0_8_0(tmp_path))  # only its MTU is a limit
     monkeypatch.setattr(module, "run_pytest", lambda *_, **__: Exit.OK)
-    [proof] = module.proofs(["limits"], [])
-    assert proof.result.startswith("GONE; remove attributes-lost-with-attrd, monitor-waits-for-l")
-    monkeypatch.setattr(module, "SURE_LIMITS", {"large-packets-lost": "test"})
-    assert [proof.result for proof in module.proofs(["limits"], [])] == ["ok"]
+    monkeypatch.setattr(module, "SURE_LIMITS", {limit: f"suites/test_a.py::{test}"})
+    assert [proof.result for proof in module.proofs(["limits"], [])] == [result]
 
 
 def test_each_sure_limit_is_a_known_one_and_has_a_test():
