@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Collection, Iterable, Iterator
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from statistics import fmean
 from typing import BinaryIO
@@ -71,12 +71,14 @@ class QemuTime:
         """Whether its virtual processors exist. When they have ended, the process may still use
         processor time, which counts as the lab's."""
         self._longest_stall_s = 0.0
-        self._stat = _open(process / "stat")
-        self._threads = [
-            (_open(task / "schedstat"), _open(task / "stat"), VcpuWait())
-            for task in (process / "task").iterdir()
-            if (task / "comm").read_text().startswith("CPU ")
-        ]
+        with ExitStack() as files:  # a thread may end between two of them
+            self._stat = _open(process / "stat", files)
+            self._threads = [
+                (_open(task / "schedstat", files), _open(task / "stat", files), VcpuWait())
+                for task in (process / "task").iterdir()
+                if (task / "comm").read_text().startswith("CPU ")
+            ]
+            self._files = files.pop_all()
 
     @property
     def ready(self) -> bool:
@@ -112,8 +114,7 @@ class QemuTime:
 
     def close(self) -> None:
         """Let go of its files."""
-        for file in (self._stat, *(f for of in self._threads for f in of[:2])):
-            file.close()
+        self._files.close()
 
 
 class Neighbours:
@@ -185,8 +186,8 @@ def _words(process: Path) -> list[str]:
         return []
 
 
-def _open(path: Path) -> BinaryIO:
-    return path.open("rb", buffering=0)
+def _open(path: Path, files: ExitStack) -> BinaryIO:
+    return files.enter_context(path.open("rb", buffering=0))
 
 
 def _read(file: BinaryIO) -> bytes:

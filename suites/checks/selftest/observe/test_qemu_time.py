@@ -150,6 +150,14 @@ def test_waits_are_averaged_and_the_longest_stall_of_any_processor_stays(process
     qemu.close()
 
 
+def test_a_thread_that_ends_while_the_files_are_opened_leaves_none_open(process):
+    (process.folder / "task/4001/stat").unlink()
+    with pytest.raises(FileNotFoundError) as raised:
+        QemuTime("alpha", process.folder)
+    left = [file.path for file in psutil.Process().open_files() if str(process.folder) in file.path]
+    assert not left, raised  # its traceback keeps the object alive
+
+
 def test_a_process_without_processors_is_not_ready(process):
     for comm in process.folder.glob("task/*/comm"):
         comm.write_text("qemu-system-x86\n")
