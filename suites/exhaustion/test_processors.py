@@ -11,9 +11,13 @@ pytestmark = [pytest.mark.one_guest, pytest.mark.exhaustion]
 # The peer is no different from the host: each runs one guest and has the replica of the other.
 @pytest.mark.minutes
 @pytest.mark.parametrize(
-    "role", ["host", pytest.param("arbitrator", marks=pytest.mark.needs("arbitrator"))]
+    "role",
+    [
+        pytest.param("host", marks=pytest.mark.concerns("monitors.busy")),
+        pytest.param("arbitrator", marks=pytest.mark.needs("arbitrator")),
+    ],
 )
-@pytest.mark.concerns("cpu", "monitors", "monitors.busy")
+@pytest.mark.concerns("cpu", "monitors")
 @pytest.mark.nightly
 def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     cluster, guest, clients, inject, objectives, role

@@ -28,6 +28,8 @@ cut, and 5.1 with a flapping link."""
 FAULT_S, RETURNS_S, MINUTES_S = 6, 20, 25
 """In seconds of the lab: a test with a fault, and what the marks `returns` and `minutes` add. The
 cluster's own waits come on top."""
+BUSY_S = 120
+"""How long a test keeps the CPUs busy, until a monitor can time out. The clock stays slow."""
 EACH_START_S = 6
 """What each further VM adds to a failover. Four were back after 28 to 39 s."""
 SLOW_RESYNC_S = 25
@@ -61,12 +63,20 @@ class Estimate:
         return self.accel == "kvm"
 
     @cached_property
-    def rate(self) -> float:
-        """The mean clock rate that the lab is likely to have."""
-        if self._has_kvm or "clock_rate" in self.plan.model_fields_set:
+    def _is_fixed(self) -> bool:
+        return self._has_kvm or "clock_rate" in self.plan.model_fields_set
+
+    @cached_property
+    def _working_rate(self) -> float:
+        if self._is_fixed:
             return self.plan.clock_rate
         slowness = known_slowness(self.state) or USUAL_SLOWNESS
-        return self._mean_rate(setting_for(quick_rate(self.plan), slowness).working_rate)
+        return setting_for(quick_rate(self.plan), slowness).working_rate
+
+    @property
+    def rate(self) -> float:
+        """The mean clock rate that the lab is likely to have."""
+        return self._working_rate if self._is_fixed else self._mean_rate(self._working_rate)
 
     def _mean_rate(self, working_rate: float) -> float:
         return min(1.0, working_rate * SPEEDUP)
@@ -88,14 +98,21 @@ class Estimate:
             KVM_SHARE if self._has_kvm else 1
         )
 
-    def test_s(self, test: str, marks: Collection[str], *, has_fault: bool) -> float:
-        """Return the time of a test that passes, or that is known to fail late in its return."""
+    def test_s(
+        self, test: str, marks: Collection[str], topics: Collection[str] = (), *, has_fault: bool
+    ) -> float:
+        """Return the time of a test that passes, or that is known to fail late in its return.
+
+        `topics` are those of its mark `concerns`.
+        """
         if "slow" in marks and not has_fault:
             return self.start_s(builds=True)
         if stored := self._stored_s.get((self._for_any_guest(test), Verdict.PASS)):
             return AROUND_S + median(stored) / self.rate
         if has_fault and "release_upgrade" in marks and self.plan.release == "bookworm":
             return RELEASE_S * len(self.plan.members) * (KVM_SHARE if self._has_kvm else 1)
+        if has_fault and "monitors.busy" in topics:
+            return AROUND_S + BUSY_S / self._working_rate
         timers = self._timers
         waits_s = timers.held_writes_s + EACH_START_S * (timers.starts - 1)
         lab_s = (

@@ -103,7 +103,7 @@ class Collecting:
             timed = marks | {"returns"} if returns else marks
             yield Candidate(
                 item.nodeid,
-                self.estimate.test_s(item.nodeid, timed, has_fault=has_fault),
+                self.estimate.test_s(item.nodeid, timed, topics, has_fault=has_fault),
                 is_own=not (shipped_name(item.path) or _is_sample(item)),
                 is_core="core" in marks,
                 topics=tuple(one for one in topics if one != INSIDE or (guest and guest.login)),

@@ -107,6 +107,7 @@ def _expected_s(config: pytest.Config, items: list[pytest.Item]) -> dict[str, fl
             return 0.0
         marks = [mark.name for mark in item.iter_markers()] + ["returns"] * options.returns
         has_fault = "cluster" in getattr(item, "fixturenames", ())
-        return estimate.test_s(item.nodeid, marks, has_fault=has_fault)
+        topics = [one for mark in item.iter_markers("concerns") for one in mark.args]
+        return estimate.test_s(item.nodeid, marks, topics, has_fault=has_fault)
 
     return {item.nodeid: seconds(item) for item in items}
