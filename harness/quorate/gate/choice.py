@@ -86,13 +86,18 @@ class Choice:
         """Return whether a test does what the change does, so that it must pass."""
         return any(one.id == test and why.startswith(MOVE) for one, why in self.chosen.items())
 
-    def rows(self, build_s: float, runs: int) -> Iterator[Row]:
+    def rows(self, beside_s: float, runs: int) -> Iterator[Row]:
         """Yield the deciding tests that will not run."""
         yield from self.untestable
-        needed = ceil((build_s + runs * sum(test.seconds for test in self.deciding)) / 60)
+        needed = minutes_for(self.deciding, beside_s, runs)
         for test in (test for test in self.deciding if test in self.late):
             way_out = f"leave out --minutes, or allow {needed}"
             yield unknown(test.id, f"no time for it ({self.late[test]})", way_out)
+
+
+def minutes_for(tests: Iterable[Candidate], beside_s: float, runs: int) -> int:
+    """Return the `--minutes` into which `tests` fit. `beside_s` are builds and the old twin."""
+    return ceil((beside_s + runs * sum(test.seconds for test in tests)) / 60)
 
 
 def choose(

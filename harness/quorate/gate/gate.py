@@ -91,17 +91,19 @@ class _Gate:
             concerns = Concerns([], [])  # each fix has its own test
         build_s, runs = gating.estimate.build_s(gating.sides), 2 * repeat if repeat else 1
         whole = minutes or (BLIND_MINUTES if concerns.blind else MINUTES)
-        tests_s = (60 * whole - build_s - self.proving.seconds) / (runs if minutes else 1)
+        old_s = self.proving.seconds and build_s + self.proving.seconds
+        beside_s = build_s + old_s
+        tests_s = (60 * whole - beside_s) / (runs if minutes else 1)
         tests, proofs = [*gating.candidates()], self.proving.reasons
         choice = choose(tests, concerns, tests_s, proofs, grows=not minutes)
         if not choice.chosen:
             raise InputError("no test fits this cluster; name some after --")
         self._tell(words.listed(choice, build_s, runs, 0 if minutes else whole))
-        if proofs or self.proving.on_twin:
-            self.say(words.of_proofs(len(proofs), self.proving.seconds, build_s))
+        if old_s:
+            self.say(words.of_proofs(len(proofs), old_s))
         self._details(words.left_out(choice))
-        remarks = [*words.limitations(choice, concerns, build_s)]
-        return choice, [*choice.rows(build_s, runs)], remarks
+        remarks = [*words.limitations(choice, concerns, beside_s, runs)]
+        return choice, [*choice.rows(beside_s, runs)], remarks
 
     def _end(self, found: Comparison, pairs: Sequence[Pair], remarks: list[str]) -> Answer:
         """Return the final answer, and store its page unless the tests are only listed."""

@@ -2,11 +2,10 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from math import ceil
 
 from quorate.compare.comparison import Comparison, Pair
 from quorate.errors import Exit
-from quorate.gate.choice import Choice
+from quorate.gate.choice import Choice, minutes_for
 from quorate.gate.concerns import Concerns
 from quorate.plan.plan import Plan
 from quorate.runs.rows import has_failed
@@ -43,11 +42,11 @@ def listed(choice: Choice, build_s: float, runs: int, default: int) -> Iterator[
         yield f"That is more than the usual {default} minutes, because these tests must run."
 
 
-def of_proofs(tests: int, seconds: float, build_s: float) -> str:
+def of_proofs(tests: int, seconds: float) -> str:
     """Return what follows on the old twin, and how long it takes."""
     return (
         f"Then the old twin runs the written steps, and {counted(tests, 'test')} without the "
-        f"fixes: about {minutes(seconds + build_s)} minutes more."
+        f"fixes: about {minutes(seconds)} minutes more."
     )
 
 
@@ -61,11 +60,11 @@ def left_out(choice: Choice) -> Iterator[str]:
         yield f"tests left out: {counts}"
 
 
-def limitations(choice: Choice, concerns: Concerns, build_s: float) -> Iterator[str]:
-    """Yield what the chosen tests cannot tell about a change."""
+def limitations(choice: Choice, concerns: Concerns, beside_s: float, runs: int) -> Iterator[str]:
+    """Yield what the chosen tests cannot tell about a change. `beside_s` is all other time."""
     if choice.late:
-        whole_s = build_s + choice.seconds + sum(test.seconds for test in choice.late)
-        yield f"--minutes {ceil(whole_s / 60)} has time for {len(choice.late)} more; -v names them."
+        needed = minutes_for([*choice.chosen, *choice.late], beside_s, runs)
+        yield f"--minutes {needed} has time for {len(choice.late)} more; -v names them."
     if concerns.blind:
         yield (
             f"The choice of tests is blind for {named(concerns.blind)}: Quorate cannot tell what "

@@ -89,6 +89,19 @@ def test_a_failure_for_the_lack_of_another_fix_proves_nothing(
     assert f"fencing-gives-up: {REFUSED}[shop]: {result}" in gate().out
 
 
+@pytest.mark.parametrize("more", [(), ("--repeat=2",)])
+def test_the_minutes_that_the_gate_names_have_time_for_the_old_twin_too(gate, more):
+    def listed(*words):
+        out = gate("--co", *more, *words).out
+        return out, int(re.search(r"(\d+) tests?, about", out)[1])
+
+    out, usual = listed()
+    minutes, late = re.search(r"--minutes (\d+) has time for (\d+) more", out).groups()
+    assert listed("--minutes", minutes)[1] == usual + int(late)
+    allowed = re.search(r"or allow (\d+)", listed("--minutes=1")[0])[1]
+    assert "no time for it" not in listed("--minutes", allowed)[0]
+
+
 def test_an_edit_by_hand_beside_the_fixes_is_a_part_as_ever(gate):
     file = Path("new/crm.txt")
     file.write_text(file.read_text().replace("192.0.2.201", "192.0.2.209"))
