@@ -61,7 +61,7 @@ def accepted_breaches(verdicts: Iterable[Judgement]) -> Iterator[Row]:
 
 def summary(proofs: Sequence[Proof]) -> str:
     """Return one sentence with the counts; "" if nothing is fixed."""
-    fixed, green = [p for p in proofs if p.fixed], {p.test for p in proofs if GREEN in p.result}
-    tests = f", {len(green)} test{'s' * (len(green) > 1)} {GREEN}" if green else ""
+    fixed, green = [p for p in proofs if p.fixed], sum(GREEN in p.result for p in proofs)
+    tests = f", {green} proved by a test that {GREEN}" if green else ""
     stay = len(proofs) - len(fixed)
     return f"{len(fixed)} fixed{tests}{f', {stay} still found' * bool(stay)}." if fixed else ""

@@ -53,7 +53,8 @@ def test_each_fix_has_its_proof_and_the_page_has_the_whole_story(gate, stand_in)
     assert "returns_at_once" in proofs["fenced-node-returns-early"]["test"]
     assert proofs["fenced-node-returns-early"]["result"] == "passes, also without the fix"
     page = " ".join(html.parse("reports/latest/comparison.html").getroot().text_content().split())
-    for words in ("1 test turned green", "Repeat a fencing until", "in May", "Ann", "Approved by"):
+    assert "1 proved by a test that turned green" in page
+    for words in ("Repeat a fencing until", "in May", "Ann", "Approved by"):
         assert words in page
 
 
