@@ -7,6 +7,8 @@ from pathlib import Path
 
 from quorate.errors import Unmet, one_line
 from quorate.incident.chain import Chain
+from quorate.incident.evidence import Evidence
+from quorate.incident.mistakes import mistake
 from quorate.incident.pacemaker.placement import START_PACEMAKER
 from quorate.incident.trial.cause import Inquiry
 from quorate.incident.trial.delays import slow_step
@@ -26,6 +28,7 @@ from quorate.report.verdicts import explanation, told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import CORRECTED, TIMELINE
 from quorate.site.forecast.what_if import Scheduler
+from quorate.site.rules.catalogue import RULES
 from quorate.storage.catalogue import promoted
 
 GRAVEST = (
@@ -70,9 +73,16 @@ def statement_of(test: Path, judged: Judgement) -> Statement | None:
 def state(
     judged: Judgement, record: Record, test: Path, schedule: Scheduler | None = None
 ) -> Statement:
-    """Make the statement of a failed test. `test` is the folder with its evidence."""
-    lead, found = _lead(judged, record), _diagnosed(judged, record, test, schedule)
-    return _with_known_causes(found, judged, lead)
+    """Make the statement of a failed test. `test` is the folder with its evidence.
+
+    A known cause that `check` finds in the nodes' files gets the fix of `check`.
+    """
+    lead, evidence = _lead(judged, record), evidence_of(record, test, schedule)
+    found = _with_known_causes(_diagnosed(judged, record, test, evidence), judged, lead)
+    for rule in (one.cause for one in judged.breaches if one.fix and one.fix == found.fix):
+        if rule in RULES and (checked := mistake(evidence, evidence.inputs.present, rule)):
+            return found.model_copy(update={"fix": with_real_paths(checked.fix)})
+    return found
 
 
 def promise_not_kept(judged: Judgement, finding: Finding) -> str:
@@ -94,11 +104,9 @@ def _with_known_causes(found: Statement, judged: Judgement, lead: Finding) -> St
     return found.model_copy(update={"known": [*dict.fromkeys(map(explanation, others))]})
 
 
-def _diagnosed(
-    judged: Judgement, record: Record, test: Path, schedule: Scheduler | None
-) -> Statement:
+def _diagnosed(judged: Judgement, record: Record, test: Path, evidence: Evidence) -> Statement:
     lead = _lead(judged, record)
-    evidence, unmet = evidence_of(record, test, schedule), unmet_of(record, lead)
+    unmet = unmet_of(record, lead)
     inquiry = Inquiry(record, evidence, running_site(test, evidence.inputs.present))
     strays = [node for node in record.topology.nodes if inquiry.diagnosed(node, node)]
     has_waited = bool(unmet and unmet.waited_s is not None)

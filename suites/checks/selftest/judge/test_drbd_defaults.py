@@ -1,5 +1,8 @@
 """Two defaults of DRBD fail a test, each with its fix. The record is a real power cut."""
 
+import re
+import tarfile
+
 import pytest
 from quorate.judge.verdict import judge
 from quorate.plan.load import load
@@ -20,6 +23,7 @@ from quorate.report.story import story
 from quorate.risks.risk import Risk
 
 from suites.checks.selftest.doctored import (
+    CAPTURED,
     at,
     edited,
     honest,
@@ -112,6 +116,17 @@ def test_one_replica_for_70_minutes_fails_with_the_fix(tmp_path):
     assert "Fix: For a link of 1 Gbit/s, write `c-min-rate 30M;` in `disk`." in (
         state(judged, record, tmp_path).lines
     )
+
+
+def test_with_the_nodes_files_the_fix_is_that_of_check(tmp_path):
+    with tarfile.open(CAPTURED.with_name("causes.tar.xz")) as archive:
+        for name in ("alpha-cib.txt", "alpha-corosync-conf.txt", "alpha-drbd-conf.txt"):
+            text = archive.extractfile(f"token-too-short/{name}").read().decode()
+            (tmp_path / name).write_text(re.sub(r"c-min-rate .*;", "", text))
+    record = sped_up(twin(), left_kib=2**20)
+    fix = state(judge(record), record, tmp_path).fix
+    for words in ("`c-min-rate 30M;`", "/etc/drbd.d", "`drbdadm adjust all`", "rules resync-slow"):
+        assert words in fix
 
 
 @pytest.mark.parametrize("why", [NOT_OUTDATED, "(-1) Multiple primaries not allowed by config"])
