@@ -100,11 +100,12 @@ class Proving:
                 yield Proof(fix.rule, fixed=fix.title, result=f"only checked: {why}")
 
     def _other_cause(self, fix: Fix, test: Candidate, pairs: Sequence[Pair]) -> str:
-        """Return the rule of another fix for whose lack alone `test` failed on the old twin."""
+        """Return what `test` failed for on the old twin, unless that is the lack of `fix`."""
         said = (read_statement(run / folder_name(test.id)) for run, _ in pairs if run)
-        advice = " ".join(one.fix for one in said if one)
-        blamed = [one.rule for one in self.fixes if one.rule in advice]
-        return "" if fix.rule in blamed else next(iter(blamed), "")
+        advice = " ".join(f"{one.cause} {one.fix}" for one in said if one)
+        if not advice or fix.rule in advice:
+            return ""
+        return next((one.rule for one in self.fixes if one.rule in advice), "another cause")
 
     def rows(self, found: Comparison) -> Iterator[Row]:
         """Yield a row for each fix whose test fails with it as it does without it."""

@@ -79,6 +79,7 @@ def test_a_fix_that_does_not_help_or_a_step_that_fails_is_no_pass(
     [
         ("fencing-gives-up", "turned green"),
         ("resync-slow", "passes; without the fixes, it failed for resync-slow"),
+        ("one-ring", "passes; without the fixes, it failed for another cause"),
     ],
 )
 def test_a_failure_for_the_lack_of_another_fix_proves_nothing(
