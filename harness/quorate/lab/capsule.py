@@ -4,9 +4,7 @@ When the tree is killed, no process, bridge, rule, mount or domain remains. The 
 has its own /run, /etc/libvirt and /var/lib/libvirt, so it does not touch the host's libvirt.
 """
 
-import ctypes
 import os
-import select
 import signal
 import subprocess
 import sys
@@ -24,7 +22,6 @@ from quorate.lab.state import State
 from quorate.paths import SOURCE
 from quorate.progress import log
 
-CLONE_NEWNET = 0x40000000
 ENDING_S = 30
 """Limit for the end of a lab's processes. The kernel needs a second or two for all of them."""
 
@@ -110,15 +107,12 @@ class Capsule:
     def when_ended(self, act: Callable[[], None]) -> None:
         """Call a function, in a thread, as soon as the lab has ended."""
 
-        def wait(pid: int) -> None:
-            with suppress(OSError), os.fdopen(os.pidfd_open(pid)) as process:
-                ended = select.poll()
-                ended.register(process, select.POLLIN)
-                ended.poll()
+        def wait(process: psutil.Process) -> None:
+            process.wait()
             act()
 
         if init := self.init:
-            threading.Thread(target=wait, args=[init.pid], name="lab's end", daemon=True).start()
+            threading.Thread(target=wait, args=[init], name="lab's end", daemon=True).start()
         else:
             act()
 
@@ -271,8 +265,7 @@ def require_root() -> None:
 
 def _move_to(namespace: int) -> None:
     """Move this thread into a network namespace, and close its file descriptor."""
-    libc = ctypes.CDLL(None, use_errno=True)  # os.setns exists from Python 3.12 on
-    failed = libc.setns(namespace, CLONE_NEWNET)
-    os.close(namespace)
-    if failed:
-        raise OSError(ctypes.get_errno(), "cannot change the network namespace")
+    try:
+        os.setns(namespace, os.CLONE_NEWNET)
+    finally:
+        os.close(namespace)

@@ -1,9 +1,9 @@
 """What pytest, Allure and the log store in a run. A full disk gives one line, and status 11."""
 
 import logging
-import os
 from collections.abc import Generator
 from pathlib import Path
+from tempfile import TemporaryFile
 
 import allure_commons
 import pytest
@@ -49,7 +49,7 @@ class Storing(logging.FileHandler):
             yield
         else:
             file = Path(junit.logfile)
-            with os.fdopen(os.memfd_create("junit.xml"), "rb") as memory:
+            with TemporaryFile(dir="/dev/shm") as memory:
                 junit.logfile = f"/proc/self/fd/{memory.fileno()}"
                 yield
                 junit.logfile = str(file)
