@@ -18,18 +18,18 @@ PIP := $(BIN)/python -m pip install -qq --disable-pip-version-check --no-compile
 HOST := harness/quorate/host
 
 # On Debian 12 and 13, the lab uses the machine's packages. Elsewhere, or with QUORATE_TREE=yes, the
-# packages and the Python of .venv are those of a Debian tree in the lab's folder.
+# packages are those of a Debian tree in the lab's folder, and the Python of .venv runs in it.
 WHERE := $(shell QUORATE_TREE='$(QUORATE_TREE)' sh $(HOST)/where.sh .venv '$(or $(QUORATE_LAB_DIR),.lab)')
 $(if $(WHERE),,$(error nothing was done))
 ifeq ($(WHERE),tree)
-TREE := sh $(HOST)/python.sh 3.9 $(HOST)/tree/__main__.py
+TREE := sh $(HOST)/python.sh $(HOST)/tree/__main__.py
 INSTALL := $(TREE) install .venv
 # Else pip would keep its downloads in the machine's home folder.
 export PIP_NO_CACHE_DIR := 1
 NEW_VENV := $(TREE) venv .venv
 else
 INSTALL := sh $(HOST)/install.sh
-NEW_VENV := $(PYTHON) -m venv --clear .venv
+NEW_VENV := sh $(HOST)/python.sh -m venv --clear .venv
 endif
 VENV_IS := $(if $(wildcard .venv/tree),tree,host)
 
@@ -163,7 +163,7 @@ check-host:
 # A part of the lock, with its versions and hashes. It adds nothing to a whole installation.
 .venv/.check: requirements.lock pyproject.toml | check-host
 	@echo "quorate: installing the Python libraries of the check into .venv"
-	@test -x $(BIN)/pip || sh $(HOST)/python.sh 3.11 $(HOST)/light_venv.py .venv
+	@test -x $(BIN)/pip || sh $(HOST)/python.sh $(HOST)/light_venv.py .venv
 	@awk -v wanted='$(LIGHT)' -f $(HOST)/part-of-lock.awk $< >.venv/check.lock
 	@$(PIP) --no-deps --require-hashes --requirement .venv/check.lock
 	@$(PIP) --no-deps --no-build-isolation --editable .

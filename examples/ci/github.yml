@@ -27,7 +27,7 @@ env:
 
 jobs:
   night:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04 # its Python must run with the C library of Debian 13
     timeout-minutes: 220 # at most 360 on a hosted runner
     steps:
       - uses: actions/checkout@v5
@@ -40,12 +40,17 @@ jobs:
           restore-keys: reports-
       - uses: actions/cache/restore@v5
         with: {path: .lab/images, key: images-none, restore-keys: images-}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.15"}
+      - uses: actions/setup-node@v6
+        with: {node-version: "26"}
       - name: Install Quorate
         run: |
           sudo apt-get update
-          sudo apt-get install --yes pipx gcc pkg-config python3-dev libvirt-dev
+          sudo apt-get install --yes pipx gcc pkg-config libvirt-dev
           sudo PIPX_HOME=/opt/pipx PIPX_BIN_DIR=/usr/local/bin \
-            pipx install --force "${QUORATE_SOURCE:?set this variable of the repository}"
+            pipx install --python "$(command -v python3.15)" --force \
+            "${QUORATE_SOURCE:?set this variable of the repository}"
       - name: Test
         timeout-minutes: 200 # the next steps still run
         # sudo drops variables, and its options for that differ by version.

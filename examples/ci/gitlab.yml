@@ -26,7 +26,7 @@ variables:
   ALLURE_HISTORY: reports/allure-history.jsonl
 
 night:
-  image: debian:13
+  image: python:3.15-trixie
   resource_group: night # each run continues the history of the last one
   timeout: 80m
   variables:
@@ -36,9 +36,9 @@ night:
     - {key: images, paths: [.lab/images], when: always}
   before_script:
     - apt-get update
-    - apt-get install --yes pipx gcc pkg-config python3-dev libvirt-dev
+    - apt-get install --yes pipx gcc pkg-config libvirt-dev
     - apt-get install --yes --no-install-recommends git gpgv openssh-client npm
-    - PIPX_HOME=/opt/pipx PIPX_BIN_DIR=/usr/local/bin pipx install "${QUORATE_SOURCE:?set this CI/CD variable}"
+    - PIPX_HOME=/opt/pipx PIPX_BIN_DIR=/usr/local/bin pipx install --python python3.15 "${QUORATE_SOURCE:?set this CI/CD variable}"
   script:
     - examples/ci/night
   after_script:

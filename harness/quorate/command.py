@@ -50,7 +50,7 @@ def run(
     return _output(Path(words[0]).name, done, hint, logs=logs)
 
 
-def _output(name: str, done: "subprocess.CompletedProcess[str]", hint: str, *, logs: bool) -> str:
+def _output(name: str, done: subprocess.CompletedProcess[str], hint: str, *, logs: bool) -> str:
     for line in done.stdout.splitlines() if logs else ():
         log.debug("%s: %s", name, line)
     if done.returncode:

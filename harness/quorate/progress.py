@@ -165,7 +165,7 @@ class Reporter:
         """Return the stored lengths in seconds by title. A missing or damaged file has none."""
         try:
             return dict(json.loads(self._lengths_file.read_text())) if self._lengths_file else {}
-        except (OSError, ValueError, TypeError):
+        except OSError, ValueError, TypeError:
             return {}
 
     def _remember(self, title: str, seconds: float) -> None:

@@ -60,7 +60,7 @@ def _interrupt(number: int, _: object) -> None:
 
 
 class _Screen(io.FileIO):
-    def write(self, data: "ReadableBuffer", /) -> int:
+    def write(self, data: ReadableBuffer, /) -> int:
         try:
             return super().write(data)
         except OSError:

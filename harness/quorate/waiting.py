@@ -3,13 +3,11 @@
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from datetime import timedelta
-from typing import TypeVar
 
 from quorate import lab_time
 from quorate.errors import ClusterError, Unmet
 from quorate.progress import Awaited, reporter
 
-T = TypeVar("T")
 Pause = Callable[[float], None]
 """Waits between two observations, for at most so many seconds."""
 
@@ -25,7 +23,7 @@ class Impossible(ClusterError):
     """A wait ended early, because success has become impossible."""
 
 
-def observations(
+def observations[T](
     observe: Callable[[], T], *, within: timedelta, every: timedelta, pause: Pause | None = None
 ) -> Iterator[T]:
     """Yield what `observe` returns, until one observation has begun at the limit or after it.
@@ -52,7 +50,7 @@ def awaiting(verb: str, sentence: str, within: timedelta) -> AbstractContextMana
     return reporter.awaiting(Awaited(verb, sentence, left_s))
 
 
-def wait_for(
+def wait_for[T](
     sentence: str,
     observe: Callable[[], T],
     met: Callable[[T], bool],

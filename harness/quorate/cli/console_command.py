@@ -9,7 +9,7 @@ import tty
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from math import inf
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -18,9 +18,7 @@ from quorate.cli.options import LAB_DIR, LabDir, LabName, app
 from quorate.errors import InputError, LabError
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.state import State
-
-if TYPE_CHECKING:
-    from quorate.lab.guest_console import Port
+lazy from quorate.lab.guest_console import Port, ports_of
 
 STDIN = 0
 LEAVE = b"\x1d"
@@ -50,8 +48,6 @@ def console(
         raise InputError(f"no guest {guest!r} in the plan; name one of {', '.join(plan.guests)}")
     require_root()
     if capsule.running:
-        from quorate.lab.guest_console import ports_of
-
         screen = Screen(guest, ports_of(guest, state, plan))
         screen.show_last(lines)
         with _raw_keys():
@@ -63,7 +59,7 @@ def console(
 class Screen:
     """Shows a guest's output from all nodes, and sends keys to the node that runs it."""
 
-    def __init__(self, guest: str, ports: Sequence["Port"]) -> None:
+    def __init__(self, guest: str, ports: Sequence[Port]) -> None:
         self._guest, self._ports = guest, ports
         self._hosts: list[Port] | None = None
         self._located_s = -inf

@@ -10,6 +10,9 @@ import typer
 from quorate.cli.options import Json, Page, app
 from quorate.cli.output import print_json, progress, write
 from quorate.errors import InputError, one_line
+lazy from quorate.incident.explain import explain
+lazy from quorate.report import incidents as report
+lazy from quorate.report.incident_data import plain
 
 _PATHS = typer.Argument(metavar="PATH", help="Logs, folders or archives. - is standard input.")
 _SINCE = typer.Option(metavar="TIME", help="Leave out earlier incidents: '2026-03-08 02:00'.")
@@ -30,10 +33,6 @@ def explain_incidents(
     `sos report`, or plain logs: the journal, syslog, dmesg, pacemaker.log, corosync.log, and the
     logs of libvirt.
     """
-    from quorate.incident.explain import explain  # a check starts sooner without these
-    from quorate.report import incidents as report
-    from quorate.report.incident_data import plain
-
     from_s, until_s = _seconds("--since", since, -inf), _seconds("--until", until, inf)
     if from_s > until_s:
         raise InputError("--since is later than --until; swap them")

@@ -9,6 +9,8 @@ from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.project.launch import launch
+lazy from quorate.cli.exploring import FOR_SUITES, Exploration
+lazy from quorate.pytest_plugin.options import OPTIONS
 
 _MINUTES = typer.Option(min=1, max=7 * 24 * 60, help="Begin no schedule after this time.")
 _SEED = typer.Option(min=0, show_default="a new one", help="Makes the same choices again.")
@@ -26,9 +28,6 @@ def explore(
     continues after an interrupt. Exits with 1 if a schedule failed, else with 10 if one was
     invalid.
     """
-    from quorate.cli.exploring import FOR_SUITES, Exploration
-    from quorate.pytest_plugin.options import OPTIONS
-
     way_out = "explore makes its own tests; leave it out"
     for word in (word for word in context.args if word.startswith("-")):
         if word.partition("=")[0][2:].removeprefix("quorate-") not in OPTIONS.keys() - FOR_SUITES:

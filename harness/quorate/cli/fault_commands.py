@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
+lazy from pathlib import Path
 
 import typer
 
@@ -15,12 +16,13 @@ from quorate.errors import ClusterError, InputError, LabError, first_line
 from quorate.faults.fault import Fault
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.state import State
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from quorate.faults.own import OwnFault
-    from quorate.lab.lab import Lab
+lazy from quorate.faults.expiry import Expiry, in_place
+lazy from quorate.faults.fault import ShellFault
+lazy from quorate.faults.inject import BITE
+lazy from quorate.faults.own import OwnFault
+lazy from quorate.lab.lab import Lab
+lazy from quorate.target.target import require
+lazy from quorate.waiting import Timeout, wait_until
 
 faults = App(
     cls=Group,
@@ -53,12 +55,6 @@ def inject(words: Words, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) ->
 
     It stays until `quorate fault lift`, for at most 30 minutes.
     """
-    from quorate.faults.expiry import Expiry
-    from quorate.faults.fault import ShellFault
-    from quorate.faults.inject import BITE
-    from quorate.target.target import require
-    from quorate.waiting import wait_until
-
     require_root()
     state = State(lab_dir, lab)
     fault = fault_of(words, load_plan(state))
@@ -83,8 +79,6 @@ def lift(
 
     A killed test leaves its faults in place; this reverts them too.
     """
-    from quorate.faults.expiry import in_place
-
     require_root()
     state = State(lab_dir, lab)
     found = in_place(state.folder, load_plan(state))
@@ -98,7 +92,7 @@ def lift(
         raise LabError("; ".join(filter(None, failed)))
 
 
-def _lift(target: "Lab", order: "Path", fault: "Fault | OwnFault") -> str | None:
+def _lift(target: Lab, order: Path, fault: Fault | OwnFault) -> str | None:
     """Lift a fault, or return why it is still in place. It must not keep others in place."""
     try:
         fault.lift(target)
@@ -110,15 +104,12 @@ def _lift(target: "Lab", order: "Path", fault: "Fault | OwnFault") -> str | None
 
 
 @contextmanager
-def _attached(state: State) -> Iterator["Lab"]:
+def _attached(state: State) -> Iterator[Lab]:
     """Hold the lab for one command.
 
     Raises:
         LabError: the lab is down, a test run holds it, or a fault does not bite or end in time.
     """
-    from quorate.lab.lab import Lab
-    from quorate.waiting import Timeout
-
     require_root()
     if not Capsule(state).running:
         raise LabError(f"lab {state.name!r} is down; type `quorate up`")

@@ -8,6 +8,9 @@ import typer
 from quorate.cli.options import Accept, Selection, app, listed
 from quorate.cli.output import write
 from quorate.gate.request import BLIND_MINUTES, MINUTES, ROUNDS, Request
+lazy from quorate.compare import page
+lazy from quorate.gate.gate import run
+lazy from quorate.runs.pytest_process import Ended
 
 _CHANGE = typer.Argument(
     help="KEY=VALUE of the plan, or a change's file. With --against, also your files after the "
@@ -54,10 +57,6 @@ def gate(
     choice, and run on both sides in turn. -v prints the whole check and all tables. Exits with 1 if
     something is worse, and otherwise with 10 if something is unknown.
     """
-    from quorate.compare import page
-    from quorate.gate.gate import run
-    from quorate.runs.pytest_process import Ended
-
     request = Request(
         change,
         selection=[*[f"--quorate-plan={plan}"] * bool(plan), *(selection or ())],

@@ -5,12 +5,11 @@ import re
 from collections.abc import Callable
 from functools import cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import typer
 from typer.core import TyperCommand, TyperGroup
 
-Function = TypeVar("Function", bound=Callable[..., Any])
 BY_HAND = "Use the lab by hand"
 GROUPS = {
     "Check your own cluster (no lab, no root)": (
@@ -138,7 +137,9 @@ class Group(TyperGroup):
 class App(typer.Typer):
     """Commands with this help."""
 
-    def command(self, name: str | None = None, **settings: Any) -> Callable[[Function], Function]:
+    def command[F: Callable[..., Any]](
+        self, name: str | None = None, **settings: Any
+    ) -> Callable[[F], F]:
         """Return the decorator that adds a command."""
         return super().command(name, cls=Command, **settings)
 

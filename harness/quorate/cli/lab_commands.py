@@ -38,6 +38,12 @@ from quorate.paths import reports_of
 from quorate.plan.load import DEFAULT_PLAN, load, origins
 from quorate.plan.plan import Plan
 from quorate.progress import reporter
+lazy from quorate.build.living import living_cluster
+lazy from quorate.faults import expiry
+lazy from quorate.host.bug_report import bug_report
+lazy from quorate.lab.checkpoint import discard_all
+lazy from quorate.lab.lab import Lab
+lazy from quorate.lab.own_image import delete_copies
 
 STYLES = {Verdict.OK: "green", Verdict.NOTE: "yellow", Verdict.LACKING: "bold red"}
 REPORT = Path("quorate-doctor.txt")
@@ -62,8 +68,6 @@ def doctor(
     state = State(lab_dir, lab)
     findings = examine(state, plan)
     if report:
-        from quorate.host.bug_report import bug_report
-
         run_log = reports_of(Path.cwd()) / "latest" / "log.txt"
         write_text(REPORT, bug_report(state, findings, run_log))
         reporter.say(f"wrote {REPORT}; it has paths of this machine: read it before you send it")
@@ -96,9 +100,6 @@ def up(
 
     The cluster is restored from its checkpoint in seconds, or built in minutes.
     """
-    from quorate.build.living import living_cluster
-    from quorate.lab.lab import Lab
-
     state, wanted = State(lab_dir, lab), load(plan, profiles=profile or [], settings=setting or [])
     reporter.remember_in(state.root / "steps.json")
     for line in origins(plan, wanted):
@@ -167,8 +168,6 @@ def down(
         print(f"lab {lab}: {'ended' if capsule.running else 'was down'}")
         capsule.stop()
         if discard:
-            from quorate.lab.checkpoint import discard_all
-
             discard_all(state)
             forget_unused(state)
             print(f"lab {lab}: its checkpoints are deleted")
@@ -178,8 +177,6 @@ def down(
 
 def _delete_copies(state: State) -> None:
     """A gate, a night and each worker have labs of their own, whose names begin with this one's."""
-    from quorate.lab.own_image import delete_copies
-
     for one in (one for one in (state, *state.others) if one.own_vm.exists()):
         if one != state and not one.name.startswith(f"{state.name[:32].rstrip('-')}-"):
             print(f"a copy of your image is left; type: quorate down --discard --lab {one.name}")
@@ -197,8 +194,6 @@ def thaw(moment: FrozenMoment, lab: LabName = "default", lab_dir: LabDir = LAB_D
     The fault is still in place. Examine the lab with `quorate status` and `quorate ssh`. The frozen
     lab does not change, so it can be thawed again. The next test run starts from the checkpoint.
     """
-    from quorate.lab.lab import Lab
-
     require_root()
     state = State(lab_dir, lab)
     if moment not in state.frozen_moments:
@@ -214,9 +209,6 @@ def thaw(moment: FrozenMoment, lab: LabName = "default", lab_dir: LabDir = LAB_D
 @app.command(hidden=True)
 def expire(order: Path, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) -> None:
     """Revert a fault that its test has left. A process of the lab runs this command."""
-    from quorate.faults import expiry
-    from quorate.lab.lab import Lab
-
     if order.exists():  # otherwise the fault was lifted in time
         state = State(lab_dir, lab)
         attached = Lab(load_plan(state), state, wanted_accel="auto")

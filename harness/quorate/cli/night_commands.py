@@ -17,6 +17,11 @@ from quorate.project.options import parse_options
 from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.rows import accepted_risks
 from quorate.runs.run_folder import advice, check_run, user
+lazy from quorate.cli import night_steps
+lazy from quorate.night.accepting import accept_runs
+lazy from quorate.night.inputs import Request
+lazy from quorate.risks.risk import Risk
+lazy from quorate.runs.counts import Counts
 
 _TESTS = typer.Option(
     metavar="TESTS", show_default="the project's, and all suites", help="Tests; may be repeated."
@@ -53,9 +58,6 @@ def night(
     The same command continues after an interrupt. It writes night.txt, night.html and history.html
     in reports/, and exits as `gate` does.
     """
-    from quorate.cli import night_steps  # pytest is slow to import
-    from quorate.night.inputs import Request
-
     start = launch([*(tests or ()), *context.args])
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     hours = Hours(end_s, time.time() + 60 * minutes if minutes else inf)
@@ -92,10 +94,6 @@ def accept(
     Each failure becomes an entry in accepted-risks.yml. Nobody can accept a lost write, or a VM
     that ran twice. An accepted run is never removed.
     """
-    from quorate.night.accepting import accept_runs  # the judge is slow to import
-    from quorate.risks.risk import Risk
-    from quorate.runs.counts import Counts
-
     for run in runs:
         check_run(run)
         if not Counts({"": run}).verdicts:

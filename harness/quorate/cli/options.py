@@ -4,6 +4,7 @@ import os
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
+lazy import importlib.metadata
 
 import typer
 
@@ -111,8 +112,6 @@ def quorate(context: typer.Context, version: Version = False) -> None:
     `quorate COMMAND -h` has the options of a command, and an example.
     """
     if version:
-        import importlib.metadata  # no other call needs it
-
         print(f"quorate {importlib.metadata.version('quorate-ha')}")
         raise typer.Exit
     if context.invoked_subcommand is None:

@@ -14,6 +14,7 @@ from quorate.errors import InputError
 from quorate.paths import PACKAGE
 from quorate.report.site_check import explained
 from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
+lazy from quorate.judge.invariants.catalogue import CATALOGUE, unknown_numbers
 
 _NAMES = typer.Argument(metavar="RULE", help="A rule, such as fence-race, or an invariant: I5.")
 _ALL = typer.Option("--all", help="Explain all rules of `quorate check`.")
@@ -32,8 +33,6 @@ def rules(
         own = (rule for rule in RULES.values() if rule.severity == severity)
         write(f"{severity}:", *(f"{rule.name:{width}}  {rule.title}" for rule in own))
     with suppress(ModuleNotFoundError):  # `make check` installs no judge
-        from quorate.judge.invariants.catalogue import CATALOGUE
-
         write("invariants of each test:", *(f"{one.number:4} {one.sentence}" for one in CATALOGUE))
     write("\n`quorate rules NAME` explains one.")
 
@@ -57,8 +56,6 @@ def _known_cause(name: str) -> str:
 
 
 def _invariant(number: str) -> str:
-    from quorate.judge.invariants.catalogue import CATALOGUE, unknown_numbers
-
     if unknown := unknown_numbers([number]):
         raise InputError(unknown)
     lines = []

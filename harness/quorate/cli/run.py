@@ -15,6 +15,7 @@ from quorate.cli.options import app
 from quorate.errors import AS_ROOT, Exit, InputError, LabError, one_line
 from quorate.paths import IN_CHECKOUT, lacks_lab
 from quorate.signals import signals_interrupt
+lazy from quorate.cli.in_tree import hand_over
 
 OF_SITE = {"check", "collect", "explain", "fence-peer", "monitor", "programs", "rules"}
 """Commands that never need the Debian tree."""
@@ -60,8 +61,6 @@ def hand_over_to_tree() -> Exit:
     """Let the Debian tree run a command that needs it. For any other command, this returns."""
     if IN_CHECKOUT or {*sys.argv[1:2]} & {*OF_SITE, "init"}:
         return Exit.OK
-    from quorate.cli.in_tree import hand_over
-
     try:
         hand_over(sys.argv[1:])
     except (InputError, LabError, OSError) as error:

@@ -22,6 +22,7 @@ from quorate.site.collect.collect import Login, fetch, login_command, save_visit
 from quorate.site.fixes import folder
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.text import named
+lazy from quorate.site.drbd.fence_peer import wrapper
 
 Level = Literal["error", "warning", "note", "upgrade", "never"]
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives. - is standard input.")
@@ -159,8 +160,6 @@ def fence_peer(timeout: Annotated[int, _TIMEOUT] = 80) -> None:
     with mode 755, and write `fence-peer "/usr/local/sbin/fence-peer";` in DRBD's `handlers`,
     beside `after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";`. It refuses DRBD 9.
     """
-    from quorate.site.drbd.fence_peer import wrapper  # a check starts sooner without Jinja
-
     write(wrapper(timeout))
 
 

@@ -4,6 +4,7 @@ import sys
 
 import typer
 from rich.console import Console
+lazy import libvirt
 
 from quorate.cli.lab_commands import load_plan
 from quorate.cli.options import LAB_DIR, Json, LabDir, LabName, app
@@ -16,6 +17,11 @@ from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.state import State
 from quorate.plan.plan import Plan
 from quorate.progress import reporter
+lazy from quorate.build.serving import serves
+lazy from quorate.cluster.cluster import Cluster
+lazy from quorate.faults.expiry import in_place
+lazy from quorate.lab.lab import Lab
+lazy from quorate.record.timeline import Timeline
 
 
 @app.command()
@@ -26,8 +32,6 @@ def status(lab: LabName = "default", lab_dir: LabDir = LAB_DIR, as_json: Json = 
     so it may run beside tests. Exits with 3 if the lab is down, with 4 if the cluster is not
     settled.
     """
-    from quorate.faults.expiry import in_place
-
     require_root()
     state = State(lab_dir, lab)
     plan = load_plan(state)
@@ -58,13 +62,6 @@ def _snapshot(plan: Plan, state: State) -> tuple[ClusterStatus, dict[str, bool],
     Raises:
         LabError: the lab is down, or lacks a machine of the plan.
     """
-    import libvirt
-
-    from quorate.build.serving import serves
-    from quorate.cluster.cluster import Cluster
-    from quorate.lab.lab import Lab
-    from quorate.record.timeline import Timeline
-
     lab = Lab(plan, state, wanted_accel="auto")
     try:
         lab.attach()

@@ -45,7 +45,7 @@ class SpeedFollower:
         )
 
     @classmethod
-    def of_this_process(cls) -> "SpeedFollower | None":
+    def of_this_process(cls) -> SpeedFollower | None:
         """Return a follower for the lab's clock, unless that has a fixed rate."""
         page = adaptive_page()
         return cls(page) if page else None

@@ -24,7 +24,7 @@ class Condition:
 
     sentence: str
     holds: Callable[[ClusterStatus], bool]
-    parts: tuple["Condition", ...] = ()
+    parts: tuple[Condition, ...] = ()
     """The combined conditions, if it is a combination."""
     awaits: tuple[Awaited, ...] = ()
     """All of this must happen first. If it cannot, a wait for the condition ends early."""
@@ -41,10 +41,10 @@ class Condition:
     needs_control: bool = False
     """Whether it cannot hold while a resource is blocked."""
 
-    def __and__(self, other: "Condition") -> "Condition":
+    def __and__(self, other: Condition) -> Condition:
         return every(f"{self.sentence}, and {other.sentence}", [self, other])
 
-    def __or__(self, other: "Condition") -> "Condition":
+    def __or__(self, other: Condition) -> Condition:
         return Condition(
             f"either ({self}) or ({other})",
             lambda status: self.holds(status) or other.holds(status),
@@ -60,7 +60,7 @@ class Condition:
         """Return whether the snapshot shows that it does not hold."""
         return any(not part.unknown(status) for part in self._failing(status))
 
-    def _failing(self, status: ClusterStatus) -> list["Condition"]:
+    def _failing(self, status: ClusterStatus) -> list[Condition]:
         if self.holds(status):
             return []
         return [inner for part in self.parts for inner in part._failing(status)] or [self]

@@ -51,7 +51,7 @@ class Comparison:
     proofs: tuple[Proof, ...] = ()
     """For a change of a cluster's files: what has become of the findings of the check."""
 
-    def with_rows(self, rows: Iterable[Row], accepted: Collection[Risk]) -> "Comparison":
+    def with_rows(self, rows: Iterable[Row], accepted: Collection[Risk]) -> Comparison:
         """Return the comparison with further rows, and with those that a person accepts."""
         return replace(self, rows=tuple(accepting([*rows, *self.rows], accepted)))
 

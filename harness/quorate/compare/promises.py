@@ -111,11 +111,11 @@ class Promises:
         """Return the readings of a promise, the worst first."""
         return [*self.readings.get(promise, {}).values()]
 
-    def against(self, before: Iterable["Promises"], promise: Promise) -> tuple[Growth, Reading]:
+    def against(self, before: Iterable[Promises], promise: Promise) -> tuple[Growth, Reading]:
         """Return how far a promise is broken beyond each earlier run, and where."""
         return min((self._beyond(one, promise) for one in before), key=lambda one: one[0])
 
-    def _beyond(self, before: "Promises", promise: Promise) -> tuple[Growth, Reading]:
+    def _beyond(self, before: Promises, promise: Promise) -> tuple[Growth, Reading]:
         """The worst VM is held against the worst, and so on. A further VM may be as the worst."""
         old, new = before.of(promise), self.of(promise)
         further = len(self.judged.reads | self.judged.writes)

@@ -61,7 +61,7 @@ def _lines(record: Path) -> list[JournalLine] | None:
         if b'"closed"' not in content[content.rfind(b"\n", 0, -1) :] or content[-1:] != b"\n":
             return None
         events = [EVENT.validate_json(line) for _, line in sorted({*_sought(content)})]
-    except (OSError, ValueError):  # a ValidationError is a ValueError
+    except OSError, ValueError:  # a ValidationError is a ValueError
         return None
     found = [event for event in events if isinstance(event, JournalLine)]
     return sorted(found, key=lambda line: line.at_s)

@@ -100,5 +100,5 @@ class BootLog(Observer):
     def _is_off(self, node: str) -> bool:
         try:
             return not self._target.power.is_running(node)
-        except (LabError, Unsupported):
+        except LabError, Unsupported:
             return False

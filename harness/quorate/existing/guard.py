@@ -221,7 +221,7 @@ class Guard:
         fault, timers = self._last
         try:
             return self._restore.report(None if timers.is_cancelled else fault)
-        except (KeyboardInterrupt, LabError):
+        except KeyboardInterrupt, LabError:
             return [f"The state of the cluster is not known; type `{self._restore.command}`."]
 
     def describe(self, fault: Allowable) -> Iterator[str]:

@@ -29,7 +29,7 @@ class State:
     """The nodes whose resync may not have ended."""
 
     @classmethod
-    def healthy(cls, topology: Topology) -> "State":
+    def healthy(cls, topology: Topology) -> State:
         """Return the state of the checkpoint."""
         guests = topology.guests.items()
         return cls(topology, {name: frozenset([guest.prefers]) for name, guest in guests})
@@ -69,7 +69,7 @@ class State:
         down = [name for name, guest in self.topology.guests.items() if not self.places(guest)]
         return f"no node with the newest data is left for {' and '.join(down)}" if down else ""
 
-    def at(self, when: Moment | int) -> "State":
+    def at(self, when: Moment | int) -> State:
         """Return the state that the next step meets."""
         guests, hosts = self.topology.guests, self._next_hosts
         if when in REVERTING:
@@ -86,7 +86,7 @@ class State:
         guests = self.topology.guests
         return {name: self.places(g) or frozenset(g.nodes) for name, g in guests.items()}
 
-    def after(self, step: Step) -> "State":
+    def after(self, step: Step) -> State:
         """Return the state when a step has just been injected."""
         met = self.at(step.when)
         return replace(met, faults=(*met.faults, step.fault), pending=met.pending + 1)

@@ -135,7 +135,7 @@ class Injector:
                 raise Invalid(str(lacking)) from None
             raise
 
-    def _inject(self, undos: Sequence["_Undo"], when: Trigger | None) -> float:
+    def _inject(self, undos: Sequence[_Undo], when: Trigger | None) -> float:
         """Inject the faults, at their trigger if they have one, and return when that began."""
         aimed_s = self._await(when) if when else 0.0
         begin_s = lab_time.now_s()
@@ -179,13 +179,13 @@ class Injector:
         lost = {change.node for change in changes if change.change in POWER_LOST}
         return {node.name for node in fault.victims} <= lost
 
-    def _register_undo(self, fault: Fault, name: str) -> "_Undo":
+    def _register_undo(self, fault: Fault, name: str) -> _Undo:
         undo = _Undo(fault, name, self._target, self._timeline, self._expiry)
         self._undo.callback(undo.clean_up)
         self._undos.append(undo)
         return undo
 
-    def _each(self, undos: Sequence["_Undo"], act: Callable[["_Undo"], None]) -> None:
+    def _each(self, undos: Sequence[_Undo], act: Callable[[_Undo], None]) -> None:
         """Act on several faults in parallel. All have ended before the first error is raised.
 
         An interrupt waits for none of them, but a revert does.

@@ -137,7 +137,7 @@ class Trigger:
     """Waits that long for the event, and returns its time; raises `Timeout` if it does not come."""
     delay: timedelta = timedelta()
 
-    def later(self, delay: timedelta) -> "Trigger":
+    def later(self, delay: timedelta) -> Trigger:
         """Return this trigger with a delay.
 
         Example:

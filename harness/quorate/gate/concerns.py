@@ -52,7 +52,7 @@ class Concern:
     """The settings that no other topic can test."""
 
     @property
-    def broad(self) -> "Concern":
+    def broad(self) -> Concern:
         """The same for all faults of its topic."""
         return replace(self, topic=self.topic.partition(".")[0])
 

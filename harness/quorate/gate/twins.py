@@ -36,7 +36,7 @@ class Twins:
     @classmethod
     def of(
         cls, versions: Sequence[Files], real: Sequence[str], reports: Path, plan: Path | None = None
-    ) -> "Twins":
+    ) -> Twins:
         """Make them. `real` are VMs of any version; by default all are.
 
         They get the user's own VM from the twin in `plan`.

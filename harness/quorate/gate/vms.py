@@ -51,7 +51,7 @@ class Lineup:
             running = (settle(site, cold) if cold else present(site)).running
             vms = {one.name: _vm(one, running) for one in candidates(site)[0]}
             return cls(vms, most_vms(site), len(data_nodes(site)) > 2) if vms else cls()
-        except (Refused, tools.Failed):
+        except Refused, tools.Failed:
             return cls()
 
     @property

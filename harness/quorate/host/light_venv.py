@@ -16,8 +16,8 @@ import venv
 from pathlib import Path
 from urllib.parse import urljoin
 
-PIP = "pip-25.2-py3-none-any.whl"
-PIP_SHA256 = "6d67a2b4e7f14d8b31b8b52648866fa717f45a1eb70e83002f4331d07e953717"
+PIP = "pip-26.3.1-py3-none-any.whl"
+PIP_SHA256 = "5a08f47025d7d2502ca1434017098ba9ad26ab253cbfde8065aa4accc0d22afb"
 
 
 def make(folder: Path) -> None:
@@ -49,5 +49,5 @@ if __name__ == "__main__":
     try:
         make(Path(sys.argv[1]))
     except (OSError, subprocess.CalledProcessError) as error:
-        way_out = "check https_proxy and PIP_INDEX_URL, or install the package python3-venv"
+        way_out = "check https_proxy and PIP_INDEX_URL, or install the package python3.15-venv"
         sys.exit(f"quorate: pip cannot be installed ({error}); {way_out}")

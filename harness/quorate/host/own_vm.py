@@ -9,6 +9,7 @@ from quorate.lab import accel, own_hardware
 from quorate.lab.state import State
 from quorate.lab.this_machine import QEMU
 from quorate.plan.plan import GuestPlan, Plan
+lazy from quorate.lab import own_image
 
 
 def findings(state: State, plan: Plan) -> Iterator[Requirement]:
@@ -24,8 +25,6 @@ def findings(state: State, plan: Plan) -> Iterator[Requirement]:
 
 
 def _image(state: State, plan: Plan, vm: GuestPlan) -> Requirement:
-    from quorate.lab import own_image  # the clients of all services are slow to import
-
     try:
         own_image.check_files(state, plan)
     except InputError as error:

@@ -40,15 +40,15 @@ class Chain:
     def __bool__(self) -> bool:
         return bool(self.links)
 
-    def because(self, cause: "Chain") -> "Chain":
+    def because(self, cause: Chain) -> Chain:
         """Return it with its cause. The fix nearest to the first cause counts."""
         return replace(cause, links=self.links + cause.links, fix=cause.fix or self.fix)
 
-    def then(self, step: str) -> "Chain":
+    def then(self, step: str) -> Chain:
         """Return it with what must be done after its fix."""
         return self if step in self.fix else replace(self, fix=f"{self.fix} {step}".strip())
 
-    def of(self, *names: str) -> "Chain":
+    def of(self, *names: str) -> Chain:
         """Return the chain with the nodes or resources to which its effect has happened."""
         effect = (link._replace(about=names) for link in self.links[:1])
         return replace(self, links=(*effect, *self.links[1:]))
@@ -69,7 +69,7 @@ class Chain:
         return bool(self) and not self.fetch and self.links[-1].at_s is None
 
     @property
-    def cause(self) -> "Chain":
+    def cause(self) -> Chain:
         """It without its effect."""
         return replace(self, links=self.links[1:])
 

@@ -6,7 +6,6 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from operator import attrgetter
-from typing import TypeVar
 
 from quorate.incident.inputs import Inputs
 from quorate.incident.line import Line
@@ -17,7 +16,6 @@ from quorate.incident.troubles import is_error
 from quorate.site.site import Site, short
 
 TIME = attrgetter("at_s")
-Timed = TypeVar("Timed", Line, Fact)
 
 
 class Evidence:
@@ -90,7 +88,7 @@ class Evidence:
         return bool(re.search(r"(?i)fenc|stonith|ipmi|sbd|\bilo|drac", fact.resource))
 
 
-def _between(items: list[Timed], from_s: float, until_s: float) -> list[Timed]:
+def _between[Timed: (Line, Fact)](items: list[Timed], from_s: float, until_s: float) -> list[Timed]:
     return items[bisect_left(items, from_s, key=TIME) : bisect_right(items, until_s, key=TIME)]
 
 

@@ -63,7 +63,7 @@ class Line(NamedTuple):
         """What it has in common with its repetitions: its first words, without any number."""
         return self.program, _first_words(self.text)
 
-    def is_after(self, other: "Line") -> bool:
+    def is_after(self, other: Line) -> bool:
         """Return whether it is later. Within one tick of a log's clock, their order tells."""
         is_below = self.place.file == other.place.file and self.place > other.place
         return self.at_s > other.at_s or (self.at_s == other.at_s and is_below)

@@ -105,12 +105,12 @@ class GuestObjective:
         if isinstance(self.limits, HitLimits):
             yield from self._events_of_hit(guest, self.limits)
 
-    def of_outages(self) -> "GuestObjective":
+    def of_outages(self) -> GuestObjective:
         """Return it without phases and redundancy, which a test measures for only one fault."""
         kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
         return replace(self, limits=BystanderLimits(**kept))
 
-    def of_own_vm(self, restart_s: int) -> "GuestObjective":
+    def of_own_vm(self, restart_s: int) -> GuestObjective:
         """Return it for the user's own VM. A limit that the user has written stays as it is.
 
         A real server logs each read, so its reads may wait while its writes are held. Its stop,

@@ -51,7 +51,7 @@ class Outage(Stored):
     over: bool
 
     @classmethod
-    def of(cls, one: outage.Outage) -> "Outage":
+    def of(cls, one: outage.Outage) -> Outage:
         """Return a measured outage as it is stored, in seconds with three decimals."""
         return cls(
             after_s=None if one.after_s is None else round(one.after_s, 3),
@@ -71,7 +71,7 @@ class Phase(Stored):
     """Whether the first moment certainly came before the second."""
 
     @classmethod
-    def of(cls, one: phases.Phase) -> "Phase":
+    def of(cls, one: phases.Phase) -> Phase:
         """Return a measured phase as it is stored, in seconds with three decimals."""
         return cls(
             phase=f"{one.begin.what} → {one.end.what}",

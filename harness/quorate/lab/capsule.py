@@ -54,7 +54,7 @@ class Capsule:
             process = psutil.Process(saved.pid)
             same = abs(_started_s(process) - saved.started_s) < 1
             return process if same and process.status() != psutil.STATUS_ZOMBIE else None
-        except (OSError, ValueError, psutil.NoSuchProcess):
+        except OSError, ValueError, psutil.NoSuchProcess:
             return None
 
     @property
@@ -151,7 +151,7 @@ class Capsule:
         """
         return f"qemu:///system?socket=/proc/{self._pid}/root/run/libvirt/libvirt-sock"
 
-    def spawn(self, command: Sequence[str | Path], *, log_to: Path) -> "subprocess.Popen[bytes]":
+    def spawn(self, command: Sequence[str | Path], *, log_to: Path) -> subprocess.Popen[bytes]:
         """Start a process in the lab's namespaces. It ends with the lab, at the latest."""
         output = os.open(log_to, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
         try:
@@ -228,7 +228,7 @@ class Capsule:
             _move_to(self._outside)
             self._outside = None
 
-    def _children(self) -> list["subprocess.Popen[bytes]"]:
+    def _children(self) -> list[subprocess.Popen[bytes]]:
         """Return the processes that this one started for the lab, and close their pipes.
 
         The lifeline is one of these pipes.

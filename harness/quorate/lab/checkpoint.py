@@ -56,7 +56,7 @@ class Checkpoint:
         """Unique id of the save, or None if there is no checkpoint."""
         try:
             return str(self._manifest()["identity"])
-        except (OSError, ValueError, KeyError):
+        except OSError, ValueError, KeyError:
             return None
 
     @property
@@ -68,7 +68,7 @@ class Checkpoint:
         """Return whether there is a complete checkpoint, made from the inputs of this digest."""
         try:
             return bool(self._manifest()["digest"] == digest)
-        except (OSError, ValueError, KeyError):
+        except OSError, ValueError, KeyError:
             return False
 
     def discard(self) -> None:
@@ -105,7 +105,7 @@ class Checkpoint:
         }
         self._write(json.dumps(manifest, indent=1))
 
-    def take_over(self, other: "Checkpoint") -> None:
+    def take_over(self, other: Checkpoint) -> None:
         """Make this a copy of another lab's checkpoint. Both share its files: nobody writes there.
 
         Raises:

@@ -124,7 +124,7 @@ def _start_clock(state: State) -> None:
     threading.Thread(target=watch, daemon=True).start()
 
 
-def _start_libvirtd(folder: Path) -> "subprocess.Popen[bytes]":
+def _start_libvirtd(folder: Path) -> subprocess.Popen[bytes]:
     """Start libvirtd on one processor.
 
     libvirt 9.0 compares the CPUID of the processor that it runs on with that in its cache of QEMU's
@@ -140,7 +140,7 @@ def _start_libvirtd(folder: Path) -> "subprocess.Popen[bytes]":
     )
 
 
-def _await_socket(libvirtd: "subprocess.Popen[bytes]") -> None:
+def _await_socket(libvirtd: subprocess.Popen[bytes]) -> None:
     deadline = time.monotonic() + START_DEADLINE_S
     while not SOCKET.exists():
         if libvirtd.poll() is not None or time.monotonic() > deadline:

@@ -321,7 +321,7 @@ class Lab:
         """See `Target.redact`. Each secret of the lab is replaced by its name."""
         return redact(text, self.state.keys)
 
-    def run_later(self, command: Sequence[str], *, after: timedelta) -> "subprocess.Popen[bytes]":
+    def run_later(self, command: Sequence[str], *, after: timedelta) -> subprocess.Popen[bytes]:
         """See `Target.run_later`. A shell in the capsule sleeps until then."""
         options = ("--lab", self.state.name, "--lab-dir", self.state.root)
         words = map(str, (sys.executable, "-m", "quorate.cli", *command, *options))

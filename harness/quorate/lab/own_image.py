@@ -17,6 +17,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import BinaryIO
 
+lazy from paramiko import SSHException
+lazy from paramiko.pkey import PKey, UnknownKeyType
+
 from quorate.command import run
 from quorate.errors import AS_ROOT, InputError, LabError, one_line
 from quorate.lab.images.disk import SEE_LOG
@@ -87,9 +90,6 @@ def check_files(state: State, plan: Plan) -> None:
 
 
 def _is_plain_key(file: str) -> bool:
-    from paramiko import SSHException  # slow to import
-    from paramiko.pkey import PKey, UnknownKeyType
-
     with suppress(OSError, ValueError, TypeError, SSHException, UnknownKeyType):
         return Path(file).stat().st_size < 2**16 and PKey.from_path(file).can_sign()
     return False

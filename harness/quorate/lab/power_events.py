@@ -23,7 +23,7 @@ CHANGES = (
 
 
 def subscribe(
-    connection: "libvirt.virConnect",
+    connection: libvirt.virConnect,
     notify: Callable[[str, str], None],
     booted: Callable[[str], None],
 ) -> list[int]:
@@ -34,18 +34,16 @@ def subscribe(
     """
     boot = libvirt.VIR_DOMAIN_EVENT_STARTED, libvirt.VIR_DOMAIN_EVENT_STARTED_BOOTED
 
-    def changed(
-        _: object, domain: "libvirt.virDomain", event: int, detail: int, *__: object
-    ) -> None:
+    def changed(_: object, domain: libvirt.virDomain, event: int, detail: int, *__: object) -> None:
         if (event, detail) == boot:
             booted(domain.name())
         notify(domain.name(), CHANGES[event] if event < len(CHANGES) else str(event))
 
-    def reset(_: object, domain: "libvirt.virDomain", *__: object) -> None:
+    def reset(_: object, domain: libvirt.virDomain, *__: object) -> None:
         notify(domain.name(), RESET)
         booted(domain.name())
 
-    def fired(_: object, domain: "libvirt.virDomain", *__: object) -> None:
+    def fired(_: object, domain: libvirt.virDomain, *__: object) -> None:
         notify(domain.name(), WATCHDOG)
 
     callbacks = {

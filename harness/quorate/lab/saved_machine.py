@@ -35,7 +35,7 @@ IGNORE_SHARED = "migrate_set_capability x-ignore-shared"
 """A command for QEMU's monitor. QEMU 7.2 has no option for this capability."""
 
 
-def save(connection: "libvirt.virConnect", name: str, memory: Path) -> None:
+def save(connection: libvirt.virConnect, name: str, memory: Path) -> None:
     """Save a suspended machine, and end it. `memory` is the file for its memory.
 
     Raises:
@@ -60,9 +60,7 @@ def files_of(memory: Path) -> tuple[Path, Path]:
     return memory, Path(_state(memory))
 
 
-def restore(
-    connection: "libvirt.virConnect", memory: Path, here: Callable[[str], str] = str
-) -> None:
+def restore(connection: libvirt.virConnect, memory: Path, here: Callable[[str], str] = str) -> None:
     """Make a saved machine again, suspended, with the disks that their paths name now.
 
     The definition in a save states the backing file of each disk, or its absence, and libvirt
@@ -108,11 +106,11 @@ def with_memory(domain_xml: str, memory: Path, *, shared: bool) -> str:
     return etree.tostring(tree, encoding="unicode")
 
 
-def _definition(connection: "libvirt.virConnect", state: str) -> str:
+def _definition(connection: libvirt.virConnect, state: str) -> str:
     return str(connection.saveImageGetXMLDesc(state, libvirt.VIR_DOMAIN_XML_SECURE))
 
 
-def _save(connection: "libvirt.virConnect", name: str, state: str, *, ignore: str) -> None:
+def _save(connection: libvirt.virConnect, name: str, state: str, *, ignore: str) -> None:
     domain = connection.lookupByName(name)
     hmp = libvirt_qemu.VIR_DOMAIN_QEMU_MONITOR_COMMAND_HMP
     if error := libvirt_qemu.qemuMonitorCommand(domain, f"{IGNORE_SHARED} {ignore}", hmp).strip():

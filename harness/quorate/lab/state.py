@@ -137,7 +137,7 @@ class State:
             yield
 
     @property
-    def others(self) -> "list[State]":
+    def others(self) -> list[State]:
         """The other labs of this folder."""
         return [State(self.root, name) for name in labs(self.root) if name != self.name]
 

@@ -4,7 +4,6 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Executor
 from contextlib import ExitStack, contextmanager, suppress
-from typing import TypeVar
 
 from quorate.errors import LabError
 
@@ -16,7 +15,6 @@ from quorate.plan.plan import Plan
 from quorate.target.shell import ShellError
 from quorate.target.target import Shell, Target
 
-T = TypeVar("T")
 Domains = Sequence["libvirt.virDomain"]
 SUSPEND_LIMIT_S, SUSPEND_PAUSE_S = 120.0, 0.02
 """Limit of all attempts, and the pause between two. A cluster that has just settled is busy with
@@ -58,7 +56,7 @@ def paused(domains: Domains) -> Iterator[None]:
         yield
 
 
-def bounded(act: Callable[[], T], threads: Executor) -> T:
+def bounded[T](act: Callable[[], T], threads: Executor) -> T:
     """Call `act` in a thread and return its result, within `ANSWER_LIMIT_S`.
 
     During a failover QEMU 7.2 was seen to hang forever in such a stop. `power_off` then ends the
@@ -93,7 +91,7 @@ def _suspend_asleep(domains: Domains) -> bool:
     return True
 
 
-def _suspend_one(domain: "libvirt.virDomain") -> bool:
+def _suspend_one(domain: libvirt.virDomain) -> bool:
     """Suspend a machine. Resume it and return False if it was awake in each of `TRIES`."""
     for _ in range(TRIES):
         domain.suspend()
@@ -104,7 +102,7 @@ def _suspend_one(domain: "libvirt.virDomain") -> bool:
     return False
 
 
-def _resume(domain: "libvirt.virDomain") -> None:
+def _resume(domain: libvirt.virDomain) -> None:
     """Resume a machine. Does nothing if it has lost its power."""
     with suppress(libvirt.libvirtError):
         domain.resume()
@@ -115,7 +113,7 @@ def is_emulated(definition: str) -> bool:
     return definition.startswith("<domain type='qemu'")
 
 
-def _asleep(domain: "libvirt.virDomain") -> bool:
+def _asleep(domain: libvirt.virDomain) -> bool:
     """Return whether an emulated machine's processors wait for an interrupt.
 
     A machine under KVM need not be asleep, so for it the result is True.

@@ -16,7 +16,7 @@ def users_plugin() -> object | None:
 def _plugin_in(home: Path) -> object | None:
     try:
         entry: object = json.loads((home / "plugins.json").read_text())["installed"][PLUGIN]
-    except (OSError, ValueError, LookupError, TypeError):
+    except OSError, ValueError, LookupError, TypeError:
         return None
     return entry
 

@@ -32,7 +32,7 @@ def by_name(reports: Path, name: str) -> Files | None:
     """Return stored files, if they can still be read."""
     try:
         return _FILES.validate_json((reports / FOLDER / name).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None
 
 

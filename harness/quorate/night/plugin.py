@@ -23,7 +23,7 @@ JUDGED = pytest.StashKey[int]()
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_collection_modifyitems(
     config: pytest.Config, items: list[pytest.Item]
-) -> Generator[None, None, None]:
+) -> Generator[None]:
     """A night that continues leaves out the tests that it has judged.
 
     It does so after a shard was cut. Nobody has put the tests of a shard in order, so those that

@@ -37,7 +37,7 @@ def load(target: Target) -> dict[str, NodeState] | None:
     """Read the stored state of every node. Return None if none fits this checkpoint and code."""
     try:
         stored = Beginning.model_validate_json((target.folder / FILE).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None
     fits = (stored.checkpoint, stored.reader) == (_identity(target), _reader())
     return stored.states if fits and stored.states.keys() == target.topology.nodes.keys() else None

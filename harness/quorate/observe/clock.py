@@ -101,7 +101,7 @@ class _Answer(NamedTuple):
     output: str
 
     @classmethod
-    def read(cls, line: str) -> "_Answer":
+    def read(cls, line: str) -> _Answer:
         """Parse an answer. Raises ValueError if it is not one."""
         boot, epoch, *output = line.split()
         return cls(boot, float(epoch), " ".join(output))

@@ -8,7 +8,6 @@ from datetime import timedelta
 from functools import partial
 from itertools import pairwise
 from operator import not_
-from typing import TypeVar
 
 from quorate.cluster.node_state import (
     QUERY,
@@ -41,7 +40,6 @@ from quorate.target.shell import ShellError, Unreachable
 from quorate.target.target import Capability, Target
 from quorate.waiting import Timeout, wait_for
 
-T = TypeVar("T")
 DEADLINE = timedelta(seconds=60)
 """Time-out of one query. It takes an emulated node 3 s, and took over 20 s on a busy machine."""
 PATIENCE, PAUSE = timedelta(seconds=20), timedelta(seconds=2)
@@ -214,7 +212,7 @@ def _one_sided(missed: set[tuple[int, str]]) -> OneSided | None:
     return OneSided(pages=len(known), first=known[0][0], unchanged_on=known[0][1])
 
 
-def _last_answer(sentence: str, ask: Callable[[], T], wanted: Callable[[T], bool]) -> T:
+def _last_answer[T](sentence: str, ask: Callable[[], T], wanted: Callable[[T], bool]) -> T:
     """Repeat `ask` until `wanted` accepts the answer, or for `PATIENCE`. Return the last answer."""
     answers: list[T] = []
 

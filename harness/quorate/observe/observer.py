@@ -3,7 +3,6 @@
 import threading
 from collections.abc import Callable
 from datetime import timedelta
-from typing import TypeVar
 
 from quorate.errors import Invalid, first_line
 from quorate.plan.elements import Node
@@ -11,8 +10,6 @@ from quorate.record.events import Failure, Watching
 from quorate.record.timeline import Timeline
 from quorate.target.target import Needs
 from quorate.waiting import wait_for
-
-T = TypeVar("T")
 
 
 class Observer:
@@ -64,7 +61,7 @@ def observer_thread(name: str, run: Callable[[], None], timeline: Timeline) -> t
     return threading.Thread(target=guarded, name=name, daemon=True)
 
 
-def wait_while_observed(
+def wait_while_observed[T](
     sentence: str,
     observe: Callable[[], T],
     met: Callable[[T], bool],

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from ipaddress import IPv4Address
-from typing import Annotated, Any, Literal, Self, TypeVar
+from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, PrivateAttr, Strict
 
@@ -182,11 +182,7 @@ class FenceDevice(StrictModel):
     """Longest random delay of a fencing (pcmk_delay_max)."""
 
 
-G = TypeVar("G", bound=Guest)
-V = TypeVar("V", bound=Volume)
-
-
-def attach(
+def attach[G: Guest, V: Volume](
     guests: dict[str, G], volumes: dict[str, V], kind: StorageKind, data_nodes: Sequence[Node]
 ) -> None:
     """Let each guest know its volume, each volume its storage, and both their nodes."""

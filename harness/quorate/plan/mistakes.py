@@ -117,7 +117,7 @@ def _places(raw: Raw, path: Path, value: object, least: int) -> list[str]:
     """
     same = (one for one, nested in _paths(raw) if nested == isinstance(value, Mapping))
     others = (one for one in same if one[-1] == path[-1] and one != path)
-    shared = {one: sum(takewhile(bool, map(eq, one, path))) for one in others}
+    shared = {one: sum(takewhile(bool, map(eq, one, path, strict=False))) for one in others}
     nearest = max([least, *shared.values()])
     found = [".".join(one) for one, length in shared.items() if length == nearest]
     return found if len(found) <= MOST_PLACES else []

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from typing import Literal
+from typing import Any, Literal
 from urllib.parse import SplitResult, urlsplit
 
 from pydantic import Field
@@ -37,13 +37,13 @@ class Probed(StrictModel):
     password_file: str = Field(default="", description="the path of a file with the password")
 
     @classmethod
-    def of(cls, vm: GuestPlan) -> "Probed":
+    def of(cls, vm: GuestPlan) -> Probed:
         """Return how clients reach the user's own VM."""
         return cls(probe=vm.probe, write=[*vm.write], password_file=vm.password_file)
 
     def guest(self, services: Iterable[str], like: Guest | None = None) -> ProbedGuest:
         """Return the guest whose clients use these services with this login."""
-        keys = dict(like or Guest(address=self.host)) | {"services": tuple(services)}
+        keys: dict[str, Any] = dict(like or Guest(address=self.host), services=tuple(services))
         guest = ProbedGuest(**keys, probe=self.probe, password_file=self.password_file)
         return guest.named(like.name) if like else guest
 

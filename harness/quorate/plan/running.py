@@ -2,14 +2,12 @@
 
 from collections.abc import Mapping
 from math import ceil
-from typing import TypeVar
 
 from quorate.plan.partial import Partial
 from quorate.plan.settings import Operations, Setting, Timings
 
 Stated = Mapping[str, tuple[Setting, ...]]
 """See `Topology.settings`."""
-P = TypeVar("P", bound=Partial)
 TIMINGS = "timings.kvm"
 """Where `Stated` has the timings."""
 OF_A_LAB = ("resync_scale", "load_threshold_percent", "boot_delay_s")
@@ -17,7 +15,7 @@ IN_FILES = ("drbd_ping_timeout_ds", "drbd_timeout_ds", "stonith_timeout_s", "pin
 """The other timings are Quorate's own."""
 
 
-def section(planned: P, name: str, stated: Stated, *, built: bool) -> P:
+def section[P: Partial](planned: P, name: str, stated: Stated, *, built: bool) -> P:
     """Return a section as the files have it. One key with several values has none.
 
     If the files were `built` from the section, it still holds where they are silent.

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import BaseModel, ConfigDict, ValidationError, field_validator
 from pydantic_core import PydanticCustomError
@@ -30,10 +30,7 @@ class StrictModel(BaseModel):
         return value
 
 
-M = TypeVar("M", bound=StrictModel)
-
-
-def read(file: Path, model: type[M]) -> M:
+def read[M: StrictModel](file: Path, model: type[M]) -> M:
     """Read a file into a model.
 
     Raises:
@@ -60,7 +57,7 @@ def content(file: Path, model: type[StrictModel]) -> dict[str, Any]:
     return value
 
 
-def checked(raw: Mapping[str, Any], model: type[M], *, source: str) -> M:
+def checked[M: StrictModel](raw: Mapping[str, Any], model: type[M], *, source: str) -> M:
     """Validate a mapping as a model. `source` begins the error message.
 
     Raises:

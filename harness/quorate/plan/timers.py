@@ -106,7 +106,7 @@ class Timers(StrictModel):
         """How long a guest may wait for the other starts."""
         return START_S * max(0, self.starts - 1)
 
-    def with_starts_of(self, changed: "Timers") -> "Timers":
+    def with_starts_of(self, changed: Timers) -> Timers:
         """Return the timers for the limits of a change: these, so that a bad one fails.
 
         Only a further VM gets its time to start.

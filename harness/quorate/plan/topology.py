@@ -142,7 +142,7 @@ class Topology(StrictModel):
         """Whether it has two nodes that go on without quorum, as was usual before `two_node`."""
         return self.quorum.policy == "ignore" and len(self.machines) == 2
 
-    def with_settings(self, read: "Topology") -> Self:
+    def with_settings(self, read: Topology) -> Self:
         """Return this cluster with the settings that were read from its files.
 
         Its parts and their roles stay as they were meant: a broken cluster is judged by them.

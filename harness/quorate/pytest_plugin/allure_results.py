@@ -22,7 +22,7 @@ LONG_MS = 1000
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
     """Wait for the result of a test. One that uses the cluster has a folder."""
     if RUN in item.config.stash and item.config.option.allure_report_dir:
         is_recorded = RECORDED & {*getattr(item, "fixturenames", ())}

@@ -118,7 +118,7 @@ def pytest_runtest_makereport(
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_unconfigure(config: pytest.Config) -> Generator[None, None, None]:
+def pytest_unconfigure(config: pytest.Config) -> Generator[None]:
     """Give the page, and then the last lines, the state of the cluster and what was left out."""
     if (guard := config.stash.get(GUARD, None)) is None:
         return (yield)

@@ -39,7 +39,7 @@ def _key(item: pytest.Item, guest: str) -> Key:
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
     """Set up no fixture for a test that has its result."""
     guest, results = guest_of(item), item.config.stash.get(RESULTS, {})
     if guest and isinstance(item, pytest.Function) and _key(item, guest.name) in results:

@@ -43,7 +43,7 @@ class Storing(logging.FileHandler):
     report_container = report_attached_data = report_attached_file = report_result
 
     @pytest.hookimpl(wrapper=True, trylast=True)
-    def pytest_sessionfinish(self, session: pytest.Session) -> Generator[None, None, None]:
+    def pytest_sessionfinish(self, session: pytest.Session) -> Generator[None]:
         """Let pytest write junit.xml to memory, and store it whole or not at all."""
         if (junit := session.config.stash.get(xml_key, None)) is None:
             yield

@@ -36,7 +36,7 @@ class Stretch(NamedTuple):
         """Return whether the moment is in the period."""
         return self.from_s <= moment_s <= self.until_s
 
-    def covered_s(self, others: Iterable["Stretch"]) -> float:
+    def covered_s(self, others: Iterable[Stretch]) -> float:
         """Return how much of the period the others cover. Each second counts once."""
         covered_s, since_s = 0.0, self.from_s
         for from_s, until_s in sorted(others):

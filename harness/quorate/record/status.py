@@ -95,7 +95,7 @@ class Fencing:
     status: str
     completed: str
 
-    def is_merged_with(self, other: "Fencing") -> bool:
+    def is_merged_with(self, other: Fencing) -> bool:
         """Return whether both are one fencing, for which two programs have asked."""
         try:
             own, others = (datetime.fromisoformat(f.completed[:19]) for f in (self, other))

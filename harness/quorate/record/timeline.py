@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from functools import cached_property, wraps
 from operator import attrgetter
 from pathlib import Path
-from typing import Any, BinaryIO, Concatenate, ParamSpec, TypeVar, cast
+from typing import Any, BinaryIO, Concatenate, cast
 
 from pydantic import ValidationError
 
@@ -35,9 +35,6 @@ OVER = ("lifted", "ended")
 KERNEL_JITTER_S = 0.5
 """How much earlier than the line above it a line of the kernel may be dated. Its time is calculated
 from three rounded stamps, of two clocks."""
-E = TypeVar("E", bound=Event)
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 class Damaged(Invalid):
@@ -62,11 +59,11 @@ class Record:
         for event in self.events:
             self._by_type.setdefault(type(event), []).append(event)
 
-    def of(self, kind: type[E]) -> Sequence[E]:
+    def of[E: Event](self, kind: type[E]) -> Sequence[E]:
         """Return all events of one type, in order of time."""
         return cast(Sequence[E], self._by_type.get(kind, []))
 
-    def without(self, kind: type[Event]) -> "Record":
+    def without(self, kind: type[Event]) -> Record:
         """Return the record without the events of one type."""
         rest = Record(())  # the events are sorted and indexed already
         rest.events = [event for event in self.events if type(event) is not kind]
@@ -152,7 +149,9 @@ def _as_written(events: Iterable[Event]) -> Iterator[Event]:
         yield event
 
 
-def once(measure: Callable[Concatenate[Record, P], T]) -> Callable[Concatenate[Record, P], T]:
+def once[**P, T](
+    measure: Callable[Concatenate[Record, P], T],
+) -> Callable[Concatenate[Record, P], T]:
     """Let a function calculate its result only once for a record and the same arguments.
 
     Example:
@@ -185,7 +184,7 @@ class Timeline:
         self._path = file
         self._file: BinaryIO | None = file.open("wb") if file else None
 
-    def note(self, event: E) -> E:
+    def note[E: Event](self, event: E) -> E:
         """Add an event and return it. Thread-safe."""
         line = line_of(event)
         with self._lock:
@@ -220,7 +219,7 @@ class Timeline:
             with self._lock:
                 self._hearers.remove(hear)
 
-    def of(self, kind: type[E]) -> list[E]:
+    def of[E: Event](self, kind: type[E]) -> list[E]:
         """Return all events of one type so far, in order of time. The others cost nothing."""
         with self._lock:
             kinds = [known for known in self._by_type if kind in known.__mro__]

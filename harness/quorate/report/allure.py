@@ -54,7 +54,7 @@ def enrich(result: model2.TestResult, folder: Path, epoch_ms: EpochMs, attach: A
     """Add what the folder of an observed test has. `epoch_ms` converts a time of its record."""
     try:
         judged, record = read_verdict(folder), read(folder / TIMELINE)
-    except (NoVerdict, Damaged):
+    except NoVerdict, Damaged:
         result.attachments += _logs(folder, attach)
         return
     entry = Entry(0, Result("", record.opened.test, folder, judged, None))

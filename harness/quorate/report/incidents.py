@@ -18,6 +18,7 @@ from quorate.report.accounts import amount, cut, gaps
 from quorate.report.bars import Bar, Lanes
 from quorate.site.read.source import Place
 from quorate.text import counted, named
+lazy from quorate.report.rendering import write_html
 
 MOST_STEPS, LONGEST_QUOTE = 12, 400
 """On the terminal. The other forms have all."""
@@ -212,8 +213,6 @@ def write_incidents(found: Explanation, page: Path) -> None:
     Raises:
         LabError: it cannot be written.
     """
-    from quorate.report.rendering import write_html  # the text comes sooner without Jinja
-
     of_all = (title, covered, amount, gaps, unseen, relative, grouped)
     of_one = (when, repeats, effect, cause, fate, action, clock, moment, lanes, untold)
     write_html("incidents", page, (*of_all, *of_one), {"found": found})

@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from markupsafe import Markup
+lazy from markdown_it import MarkdownIt
 
 FILE = Path(__file__).with_name("findings.md")
 """In a checkout, it is a link to docs/findings.md."""
@@ -25,8 +26,6 @@ class Section(NamedTuple):
     @property
     def html(self) -> Markup:
         """Its text."""
-        from markdown_it import MarkdownIt  # only a page needs it
-
         markdown = MarkdownIt("commonmark", {"html": False}).enable("table")
         return Markup(markdown.render(self.text).replace("<th></th>", "<td></td>"))
 

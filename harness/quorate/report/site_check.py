@@ -5,6 +5,7 @@ import textwrap
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from pathlib import Path
+lazy from importlib.metadata import version
 
 from quorate.report import site_words as words
 from quorate.report.manual import FILE, Section, sections
@@ -12,6 +13,7 @@ from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.site.rules.rule import Rule
+lazy from quorate.report.rendering import write_html
 
 PLACES = 6
 """Places of a finding on the terminal. The other forms have all."""
@@ -109,10 +111,6 @@ def write_check(sites: Sequence[Checked], page: Path, difference: Difference | N
     Raises:
         LabError: it cannot be written.
     """
-    from importlib.metadata import version  # a check without a page starts sooner without these
-
-    from quorate.report.rendering import write_html
-
     rules = (finding.rule for one in sites for finding in one.of(*SEVERITIES))
     now = datetime.now().astimezone().isoformat(sep=" ", timespec="minutes")
     values = {

@@ -14,6 +14,7 @@ from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.paths import project_at
 from quorate.risks.risk import Risk, never_accepted
+lazy from quorate.plan import plain_yaml
 
 NAME = "accepted-risks.yml"
 COPY = "cluster-risks.yml"
@@ -57,8 +58,6 @@ def parse_risks(text: str, name: str) -> list[Risk]:
     Raises:
         InputError: the text has a mistake.
     """
-    from quorate.plan import plain_yaml  # a check without this file starts sooner without YAML
-
     try:
         entries = plain_yaml.parse(text)
     except plain_yaml.NotPlain as error:
@@ -102,8 +101,6 @@ def copy_risks(risks: Iterable[Risk], twin: Path) -> None:
 
 
 def _text_of(file: Path) -> str:
-    from quorate.plan import plain_yaml
-
     try:
         return plain_yaml.read_text(file)
     except plain_yaml.NotPlain as error:
@@ -117,8 +114,6 @@ def _entry(risk: Risk, indent: str) -> str:
 
 
 def _as_yaml(value: object) -> str:
-    from quorate.plan import plain_yaml
-
     if not isinstance(value, str):
         return str(value)
     is_plain = re.fullmatch(r"[^\W\d_][\w ,.@-]*", value) and plain_yaml.parse(value) == value

@@ -8,7 +8,7 @@ import shutil
 from collections.abc import Iterator
 from datetime import date, datetime, timedelta
 from pathlib import Path
-from typing import NamedTuple, Self, TypeVar
+from typing import NamedTuple, Self
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
@@ -23,7 +23,6 @@ ACCEPTED = "accepted.json"
 LONGEST = timedelta(hours=20)
 """An interrupted night continues within this time. The next evening begins a new one."""
 WEEK = timedelta(days=6, hours=12)
-Model = TypeVar("Model", bound=BaseModel)
 
 
 def _now() -> datetime:
@@ -196,8 +195,8 @@ def _with_file(reports: Path, name: str) -> list[Path]:
     return sorted(file.parent for file in reports.glob(f"*/{name}") if not file.parent.is_symlink())
 
 
-def _read(model: type[Model], file: Path) -> Model | None:
+def _read[Model: BaseModel](model: type[Model], file: Path) -> Model | None:
     try:
         return model.model_validate_json(file.read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None

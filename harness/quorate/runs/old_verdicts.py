@@ -104,7 +104,7 @@ def read_judgement(content: bytes) -> Judgement:
     """
     try:
         keys = from_json(content)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         keys = None
     if isinstance(keys, dict) and "doubts" in keys:
         keys.pop("unfit", None)  # it only repeats them

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from itertools import count
 from pathlib import Path
+from stat import S_ISDIR
 from typing import Any
 
 import psutil
@@ -65,9 +66,12 @@ def check_run(run: Path) -> None:
     Raises:
         InputError: there is none. The message says where it was looked for, and names the runs.
     """
-    if run.is_dir():
-        return
-    problem = "is no folder" if run.exists() else "there is no such folder"
+    try:  # `is_dir` would hide each other error, such as a lack of rights
+        if S_ISDIR(run.stat().st_mode):
+            return
+        problem = "is no folder"
+    except FileNotFoundError, NotADirectoryError:
+        problem = "there is no such folder"
     where = "" if run.is_absolute() else f" in {Path.cwd()}"
     raise InputError(f"{run}: {problem}{where}; {advice(run)}")
 
@@ -87,7 +91,7 @@ def read_values(file: Path) -> dict[str, Any]:
     """
     try:
         found = json.loads(file.read_bytes()) if file.exists() else {}
-    except (OSError, ValueError, RecursionError):
+    except OSError, ValueError, RecursionError:
         found = None
     if not isinstance(found, dict):
         raise InputError(f"{file}: damaged; delete it to see the verdicts")

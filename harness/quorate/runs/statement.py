@@ -68,5 +68,5 @@ def read_statement(test: Path) -> Statement | None:
     """Return the stored statement of a test, if it has one that can be read."""
     try:
         return Statement.model_validate_json((test / FILE).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None

@@ -7,7 +7,6 @@ were to run, and those that were left out.
 import re
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
-from typing import TypeVar
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
@@ -15,7 +14,6 @@ from quorate.files import write_text
 
 FILE = "test.json"
 SELECTION = "selection.json"
-Value = TypeVar("Value")
 
 
 class About(BaseModel):
@@ -44,7 +42,7 @@ def read(folder: Path) -> About:
     """Read the file. Without it, as in a run of an earlier release, the folder names the test."""
     try:
         return About.model_validate_json((folder / FILE).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return About(id=folder.name)
 
 
@@ -90,7 +88,7 @@ def read_selection(run: Path) -> Selection | None:
     """Read the file. Return None for a run of an earlier release."""
     try:
         return Selection.model_validate_json((run / SELECTION).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None
 
 
@@ -102,7 +100,9 @@ def missing_shards(runs: Iterable[Path]) -> list[str]:
     return [f"shard {shard}" for shard in shards if shard not in given]
 
 
-def by_current_ids(results: Mapping[str, Value], current: Collection[str]) -> dict[str, Value]:
+def by_current_ids[Value](
+    results: Mapping[str, Value], current: Collection[str]
+) -> dict[str, Value]:
     """Return the results of an earlier run under the ids that their tests have in a later one.
 
     Outside a checkout, 0.3.0 named a shipped test by its installed path, or by the end of it.

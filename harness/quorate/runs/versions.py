@@ -50,7 +50,7 @@ def read_versions(run: Path) -> Versions | None:
     """Read the file. Return None for a run of an earlier release, or of an existing cluster."""
     try:
         return Versions.model_validate_json((run / FILE).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None
 
 

@@ -4,7 +4,6 @@ import inspect
 import re
 from datetime import timedelta
 from pkgutil import resolve_name
-from typing import TypeVar
 
 from quorate.errors import InputError
 from quorate.plan.consistency import PACKAGE
@@ -33,11 +32,10 @@ PACKAGED = {
 }
 """Each is imported only when a plan names it, since its client library takes time to load."""
 Writer = Store | ServiceClient
-S = TypeVar("S", bound=type[GuestService])
 _added: dict[str, type[GuestService]] = {}
 
 
-def add_service(service: S) -> S:
+def add_service[S: type[GuestService]](service: S) -> S:
     """Let plans name a service of your own. It replaces a packaged one of the same kind.
 
     Example:

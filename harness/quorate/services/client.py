@@ -5,7 +5,7 @@ from collections.abc import Callable
 from concurrent.futures import Future, wait
 from contextlib import suppress
 from datetime import timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from quorate import lab_time
 from quorate.plan.elements import Guest
@@ -13,7 +13,6 @@ from quorate.services.connection import RefusedError, address_of, raise_if_ours,
 from quorate.services.database import Database
 from quorate.services.guest_service import GuestService
 
-T = TypeVar("T")
 READING = timedelta(seconds=60)
 """Timeout of what is done only once in a test, such as the download of all entries."""
 
@@ -68,7 +67,7 @@ class ServiceClient:
 
         _in_background(disconnect)  # to say goodbye to a lost server may hang, too
 
-    def _ask(self, act: Callable[[GuestService], T], timeout: timedelta) -> T:
+    def _ask[T](self, act: Callable[[GuestService], T], timeout: timedelta) -> T:
         deadline_s = lab_time.now_s() + timeout.total_seconds()
         client = self._idle_client(deadline_s)
         self._request = request = _in_background(lambda: act(client))
@@ -103,7 +102,7 @@ def _ends_by(request: Future[Any], deadline_s: float) -> bool:
     return lab_time.wait(lambda s: wait([request], s).done, deadline_s - lab_time.now_s())
 
 
-def _in_background(act: Callable[[], T]) -> Future[T]:
+def _in_background[T](act: Callable[[], T]) -> Future[T]:
     """Call a function in a thread. Unlike an executor's, it cannot keep Python from ending."""
     result: Future[T] = Future()
 

@@ -101,7 +101,7 @@ def password_from(file: str) -> str:
         text = _text_of(Path(file)) if file else os.environb.get(VARIABLE.encode(), b"").decode()
     except UnicodeError:
         raise InputError(f"{where}: it is not UTF-8; save the password in that encoding") from None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise InputError(f"{where}: there is no such file to read; correct the path") from None
     password = text.rstrip("\r\n")
     if (file and not password) or len(password) > LONGEST or {*"\0\r\n"} & {*password}:

@@ -45,7 +45,7 @@ class Probes(Readable):
         self._reads: dict[ServiceClient, asyncio.Task[str]] = {}
 
     @classmethod
-    def of(cls, vm: GuestPlan) -> "Probes":
+    def of(cls, vm: GuestPlan) -> Probes:
         """Return that of the user's own VM. Its certificate has a name, and a lab has no DNS."""
         mysql_probe.login_at(str(vm.address)).wants_tls = False
         return cls({vm.name: Probed.of(vm)}, verifies=False)

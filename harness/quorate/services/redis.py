@@ -3,6 +3,10 @@
 import re
 from datetime import timedelta
 
+lazy import redis
+lazy from redis.backoff import NoBackoff
+lazy from redis.retry import Retry
+
 from quorate import lab_time
 from quorate.services.connection import RefusedError, raise_if_ours
 from quorate.services.service import Store
@@ -29,10 +33,6 @@ class Redis(Store):
 
     def read_all(self) -> list[str]:
         """Return the list."""
-        import redis  # most commands read no list, and start sooner without it
-        from redis.backoff import NoBackoff
-        from redis.retry import Retry
-
         patience_s = lab_time.machine_s(READING)
         client: redis.Redis = redis.Redis(
             host=self._address,

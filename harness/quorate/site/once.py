@@ -2,16 +2,13 @@
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from quorate.site import tools
 from quorate.site.site import Site
 
-T = TypeVar("T")
 
-
-def once(ask: Callable[[Site], T]) -> Callable[[Site], T]:
+def once[T](ask: Callable[[Site], T]) -> Callable[[Site], T]:
     """Remember a function's result for each site. A program that failed is not run again."""
     answers = WeakKeyDictionary[Site, T]()
     failures = WeakKeyDictionary[Site, str]()

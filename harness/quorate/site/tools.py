@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
@@ -54,10 +53,7 @@ _PARSED: dict[str, str] = {}
 def _parsed_by_crmsh(statements: Sequence[str]) -> list[str]:
     python = Path(find("crm")).read_text(errors="replace").partition("\n")[0].lstrip("#!").split()
     parser = Path(__file__).parent / "read" / "crmsh_parser.py"
-    # crmsh 4 imports distutils. With the one of setuptools, it takes twice as long to start.
-    given = json.dumps(statements).encode()
-    distutils = "stdlib" if sys.version_info < (3, 12) else "local"
-    done, _ = _run((*python, "-I", str(parser)), given, SETUPTOOLS_USE_DISTUTILS=distutils)
+    done, _ = _run((*python, "-I", str(parser)), json.dumps(statements).encode())
     return [*json.loads(_output("crmsh", done).splitlines()[-1])]
 
 
@@ -94,7 +90,7 @@ def drbd_complaints(text: str, host: str) -> Iterator[list[tuple[int, str]]]:
 @lru_cache(128)  # a gate asks about each version for its check, and again for its twin
 def _run(
     command: tuple[str, ...], given: bytes, **variables: str
-) -> tuple["subprocess.CompletedProcess[bytes]", bytes]:
+) -> tuple[subprocess.CompletedProcess[bytes], bytes]:
     with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
         Path(folder, "input").write_bytes(given)
         Path(folder, "output").touch()
@@ -115,7 +111,7 @@ def _run(
         return done, Path(folder, "output").read_bytes()
 
 
-def _output(name: str, done: "subprocess.CompletedProcess[bytes]") -> bytes:
+def _output(name: str, done: subprocess.CompletedProcess[bytes]) -> bytes:
     if done.returncode:
         said = re.findall(rb"<error>([^<]*)", done.stdout) or done.stderr.splitlines() or [b"?"]
         raise Failed(f"{name} failed: {said[-1].decode(errors='replace').strip()}")

@@ -136,7 +136,7 @@ def _existing(folder: Path, name: str) -> Path | None:
     try:
         file = folder / Path(name).expanduser()
         return file.absolute() if file.is_file() else None
-    except (OSError, RuntimeError):  # the name is too long; `~` names an unknown user
+    except OSError, RuntimeError:  # the name is too long; `~` names an unknown user
         return None
 
 

@@ -11,7 +11,6 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, suppre
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
-from typing import TypeVar
 
 from fabric import Config, Connection
 from fabric.runners import Remote
@@ -26,7 +25,6 @@ CONNECT_DEADLINE = timedelta(seconds=15)
 KEEPALIVE = timedelta(seconds=5)
 NO_EXIT_CODE = -1
 """paramiko's exit code for a connection that broke before the command ended."""
-T = TypeVar("T")
 # paramiko's thread logs a traceback for each node that boots or loses power. `Unreachable` reports
 # that already.
 logging.getLogger("paramiko.transport").setLevel(logging.CRITICAL)
@@ -98,7 +96,7 @@ class BaseShell(ABC):
             raise ShellError(f"{node}: `{shortened(command)}` ended with {done.code}: {output[-1]}")
         return done.stdout
 
-    def each(self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
+    def each[T](self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
         """Call `act` for several nodes in parallel, and return the results by node.
 
         The first exception of any call is raised. The threads are new each time: a thread stays in

@@ -9,7 +9,7 @@ from contextlib import AbstractContextManager
 from datetime import timedelta
 from enum import StrEnum
 from pathlib import Path
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from quorate.errors import Unsupported as Unsupported
 from quorate.plan.elements import Guest, Node
@@ -18,8 +18,6 @@ from quorate.plan.settings import Timings
 from quorate.plan.topology import Topology
 from quorate.record.status import Fencing
 from quorate.target.shell import DEFAULT_DEADLINE, Result
-
-T = TypeVar("T")
 
 
 class Capability(StrEnum):
@@ -52,7 +50,7 @@ class Shell(Protocol):
     def put(self, node: Node, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
         """See `SshShell.put`."""
 
-    def each(self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
+    def each[T](self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
         """See `SshShell.each`."""
 
     def forget(self, node: Node) -> None:

@@ -162,7 +162,7 @@ class UserSsh(BaseShell):
                 session.send(FRAME.format(command=shlex.quote(f"exec 2> /dev/null\n{command}")))
                 session.skip_greeting(CONNECT_DEADLINE)
                 yield session
-            except (TimeoutError, EOFError):
+            except TimeoutError, EOFError:
                 raise Unreachable(f"{node}: `{shortened(command)}` does not answer") from None
 
     @contextmanager
@@ -217,7 +217,7 @@ class UserSsh(BaseShell):
             master.skip_greeting(2 * CONNECT_DEADLINE)
             if master.line(CONNECT_DEADLINE) != "0":
                 self._without_root.add(node)
-        except (TimeoutError, EOFError):
+        except TimeoutError, EOFError:
             said = master.close()
             advice = (text for sign, text in ADVICE.items() if sign in said)
             why = next(advice, f"does not answer ({_last_line(said)})")

@@ -12,5 +12,5 @@ mount -t tmpfs tmpfs "$root/run"
 cd "$root"
 pivot_root . mnt
 /usr/bin/python3 -ISBc 'import ctypes; assert not ctypes.CDLL(None).umount2(b"/mnt", 2)' # it has no umount
-exec chroot "$user" / env -i PATH=/usr/local/bin:/usr/bin:/usr/sbin:/bin:/sbin HOME=$home \
+exec chroot "$user" / env -i PATH=/usr/local/bin:/usr/bin:/usr/sbin:/bin:/sbin:/opt/python/bin HOME=$home \
     LANG=en_US.UTF-8 $(env | grep -iE '^((https?|no)_proxy|QUORATE_MIRROR|PIP_INDEX_URL)=') "$@"

@@ -47,7 +47,7 @@ def root(tmp_path_factory):
     folder = tmp_path_factory.mktemp("foreign") / "root"
     foreign.build(folder)
     foreign.copy_project(folder / foreign.PROJECT)
-    python = ("--prefix", folder / "opt/python", "--relocate-prefix=/opt/python", "python=3.12")
+    python = ("--prefix", folder / "opt/python", "--relocate-prefix=/opt/python", "python=3.15")
     subprocess.run(["micromamba", "create", "-qy", "-c", "conda-forge", *python], check=True)
     wheel = ("wheel", "-q", "--no-deps", "--no-build-isolation", "-w", folder / "srv")
     subprocess.run([sys.executable, "-m", "pip", *wheel, CHECKOUT / "light"], check=True)
@@ -84,7 +84,7 @@ def test_the_root_has_nothing_of_debian(run):
 
 
 def test_a_user_checks_and_explains_from_a_wheel(run):
-    """Given a user with Python 3.12 and the wheel, then both answer, and say what they lack."""
+    """Given a user with Python 3.15 and the wheel, then both answer, and say what they lack."""
     run(f"{TRUSTING}; {NEWER} -m venv ~/light; ~/light/bin/pip install /srv/*.whl", as_user=True)
     said = run("~/light/bin/quorate check examples/cluster-with-mistakes", Exit.LAB, as_user=True)
     assert "[replication-asynchronous]" in said
@@ -99,14 +99,25 @@ def test_a_user_checks_and_explains_from_a_wheel(run):
 def test_a_user_checks_from_a_checkout_with_a_python_that_lacks_pip(run, root):
     """Given a user's checkout, when he types `make check`, then it installs all that it needs."""
     check = f"{TRUSTING}; cp -r . ~/own; cd ~/own; make check FILES=examples/cluster-with-mistakes"
-    assert "needs Python 3.11 or newer" in run(check, 2, as_user=True)
+    assert "needs Python 3.15 or newer" in run(f"PATH=/usr/bin:/bin; {check}", 2, as_user=True)
     shutil.rmtree(root / "home/ada/own")
-    ensurepip = next(root.glob("opt/python/lib/python3.12/ensurepip"))
+    ensurepip = next(root.glob("opt/python/lib/python3.15/ensurepip"))
     hidden = ensurepip.rename(ensurepip.with_name("hidden"))
-    said = run(f"{check} PYTHON={NEWER}", 2, as_user=True)
+    said = run(f"PATH=/usr/bin:/bin; {check} PYTHON={NEWER}", 2, as_user=True)
     hidden.rename(ensurepip)
     assert "[replication-asynchronous]" in said
     assert "type the same with sudo" in run("cd ~/own; make failover", 2, as_user=True)
+
+
+def test_the_python_of_a_system_is_refused_before_the_build(run, root):
+    """Given a Python in /usr/local, which the tree hides, then one line says how to get another."""
+    shutil.copytree(
+        root / "opt/python", root / "usr/local.new", symlinks=True, copy_function=os.link
+    )
+    swap = "mv /usr/local /usr/local.old; mv /usr/local.new /usr/local"
+    said = run(f"{swap}; trap 'rm -r /usr/local; mv /usr/local.old /usr/local' EXIT; make ready", 2)
+    assert "cannot run the system's own Python; get a Python with `uv python install" in said
+    assert not [*(root / foreign.PROJECT).glob(".lab/debian.*/*")]
 
 
 def test_a_bad_signature_is_refused(run, root):

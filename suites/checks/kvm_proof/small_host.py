@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import sys
 import sysconfig
 import tempfile
 from collections.abc import Sequence
@@ -22,11 +23,10 @@ from suites.checks.kvm_proof import emulator, hypervisor
 
 PACKAGES = (
     *("apparmor", "dnsmasq-base", "gcc", "iptables", "libc6-dev", "libvirt-daemon-system"),
-    *("python3-libvirt", "qemu-system-x86", CLOUD_KERNEL),
-    "python3-async-timeout",  # redis needs it with Debian 12's Python; a later one's .venv lacks it
+    *("qemu-system-x86", CLOUD_KERNEL),
 )
-UNUSED = shutil.ignore_patterns("libvirt*", "matplotlib*", "mypy", "pip")
-"""Libraries that stay out: large ones, and the binding that must fit the host's own libvirt."""
+UNUSED = shutil.ignore_patterns("mypy", "pip", "site-packages")
+"""Large libraries that stay out."""
 SCRIPT = Path(__file__).with_suffix(".sh")
 
 
@@ -49,7 +49,7 @@ def prove(state: State, target: Path, checks: Sequence[str]) -> int:
 
 
 def _image(state: State) -> Image:
-    release, recipe = hypervisor.release_for_python(), RECIPES / "node"
+    release, recipe = hypervisor.own_release(), RECIPES / "node"
 
     def assemble(work: Path) -> None:
         node.assemble(debian.unpack(release, recipe, work, more=PACKAGES), work)
@@ -59,9 +59,10 @@ def _image(state: State) -> Image:
 
 
 def _fill(scratch: Path, image: Image) -> None:
-    """Make a disk with this checkout, its libraries, and the nodes' image for its machines."""
+    """Make a disk with this checkout, its Python and libraries, and the nodes' image."""
     tree = scratch / "tree"
     copy_checkout(("harness", "fixtures", "suites"), tree)
+    shutil.copytree(sys.base_prefix, tree / "python", symlinks=True, ignore=UNUSED)
     shutil.copytree(sysconfig.get_path("purelib"), tree / "libraries", ignore=UNUSED)
     shutil.copytree(image.folder, tree / "image", copy_function=os.link)
     hypervisor.fill(scratch / "work.raw", tree)

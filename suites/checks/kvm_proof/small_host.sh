@@ -21,6 +21,6 @@
 
     cd /srv
     HOME=/root TERM=dumb PYTHONPATH=/srv/harness:/srv/libraries \
-        timeout 3600 python3 -u -m suites.checks.kvm_proof.in_small_host "$@"
+        timeout 3600 python/bin/python3 -u -m suites.checks.kvm_proof.in_small_host "$@"
 )
 echo "kvm-proof: exit status $?"

@@ -7,6 +7,12 @@ from quorate.cli.main import main
 from quorate.errors import Exit
 
 
+def replace_lab(monkeypatch, fake):
+    """Replace `Lab`, first in the commands: their lazy import keeps what it first finds."""
+    for module in ("cli.fault_commands", "cli.lab_commands", "cli.status_command", "lab.lab"):
+        monkeypatch.setattr(f"quorate.{module}.Lab", fake)
+
+
 class Command:
     """A call of `quorate`: its exit status and its output."""
 

@@ -17,7 +17,7 @@ from quorate.plan.load import load
 from quorate.progress import reporter
 from rich.console import Console
 
-from suites.checks.selftest.command_line import Command
+from suites.checks.selftest.command_line import Command, replace_lab
 from suites.checks.selftest.fake_lab import FakeHypervisor, FakeLab
 from suites.checks.selftest.fakes import FakeClock, FakeShell, FakeTarget
 from suites.checks.selftest.remembered import remembered
@@ -151,7 +151,7 @@ def no_lab(monkeypatch):
     def refuse(*_, **__):
         raise AssertionError("a self-test uses a real lab")
 
-    monkeypatch.setattr("quorate.lab.lab.Lab", refuse)
+    replace_lab(monkeypatch, refuse)
 
 
 @pytest.fixture(autouse=True)

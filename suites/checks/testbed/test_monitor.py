@@ -6,15 +6,14 @@ import re
 import shlex
 import subprocess
 import sys
+import sysconfig
 from contextlib import ExitStack
 from datetime import timedelta
-from importlib.metadata import version
-from pathlib import Path
 
 import psutil
 import pytest
-import quorate
 from quorate.command import run
+from quorate.paths import CHECKOUT
 from quorate.waiting import wait_for
 
 from suites.checks.testbed import clusters
@@ -24,7 +23,6 @@ from suites.checks.testbed.rack import BMC_PASSWORD
 pytestmark = pytest.mark.slow
 HOSTS = ("pcmk-1", "pcmk-2", "pcmk-3")
 ON_ALL = 'for node in pcmk-1 pcmk-2 pcmk-3; do ssh $node "{}"; done'
-LIBRARIES = ("typer", "jinja2", "markdown-it-py")
 NO_INDEX = "pip needs its index of packages"
 PATIENCE = timedelta(minutes=10)
 SCRAPES = """
@@ -184,17 +182,18 @@ def test_a_node_that_does_not_answer_is_critical(bed):
 
 
 def test_the_timer_runs_on_a_node_itself(bed):
-    """The node's own Python gets Quorate, and the libraries that its packages do not have."""
-    python = bed.rack.sh("ssh pcmk-2 python3 -V").split()[1]
-    libraries, package = bed.folder / "libraries", Path(quorate.__file__).parent
-    install = [sys.executable, "-m", "pip", "install", "--only-binary=:all:", "--no-compile"]
-    wanted = (f"{name}=={version(name)}" for name in LIBRARIES)
-    run([*install, f"--python-version={python}", f"--target={libraries}", *wanted], hint=NO_INDEX)
-    tar = shlex.join(("-C", str(package.parent), package.name, "-C", str(libraries), "."))
+    """The node gets this Python, and the light installation in it."""
+    libraries = bed.folder / "libraries"
+    install = [sys.executable, "-m", "pip", "install", "--no-compile", f"--target={libraries}"]
+    run([*install, CHECKOUT / "light"], hint=NO_INDEX)
+    site = sysconfig.get_path("purelib", vars={"base": "/opt/python"})
     metrics = bed.rack.sh(
-        f"""tar c --exclude=__pycache__ {tar} |
-    ssh pcmk-2 tar --no-overwrite-dir -xC /usr/lib/python3/dist-packages
-ssh pcmk-2 'set -e; python3 -m quorate.cli monitor --setup=/root/made --timeout=300 \\
+        f"""ssh pcmk-2 mkdir -p {site}
+tar c --exclude=__pycache__ --exclude=site-packages -C {shlex.quote(sys.base_prefix)} . |
+    ssh pcmk-2 tar -xC /opt/python
+tar c -C {shlex.quote(str(libraries))} . | ssh pcmk-2 tar -xC {site}
+ssh pcmk-2 'set -e
+    /opt/python/bin/python3 -m quorate.cli monitor --setup=/root/made --timeout=300 \\
         --textfile=/root/quorate.prom | tee /dev/stderr | grep "^  " >/root/typed
     sh -e /root/typed
     timeout 600 sh -c "until [ -e /root/quorate.prom ]; do sleep 2; done"

@@ -1,7 +1,5 @@
 """Debian's archive: its signed list of packages, and their files, each verified by its hash."""
 
-from __future__ import annotations
-
 import hashlib
 import http.client
 import lzma

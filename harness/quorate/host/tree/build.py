@@ -4,8 +4,6 @@ All happens in a folder beside the tree, which gets its name last. So an interru
 no tree, and the next one takes over its downloads.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import platform

@@ -1,14 +1,15 @@
 """What the Makefile and an installed `quorate` ask of the tree."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from .common import FOLDER, HERE, MARK, TreeError, alone, inside, say
+from .common import FOLDER, HERE, MARK, OWN_PYTHON, TreeError, alone, inside, say
+lazy from . import door
+lazy from .build import build
+lazy from .entry import run_in, sealed
 
 LAB_FAILED, INTERRUPTED = 11, 130
 
@@ -22,8 +23,6 @@ def main(words: Sequence[str]) -> int:
     """
     try:
         if words[0] == "run":
-            from .entry import run_in
-
             run_in(Path(words[1]), Path(words[2]), words[3:])
         for ending in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(ending, signal.default_int_handler)
@@ -37,8 +36,6 @@ def main(words: Sequence[str]) -> int:
 
 
 def _change(command: str, venv: Path, lists: Sequence[str]) -> int:
-    from . import door
-
     labs = Path(os.environ.get("QUORATE_LAB_DIR") or venv.with_name(".lab")).resolve()
     known = door.tree_of(venv)
     tree = known if known and inside(known, MARK).exists() else labs / FOLDER
@@ -56,13 +53,11 @@ def install(tree: Path, lists: Sequence[Path]) -> None:
     """Build the tree if it is missing, and let install.sh add what it lacks of these lists.
 
     Raises:
-        TreeError: either failed.
+        TreeError: either failed, or this Python cannot run in a tree.
     """
-    from .entry import sealed
-
+    if sys.base_prefix in ("/usr", "/usr/local"):  # the tree has these folders for itself
+        raise TreeError(f"the Debian tree cannot run the system's own Python; {OWN_PYTHON}")
     if not inside(tree, MARK).exists():
-        from .build import build
-
         build(tree)
     script = (HERE.parent / "install.sh").read_text()
     for listed in map(Path.resolve, lists):

@@ -1,7 +1,5 @@
 """The names, the error and the lines of progress that the modules of the tree share."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import sys
@@ -19,6 +17,9 @@ MARK = Path("/etc/quorate-tree")
 HOST = Path("/host")
 """The machine's own root folder, as the tree sees it."""
 HERE = Path(__file__).resolve().parent
+PYTHON = Path(sys.base_prefix, "bin/python3")
+"""This Python outside of each virtual environment, since that may be removed."""
+OWN_PYTHON = "get a Python with `uv python install 3.15`, and name it in PYTHON or `pipx --python`"
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 EVERY_S = 10
 """Time between two lines of progress where a line cannot be overwritten."""

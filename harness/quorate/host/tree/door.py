@@ -1,18 +1,16 @@
-"""A virtual environment of the tree's Python that can be used from the machine.
+"""A virtual environment that runs in the tree, and can be used from the machine.
 
 Its `bin/python3` is a script that enters the tree, and all commands in `bin` start with that one.
-In the tree, Debian's Python is mounted over the script.
+In the tree, the machine's Python is mounted over the script: Debian's own is too old.
 """
 
-from __future__ import annotations
-
 import os
+import re
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 
-from .common import HERE, TreeError, replace
+from .common import HERE, OWN_PYTHON, PYTHON, TreeError, replace
 
 NOTE = "tree"
 """The file of an environment that names its tree."""
@@ -35,19 +33,19 @@ def make(tree: Path, venv: Path) -> None:
         TreeError: Python failed.
     """
     (venv / "bin/python3").unlink(missing_ok=True)  # Python cannot remove it as a mount point
-    command = [*_entering(tree, venv), "/usr/bin/python3", "-m", "venv", "--clear", str(venv)]
+    command = [*_entering(PYTHON, tree, venv), str(PYTHON), "-m", "venv", "--clear", str(venv)]
     if subprocess.run(command, check=False).returncode:
-        raise TreeError(f"the Python of {tree} made no environment; type `make clean`")
+        raise TreeError(f"{PYTHON} made no environment in {tree}; {OWN_PYTHON}")
     connect(tree, venv)
 
 
 def connect(tree: Path, venv: Path) -> None:
-    """Let the commands of an environment enter this tree."""
-    door = DOOR.format(command=shlex.join(_entering(tree, venv)))
+    """Let the commands of an environment enter this tree, with the Python that made it."""
+    [home] = re.findall(r"(?m)^home = (.*)", (venv / "pyvenv.cfg").read_text())
+    door = DOOR.format(command=shlex.join(_entering(Path(home, "python3"), tree, venv)))
     replace(venv / "bin/python3", os.fsencode(door), 0o755)
     replace(venv / NOTE, bytes(tree))
 
 
-def _entering(tree: Path, venv: Path) -> list[str]:
-    python = getattr(sys, "_base_executable", sys.executable)  # an environment may be removed
-    return [python, "-IS", str(HERE / "__main__.py"), "run", str(tree), str(venv)]
+def _entering(python: Path, tree: Path, venv: Path) -> list[str]:
+    return [str(python), "-IS", str(HERE / "__main__.py"), "run", str(tree), str(venv)]

@@ -1,18 +1,18 @@
 """Programs in the tree: a user's command with the machine's files, or apt without them."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import re
 import subprocess
+import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from itertools import pairwise
 from pathlib import Path
 from typing import IO, NoReturn
 
 from . import mounts
-from .common import HERE, HOST, MARK, PATH, TreeError, inside
+from .common import HERE, HOST, MARK, PATH, PYTHON, TreeError, inside
 from .settings import environment, folders, lend_settings
 
 FOR_A_NODE = (["ssh"], ["console"], ["fault"])
@@ -24,7 +24,7 @@ ALL_PROCESSES_END = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc
 
 
 def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
-    """Replace this process with a command in the tree. There, the Python of `venv` is Debian's.
+    """Replace this process with a command in the tree. There, the Python of `venv` is this one.
 
     Raises:
         TreeError: there is no tree, or it cannot be entered.
@@ -34,9 +34,10 @@ def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
     here, account = Path.cwd(), _account()
     if not os.geteuid():
         lend_settings(tree)
-    mounts.enter(tree, [*folders(), tree.parent, venv.parent, HERE.parents[2], *_projects(here)])
+    ours = (tree.parent, venv.parent, HERE.parents[2], Path(sys.base_prefix))
+    mounts.enter(tree, [*folders(), *ours, *_projects(here)])
     if (python := venv / "bin/python3").is_file() and not python.is_symlink():
-        mounts.bind(Path("/usr/bin/python3"), python)
+        mounts.bind(PYTHON, python)
     if account:
         Path("/run/passwd").write_text(account + Path("/etc/passwd").read_text())
         mounts.bind(Path("/run/passwd"), Path("/etc/passwd"))
@@ -53,7 +54,7 @@ def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
 def arguments(command: Sequence[str]) -> Iterator[str]:
     """Yield the arguments of Python. Only those that name a file of the machine are translated."""
     is_for_node = [*(command[3:4] if "-m" in command[1:2] else command[2:3])] in FOR_A_NODE
-    for before, word in zip(command, command[1:]):
+    for before, word in pairwise(command):
         is_of_labs = before == "--lab-dir" or word.startswith("--lab-dir=")
         is_path = is_of_labs if is_for_node else before not in NAME_TESTS
         yield translated(word) if is_path else word

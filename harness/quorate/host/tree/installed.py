@@ -1,9 +1,7 @@
 """An installed Quorate in the tree: a copy of its package, with the libraries of its lock file.
 
-The machine's own libraries are of no use there, because they were built for another Python.
+The machine's own libraries are of no use there, because they were built for another system.
 """
-
-from __future__ import annotations
 
 import shutil
 import subprocess
@@ -11,7 +9,7 @@ from pathlib import Path
 
 from . import door
 from .commands import install
-from .common import FOLDER, HERE, MARK, VENV, TreeError, alone, inside, say
+from .common import FOLDER, HERE, MARK, PYTHON, VENV, TreeError, alone, inside, say
 
 PACKAGE, PROJECT = HERE.parents[1], HERE / "project"
 LISTS = (HERE.parent / "packages.txt", HERE.parent / "check-packages.txt")
@@ -41,11 +39,11 @@ def command_in(labs: Path) -> Path:
 
 def _install_libraries(tree: Path, venv: Path) -> None:
     lock = PROJECT / "requirements.lock"
-    if _text(venv / ".locked") != lock.read_text():
+    if _text(venv / ".locked") != (wanted := f"{PYTHON}\n{lock.read_text()}"):
         say(f"installing the Python tools into {venv} (about a minute)")
         door.make(tree, venv)
         _pip(venv, "--no-compile", "--require-hashes", "--requirement", str(lock))
-        (venv / ".locked").write_text(lock.read_text())
+        (venv / ".locked").write_text(wanted)
     door.connect(tree, venv)
 
 

@@ -4,8 +4,6 @@ It is no chroot, which `nsenter --mount` would leave. It has no PID namespace, b
 process id must hold for later commands.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 from collections.abc import Iterable
@@ -20,7 +18,6 @@ OWN = frozenset(
 """The tree's folders. All others, such as /home, /tmp and /dev, are the machine's. With its /run,
 a program of the tree would command the machine's systemd."""
 DEVICES = ("null", "zero", "full", "random", "urandom", "tty")
-NEW_MOUNTS, NEW_USER = 0x20000, 0x10000000
 READ_ONLY, BIND, RECURSIVE, SLAVE = 0x1, 0x1000, 0x4000, 0x80000
 PIVOT_ROOT = 155
 """The number of the system call on x86-64."""
@@ -82,7 +79,7 @@ def _is_free(path: Path) -> bool:
 def _pivot(tree: Path) -> None:
     user, group = os.geteuid(), os.getegid()
     try:
-        _check(_libc.unshare(NEW_MOUNTS | (NEW_USER if user else 0)), "unshare")
+        os.unshare(os.CLONE_NEWNS | (os.CLONE_NEWUSER if user else 0))
         if user:
             Path("/proc/self/setgroups").write_text("deny")
             Path("/proc/self/uid_map").write_text(f"{user} {user} 1")
@@ -93,7 +90,7 @@ def _pivot(tree: Path) -> None:
         _check(_libc.syscall(PIVOT_ROOT, bytes(tree), bytes(inside(tree, HOST))), "pivot_root")
     except OSError as error:
         way_out = "type the same with sudo" if user else "a container needs `--privileged`"
-        why = f"{error.filename}: {error.strerror}"
+        why = f"{error.filename or 'unshare'}: {error.strerror}"
         raise TreeError(f"the Debian tree cannot be entered ({why}); {way_out}") from None
     os.chdir("/")
     _mount("tmpfs", "/run", "tmpfs")

@@ -1,7 +1,5 @@
 """What a program in the tree takes from the machine: variables, name servers, certificates."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The signature of Debian's list of packages, verified by this machine's gpgv or sqv."""
 
-from __future__ import annotations
-
 import base64
 import re
 import shutil

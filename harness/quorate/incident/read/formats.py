@@ -97,7 +97,7 @@ class Reader:
         for entry in self.entries(text, number):
             try:
                 line = self._line(entry, at_s)
-            except (ValueError, KeyError, TypeError, RecursionError):
+            except ValueError, KeyError, TypeError, RecursionError:
                 continue
             if line and UNTIMED_S <= line.at_s < DATED_S and not self._is_untimed:
                 waiting.append(line)

@@ -1,9 +1,9 @@
 """Whose lines a log has, if they name no host, or one that several nodes share."""
 
-import os
 import re
 from collections import defaultdict
 from collections.abc import Sequence
+from itertools import takewhile
 
 from quorate.incident.read.log import NO_HOST, Log
 from quorate.site.site import short
@@ -40,7 +40,8 @@ def name_hosts(logs: Sequence[Log]) -> list[str]:
 
 def common_folder(names: Sequence[str]) -> str:
     """Return the folder that has all files, with a slash at its end, or nothing."""
-    return "".join(os.path.commonprefix(names).rpartition("/")[:2])  # noqa: RUF071  cut at a slash
+    levels = zip(*(name.split("/")[:-1] for name in names), strict=False)
+    return "".join(f"{level[0]}/" for level in takewhile(lambda one: len({*one}) == 1, levels))
 
 
 def _separate_namesakes(logs: Sequence[Log]) -> None:

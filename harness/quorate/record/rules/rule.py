@@ -14,12 +14,10 @@ from enum import Flag, auto
 from functools import cached_property
 from inspect import signature
 from types import ModuleType
-from typing import Any, Concatenate, Generic, Literal, ParamSpec, TypeVar
+from typing import Any, Concatenate, Literal
 
 from quorate.record.finding import Doubt, Finding
 
-F = TypeVar("F", bound=Finding)
-P = ParamSpec("P")
 When = float | tuple[float | None, float | None] | None
 """A moment, or the beginning and the end of a period."""
 Period = Literal["began", "lasted", "repeated"]
@@ -51,7 +49,7 @@ TIMING = DELIBERATE | By.LOAD | By.FAILOVER
 
 
 @dataclass(frozen=True)
-class Rule(Generic[F, P]):
+class Rule[F: Finding, **P]:
     """What a check can find. Call it to get a finding."""
 
     name: str
@@ -100,14 +98,14 @@ def rules_in(*modules: ModuleType) -> dict[str, Rule[Any, ...]]:
     return {one.name: one for one in values if isinstance(one, Rule)}
 
 
-def rule(
+def rule[**P](
     name: str, by: By = By.NOTHING, *, period: Period = "began"
 ) -> Callable[[Callable[Concatenate[Finding, P], str]], Rule[Finding, P]]:
     """Make a rule of the function that words its findings."""
     return lambda write: Rule(name, Finding, write, by, period)
 
 
-def doubt(name: str) -> Callable[[Callable[Concatenate[Finding, P], str]], Rule[Doubt, P]]:
+def doubt[**P](name: str) -> Callable[[Callable[Concatenate[Finding, P], str]], Rule[Doubt, P]]:
     """Make a rule of the function that words its doubts."""
     return lambda write: Rule(name, Doubt, write)
 

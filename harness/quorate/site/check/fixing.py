@@ -30,7 +30,7 @@ class Fixed:
     """Why the fix of a rule was not right in the copy."""
 
     @classmethod
-    def of(cls, checked: Checked) -> "Fixed":
+    def of(cls, checked: Checked) -> Fixed:
         """Return a site without any fix."""
         return cls(checked, Copy(checked.site))
 

@@ -49,5 +49,5 @@ def _unpacked(text: str) -> str:
     """A node that is fenced may leave a damaged input. That one is left out."""
     try:
         return bz2.BZ2Decompressor().decompress(base64.b64decode(text), LARGEST).decode()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""

@@ -121,4 +121,4 @@ def _copies(site: Site, path: str, nodes: list[str]) -> Iterator[tuple[str, str,
 
 
 def _agree(ours: str, theirs: str) -> bool:
-    return any(map(str.__eq__, ours.split(","), theirs.split(",")))
+    return any(map(str.__eq__, ours.split(","), theirs.split(","), strict=False))

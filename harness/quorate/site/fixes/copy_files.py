@@ -87,4 +87,4 @@ def replacements(copy: Copy, name: str) -> Iterator[tuple[int, int, str]]:
 
 def _common(one: str, other: str) -> int:
     """Return how many characters two texts have in common at their beginning."""
-    return sum(1 for _ in takewhile(bool, map(str.__eq__, one, other)))
+    return sum(1 for _ in takewhile(bool, map(str.__eq__, one, other, strict=False)))

@@ -42,7 +42,7 @@ def read(folder: Path) -> Written | None:
     try:
         data = json.loads(file.read_bytes())
         return Written([*map(_fix, data["fixes"])], [*map(_fix, data["left"])], data["digest"])
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         raise InputError(f"{file}: is damaged; type `quorate check --fixes` again") from None
 
 

@@ -11,6 +11,7 @@ from quorate.site.fixes.settings import drbd_option, drbds_of, hosts_of, name, o
 from quorate.site.read.drbd import Drbd
 from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
+lazy from quorate.site.drbd.fence_peer import wrapper
 
 SCRIPTS = "/usr/lib/drbd"
 SCRIPT = re.compile(r"\S*/crm-(un)?fence-peer(\.9)?\.sh")
@@ -113,8 +114,6 @@ def _unfencing(site: Site, drbd: Drbd) -> Iterator[Edit]:
 
 def _wrapper(site: Site, drbd: Drbd, path: str) -> Iterator[Edit]:
     """Yield the edits that give each host a sound wrapper. A promotion must outlast its wait."""
-    from quorate.site.drbd.fence_peer import wrapper  # a check starts sooner without Jinja
-
     wait_s = max(installed_wrappers.TIMEOUT_S, ceil(site.options["stonith-timeout"].seconds()) + 20)
     if installed_wrappers.is_called(site, drbd) and installed_wrappers.copies(site, drbd):
         wait_s = ceil(installed_wrappers.promotion_wait_s(site, drbd))

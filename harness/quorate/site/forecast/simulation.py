@@ -57,7 +57,7 @@ class State:
     began: Moment = field(default_factory=Moment)
     spare: list[list[str]] | None = None
     """The groups of nodes that can take no service, once they were asked for."""
-    sequels: dict[object, tuple[Lock, list["State"]]] = field(default_factory=dict)
+    sequels: dict[object, tuple[Lock, list[State]]] = field(default_factory=dict)
     """What the scheduler has said of each event."""
     lock: Lock = field(default_factory=Lock)
 

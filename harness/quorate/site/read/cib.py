@@ -140,7 +140,7 @@ class Cib:
         """Return the element that one refers to, or else itself."""
         return self.by_id.get(element.get("id-ref", "?"), element)
 
-    def members(self, name: str) -> list["Resource"]:
+    def members(self, name: str) -> list[Resource]:
         """Return the resources that an id stands for: one, or those of a group, tag or template."""
         if (element := self.by_id.get(name)) is None:
             return []
@@ -150,7 +150,7 @@ class Cib:
         ids = (one.get("id", "") for top in (element, *tagged) for one in top.iter("primitive"))
         return [self.resources[one] for one in ids if one in self.resources]
 
-    def of_type(self, *types: str) -> list["Resource"]:
+    def of_type(self, *types: str) -> list[Resource]:
         """Return the resources with one of these agents."""
         return [one for one in self.resources.values() if one.type in types]
 
@@ -200,7 +200,7 @@ class Resource:
         """The id for a constraint: that of its clone, or else its own."""
         return self.parents[-1].get("id", "") if self.is_clone else self.id
 
-    def follower_of(self, other: "Resource") -> str:
+    def follower_of(self, other: Resource) -> str:
         """Return the id for a constraint that ties it to `other`. A group is tied as a whole."""
         is_apart = self.parents and self.parents[-1] not in other.parents
         return self.parents[-1].get("id", "") if is_apart else self.top

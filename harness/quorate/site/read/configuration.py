@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
 from functools import partial
-from typing import TypeVar
 
 from lxml import etree
 
@@ -23,7 +22,6 @@ from quorate.site.read.pcs import text as pcs_text
 from quorate.site.read.script import Script
 from quorate.site.read.source import PACEMAKER, Place, Remark, Source, Unreadable
 
-T = TypeVar("T")
 SHOWN = {"crm_config": {"properties"}, "resources": {"resources", "devices"}}
 
 
@@ -74,7 +72,7 @@ class Configuration:
         except tools.Failed as error:
             self.failed.append(f"{source.name}: {error}")
 
-    def _each(self, read: Callable[[Source], T], *kinds: str) -> Iterator[T]:
+    def _each[T](self, read: Callable[[Source], T], *kinds: str) -> Iterator[T]:
         for source in self._sources:  # a script adds those that it writes
             if source.kind in kinds:
                 with self._reading(source):

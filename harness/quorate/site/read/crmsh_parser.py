@@ -33,6 +33,9 @@ def _forbid(event: str, _: object) -> None:
 
 
 def _parser() -> Any:
+    # crmsh 4 imports distutils. With the one of setuptools, it takes twice as long to start.
+    if sys.version_info < (3, 12) and (of_setuptools := sys.modules.get("_distutils_hack")):
+        of_setuptools.remove_shim()
     factory = SimpleNamespace(resolve_id_ref=lambda _, name: name, node_id_list=lambda: ["*"])
     modules: dict[str, Any] = sys.modules
     modules["crmsh.cibconfig"] = SimpleNamespace(cib_factory=factory)

@@ -36,7 +36,7 @@ class Step(NamedTuple):
     place: Place
     label: str
     """Its keywords. The rest may be secret."""
-    apply: Callable[["Draft"], object]
+    apply: Callable[[Draft], object]
 
 
 class Draft:

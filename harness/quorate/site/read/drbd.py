@@ -30,7 +30,7 @@ class Options:
         """Return an option of any section: versions differ in where they want it."""
         return self._options.get(name) or Directive("", self.place)
 
-    def with_values(self, values: Mapping[str, Directive]) -> "Options":
+    def with_values(self, values: Mapping[str, Directive]) -> Options:
         """Return a copy in which some options have other values."""
         changed = copy(self)
         changed._options = {**self._options, **values}

@@ -106,7 +106,7 @@ class Files:
         """Note a file that is not read."""
         self.skipped.setdefault(why, []).append(name)
 
-    def join(self, other: "Files") -> None:
+    def join(self, other: Files) -> None:
         """Add what was found below another path."""
         self.sources += other.sources
         self.damaged += other.damaged

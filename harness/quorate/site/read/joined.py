@@ -21,7 +21,7 @@ class Fragment(NamedTuple):
     alone: Draft
 
     @classmethod
-    def of(cls, source: Source, steps: Sequence[Step]) -> "Fragment":
+    def of(cls, source: Source, steps: Sequence[Step]) -> Fragment:
         """Follow the steps of a file."""
         part = cls(source, steps, Draft(source.name))
         part.apply(part.alone)

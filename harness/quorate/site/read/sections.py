@@ -23,7 +23,7 @@ class Directive:
     name: str
     place: Place
     value: str = ""
-    entries: list["Directive"] = field(default_factory=list)
+    entries: list[Directive] = field(default_factory=list)
     is_section: bool = False
     written: str = ""
     """Its name and its value, with their quotes. For Corosync, with a comment in the line."""
@@ -36,15 +36,15 @@ class Directive:
     def __str__(self) -> str:
         return f"{self.name} {self.value}".strip()
 
-    def __getitem__(self, name: str) -> "Directive":
+    def __getitem__(self, name: str) -> Directive:
         """Return the last entry of a name, or a false one at the place of this section."""
         return (self.all(name) or [Directive("", self.place)])[-1]
 
-    def all(self, *names: str) -> list["Directive"]:
+    def all(self, *names: str) -> list[Directive]:
         """Return the entries of these names."""
         return [entry for entry in self.entries if entry.name.rstrip(":") in names]
 
-    def walk(self, within: str = "") -> Iterator[tuple[str, "Directive"]]:
+    def walk(self, within: str = "") -> Iterator[tuple[str, Directive]]:
         """Yield all entries at any depth, each with the sections around it."""
         for entry in self.entries:
             yield within, entry

@@ -44,7 +44,7 @@ class Block(NamedTuple):
     """A command, or a keyword with all up to its end."""
 
     head: Command
-    body: list["Block"]
+    body: list[Block]
 
 
 class Call(NamedTuple):

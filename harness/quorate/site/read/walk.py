@@ -111,14 +111,14 @@ class Walk:
                 with self.noting_damage(member.name):
                     self._enter(member, depth + 1)
 
-    def _of_zip(self, name: str, stream: IO[bytes]) -> Iterator["_Member"]:
+    def _of_zip(self, name: str, stream: IO[bytes]) -> Iterator[_Member]:
         with zipfile.ZipFile(stream) as archive:
             entries = [entry for entry in archive.infolist() if not entry.is_dir()]
             self._add(name, sum(entry.file_size for entry in entries), len(entries))
             for entry in entries:
                 yield entry.filename, 0, partial(archive.open, entry)
 
-    def _of_tar(self, name: str, stream: IO[bytes]) -> Iterator["_Member"]:
+    def _of_tar(self, name: str, stream: IO[bytes]) -> Iterator[_Member]:
         with tarfile.open(fileobj=stream) as archive:
             while member := archive.next():
                 archive.members.clear()  # type: ignore[attr-defined]  # it would keep them all

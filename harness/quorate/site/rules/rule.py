@@ -72,7 +72,7 @@ class Rule:
         """Whether it says that a part of the cluster was not checked."""
         return self.about in ("reading", "syntax")
 
-    def on(self, site: Site) -> "Rule":
+    def on(self, site: Site) -> Rule:
         """Return the rule with the severity that it has for a site."""
         return replace(self, severity=self.in_use(site)) if self.in_use else self
 

@@ -110,7 +110,7 @@ def guest_names(files: Files) -> list[str]:
     """Return all names that `wanted` may have."""
     try:
         return [*_by_name(candidates(with_host_names(Site(files), Notes()))[0])]
-    except (Refused, tools.Failed):  # `make` says why
+    except Refused, tools.Failed:  # `make` says why
         return []
 
 

@@ -21,7 +21,7 @@ class Topics:
         if not self._names[text]:
             del self._names[text]
 
-    def add_further(self, other: "Topics", condition: str) -> None:
+    def add_further(self, other: Topics, condition: str) -> None:
         """Add what only the other topics have, as true under a condition."""
         for text, names in other._names.items():
             new = [name for name in names if name not in self._names.get(text, ())]
@@ -42,7 +42,7 @@ class Notes:
     def __init__(self) -> None:
         self.own, self.replaced, self.left_out = Topics(), Topics(), Topics()
 
-    def add_further(self, other: "Notes", condition: str) -> None:
+    def add_further(self, other: Notes, condition: str) -> None:
         """Add what only the other notes say, as true under a condition."""
         for name, topics in vars(self).items():
             topics.add_further(vars(other)[name], condition)

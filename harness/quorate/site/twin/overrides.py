@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TypeVar
 
 from lxml import etree
 
@@ -18,8 +17,6 @@ from quorate.site.twin.dialects import OF_8_4, OF_9
 from quorate.site.twin.reading import read_back
 from quorate.site.twin.syntax import text_of
 from quorate.survival.cib_edits import add_set, child, set_value
-
-T = TypeVar("T")
 
 
 def corosync(plan: Plan) -> str:
@@ -112,7 +109,7 @@ def _set_everywhere(parents: Iterable[Element], name: str, value: str) -> None:
             pair.set("value", value)
 
 
-def _altered(plan: Plan, table: Mapping[str, T]) -> Iterator[tuple[T, str]]:
+def _altered[T](plan: Plan, table: Mapping[str, T]) -> Iterator[tuple[T, str]]:
     for key, read in plan.twin.as_read.items():
         if key in table and (value := plan.at(key)) != read:
             yield table[key], str(value).lower() if isinstance(value, bool) else str(value)

@@ -9,7 +9,6 @@ import time
 from copy import deepcopy
 from datetime import timedelta
 from pathlib import Path
-from typing import TypeVar
 
 import pytest
 from hypothesis import HealthCheck, given, settings, strategies as st
@@ -31,7 +30,6 @@ from suites.checks.selftest.plans import SHIPPED, as_yaml
 from suites.checks.selftest.records import opened
 from suites.checks.selftest.verdicts import HEALTHY
 
-T = TypeVar("T")
 OBJECTIVES = {
     name: content(limits.DEFAULT, FileLimits)[name] for name in ("unaffected", "power_cut")
 }

@@ -14,6 +14,7 @@ from quorate.lab.capsule import Capsule
 from quorate.lab.state import State
 from quorate.paths import CHECKOUT
 
+from suites.checks.selftest.command_line import replace_lab
 from suites.checks.selftest.lab.parts import noting
 
 
@@ -79,12 +80,12 @@ def starting(monkeypatch):
         down = noting(done, "down")
         close = noting(done, "close")
 
-    monkeypatch.setattr("quorate.lab.lab.Lab", Started)
+    replace_lab(monkeypatch, Started)
     return done
 
 
 def test_up_leaves_a_settled_cluster(quorate, monkeypatch, tmp_path, starting):
-    monkeypatch.setattr("quorate.build.living.living_cluster", noting(starting, "cluster"))
+    monkeypatch.setattr("quorate.cli.lab_commands.living_cluster", noting(starting, "cluster"))
     setting = ("--set", "corosync.token_ms=5000")
     done = quorate("up", "--lab-dir", tmp_path, "--lab", "two", "--accel", "tcg", *setting)
     assert starting == ["two tcg 5000", "open", "cluster", "close"]
@@ -96,7 +97,7 @@ def test_up_leaves_nothing_that_is_half_built(quorate, monkeypatch, tmp_path, st
     def fail(*_, **__):
         raise trouble
 
-    monkeypatch.setattr("quorate.build.living.living_cluster", fail)
+    monkeypatch.setattr("quorate.cli.lab_commands.living_cluster", fail)
     done = quorate("up", "--lab-dir", tmp_path)
     assert starting[1:] == ["open", "down", "close"]
     assert (done.code, str(trouble) in done.err) == (Exit.LAB, True)
@@ -119,7 +120,7 @@ def test_a_fault_that_nobody_lifted_is_lifted_in_its_lab(quorate, monkeypatch, t
     def expire(order, lab):
         lifted.append((order, lab.up))
 
-    monkeypatch.setattr("quorate.lab.lab.Lab", Attached)
+    replace_lab(monkeypatch, Attached)
     monkeypatch.setattr("quorate.faults.expiry.expire", expire)
     assert quorate("expire", tmp_path / "order", "--lab-dir", tmp_path).code == 0
     assert lifted == []

@@ -10,6 +10,7 @@ from quorate.faults.packets import DroppedTraffic
 from quorate.faults.power import PowerOff
 from quorate.lab.capsule import Capsule
 
+from suites.checks.selftest.command_line import replace_lab
 from suites.checks.selftest.fakes import FakeTarget
 
 
@@ -66,7 +67,7 @@ def lab(plan, shell, monkeypatch, tmp_path):
     folder = tmp_path / "default"
     folder.mkdir()
     lab = AttachedLab(plan, folder, shell)
-    monkeypatch.setattr("quorate.lab.lab.Lab", lambda *_, **__: lab)
+    replace_lab(monkeypatch, lambda *_, **__: lab)
     monkeypatch.setattr("quorate.cli.fault_commands.require_root", lambda: None)
     monkeypatch.setattr(Capsule, "running", property(lambda _: True))
     return lab

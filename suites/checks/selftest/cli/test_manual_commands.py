@@ -16,6 +16,7 @@ import pytest
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
 
+from suites.checks.selftest.command_line import replace_lab
 from suites.checks.selftest.manual import PAGES, name_of, sample
 from suites.checks.selftest.project.test_manual import commands
 from suites.checks.selftest.stored_runs import run
@@ -121,7 +122,7 @@ def _no_node(tmp_path, monkeypatch):
     (tmp_path / "ssh").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     monkeypatch.setenv("QUORATE_LAB_DIR", str(tmp_path / ".lab"))
-    monkeypatch.setattr("quorate.lab.lab.Lab", lambda *_, **__: sys.exit(Exit.OK))
+    replace_lab(monkeypatch, lambda *_, **__: sys.exit(Exit.OK))
 
 
 @pytest.mark.parametrize(

@@ -33,7 +33,10 @@ quick = settings(max_examples=150, derandomize=True, deadline=None, database=Non
 
 
 def runs(side):
-    return [judged(*map(outage, run[:3], VMS), *[lost(run[3])] * bool(run[3])) for run in side]
+    return [
+        judged(*map(outage, run[:3], VMS, strict=False), *[lost(run[3])] * bool(run[3]))
+        for run in side
+    ]
 
 
 def rank(before, after, *more, once=False):
@@ -229,8 +232,11 @@ def test_an_outage_without_an_end_is_worse_than_any_but_adds_no_lost_writes():
     [((200, 200, 80), False), ((200, 200, 200), True), ((200, 80, 20), False), ((300, 9, 9), True)],
 )
 def test_a_further_vm_may_be_as_slow_as_the_slowest_but_no_other_may(seconds, is_worse):
-    before = judged(*map(resync, (200, 80), VMS), vms=VMS[:2])
-    assert outcome_of("a", [before], [judged(*map(resync, seconds, VMS))]).worse is is_worse
+    before = judged(*map(resync, (200, 80), VMS, strict=False), vms=VMS[:2])
+    assert (
+        outcome_of("a", [before], [judged(*map(resync, seconds, VMS, strict=False))]).worse
+        is is_worse
+    )
 
 
 @pytest.mark.parametrize(("vms", "is_worse"), [(VMS, True), (VMS[:2], False)])

@@ -199,8 +199,8 @@ def test_a_package_cannot_write_through_a_link_to_the_machine(tmp_path):
 
 
 @pytest.mark.parametrize("module", sorted(HERE.glob("*.py")), ids=lambda module: module.name)
-def test_the_tree_needs_only_the_standard_library_of_an_old_python(module):
-    nodes = [*ast.walk(ast.parse(module.read_text(), feature_version=(3, 9)))]
+def test_the_tree_needs_only_the_standard_library(module):
+    nodes = [*ast.walk(ast.parse(module.read_text()))]
     names = [name.name for one in nodes if isinstance(one, ast.Import) for name in one.names]
     names += [one.module for one in nodes if isinstance(one, ast.ImportFrom) and not one.level]
-    assert {name.partition(".")[0] for name in names} <= sys.stdlib_module_names - {"tomllib"}
+    assert {name.partition(".")[0] for name in names} <= sys.stdlib_module_names

@@ -1,16 +1,31 @@
 """Fixtures for a node agent that runs on this machine."""
 
+import ctypes
 import os
 import signal
 import socket
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from quorate.observe.agent_control import SCRIPT
 
 SHIPPED = "ALIVE_S = 1.0\n"
+OF_A_NODE = "/usr/bin/python3"
+"""The agent runs with the system's Python."""
+PIDFD_OPEN = 434
+
+
+@pytest.fixture(autouse=True)
+def pidfd_open(monkeypatch):
+    """The system call, for the parts that are tested in this process. conda's Python lacks it."""
+
+    def call(pid):
+        if (handle := ctypes.CDLL(None, use_errno=True).syscall(PIDFD_OPEN, pid, 0)) < 0:
+            raise OSError(ctypes.get_errno(), "pidfd_open")
+        return handle
+
+    monkeypatch.setattr(os, "pidfd_open", call, raising=False)
 
 
 @pytest.fixture
@@ -35,7 +50,7 @@ def agent(hypervisor):
         assert SHIPPED in SCRIPT
         script = SCRIPT.replace(SHIPPED, f"ALIVE_S = {alive}\n")
         script = script.replace("REOPEN_S = 5.0", f"REOPEN_S = {reopen}")
-        command = [sys.executable, "-ISc", script, host, str(port), "drbd,domain", *signs]
+        command = [OF_A_NODE, "-ISc", script, host, str(port), "drbd,domain", *signs]
         path = os.environ | {"PATH": f"{tools}"}
         # In its own session, so that its children can be killed with it.
         started.append(

@@ -30,8 +30,8 @@ def drbd(monkeypatch):
     handle = os.open("/dev/null", os.O_RDONLY)
     real = os.stat
 
-    def stat(path):
-        return Device() if path.endswith(f"/fd/{handle}") else real(path)
+    def stat(path, **options):
+        return Device() if str(path).endswith(f"/fd/{handle}") else real(path, **options)
 
     monkeypatch.setattr("quorate.observe.node_agent.os.stat", stat)
     yield handle

@@ -32,7 +32,10 @@ def script(tmp_path):
         text += "\necho $output"
         text = text.replace(agent_control.LOG, str(tmp_path / "agent"))
         command = ["bash", "-c", text]
-        output = subprocess.run(command, capture_output=True, text=True, check=False).stdout
+        env = os.environ | {"PATH": "/usr/bin:/bin"}  # with the Python that a node has
+        output = subprocess.run(
+            command, capture_output=True, text=True, check=False, env=env
+        ).stdout
         if output == "started\n":
             started.append(int((tmp_path / "agent.pid").read_text()))
         return output

@@ -51,7 +51,7 @@ def test_a_test_whose_lab_is_broken_already_is_skipped(suite):
         ("raise Invalid('it does not go away')", "Invalid: it does not go away", Exit.INVALID),
         ("raise ClusterError('web is nowhere')", "ClusterError: web is nowhere", Exit.FAILED),
         ("pytest.fail('late')", "ClusterError: late", Exit.FAILED),
-        ("1 // 0", "ZeroDivisionError: integer division or modulo by zero", Exit.LAB),
+        ("1 // 0", "ZeroDivisionError: division by zero", Exit.LAB),
     ],
     ids=["lab", "invalid", "cluster", "pytest.fail", "error"],
 )

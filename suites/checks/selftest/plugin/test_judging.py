@@ -72,7 +72,7 @@ def test_a_limit_and_an_accepted_risk_are_counted_apart_and_exit_with_0(suite, w
     ("body", "error"),
     [
         ("assert False", "AssertionError: assert False"),
-        ("1 // 0", "ZeroDivisionError: integer division or modulo by zero"),
+        ("1 // 0", "ZeroDivisionError: division by zero"),
         ("raise ClusterError('web is nowhere')", "ClusterError: web is nowhere"),
         ("pytest.fail('late')", "ClusterError: late"),
     ],

@@ -14,7 +14,7 @@ Answers = Callable[..., SimpleNamespace]
 class FakeConnection:
     """A connection with given answers, which can be dropped."""
 
-    made: list["FakeConnection"]
+    made: list[FakeConnection]
     answers: Answers
     refuses: bool
 

@@ -30,7 +30,7 @@ class Arguments:
     flags: dict[str, str]
 
     @classmethod
-    def of(cls, written: Sequence[str]) -> "Arguments":
+    def of(cls, written: Sequence[str]) -> Arguments:
         """Take the flags out of a command, wherever they are."""
         words, flags, waiting = list[str](), {}, iter(written)
         for word in waiting:
