@@ -142,6 +142,7 @@ def test_guest_moves_when_corosync_of_its_node_is_lost(cluster, guest, outcome, 
     """Given a guest on one data node,
     when Corosync crashes or hangs there,
     then the node is fenced, the other data node runs the guest in time, no write is lost, and the
-    other guest keeps running (its writes wait for the fencing).
+    other guest keeps running (its writes wait for the fencing). With a quorum device, a crashed
+    Corosync is started again at once. If the node is then back before its fencing, the guest stays.
     """
     outcome.verify(act(cluster.host_of(guest), "corosync"))

@@ -15,7 +15,7 @@ from quorate.existing.rejoin import bring_back
 from quorate.existing.target import ExistingCluster
 from quorate.faults import operations, power, process
 from quorate.faults.fault import BOOT_MARK, BOOTED, NodeFault, ShellFault, succeeds
-from quorate.faults.impact import NODE_LEAVES, Impact
+from quorate.faults.impact import NODE_LEAVES, NODE_LOST, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import Name, Node
 from quorate.plan.topology import Topology
@@ -175,6 +175,9 @@ class KilledCorosync(Allowable, process.KilledProcess):
     """That unit would start Corosync again within a second, before the peer has missed it."""
     BITES = f"! test -e {process.MARK} || {{ {process.KILLED}; }}"
     LIFT = f"rm -f {process.MARK}; $start"
+
+    def impact(self, topology: Topology) -> Impact | None:
+        return NODE_LOST
 
 
 @dataclass(frozen=True)

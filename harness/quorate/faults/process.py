@@ -113,6 +113,12 @@ class KilledProcess(ProcessFault):
 
     bites_in_silence = True
 
+    def impact(self, topology: Topology) -> Impact | None:
+        """The unit of corosync-qdevice starts Corosync again, and the node may beat its fencing."""
+        if self.program == "corosync" and topology.qdevices:
+            return Impact(NODE_LOST.limits, member="may be fenced", guests="may leave")
+        return super().impact(topology)
+
 
 @dataclass(frozen=True)
 class StoppedProcess(ProcessFault):

@@ -11,6 +11,8 @@ from quorate.plan.load import load
 THREE, SHARED = "three-hosts", "three-hosts shared-disk"
 FAULTS = {
     "off": lambda node, _: q.PowerOff(node),
+    "killed": lambda node, _: q.KilledProcess(node, "corosync"),
+    "stopped": lambda node, _: q.StoppedProcess(node, "corosync"),
     "standby": lambda node, _: q.Standby(node),
     "isolated": lambda node, _: q.CarrierLoss(node),
     "backplane": lambda node, _: q.CarrierLoss(node, ("backplane",)),
@@ -53,6 +55,9 @@ def after(profiles, schedule):
         ("two-nodes", "off alpha", "power_cut: hit bravo, bystander bravo"),
         ("two-nodes", "isolated alpha", "isolation: hit alpha/bravo, hit alpha/bravo"),
         ("qdevice", "isolated alpha", "isolation: hit bravo, bystander bravo"),
+        ("", "killed alpha", "power_cut: hit bravo, bystander bravo"),
+        ("qdevice", "killed alpha", "power_cut: hit alpha/bravo, bystander bravo"),
+        ("qdevice", "stopped alpha", "power_cut: hit bravo, bystander bravo"),
         ("qdevice", "off arbiter, off alpha", "power_cut: hit down, hit down"),
         (THREE, "off alpha", "power_cut: hit bravo, unaffected bravo, bystander charlie"),
         (THREE, "off charlie", "power_cut: unaffected alpha, bystander bravo, hit alpha"),
