@@ -105,14 +105,14 @@ def verdicts_of(release):
         return {Path(one.name).parent.name: archive.extractfile(one).read() for one in archive}
 
 
-OF_0_7_0 = verdicts_of("0.7.0")
+RELEASED = {release: verdicts_of(release) for release in ("0.7.0", "0.9.0")}
 
 
-@pytest.mark.parametrize("name", OF_0_7_0)
-def test_a_verdict_of_0_7_0_opens_and_its_record_gets_the_same_one(tmp_path, name):
+@pytest.mark.parametrize(("release", "name"), [(r, name) for r in RELEASED for name in RELEASED[r]])
+def test_a_released_verdict_opens_and_its_record_gets_the_same_one(tmp_path, release, name):
     stored = lzma.decompress((CAPTURED / f"{name}.jsonl.xz").read_bytes())
     (tmp_path / "timeline.jsonl").write_bytes(stored)
-    before, now = read_judgement(OF_0_7_0[name]), judge(read(tmp_path / "timeline.jsonl"))
+    before, now = read_judgement(RELEASED[release][name]), judge(read(tmp_path / "timeline.jsonl"))
     assert [*describe(before)]
     assert now.verdict is before.verdict
     assert {one.rule for one in now.broken} == {one.rule for one in before.broken}
