@@ -86,7 +86,8 @@ def test_the_root_has_nothing_of_debian(run):
 def test_a_user_checks_and_explains_from_a_wheel(run):
     """Given a user with Python 3.15 and the wheel, then both answer, and say what they lack."""
     run(f"{TRUSTING}; {NEWER} -m venv ~/light; ~/light/bin/pip install /srv/*.whl", as_user=True)
-    said = run("~/light/bin/quorate check examples/cluster-with-mistakes", Exit.LAB, as_user=True)
+    check = "~/light/bin/quorate check examples/cluster-with-mistakes"
+    said = run(check, Exit.FAILED, as_user=True)
     assert "[replication-asynchronous]" in said
     assert "crm is not installed, so text of crmsh is not read" in said
     said = run("~/light/bin/quorate explain /srv/stop_times_out --page ~/page.html", as_user=True)
