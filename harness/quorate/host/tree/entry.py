@@ -13,7 +13,7 @@ from typing import IO, NoReturn
 
 from . import mounts
 from .common import HERE, HOST, MARK, PATH, PYTHON, TreeError, inside
-from .settings import environment, folders, lend_settings
+from .settings import AUTHORITIES, environment, folders, lend_settings
 
 FOR_A_NODE = (["ssh"], ["console"], ["fault"])
 """Commands of `quorate` whose paths are those of a node."""
@@ -46,6 +46,7 @@ def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
         name: translated(text) if NAMES_A_FILE.fullmatch(name) else text
         for name, text in environment().items()
     }
+    variables.setdefault("SSL_CERT_FILE", AUTHORITIES)  # this Python may have a list of its own
     variables |= {"PATH": f"{venv}/bin:{PATH}", "QUORATE_HOST_PATH": os.environ.get("PATH", PATH)}
     words = [command[0], *arguments(command)]
     os.execvpe(words[0], words, {**variables, "PWD": str(Path.cwd())})
