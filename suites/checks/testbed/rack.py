@@ -83,8 +83,8 @@ class Rack:
             (os.POSIX_SPAWN_OPEN, 1, log, os.O_WRONLY | os.O_CREAT, 0o644),
             (os.POSIX_SPAWN_DUP2, 1, 2),
         ]
-        command = self._in_cgroup(command)
-        pid = os.posix_spawnp(command[0], command, os.environ, file_actions=files, setsid=True)
+        command = ["setsid", *self._in_cgroup(command)]
+        pid = os.posix_spawnp(command[0], command, os.environ, file_actions=files)
         wait_until(f"the rack runs (see {log})", (self.folder / "ready").exists)
         (self.folder / "pid").write_text(str(psutil.Process(pid).children()[0].pid))
         on = (number for number in SERVERS if (self.folder / f"node{number}/on").exists())
