@@ -192,9 +192,11 @@ def test_the_timer_runs_on_a_node_itself(bed):
 tar c --exclude=__pycache__ --exclude=site-packages -C {shlex.quote(sys.base_prefix)} . |
     ssh pcmk-2 tar -xC /opt/python
 tar c -C {shlex.quote(str(libraries))} . | ssh pcmk-2 tar -xC {site}
+ssh pcmk-2 'cat >/root/accepted-risks.yml' <{shlex.quote(f"{bed.folder}/accepted-risks.yml")}
 ssh pcmk-2 'set -e
     /opt/python/bin/python3 -m quorate.cli monitor --setup=/root/made --timeout=300 \\
-        --textfile=/root/quorate.prom | tee /dev/stderr | grep "^  " >/root/typed
+        --ack-file=/root/accepted-risks.yml --textfile=/root/quorate.prom |
+        tee /dev/stderr | grep "^  " >/root/typed
     sh -e /root/typed
     timeout 600 sh -c "until [ -e /root/quorate.prom ]; do sleep 2; done"
     cat /root/quorate.prom'"""
