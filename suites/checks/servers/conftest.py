@@ -3,7 +3,6 @@
 Nothing is installed on this machine. `--profile debian-12` takes the servers of that release.
 """
 
-import ctypes
 import os
 import runpy
 import shutil
@@ -15,7 +14,7 @@ from ipaddress import IPv4Address
 
 import psutil
 import pytest
-from quorate.lab.capsule import CLONE_NEWNET, _move_to
+from quorate.lab.capsule import _move_to
 from quorate.lab.images import debian, image, servers
 from quorate.paths import CHECKOUT
 from quorate.plan.load import load
@@ -122,7 +121,7 @@ def idle(kind, root_of, plan):
     server = Server(root_of(kind), plan.guests["web"].model_copy(update=local))
     with ExitStack() as undo:
         undo.callback(_move_to, os.open("/proc/thread-self/ns/net", os.O_RDONLY))
-        assert ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, "run this as root"
+        os.unshare(os.CLONE_NEWNET)  # it needs root
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         undo.callback(server.kill)
         yield server
