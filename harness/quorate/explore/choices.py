@@ -64,7 +64,8 @@ def _of_nodes(state: State) -> Iterator[tuple[str, ShellFault]]:
         peer, *more = (other for other in topology.nodes.values() if other != node)
         yield "freeze", FrozenNode(node)
         yield "shutdown", Shutdown(node)
-        yield "Corosync killed", KilledProcess(node, "corosync")
+        if not topology.qdevices:  # else the node may be back at once, and no next step fits
+            yield "Corosync killed", KilledProcess(node, "corosync")
         yield "firewall", DroppedTraffic(node, rings, peer=None if more else peer)
         if has(topology, "third vote"):  # else the side without clients may win
             yield "all links down", CarrierLoss(node, tuple(dict.fromkeys((*rings, "lan"))))
