@@ -60,6 +60,12 @@ def needs_journals(record: Record, finding: Finding) -> bool:
     return any(_breach(record, finding, one).verdict.is_green for one in logged)
 
 
+def why_pacemaker_stopped(record: Record) -> KnownCause | None:
+    """Return the known cause for which a node was left without Pacemaker, if a journal shows it."""
+    causes = (one for one in possible_causes(record) if one.stops_pacemaker)
+    return next((one for one in causes if _signs_s(record, one.evidence)), None)
+
+
 def may_tolerate_outage(record: Record) -> bool:
     """Return whether a known cause or an accepted risk may be about an outage beyond its limit."""
     rules = {rule for one in possible_causes(record) for rule in one.rules.split() or ["limit"]}

@@ -51,6 +51,8 @@ class KnownCause:
     """The most by which a value may exceed its limit."""
     within: str = ""
     """A wider objective, to which the test must hold the guest too."""
+    stops_pacemaker: bool = False
+    """Whether its evidence is why a node is left without Pacemaker."""
     fault: FaultInjecting | None = None
     """The first of `faults`, as a record has it."""
 

@@ -17,7 +17,9 @@ from quorate.incident.trial.own_vm import inside
 from quorate.incident.trial.recorded_evidence import evidence_of, with_real_paths
 from quorate.incident.trial.running_state import broken_rules, differences, running_site
 from quorate.incident.trial.unmet import stays, unmet_of
+from quorate.judge.breaches import why_pacemaker_stopped
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.known_causes import possible_causes
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.recovery import Recovery, Step, recovery
 from quorate.record.finding import Finding
@@ -78,8 +80,12 @@ def state(
     A known cause that `check` finds in the nodes' files gets the fix of `check`.
     """
     lead, evidence = _lead(judged, record), evidence_of(record, test, schedule)
-    found = _with_known_causes(_diagnosed(judged, record, test, evidence), judged, lead)
-    for rule in (one.cause for one in judged.breaches if one.fix and one.fix == found.fix):
+    found = _diagnosed(judged, record, test, evidence)
+    if START_PACEMAKER in found.fix and (own := why_pacemaker_stopped(record)):  # it would again
+        cause = f"{found.cause.rstrip('.')}, because {own.why} ({own.name})."
+        found = found.model_copy(update={"cause": cause, "fix": own.fix})
+    found = _with_known_causes(found, judged, lead)
+    for rule in (one.name for one in possible_causes(record) if one.fix and one.fix == found.fix):
         if rule in RULES and (checked := mistake(evidence, evidence.inputs.present, rule)):
             return found.model_copy(update={"fix": with_real_paths(checked.fix)})
     return found
@@ -96,10 +102,6 @@ def _with_known_causes(found: Statement, judged: Judgement, lead: Finding) -> St
     for of_lead in (one for one in failing if one.finding == lead and one.cause):
         known = {"cause": f"{of_lead.why} ({of_lead.cause}).", "fix": of_lead.fix}
         found = found.model_copy(update={**known, "fetch": "", "new_before": []})
-    stopped = (one for one in failing if one.cause and one.finding.is_of("expected"))
-    if START_PACEMAKER in found.fix and (own := next(stopped, None)):  # else it stops again
-        cause = f"{found.cause.rstrip('.')}, because {own.why} ({own.cause})."
-        found = found.model_copy(update={"cause": cause, "fix": own.fix})
     others = (one for one in failing if one.risk or (one.cause and one.fix != found.fix))
     return found.model_copy(update={"known": [*dict.fromkeys(map(explanation, others))]})
 

@@ -9,8 +9,9 @@ from quorate.incident.chain import Chain, configured, logged, not_found
 from quorate.incident.course import outcomes
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.causes import why_late
+from quorate.incident.line import Line
 from quorate.incident.messages import Kind
-from quorate.incident.pacemaker.placement import why_down, why_kept
+from quorate.incident.pacemaker.placement import START_PACEMAKER, why_down, why_kept
 from quorate.incident.ranking.novel import novel
 from quorate.incident.symptoms import chains
 from quorate.incident.trial.consoles import console_lines
@@ -61,6 +62,9 @@ class Inquiry:
         """Return why a guest never came back."""
         if at.step == "answer":
             return self.diagnosed(at.guest, at.node) or self._of_answer(at) or self._console(at)
+        if at.step == "start" and (last := self._last_words.get(at.node)):
+            text = f"Pacemaker on {at.node} ended while that node had the disk of {at.guest}"
+            return logged(text, last, f"On {at.node}, type `{START_PACEMAKER}`.")
         resource = self.record.topology.guests[at.guest].resource
         period = self.record.settled_s, self.record.end_s
         cause = why_down(self.evidence, resource, *period, partial(injected, self.record))
@@ -140,14 +144,18 @@ class Inquiry:
 
     def stayed_down(self) -> list[str]:
         """Return a sentence for each node whose Pacemaker had ended for good when the test did."""
+        return [f"Pacemaker on {node} stopped, and stayed down." for node in self._last_words]
+
+    @cached_property
+    def _last_words(self) -> dict[str, Line]:
+        """The last line of each Pacemaker that has ended for good."""
         last = {
-            line.node: line.text
+            line.node: line
             for node in self.record.topology.nodes
             for line in self.evidence.lines(node, until_s=self.record.observed_until_s)
             if line.program == "pacemakerd"
         }
-        down = (node for node, text in last.items() if "staying down" in text)
-        return [f"Pacemaker on {node} stopped, and stayed down." for node in down]
+        return {node: line for node, line in last.items() if "staying down" in line.text}
 
     def diagnosed(self, subject: str, node: str | None = None) -> Chain:
         """Return what was found on the nodes about a guest or a node, while the failure lasted."""

@@ -216,6 +216,14 @@ def test_what_only_looks_like_it_fails_without_a_cause(name, changed):
     assert (found.verdict, found.cause) == ("fail", "")
 
 
+def test_a_node_that_stays_out_explains_each_wait_that_it_has_ended():
+    why = "Pacemaker on alpha has stopped after a fatal error"
+    finding = waited(f"not in 11 s: the cluster is settled; it has become impossible: {why}")
+    case = CASES["fenced-node-returns-early"]
+    assert case.breach(finding=finding).cause == "fenced-node-returns-early"
+    assert case.breach(finding=finding, line="").cause == ""
+
+
 @pytest.mark.parametrize(("value", "verdict"), [(54, "limit"), (54.5, "fail")])
 def test_the_probes_of_a_node_may_cost_half_a_minute(value, verdict, monkeypatch):
     monkeypatch.setattr("quorate.judge.breaches.met_without", lambda *_: True)

@@ -1,15 +1,19 @@
 """A late recovery is explained by the step that took the time, never by what each one logs."""
 
 import re
+from dataclasses import replace
 
 import pytest
 from quorate.incident.chain import Chain, logged
 from quorate.incident.pacemaker.placement import why_down
+from quorate.incident.trial.cause import Inquiry
 from quorate.incident.trial.delays import why_detected_late
 from quorate.incident.trial.recorded_evidence import evidence_of
 from quorate.incident.trial.running_state import running_site
 from quorate.incident.trial.usual import without_usual
+from quorate.judge.breaches import why_pacemaker_stopped
 from quorate.judge.judgement import Phase
+from quorate.judge.recovery import recovery
 from quorate.judge.verdict import judge
 from quorate.record.events import JournalLine
 from quorate.record.timeline import Record
@@ -204,3 +208,17 @@ def test_a_pacemaker_that_stops_after_its_fencing_is_why_the_last_vm_stays_down(
     assert re.match(r"the start of vm-erp waits for its probe on hv1.*allegedly", found.cause)
     assert "start-delay.conf" in found.fix
     assert not found.known
+
+
+@pytest.mark.parametrize("is_told", [True, False])
+def test_a_node_that_was_promoted_before_its_pacemaker_ended_holds_the_vm(tmp_path, is_told):
+    record = changed(unanswered("web", 0, 999))
+    told = [journal(30, "bravo", "pacemaker-controld", "crit: We were allegedly just fenced by x")]
+    end_s = record.observed_until_s - record.faults[0].at_s
+    ended = journal(end_s - 0.2, "bravo", "pacemakerd", "Shutting down and staying down")
+    events = [one for one in record.events if not is_replaced(one)]
+    record = Record([*events, *told * is_told, ended])
+    inquiry = Inquiry(record, evidence_of(record, tmp_path, None), running_site(tmp_path, None))
+    found = inquiry.of_outage(replace(recovery(record, "web", record.faults[0].at_s), step="start"))
+    assert found.sentence.startswith("Pacemaker on bravo ended while that node had the disk of web")
+    assert bool(why_pacemaker_stopped(record)) is is_told
