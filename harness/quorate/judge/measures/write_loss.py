@@ -14,7 +14,14 @@ from itertools import pairwise, takewhile
 from pydantic import BaseModel, ConfigDict
 
 from quorate.record.boots import Life, life_of
-from quorate.record.events import NodeSample, PowerChange, ReplicaChange, StoreRead, Write
+from quorate.record.events import (
+    DomainChange,
+    NodeSample,
+    PowerChange,
+    ReplicaChange,
+    StoreRead,
+    Write,
+)
 from quorate.record.events.client import entry
 from quorate.record.observers import terms_of
 from quorate.record.power import POWER_LOST
@@ -55,7 +62,8 @@ def losses(record: Record, store: str) -> Losses:
     reads = [event for event in record.of(StoreRead) if event.store == store]
     if not reads:
         return Losses()
-    found = tuple(_finished(reads[-1].found, _interrupted(record, store)))
+    whole = [*_without_beginnings(record, store, reads[-1].found)]
+    found = tuple(_finished(whole, _interrupted(record, store)))
     terms = terms_of(record, store)
     if not terms.keeps_order:  # entries of earlier trials may be anywhere
         found = tuple(sorted(found, key=lambda text: not _is_earlier(record, store, text)))
@@ -123,6 +131,28 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
         for write in writes_to(record, store)
         if write.acknowledged_s is not None and write.acknowledged_s <= until_s
     ]
+
+
+def _without_beginnings(record: Record, store: str, found: Sequence[str]) -> Iterator[str]:
+    """Yield the lines of a file without the beginnings of writes that the VM's end has cut off.
+
+    A writer that is killed stops at the end of a page. The next entry follows in the same line.
+    """
+    changes = (one for one in record.of(DomainChange) if one.guest == guest_of(store))
+    stops_s = [one.at_s for one in changes if one.detail.startswith("Stopped")]
+    meant: dict[str, str] = {}
+    unanswered: list[Write] = []
+    for write in writes_to(record, store):
+        own = entry(record.opened.run, store, write.number)
+        if write.acknowledged_s is None:
+            unanswered.append(write)
+            continue
+        for cut in unanswered:
+            if any(cut.at_s < stop_s < write.at_s for stop_s in stops_s):
+                text = entry(record.opened.run, store, cut.number)
+                meant |= {text[:end] + own: own for end in range(1, len(text) + 1)}
+        unanswered = []
+    return (meant.get(text, text) for text in found)
 
 
 def _interrupted(record: Record, store: str) -> set[str]:

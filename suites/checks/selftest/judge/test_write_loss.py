@@ -11,7 +11,7 @@ from quorate.judge.measures.write_loss import (
     unrecorded_writes,
     writes_to,
 )
-from quorate.record.events import PowerChange, StoreRead, Write
+from quorate.record.events import DomainChange, PowerChange, StoreRead, Write
 from quorate.record.events.client import entry
 from quorate.record.timeline import Record
 from quorate.report.sentences import losses as sentence_of
@@ -128,6 +128,27 @@ def test_only_a_later_power_cut_of_its_host_may_leave_zeros_of_an_unacknowledged
 def test_other_zeros_are_a_loss(found, lost, torn):
     seen = lost_of(cut_at(3.5), found)
     assert (seen.lost, len(seen.torn)) == (lost, torn)
+
+
+def stopped_at(at_s, guest="web"):
+    stop = {"event": "lifecycle", "detail": "Stopped Shutdown"}
+    return [*WRITES, DomainChange(at_s=at_s, node="alpha", boot="1", guest=guest, **stop)]
+
+
+@pytest.mark.parametrize("kept", [4, len(TWO)])
+def test_only_the_end_of_its_vm_may_leave_the_beginning_of_an_unacknowledged_write(kept):
+    found = [ONE, TWO[:kept] + THREE]
+    assert lost_of(stopped_at(2.5), found) == Losses()
+    for sent in (WRITES, stopped_at(1.5), stopped_at(3.5), stopped_at(2.5, "shop")):
+        assert lost_of(sent, found).lost == (3,)
+
+
+@pytest.mark.parametrize(
+    ("found", "lost"),
+    [([ONE[:4] + THREE], (1,)), ([ONE, "x" + THREE], (3,)), ([ONE, TWO[:4]], (3,))],
+)
+def test_the_end_of_a_vm_excuses_no_loss(found, lost):
+    assert lost_of(stopped_at(2.5), found).lost == lost
 
 
 def test_a_write_that_was_given_up_may_arrive_late():
