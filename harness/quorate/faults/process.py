@@ -26,6 +26,7 @@ CURRENT = "systemctl show --property InvocationID --value $service"
 UNITS = "$service $(systemctl show --property TriggeredBy --value $service)"
 """A service and its sockets, which would start it again."""
 
+DAEMON_LOST = Impact("lost_daemon", member="may be fenced", guests="may leave")
 ENDS_CONTROLLER = ("corosync", "pacemaker-based", "pacemaker-execd", "pacemaker-controld")
 """Programs without which Pacemaker's controller ends, so that its node may be fenced."""
 ENDS_ATTRIBUTES = ("corosync", "pacemaker-based", "pacemaker-attrd")
@@ -68,7 +69,7 @@ class ProcessFault(NodeFault):
     def impact(self, topology: Topology) -> Impact | None:
         if self.program == "corosync":
             return NODE_LOST
-        return Impact("lost_daemon", member="may be fenced", guests="may leave")
+        return DAEMON_LOST
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
         """What the other programs report, and a promotion that fails if the node is fenced."""
@@ -116,7 +117,7 @@ class KilledProcess(ProcessFault):
     def impact(self, topology: Topology) -> Impact | None:
         """The unit of corosync-qdevice starts Corosync again, and the node may beat its fencing."""
         if self.program == "corosync" and topology.qdevices:
-            return Impact(NODE_LOST.limits, member="may be fenced", guests="may leave")
+            return DAEMON_LOST
         return super().impact(topology)
 
 

@@ -56,7 +56,7 @@ def after(profiles, schedule):
         ("two-nodes", "isolated alpha", "isolation: hit alpha/bravo, hit alpha/bravo"),
         ("qdevice", "isolated alpha", "isolation: hit bravo, bystander bravo"),
         ("", "killed alpha", "power_cut: hit bravo, bystander bravo"),
-        ("qdevice", "killed alpha", "power_cut: hit alpha/bravo, bystander bravo"),
+        ("qdevice", "killed alpha", "lost_daemon: hit alpha/bravo, bystander bravo"),
         ("qdevice", "stopped alpha", "power_cut: hit bravo, bystander bravo"),
         ("qdevice", "off arbiter, off alpha", "power_cut: hit down, hit down"),
         (THREE, "off alpha", "power_cut: hit bravo, unaffected bravo, bystander charlie"),

@@ -216,6 +216,11 @@ def test_what_only_looks_like_it_fails_without_a_cause(name, changed):
     assert (found.verdict, found.cause) == ("fail", "")
 
 
+def test_the_fencer_is_also_lost_with_corosync():
+    killed = (q.KilledProcess(ALPHA, "corosync"),)
+    assert CASES["device-without-fencer"].breach(faults=killed).verdict == "pass"
+
+
 def test_a_node_that_stays_out_explains_each_wait_that_it_has_ended():
     why = "Pacemaker on alpha has stopped after a fatal error"
     finding = waited(f"not in 11 s: the cluster is settled; it has become impossible: {why}")
