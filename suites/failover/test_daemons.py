@@ -6,8 +6,10 @@ import pytest
 from quorate import (
     KilledProcess,
     StoppedProcess,
+    fenced,
     nobody_fenced_but,
     nothing_failed,
+    online,
     runs_on,
 )
 
@@ -145,4 +147,6 @@ def test_guest_moves_when_corosync_of_its_node_is_lost(cluster, guest, outcome, 
     other guest keeps running (its writes wait for the fencing). With a quorum device, a crashed
     Corosync is started again at once. If the node is then back before its fencing, the guest stays.
     """
-    outcome.verify(act(cluster.host_of(guest), "corosync"))
+    host = cluster.host_of(guest)
+    with outcome.reached(act(host, "corosync")):
+        cluster.wait_until(fenced(host) | online([host]))

@@ -81,7 +81,8 @@ def state(
     """
     lead, evidence = _lead(judged, record), evidence_of(record, test, schedule)
     found = _diagnosed(judged, record, test, evidence)
-    if START_PACEMAKER in found.fix and (own := why_pacemaker_stopped(record)):  # it would again
+    # To start Pacemaker is no fix if the next fencing stops it again.
+    if START_PACEMAKER in found.fix and (own := why_pacemaker_stopped(record)):
         cause = f"{found.cause.rstrip('.')}, because {own.why} ({own.name})."
         found = found.model_copy(update={"cause": cause, "fix": own.fix})
     found = _with_known_causes(found, judged, lead)

@@ -134,7 +134,7 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
 
 
 def _without_beginnings(record: Record, store: str, found: Sequence[str]) -> Iterator[str]:
-    """Yield the lines of a file without the beginnings of writes that the VM's end has cut off.
+    """Yield the lines of a file without the beginnings of writes that a stop of the VM cut off.
 
     A writer that is killed stops at the end of a page. The next entry follows in the same line.
     """
