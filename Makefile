@@ -15,6 +15,9 @@ LIGHT := jinja2 lxml markdown-it-py pydantic ruamel-yaml typer webencodings edit
 # all that it imports, for 2 s.
 unexport PYTHONDONTWRITEBYTECODE
 PIP := $(BIN)/python -m pip install -qq --disable-pip-version-check --no-compile
+# A lock lists all dependencies, so pip resolves none (--no-deps). If it did, it would choose the
+# newest release for a name with an extra (coverage[toml]), for which the lock has no hash.
+INSTALL_LOCK := $(PIP) --no-deps --require-hashes --requirement
 HOST := harness/quorate/host
 
 # On Debian 12 and 13, the lab uses the machine's packages. Elsewhere, or with QUORATE_TREE=yes, the
@@ -85,7 +88,7 @@ drawn: ready ### hold `check` and "safe" against 100 drawn clusters on real Coro
 	$(BIN)/python -m suites.checks.drawn $(ARGS)
 
 docs: ready ## build the manual as a site with search, in build/docs; a dead link fails
-	@$(PIP) --no-build-isolation --editable '.[docs]'
+	@$(INSTALL_LOCK) docs/site/requirements.lock
 	$(BIN)/mkdocs build
 	@echo "To read it, type: $(BIN)/mkdocs serve"
 
@@ -117,7 +120,8 @@ testbed-packages: tools
 	@flock --close Makefile $(INSTALL) suites/checks/testbed/packages.txt
 
 page-libraries: tools
-	@$(PIP) --no-build-isolation --editable '.[pages,docs]'
+	@$(INSTALL_LOCK) docs/site/requirements.lock
+	@$(INSTALL_LOCK) suites/checks/pages/requirements.lock
 
 kvm-proof: ready ### check the lab on an emulated host with KVM and AppArmor (minutes; ARGS=--whole-lab)
 	$(BIN)/python -m suites.checks.kvm_proof $(ARGS)
@@ -165,18 +169,16 @@ check-host:
 	@echo "quorate: installing the Python libraries of the check into .venv"
 	@test -x $(BIN)/pip || sh $(HOST)/python.sh $(HOST)/light_venv.py .venv
 	@awk -v wanted='$(LIGHT)' -f $(HOST)/part-of-lock.awk $< >.venv/check.lock
-	@$(PIP) --no-deps --require-hashes --requirement .venv/check.lock
+	@$(INSTALL_LOCK) .venv/check.lock
 	@$(PIP) --no-deps --no-build-isolation --editable .
 	@touch $@
 endif
 
 # Each stamp is written last, so an interrupted installation starts again from nothing.
-# The lock lists all dependencies, so pip resolves none (--no-deps). If it did, it would choose the
-# newest release for a name with an extra (coverage[toml]), for which the lock has no hash.
 .venv/.locked: requirements.lock $(if $(filter inside $(VENV_IS),$(WHERE)),,anew) | host
 	@echo "quorate: installing the Python tools into .venv (about a minute)"
 	@$(NEW_VENV)
-	@$(PIP) --no-deps --require-hashes --requirement requirements.lock
+	@$(INSTALL_LOCK) requirements.lock
 	@touch $@
 
 .venv/.installed: .venv/.locked pyproject.toml
@@ -185,7 +187,7 @@ endif
 
 .venv/.dev: requirements-dev.lock .venv/.locked
 	@echo "quorate: installing the tools of development"
-	@$(PIP) --no-deps --require-hashes --requirement requirements-dev.lock
+	@$(INSTALL_LOCK) requirements-dev.lock
 	@touch $@
 
 .PHONY: $(FOLDERS) help blind check check-host docs drawn failover tools test test-programs lint prove night kills kvm-proof mutants bench up down clean ready ready-dev .tools host anew test-packages testbed-packages page-libraries

@@ -2,7 +2,9 @@
 site_name: Quorate
 site_dir: build/docs
 use_directory_urls: false
-exclude_docs: "*.py*"
+exclude_docs: |
+  *.py*
+  *.lock
 extra_css: [site/wrap.css]
 hooks: [docs/site/hooks.py]
 
