@@ -1,10 +1,14 @@
 """A cause: the links from an effect back to the first one that the evidence shows."""
 
 from dataclasses import dataclass, replace
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from quorate.incident.advice import Advice, Topic
 from quorate.incident.line import Line
 from quorate.site.read.source import Place
+
+type Fix = str | Advice | tuple[Advice, ...]
+"""A fix as its finder gives it: a sentence that no program needs to understand, or steps."""
 
 
 class Link(NamedTuple):
@@ -16,8 +20,10 @@ class Link(NamedTuple):
     """None for a setting."""
     about: tuple[str, ...] = ()
     """The nodes or resources to which an effect has happened."""
-    topic: Literal["", "failback", "cut"] = ""
-    """What it states, where a program has to know."""
+    topic: Literal["", "failback", "cut", "loss"] = ""
+    """What it states, where a program has to know. "loss" is that of a node or a DRBD peer."""
+    rule: str = ""
+    """The rule of `check` that it states as broken."""
 
 
 @dataclass(frozen=True)
@@ -25,9 +31,12 @@ class Chain:
     """Each link happened because of the next one."""
 
     links: tuple[Link, ...] = ()
-    fix: str = ""
+    advice: tuple[Advice, ...] = ()
+    """The steps of its fix, in order."""
     fetch: str = ""
     """What would show the cause of the last link. If it is empty, that link is the first cause."""
+    fetches_from_resource: bool = False
+    """Whether `fetch` is what a failed resource has left itself: its log, or its core dump."""
     intended: bool = False
     """Whether it begins with an order of the administrator, or with the fault of a test."""
     of_node: bool = False
@@ -41,17 +50,43 @@ class Chain:
         return bool(self.links)
 
     def because(self, cause: Chain) -> Chain:
-        """Return it with its cause. The fix nearest to the first cause counts."""
-        return replace(cause, links=self.links + cause.links, fix=cause.fix or self.fix)
+        """Return this chain followed by `cause`. The fix nearest to the first cause counts."""
+        return replace(cause, links=self.links + cause.links, advice=cause.advice or self.advice)
 
-    def then(self, step: str) -> Chain:
-        """Return it with what must be done after its fix."""
-        return self if step in self.fix else replace(self, fix=f"{self.fix} {step}".strip())
+    def then(self, fix: Fix) -> Chain:
+        """Return this chain with `fix` after its own fix. No step stands twice."""
+        new_steps = tuple(step for step in _steps(fix) if step not in self.advice)
+        return replace(self, advice=self.advice + new_steps)
+
+    def with_fix(self, fix: Fix) -> Chain:
+        """Return this chain with `fix` in place of its own fix."""
+        return replace(self, advice=_steps(fix))
 
     def of(self, *names: str) -> Chain:
-        """Return the chain with the nodes or resources to which its effect has happened."""
-        effect = (link._replace(about=names) for link in self.links[:1])
-        return replace(self, links=(*effect, *self.links[1:]))
+        """Return this chain with the nodes or resources to which its effect has happened."""
+        return self.with_effect(about=names)
+
+    def with_effect(self, **fields: Any) -> Chain:
+        """Return this chain with other `fields` in its first link."""
+        if not self.links:
+            return self
+        effect, *causes = self.links
+        return replace(self, links=(effect._replace(**fields), *causes))
+
+    def advises(self, topic: Topic) -> bool:
+        """Return whether a step of the fix is about `topic`."""
+        return any(step.topic is topic for step in self.advice)
+
+    @property
+    def fix(self) -> str:
+        """The steps of the fix as one text."""
+        return " ".join(step.text for step in self.advice)
+
+    @property
+    def rules(self) -> list[str]:
+        """The rules of `check` that the fix mends, and then those that a link states as broken."""
+        names = [step.rule for step in self.advice] + [link.rule for link in self.links]
+        return [name for name in dict.fromkeys(names) if name]
 
     @property
     def place(self) -> Place:
@@ -82,16 +117,24 @@ class Chain:
         return f"{f'{text}. Its cause was ' if text else ''}not found. Fetch {self.fetch}."
 
 
-def logged(text: str, line: Line, fix: str = "", *, intended: bool = False) -> Chain:
+def logged(text: str, line: Line, fix: Fix = "", *, intended: bool = False) -> Chain:
     """Return a link that a log shows."""
-    return Chain((Link(text, line.place, line.at_s),), fix, intended=intended)
+    return Chain((Link(text, line.place, line.at_s),), _steps(fix), intended=intended)
 
 
-def configured(text: str, place: Place, fix: str = "", *, intended: bool = False) -> Chain:
+def configured(text: str, place: Place, fix: Fix = "", *, intended: bool = False) -> Chain:
     """Return a link that the configuration shows."""
-    return Chain((Link(text, place),), fix, intended=intended)
+    return Chain((Link(text, place),), _steps(fix), intended=intended)
 
 
-def not_found(fetch: str) -> Chain:
+def not_found(fetch: str, *, from_resource: bool = False) -> Chain:
     """Return the end of a chain whose evidence is missing."""
-    return Chain(fetch=fetch)
+    return Chain(fetch=fetch, fetches_from_resource=from_resource)
+
+
+def _steps(fix: Fix) -> tuple[Advice, ...]:
+    if isinstance(fix, str):
+        return (Advice(fix),) if fix else ()
+    if isinstance(fix, Advice):
+        return (fix,)
+    return fix

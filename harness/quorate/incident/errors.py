@@ -4,7 +4,8 @@ import re
 from collections.abc import Iterator
 
 from quorate.incident import words
-from quorate.incident.chain import Chain, logged
+from quorate.incident.advice import advice_for_complaint
+from quorate.incident.chain import Chain, Fix, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
@@ -12,7 +13,7 @@ from quorate.incident.node.complaints import OF_MACHINE, complaint, is_of_boot, 
 from quorate.incident.replicas import PREFIX
 from quorate.incident.resources.operations import NOUNS, why_barred
 from quorate.incident.spans import LAST_S, NOTICE_S, OPERATION_S, REPLY_S, SLACK_S
-from quorate.incident.troubles import Trouble, advice, is_denial, is_noise, trouble_of
+from quorate.incident.troubles import Trouble, is_denial, is_noise, trouble_of
 
 CHANGE_S = 60.0
 """So near to an orderly start or stop, daemons miss each other and say so."""
@@ -86,9 +87,13 @@ def _why(evidence: Evidence, line: Line) -> Chain:
         effect = logged(f"a program on {line.node} was denied an access", line).of(line.node)
         return effect.because(why_denied(evidence, line))
     node, trouble = line.node, trouble_of(line)
-    fix = advice(trouble, line) if trouble else words.what_is_missing(evidence, line, line.agent_of)
+    fix: Fix
     if _is_of_disk(line):
         fix = f"Check the disk below that device on {node}, and the free space of a thin pool."
+    elif trouble:
+        fix = advice_for_complaint(trouble, line)
+    else:
+        fix = words.what_is_missing(evidence, line, line.agent_of)
     cause = words.quoted(evidence, line, fix)
     deeper = {*OF_MACHINE} - ({Trouble.FILES} if PREFIX.match(line.text) else set())
     below = why_denied(evidence, line)

@@ -2,6 +2,7 @@
 
 import re
 
+from quorate.incident.advice import Advice, advice_of_rule
 from quorate.incident.chain import Chain, configured
 from quorate.incident.evidence import Evidence
 from quorate.site import tools
@@ -32,14 +33,16 @@ def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str, of: 
             )
             text = f"{title.rstrip('.')} ({evidence.inputs.hide(remark.text, site)})"
             fix = evidence.inputs.hide_known(_remedy(site, rule, remark, remarks), site)
-            return configured(text, remark.place, f"{fix} See `quorate rules {rule.name}`.")
+            cause = configured(text, remark.place, advice_of_rule(rule.name, fix))
+            return cause.with_effect(rule=rule.name)
     return Chain()
 
 
-def fix_of(evidence: Evidence, rule: str) -> str:
+def fix_of(evidence: Evidence, rule: str) -> Advice:
     """Return the fix of a `rule` that the logs show broken, as `check` words it."""
-    found = mistake(evidence, evidence.inputs.present, rule)
-    return found.fix or f"{RULES[rule].instead} See `quorate rules {rule}`."
+    if cause := mistake(evidence, evidence.inputs.present, rule):
+        return cause.advice[0]
+    return advice_of_rule(rule, RULES[rule].instead)
 
 
 def _remedy(site: Site | None, rule: Rule, hit: Hit, hits: list[Hit]) -> str:

@@ -131,7 +131,7 @@ def _of_nodes(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Cha
         is_fenced = loss.node in fenced and not _has_rejoined(evidence, loss, until_s)
         if not is_fenced and loss.line.node not in fenced:
             chain = _as_split(evidence, why_lost(evidence, loss), loss)
-            yield chain.then(fencing_is_off(evidence, loss.at_s).fix)
+            yield chain.then(fencing_is_off(evidence, loss.at_s).advice)
     gone = fenced | {loss.node for loss in losses(evidence, from_s, until_s)}
     for node in sorted({*evidence.names.values()} - fenced):
         death = death_of(evidence, node, from_s, until_s)

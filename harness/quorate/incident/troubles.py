@@ -116,27 +116,6 @@ def _trouble(program: str, level: int, text: str) -> Trouble | None:
     return next((trouble for trouble, words in PATTERNS.items() if words.search(text)), None)
 
 
-def advice(trouble: Trouble, line: Line) -> str:
-    """Return what to do about a complaint."""
-    if line.program == "dlm_controld":
-        return f"DLM blocks the cluster file system. Check quorum and dlm_stonith on {line.node}."
-    if trouble is Trouble.WATCHDOG and ORDER_OF_SBD.search(line.text.lower()):
-        return "That node has fenced this one. Its log has the reason."
-    if trouble is Trouble.WATCHDOG and re.search(r"(?i)cluster|pcmk|quorum", line.text):
-        return f"SBD has lost Corosync, Pacemaker or the quorum on {line.node}. Find out why."
-    if trouble is Trouble.NETWORK and OF_DATA.match(line.text):
-        return f"Check the replication link of {line.node}: its cards, their offloading, its cable."
-    if trouble is Trouble.STORAGE and "out-of-data-space" in line.text:
-        return f"Extend that thin pool of {line.node}, or remove its snapshots."
-    if trouble is Trouble.STORAGE and "no space left" in line.text.lower():
-        fix = f"Free space or inodes in that file system of {line.node}."
-        restart = " Then restart Pacemaker there, or it does not save the CIB any more."
-        return fix + restart if "/pacemaker/cib/" in line.text else fix
-    if trouble in (Trouble.STORAGE, Trouble.FILES) and (disk := DISK.search(line.text)):
-        return f"Check the disk {disk[0]} of {line.node}, and the path to it."
-    return trouble.value.format(node=line.node)
-
-
 def is_noise(line: Line) -> bool:
     """Return whether healthy nodes log such a line, too."""
     return _is_noise(line.text)

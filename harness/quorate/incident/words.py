@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from textwrap import shorten
 
-from quorate.incident.chain import Chain, logged
+from quorate.incident.chain import Chain, Fix, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import ERROR, INFO, LEVELS, STACK, TROUBLE, WARNING, Line
 from quorate.incident.messages import Fact
@@ -56,7 +56,7 @@ AGENT = "the agent"
 LONGEST = 300
 
 
-def quoted(evidence: Evidence, line: Line, fix: str = "") -> Chain:
+def quoted(evidence: Evidence, line: Line, fix: Fix = "") -> Chain:
     """Return a line as a link."""
     who = "the kernel" if line.program == "kernel" else line.program or "a program"
     return logged(f'{who} on {line.node} reported "{safe(evidence, line)}"', line, fix)

@@ -1,4 +1,4 @@
-"""A failure as one statement: what clients suffered, where the recovery stopped, why, the fix."""
+"""Puts the diagnosis of a failed test into words: what clients suffered, why, and the fix."""
 
 import re
 from collections.abc import Iterator
@@ -6,38 +6,28 @@ from contextlib import suppress
 from pathlib import Path
 
 from quorate.errors import Unmet, one_line
-from quorate.incident.chain import Chain
-from quorate.incident.evidence import Evidence
-from quorate.incident.mistakes import mistake
-from quorate.incident.pacemaker.placement import START_PACEMAKER
-from quorate.incident.trial.cause import Inquiry
-from quorate.incident.trial.delays import slow_step
-from quorate.incident.trial.injected import beyond_faults, faults_behind
-from quorate.incident.trial.own_vm import inside
-from quorate.incident.trial.recorded_evidence import evidence_of, with_real_paths
-from quorate.incident.trial.running_state import broken_rules, differences, running_site
-from quorate.incident.trial.unmet import stays, unmet_of
-from quorate.judge.breaches import why_pacemaker_stopped
+from quorate.incident.trial.delays import Delay
+from quorate.incident.trial.diagnosis import (
+    Diagnosis,
+    StillDown,
+    Stray,
+    diagnose,
+    diagnose_without_record,
+)
+from quorate.incident.trial.recorded_evidence import with_real_paths
+from quorate.incident.trial.unmet import Stay, unmet_of
 from quorate.judge.judgement import Judgement, Verdict
-from quorate.judge.known_causes import possible_causes
 from quorate.judge.measures.write_loss import Losses, guest_of
-from quorate.judge.recovery import Recovery, Step, recovery
+from quorate.judge.recovery import Recovery, Step
 from quorate.record.finding import Finding
-from quorate.record.overload import hangs
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.limits import missed
 from quorate.report.verdicts import explanation, told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import CORRECTED, TIMELINE
 from quorate.site.forecast.what_if import Scheduler
-from quorate.site.rules.catalogue import RULES
 from quorate.storage.catalogue import promoted
 
-GRAVEST = (
-    "I5 I1 I2 I7.copies I6 I3 I4 I10 I13 I12 assertion unended.reads unended.writes expected I11 "
-    "limit.reads limit.writes limit"
-)
-"""The order in which broken promises lead a statement. The later ones often follow from it."""
 STOPPED: dict[Step, str] = {
     "detection": "the cluster did not react to the failure on {node}",
     "fencing": "the failure of {node} was detected, but it was not fenced",
@@ -68,185 +58,159 @@ def statement_of(test: Path, judged: Judgement) -> Statement | None:
         return None
     with suppress(Damaged, OSError):
         return state(judged, read(test / TIMELINE), test)
-    lead = _lead(judged, None)
-    return _with_known_causes(Statement(what=promise_not_kept(judged, lead)), judged, lead)
+    diagnosis = diagnose_without_record(judged)
+    return _statement(judged, diagnosis, [promise_not_kept(judged, diagnosis.lead)])
 
 
 def state(
     judged: Judgement, record: Record, test: Path, schedule: Scheduler | None = None
 ) -> Statement:
-    """Make the statement of a failed test. `test` is the folder with its evidence.
-
-    A known cause that `check` finds in the nodes' files gets the fix of `check`.
-    """
-    lead, evidence = _lead(judged, record), evidence_of(record, test, schedule)
-    found = _diagnosed(judged, record, test, evidence)
-    # To start Pacemaker is no fix if the next fencing stops it again.
-    if START_PACEMAKER in found.fix and (own := why_pacemaker_stopped(record)):
-        cause = f"{found.cause.rstrip('.')}, because {own.why} ({own.name})."
-        found = found.model_copy(update={"cause": cause, "fix": own.fix})
-    found = _with_known_causes(found, judged, lead)
-    for rule in (one.name for one in possible_causes(record) if one.fix and one.fix == found.fix):
-        if rule in RULES and (checked := mistake(evidence, evidence.inputs.present, rule)):
-            return found.model_copy(update={"fix": with_real_paths(checked.fix)})
-    return found
+    """Make the statement of a failed test. `test` is the folder with its evidence."""
+    diagnosis = diagnose(judged, record, test, schedule)
+    sentences = _effect_sentences(judged, record, diagnosis)
+    for node in diagnosis.without_pacemaker:
+        sentences.append(f"Pacemaker on {node} stopped, and stayed down.")
+    return _statement(judged, diagnosis, sentences)
 
 
 def promise_not_kept(judged: Judgement, finding: Finding) -> str:
     """Return the sentence of a broken promise, without the state of the whole cluster."""
-    return _broken(judged, finding, unmet_of(None, finding))
+    return _promise_sentence(judged, finding, unmet_of(None, finding))
 
 
-def _with_known_causes(found: Statement, judged: Judgement, lead: Finding) -> Statement:
-    """Return `found` with the known cause and fix of `lead`, and with those of other failures."""
-    failing = [one for one in judged.breaches if one.verdict is Verdict.FAIL]
-    for of_lead in (one for one in failing if one.finding == lead and one.cause):
-        known = {"cause": f"{of_lead.why} ({of_lead.cause}).", "fix": of_lead.fix}
-        found = found.model_copy(update={**known, "fetch": "", "new_before": []})
-    others = (one for one in failing if one.risk or (one.cause and one.fix != found.fix))
-    return found.model_copy(update={"known": [*dict.fromkeys(map(explanation, others))]})
-
-
-def _diagnosed(judged: Judgement, record: Record, test: Path, evidence: Evidence) -> Statement:
-    lead = _lead(judged, record)
-    unmet = unmet_of(record, lead)
-    inquiry = Inquiry(record, evidence, running_site(test, evidence.inputs.present))
-    strays = [node for node in record.topology.nodes if inquiry.diagnosed(node, node)]
-    has_waited = bool(unmet and unmet.waited_s is not None)
-    stay = next(stays(record), None) if has_waited else None
-    at: Recovery | None = None
-    if has_waited and strays:
-        what = [f"{strays[0]} did not rejoin the cluster.", *_suffered(judged, lead)]
-        cause = inquiry.diagnosed(strays[0])
-    elif stay:
-        what, cause = [str(stay), *_suffered(judged, lead)], inquiry.of_stay(stay)
-    elif lead.is_of("unended.reads") and (at := recovery(record, lead.subject, lead.from_s or 0)):
-        at = inquiry.corrected(at)
-        cause = inquiry.of_outage(at)
-        at = at if inquiry.shows(at) else None
-        what = [*_still_out(judged), _stopped(record, at) if at else ""]
-    elif slow := slow_step(judged, record, lead):
-        at, cause = slow.at, inquiry.of_delay(slow)
-        what = [_broken(judged, lead, unmet), "" if lead.is_of("limit.phase") else str(slow)]
-    else:
-        what = [_broken(judged, lead, unmet), *_suffered(judged, lead)]
-        cause = inquiry.of_promise(lead)
-    faults, lack = faults_behind(record, lead), inquiry.overriding(lead, test)
-    cause = lack or _beyond_lead(inside(record, judged, lead, cause), lead)
-    cause = beyond_faults(cause, faults, evidence)
-    noted = "" if cause or stay else next(_noted(judged, record, lead), "")
-    is_own_reason = lead.is_of("expected") and not unmet
+def _statement(judged: Judgement, diagnosis: Diagnosis, what: list[str]) -> Statement:
+    """Return the statement of `diagnosis`, which begins with the sentences `what`."""
+    fetch = (diagnosis.cause.fetch or FETCH) if diagnosis.needs_evidence else ""
     return Statement(
-        what=one_line(" ".join(filter(None, [*what, *inquiry.stayed_down()]))),
-        step=at.step if at else "",
-        fault=one_line("; ".join(dict.fromkeys(one.fault for one in faults))),
-        cause=one_line(cause.sentence if cause else noted),
-        fetch="" if cause or noted or is_own_reason else one_line(cause.fetch or FETCH),
-        fix=one_line(with_real_paths(cause.fix) or ("" if noted else _hint(at))),
-        new_before=[]
-        if is_own_reason or lack or cause.is_of_setting
-        else inquiry.new_before(cause, lead),
-        differences=[
-            one_line(evidence.inputs.hide(f"{text} ({rule})"))
-            for rule, text in differences(inquiry.running)
-            if rule not in cause.fix
-        ],
-        also=[name for name in broken_rules(evidence.inputs.present) if name not in cause.fix],
+        what=one_line(" ".join(what)),
+        step=diagnosis.step.step if diagnosis.step else "",
+        fault=one_line("; ".join(dict.fromkeys(fault.fault for fault in diagnosis.faults))),
+        cause=one_line(_cause_sentence(judged, diagnosis)),
+        fetch=one_line(fetch),
+        fix=one_line(with_real_paths(_fix(diagnosis))),
+        known_cause=diagnosis.known.name if diagnosis.known else "",
+        failed_for=diagnosis.failed_for,
+        known=list(dict.fromkeys(map(explanation, diagnosis.other_breaches))),
+        new_before=list(diagnosis.new_before),
+        differences=[one_line(f"{text} ({rule})") for rule, text in diagnosis.differences],
+        also=list(diagnosis.unrelated_rules),
     )
 
 
-def _hint(at: Recovery | None) -> str:
-    return HINTS[at.step].format(guest=at.guest, node=at.node) if at else ""
+def _effect_sentences(judged: Judgement, record: Record, diagnosis: Diagnosis) -> list[str]:
+    """Return what went wrong, and what clients suffered."""
+    lead = diagnosis.lead
+    match diagnosis.effect:
+        case Stray(node):
+            return [f"{node} did not rejoin the cluster.", *_outage_sentences(judged, lead)]
+        case Stay(guest, node, destination):
+            move = f"move to {destination}" if destination else f"leave {node}"
+            return [f"{guest} did not {move}.", *_outage_sentences(judged, lead)]
+        case StillDown(stopped_at):
+            sentences = list(_unended_sentences(judged))
+            if stopped_at:
+                sentences.append(_stopped_sentence(record, stopped_at))
+            return sentences
+        case Delay(slow_at, took_s):
+            sentences = [_promise_sentence(judged, lead, diagnosis.unmet)]
+            if not lead.is_of("limit.phase"):  # the sentence of that limit names its step
+                sentences.append(f"The {slow_at.step} took {took_s:.1f} s.")
+            return sentences
+    return [_promise_sentence(judged, lead, diagnosis.unmet), *_outage_sentences(judged, lead)]
 
 
-def _beyond_lead(cause: Chain, lead: Finding) -> Chain:
-    """Return a cause without the failback that the statement begins with."""
-    is_said = lead.is_of("I12") and cause.cause and cause.links[0].topic == "failback"
-    return cause.cause if is_said else cause
+def _cause_sentence(judged: Judgement, diagnosis: Diagnosis) -> str:
+    """Return the cause as it follows `Cause: `, or "" if none was found."""
+    known, chain, noted = diagnosis.known, diagnosis.cause, diagnosis.noted
+    if known and known.continues_chain:
+        return f"{chain.sentence.rstrip('.')}, because {known.why} ({known.name})."
+    if known:
+        return f"{known.why} ({known.name})."
+    if chain:
+        return chain.sentence
+    if isinstance(noted, Unmet):
+        return f"{noted.impossible}."
+    return f"{told(judged, noted).rstrip('.')}." if noted else ""
 
 
-def _lead(judged: Judgement, record: Record | None) -> Finding:
-    """Return the first by `GRAVEST`. An assertion may end a test in the midst of a recovery."""
-    rules = GRAVEST.split()
-    is_unseen = record and any(hangs(record, node) for node in record.topology.nodes)
-
-    def rank(finding: Finding) -> int:
-        unmet = unmet_of(record, finding)
-        if finding.is_of("expected") and is_unseen:  # no condition about such a node holds
-            return len(rules)
-        if finding.is_of("expected") and (unmet is None or unmet.waited_s is None):
-            return rules.index("assertion")
-        return next((place for place, rule in enumerate(rules) if finding.is_of(rule)), len(rules))
-
-    return min(judged.broken, key=rank)
-
-
-def _broken(judged: Judgement, lead: Finding, unmet: Unmet | None) -> str:
-    """Return the sentence of a broken promise, without the state of the whole cluster."""
-    lost = {
-        s: len(of.lost) for s, of in judged.losses.items() if isinstance(of, Losses) and of.lost
-    }
-    if lead.is_of("I5") and lost:
-        counts = ", ".join(f"{number} in {store}" for store, number in lost.items())
-        return f"Acknowledged writes were lost: {counts}."
-    if lead.is_of("unended.reads", "unended.writes"):
-        return " ".join(_still_out(judged))
-    if lead.is_of("I12") and "from" in lead.facts:
-        return (
-            f"{lead.subject} failed back from {lead.facts['from']} to {lead.facts['node']} (I12)."
+def _fix(diagnosis: Diagnosis) -> str:
+    """Return the fix of the cause, or else where to look for the step that has failed."""
+    if diagnosis.known:
+        return diagnosis.known.fix
+    if diagnosis.cause.fix:
+        return diagnosis.cause.fix
+    if diagnosis.step and not diagnosis.noted:
+        return HINTS[diagnosis.step.step].format(
+            guest=diagnosis.step.guest, node=diagnosis.step.node
         )
-    if text := missed(lead):
-        return text
+    return ""
+
+
+def _promise_sentence(judged: Judgement, finding: Finding, unmet: Unmet | None) -> str:
+    """Return the sentence of `finding`. `unmet` is its condition, if it is a failed wait."""
+    if finding.is_of("I5") and (lost := _lost_writes(judged)):
+        return f"Acknowledged writes were lost: {', '.join(lost)}."
+    if finding.is_of("unended.reads", "unended.writes"):
+        return " ".join(_unended_sentences(judged))
+    if finding.is_of("I12") and "from" in finding.facts:
+        old_node, new_node = finding.facts["from"], finding.facts["node"]
+        return f"{finding.subject} failed back from {old_node} to {new_node} (I12)."
+    if missed_limit := missed(finding):
+        return missed_limit
     if unmet:
-        parts = ", ".join(unmet.missing) or unmet.sentence
+        missing = ", ".join(unmet.missing) or unmet.sentence
         if unmet.waited_s is None:
-            return f"This did not hold: {parts}."
-        return f"This did not happen within {unmet.waited_s:.0f} s: {parts}."
-    text = re.split(r"; (?:last )?seen: ", told(judged, lead))[0]
+            return f"This did not hold: {missing}."
+        return f"This did not happen within {unmet.waited_s:.0f} s: {missing}."
+    text = re.split(r"; (?:last )?seen: ", told(judged, finding))[0]
     return re.sub(r"^(I\d+): (.*)", r"\2 (\1)", text).rstrip(".") + "."
 
 
-def _still_out(judged: Judgement) -> Iterator[str]:
+def _lost_writes(judged: Judgement) -> list[str]:
+    """Return the number of lost writes of each store that lost some, as `3 in web.redis`."""
+    return [
+        f"{len(losses.lost)} in {store}"
+        for store, losses in judged.losses.items()
+        if isinstance(losses, Losses) and losses.lost
+    ]
+
+
+def _unended_sentences(judged: Judgement) -> Iterator[str]:
     """Yield a sentence for each guest that is out at the end, or else for its first service."""
-    unended = [one for one in judged.broken if one.is_of("unended.reads", "unended.writes")]
-    first: dict[str, Finding] = {}
-    for one in sorted(unended, key=lambda one: (one.rule, one.subject)):
-        first.setdefault(guest_of(one.subject), one)
-    for guest, one in first.items():
-        length_s = (one.until_s or 0) - (one.from_s or 0)
-        if one.is_of("unended.reads"):
-            yield f"{one.subject} did not come back within {length_s:.0f} s."
+    unended = [
+        finding for finding in judged.broken if finding.is_of("unended.reads", "unended.writes")
+    ]
+    first_by_guest: dict[str, Finding] = {}
+    for finding in sorted(unended, key=lambda finding: (finding.rule, finding.subject)):
+        first_by_guest.setdefault(guest_of(finding.subject), finding)
+    for guest, finding in first_by_guest.items():
+        length_s = (finding.until_s or 0) - (finding.from_s or 0)
+        if finding.is_of("unended.reads"):
+            yield f"{finding.subject} did not come back within {length_s:.0f} s."
         else:
             yield f"{guest} took no writes for {length_s:.0f} s, and that outage never ended."
 
 
-def _suffered(judged: Judgement, lead: Finding) -> Iterator[str]:
-    """Yield what clients saw, unless the leading finding says so itself."""
+def _outage_sentences(judged: Judgement, lead: Finding) -> Iterator[str]:
+    """Yield the longest outage of each guest, unless `lead` is itself about what clients saw."""
     if lead.is_of("I5", "limit.reads", "limit.writes", "unended"):
         return
     for guest, service in judged.reads.items():
-        worst = max(service.outages, key=lambda one: one.length_s, default=None)
+        worst = max(service.outages, key=lambda outage: outage.length_s, default=None)
         if worst and guest == guest_of(guest):
             end = "" if worst.over else ", until the test ended"
             yield f"{guest} was down for {worst.length_s:.1f} s{end}."
 
 
-def _stopped(record: Record, at: Recovery) -> str:
-    text = STOPPED[at.step].format(guest=at.guest, node=at.node)
-    if at.step == "start" and at.guest not in promoted(record.topology):
-        text = f"{at.guest} did not start on {at.node}"
-    if at.fenced:
-        return f"{at.fenced} was fenced{', but' if at.step == 'promotion' else ' and'} {text}."
-    return f"{re.sub('^the ', 'The ', text)}."
-
-
-def _noted(judged: Judgement, record: Record, lead: Finding) -> Iterator[str]:
-    """Yield what the snapshots say about the same guest or node, and why a wait was given up."""
-    guest = record.topology.guests.get(guest_of(lead.subject))
-    names = (guest.name, *(f"{name}_" for name in guest.resources)) if guest else (lead.subject,)
-    for one in judged.causes if lead.is_of("unended", "expected", "I7") else ():
-        if one.is_of("cause.split_brain", "cause.failure") and one.subject.startswith(names):
-            yield f"{told(judged, one).rstrip('.')}."
-    for one in judged.broken:
-        if (unmet := unmet_of(record, one)) and unmet.impossible:
-            yield f"{unmet.impossible}."
+def _stopped_sentence(record: Record, stopped_at: Recovery) -> str:
+    """Return at which step a recovery has stopped."""
+    guest, node, step = stopped_at.guest, stopped_at.node, stopped_at.step
+    text = STOPPED[step].format(guest=guest, node=node)
+    if step == "start" and guest not in promoted(record.topology):
+        text = f"{guest} did not start on {node}"
+    if stopped_at.fenced:
+        conjunction = ", but" if step == "promotion" else " and"
+        return f"{stopped_at.fenced} was fenced{conjunction} {text}."
+    if STOPPED[step].startswith("{"):  # a name keeps its spelling
+        return f"{text}."
+    return f"{text[0].upper()}{text[1:]}."

@@ -80,8 +80,7 @@ def _items(entry: Entry) -> Iterator[Item]:
     judged, said = entry.judged, entry.statement
     known = [one for one in judged.breaches if one.cause and one.verdict is Verdict.FAIL]
     if said:
-        name = next((one.cause for one in known if one.fix == said.fix), "")
-        yield Item(Verdict.FAIL, said.what, said.cause, said.fix, name=name)
+        yield Item(Verdict.FAIL, said.what, said.cause, said.fix, name=said.known_cause)
     elif not (known or judged.tolerated) or judged.verdict is Verdict.FAIL:
         what = "".join(map(entry.sentence_of, judged.reasons[:1])) or entry.title
         yield from [Item(judged.verdict, what)] * (judged.verdict is not Verdict.PASS)

@@ -1,12 +1,18 @@
 """The statement of a failure, as a test's folder keeps it. `report/failure.py` makes it."""
 
+import re
 from pathlib import Path
 
 from pydantic import BaseModel, ValidationError
 
 from quorate.files import write_text
+from quorate.judge.known_causes import TABLE
 
 FILE = "failure.json"
+OLD_RULE = re.compile(r"`quorate rules ([a-z0-9-]+)`")
+OLD_KNOWN_CAUSE = re.compile(r"\(([a-z]+(?:-[a-z]+)+)\)\.(?: Fix: |$)")
+"""Up to version 0.9.0, a statement had the names of its causes only in its sentences."""
+KNOWN_CAUSES = frozenset(cause.name for cause in TABLE)
 
 
 class Statement(BaseModel):
@@ -23,6 +29,10 @@ class Statement(BaseModel):
     fetch: str = ""
     """What may show the cause, if none was found."""
     fix: str = ""
+    known_cause: str = ""
+    """The name of `cause` in the table of known causes, if it has one."""
+    failed_for: list[str] = []
+    """The rules of `quorate check` and the known causes behind the failure; the leading first."""
     known: list[str] = []
     """The known causes of its other broken promises, each with its fix."""
     new_before: list[str] = []
@@ -67,6 +77,20 @@ class Statement(BaseModel):
 def read_statement(test: Path) -> Statement | None:
     """Return the stored statement of a test, if it has one that can be read."""
     try:
-        return Statement.model_validate_json((test / FILE).read_bytes())
+        statement = Statement.model_validate_json((test / FILE).read_bytes())
     except OSError, ValidationError:
         return None
+    if "failed_for" in statement.model_fields_set:
+        return statement
+    return _with_names_of_old_sentences(statement)
+
+
+def _with_names_of_old_sentences(statement: Statement) -> Statement:
+    """Return a statement of version 0.9.0 or earlier with its `known_cause` and `failed_for`."""
+    leading = OLD_KNOWN_CAUSE.search(statement.cause)
+    known_cause = leading[1] if leading and leading[1] in KNOWN_CAUSES else ""
+    names = [known_cause, *OLD_RULE.findall(statement.fix)]
+    for explanation in statement.known:
+        names += [name for name in OLD_KNOWN_CAUSE.findall(explanation) if name in KNOWN_CAUSES]
+    failed_for = [name for name in dict.fromkeys(names) if name]
+    return statement.model_copy(update={"known_cause": known_cause, "failed_for": failed_for})

@@ -46,7 +46,7 @@ def why_lost(evidence: Evidence, loss: Fact) -> Chain:
     of_node = (_fault, _fencing, _dump, _failure, _shutdown, pause, _misfire)
     found = (find(evidence, loss, from_s) for find in (*of_node, _split, _quick_return))
     cause = next(filter(None, found), None)
-    effect = logged(f"{node} left the cluster", loss.line).of(node)
+    effect = logged(f"{node} left the cluster", loss.line).of(node).with_effect(topic="loss")
     return effect.because(cause or _silence(evidence, loss, from_s))
 
 
@@ -149,7 +149,7 @@ def _split(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
     link, witness = cut.links[0], loss.line.node
     if ring := mistake(evidence, evidence.inputs.present, "one-ring rings-on-one-network"):
         alone = link._replace(text=f"{link.text}, and Corosync has no other")
-        cut = Chain((alone,), f"{cut.fix} {ring.fix}")
+        cut = Chain((alone,), cut.advice + ring.advice)
     token = evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S, node=witness) or loss
     return cut.because(of_network(evidence, min(token.at_s, cut.begin_s), *link.about))
 

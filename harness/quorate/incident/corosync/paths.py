@@ -35,7 +35,7 @@ def why_cut(evidence: Evidence, effect: Fact, within_s: float = TOKEN_S) -> Chai
     ends = f" and {'the others ' * (len(groups[0]) == 1 < len(groups[-1]))}".join(sides)
     text, nodes = cut.wording.format(ends=ends, link=cut.link), (n for one in groups for n in one)
     link = Link(text, cut.line.place, cut.line.at_s, (*nodes,), "cut")
-    return Chain((link,), cut.fix.format(link=cut.link))
+    return Chain((link,)).with_fix(cut.fix.format(link=cut.link))
 
 
 def failed_path(evidence: Evidence, effect: Fact, within_s: float) -> Cut | None:

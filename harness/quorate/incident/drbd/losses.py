@@ -124,14 +124,15 @@ def why_detached(evidence: Evidence, failure: Fact) -> Chain:
     disks = [disk for link in effect.links[1:] if (disk := DISK.search(link.text))]
     fix = f"Check the disk {f'{disks[0][0]} ' if disks else ''}below {name} on {node}."
     until = "" if back else f" Until it is attached and in sync, {node} cannot take over."
-    return Chain(effect.links, fix + until)
+    return Chain(effect.links).with_fix(fix + until)
 
 
 def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
     """Return the chain of a connection that has broken."""
     node, name, at_s = broken.node, broken.resource, broken.at_s
     fix = f"Check the replication link of {name}, and the load of both nodes."
-    effect = logged(f"DRBD on {node} lost the connection of {name}", broken.line, fix).of(name)
+    text = f"DRBD on {node} lost the connection of {name}"
+    effect = logged(text, broken.line, fix).of(name).with_effect(topic="loss")
     disks = changes(evidence, broken, "disk", at_s - STEP_S, at_s)
     for failure in filter(may_be_disk_error, disks):
         if not failure.line.is_after(broken.line) and (detached := why_detached(evidence, failure)):

@@ -91,7 +91,7 @@ def _why_constrained(evidence: Evidence, placed: Fact, node: str) -> Chain:
     calls = evidence.all(Kind.HANDLER, until_s=placed.at_s, node=placed.node)
     own = [call for call in calls if f"-{call.resource}-" in placed.detail]
     cause = last_break(evidence, own[-1]) if own else Chain()
-    return Chain(logged(text, placed.line).because(cause).links, fix)
+    return Chain(logged(text, placed.line).because(cause).links).with_fix(fix)
 
 
 def _why_stale(evidence: Evidence, disk: Fact, at_s: float) -> Chain:
@@ -118,5 +118,5 @@ def why_diverged(evidence: Evidence, split: Fact) -> Chain:
         ):
             text = f"{promotion.node} was promoted without its peer"
             fix = "Set `fencing resource-and-stonith` with its handler, or DRBD's quorum."
-            return Chain(logged(text, promotion.line).because(lost).links, fix)
+            return Chain(logged(text, promotion.line).because(lost).links).with_fix(fix)
     return not_found("both kernel logs from the time when the replicas lost each other")

@@ -1,9 +1,9 @@
 """Why a node was fenced, why it was not, and why that took long."""
 
 import re
-from dataclasses import replace
 
 from quorate.incident import words
+from quorate.incident.advice import check_fence_device
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.corosync.membership import injected, loss_of, losses, shutdown_of, why_lost
 from quorate.incident.corosync.quorum import why_no_quorum
@@ -13,7 +13,7 @@ from quorate.incident.fencing.reasons import other_reason, stated_reason
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.mistakes import fix_of, mistake
 from quorate.incident.node.deaths import death_of, why_died
-from quorate.incident.resources.operations import CHECK_DEVICE, failures, why_failed
+from quorate.incident.resources.operations import failures, why_failed
 from quorate.incident.spans import (
     DETECTION_S,
     LAST_S,
@@ -119,7 +119,7 @@ def why_not_fenced(evidence: Evidence, node: str, from_s: float, until_s: float)
         return cause
     text = f"Pacemaker gave up the fencing of {node} after {last.detail} attempts"
     fix = fix_of(evidence, "fencing-gives-up")
-    return replace(logged(text, last.line).of(node).because(cause), fix=fix).then(cause.fix)
+    return logged(text, last.line).of(node).because(cause).with_fix(fix).then(cause.advice)
 
 
 def _why_no_attempt_succeeded(
@@ -129,7 +129,7 @@ def _why_no_attempt_succeeded(
     attempts = evidence.all(Kind.DEVICE_FAILED, from_s, until_s, node=node)
     if attempt := next((each for each in attempts if not _is_kdump(evidence, each)), None):
         text = f"the fencing of {node} through {attempt.resource} failed"
-        effect = logged(text, attempt.line, CHECK_DEVICE.format(attempt.resource)).of(node)
+        effect = logged(text, attempt.line, check_fence_device(attempt.resource)).of(node)
         return effect.because(_why_device_failed(evidence, attempt))
     if refusal:
         result = words.safe(evidence, refusal.line, refusal.detail)

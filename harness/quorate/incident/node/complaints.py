@@ -4,12 +4,13 @@ import re
 from collections.abc import Collection, Iterator
 
 from quorate.incident import words
+from quorate.incident.advice import advice_for_complaint
 from quorate.incident.chain import Chain, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import STACK, Line
 from quorate.incident.messages import Kind
 from quorate.incident.spans import LAST_S, RECHECK_S, SLACK_S, STEP_S, TOKEN_S
-from quorate.incident.troubles import Trouble, advice, is_denial, trouble_of
+from quorate.incident.troubles import Trouble, is_denial, trouble_of
 
 ANY = tuple(Trouble)
 OF_NETWORK = {
@@ -44,7 +45,7 @@ def complaint(
     trouble, line = min(found, key=lambda each: ANY.index(each[0]))
     if trouble is Trouble.LOAD:  # the last report has the load that it had come to
         line = [line for each, line in found if each is trouble][-1]
-    return words.quoted(evidence, line, advice(trouble, line))
+    return words.quoted(evidence, line, advice_for_complaint(trouble, line))
 
 
 def of_network(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
@@ -92,8 +93,9 @@ def why_killed(evidence: Evidence, line: Line) -> Chain:
         text = f"{len(crashes)} programs on {line.node} crashed together"
         fix = f"Check {file or 'the libraries'}, the memory and the kernel of {line.node}."
         return logged(f"{text}, all in {file}" if file else text, line, fix)
-    fix = f"Look for the core dump of that program on {line.node}."
-    return words.quoted(evidence, line, advice(Trouble.MEMORY, line) if is_kill else fix)
+    if is_kill:
+        return words.quoted(evidence, line, advice_for_complaint(Trouble.MEMORY, line))
+    return words.quoted(evidence, line, f"Look for the core dump of that program on {line.node}.")
 
 
 def complaints(

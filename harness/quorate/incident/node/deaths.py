@@ -3,6 +3,7 @@
 import re
 
 from quorate.incident import words
+from quorate.incident.advice import Advice, Topic
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
@@ -11,7 +12,6 @@ from quorate.incident.spans import LAST_S, NOTICE_S, REPLY_S, SLACK_S, TOKEN_S
 from quorate.incident.troubles import Trouble
 
 DUMP = "Read the crash dump of {} in /var/crash."
-WHAT_ENDED = "Find out what ended {name} on {node}; look for a core dump."
 STOP_TIMEOUT = re.compile(r"pacemaker\.service:? (State 'stop-sigterm'|stop-sigterm) timed out")
 
 
@@ -33,12 +33,13 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
     if cause := stop_timed_out(evidence, node, at_s - REPLY_S, at_s + SLACK_S):
         return cause
     name = death.resource
-    fix = WHAT_ENDED.format(name=name, node=node)
+    search = f"Find out what ended {name} on {node}; look for a core dump."
+    fix = Advice(search, topic=Topic.FIND_WHAT_ENDED_DAEMON, node=node, program=name)
     effect = logged(f"{name} on {node} died", death.line, fix)
     if killed := evidence.before(Kind.KILLED, at_s, NOTICE_S, node=node, resource=name[:15]):
         memory = f"Give {node} more memory, and protect {name} with OOMScoreAdjust=-1000."
         cause = why_killed(evidence, killed.line)
-        return effect.because(cause if killed.detail else Chain(cause.links, memory))
+        return effect.because(cause if killed.detail else cause.with_fix(memory))
     own = [
         line
         for line in evidence.lines(node, death.at_s - REPLY_S, death.at_s)

@@ -169,7 +169,7 @@ def _attraction(evidence: Evidence, move: Fact, site: Site | None, *, is_back: b
         fix = _stickier(site, move.resource, max(points, stickiness.number))
         if move.action == "Demote" and stickiness.number > points:
             has = "no running resource held the promoted role with its stickiness"
-            fix = cause.fix.replace("Change the constraint, or remove it", "Remove that preference")
+            fix = described(site, found, verb, removal="Remove that preference").fix
         cause = configured(f"{link.text}, and {has}", link.place, fix)
     return replace(cause, intended=cause.intended or _is_new(evidence, move, found))
 

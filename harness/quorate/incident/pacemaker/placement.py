@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 
 from quorate.incident import words
+from quorate.incident.advice import start_pacemaker
 from quorate.incident.chain import Chain, configured, logged, not_found
 from quorate.incident.corosync.quorum import why_no_quorum
 from quorate.incident.drbd.promotion import why_outvoted
@@ -28,7 +29,6 @@ SCORES = "the scores of {}: `crm_simulate -Ls`"
 Period = tuple[float, float]
 Injected = Callable[[Site], Collection[Element]]
 """Returns the settings that the faults of a test have made. They are no cause."""
-START_PACEMAKER = "systemctl start pacemaker"
 
 
 def why_down(
@@ -105,7 +105,7 @@ def _unprobed(evidence: Evidence, name: str, from_s: float, until_s: float) -> C
             if found := re.search(probe, line.text):
                 text = f"the start of {name} waits for its probe on {found[1]}"
                 why = f"Corosync runs on {found[1]}, but Pacemaker does not"
-                fix = f"On {found[1]}, type `{START_PACEMAKER}`."
+                fix = start_pacemaker(found[1])
                 return logged(text, line).because(configured(why, line.place, fix))
     return Chain()
 
@@ -130,7 +130,7 @@ def _with_blockade(evidence: Evidence, failure: Fact) -> Chain:
     if failure.action != "stop":
         return cause
     blockade = mistake(evidence, site, "failed-stop-not-fenced", failure.resource)
-    return cause.then((blockade or mistake(evidence, site, "fencing-off")).fix)
+    return cause.then((blockade or mistake(evidence, site, "fencing-off")).advice)
 
 
 def _asked(
@@ -163,8 +163,8 @@ def _not_installed(site: Site | None, names: set[str]) -> Chain:
         name, node = next(result.iterancestors()).get("id", ""), result.get("on_node", "")
         if site and name in names and _is_usable(site, name, node):
             text = f"the agent of {name}, or a program that it needs, is not installed on {node}"
-            fix = f"Install it on {node}. {CLEAN_UP.format(name)}"
-            return configured(text, site.cib.at(result), fix)
+            cause = configured(text, site.cib.at(result), f"Install it on {node}.")
+            return cause.then(CLEAN_UP.format(name))
     return Chain()
 
 

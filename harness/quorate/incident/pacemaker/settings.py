@@ -10,22 +10,29 @@ from quorate.site.site import Site
 
 ORDERS = ("target-role", "standby", "stop-all-resources", "shutdown-lock")
 """Settings with which the administrator stops or moves resources."""
+CHANGE_OR_REMOVE = "Change the constraint, or remove it"
 
 
-def described(site: Site, elements: Sequence[Element], verb: str) -> Chain:
-    """Return one link for all. `verb` is what each does, as `forbids it`."""
-    texts, fixes = zip(*(_described(site, element, verb) for element in elements), strict=True)
+def described(
+    site: Site, elements: Sequence[Element], verb: str, removal: str = CHANGE_OR_REMOVE
+) -> Chain:
+    """Return one link for all `elements`. `verb` is what each does, as `forbids it`.
+
+    `removal` leads to the command that deletes a constraint of the administrator.
+    """
+    descriptions = [_described(site, element, verb, removal) for element in elements]
+    texts, fixes = zip(*descriptions, strict=True)
     intended = all(element.get("name") in ORDERS for element in elements)
     place = site.cib.at(elements[0])
     return configured(" and ".join(texts), place, " ".join(fixes), intended=intended)
 
 
-def _described(site: Site, element: Element, verb: str) -> tuple[str, str]:
+def _described(site: Site, element: Element, verb: str, removal: str) -> tuple[str, str]:
     if element.tag == "nvpair":
         return _setting(element, verb)
     name = element.get("id", "")
     command = shlex.join(["cibadmin", "--delete", "--xml-text", f'<{element.tag} id="{name}"/>'])
-    fix = f"Change the constraint, or remove it: `{command}`."
+    fix = f"{removal}: `{command}`."
     if name.startswith("drbd-fence-by-handler"):
         fix = "This replica may be outdated. Bring its peer back, and let DRBD resynchronize."
     elif name.startswith("cli-"):

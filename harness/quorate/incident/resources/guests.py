@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from quorate.incident import words
+from quorate.incident.advice import Advice, Topic
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.drbd.losses import why_frozen
 from quorate.incident.evidence import Evidence
@@ -64,8 +65,10 @@ def why_silently_failed(evidence: Evidence, failure: Fact) -> Chain:
         return Chain()
     effect = logged(f"a VM on {node} had ended, though Pacemaker stopped none", gone[-1].line)
     if evidence.has("qemu(", node):
-        return effect.because(not_found(f"the audit log and the core dumps of {node}"))
-    return effect.because(not_found(f"the log of that VM in /var/log/libvirt/qemu on {node}"))
+        fetch = f"the audit log and the core dumps of {node}"
+    else:
+        fetch = f"the log of that VM in /var/log/libvirt/qemu on {node}"
+    return effect.because(not_found(fetch, from_resource=True))
 
 
 def why_lost_vm(evidence: Evidence, fact: Fact) -> Chain:
@@ -78,7 +81,8 @@ def why_lost_vm(evidence: Evidence, fact: Fact) -> Chain:
     stated = re.search(r"\(vm='([\w.-]+)'\)", line.text)
     name = stated[1] if stated else program.partition("(")[2].rstrip(")")
     what = "was paused" if fact.kind is Kind.VM_PAUSED else "died"
-    fix = f"Read the log of that VM in /var/log/libvirt/qemu on {node}."
+    search = f"Read the log of that VM in /var/log/libvirt/qemu on {node}."
+    fix = Advice(search, topic=Topic.FIND_WHAT_ENDED_VM, node=node)
     effect = logged(f"{f'the VM {name}' if name else 'a VM'} on {node} {what}", fact.line, fix)
     effect = effect.of(name or node)
     kills = evidence.all(Kind.KILLED, at_s - NOTICE_S, at_s + SLACK_S, node=node)

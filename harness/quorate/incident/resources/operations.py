@@ -4,14 +4,15 @@ import re
 from math import inf
 
 from quorate.incident import words
-from quorate.incident.chain import Chain, logged, not_found
+from quorate.incident.advice import advice_for_complaint, advice_of_rule, check_fence_device
+from quorate.incident.chain import Chain, Fix, logged, not_found
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.resources.behind import GONE, behind
 from quorate.incident.resources.guests import why_silently_failed
 from quorate.incident.spans import LAST_S, NOTICE_S, SLACK_S
-from quorate.incident.troubles import advice, is_noise, trouble_of
+from quorate.incident.troubles import is_noise, trouble_of
 from quorate.site.read.cib import Value
 
 NOUNS = {
@@ -20,11 +21,7 @@ NOUNS = {
     "migrate_to": "live migration",
     "migrate_from": "live migration",
 }
-CHECK_DEVICE = "Check the address, user, password and plug of the fence device {}."
-DISK_BUSY = (
-    "Find the mount or the logical volume that holds that disk on {}. "
-    "See `quorate rules lvm-scans-guests`."
-)
+DISK_BUSY = "Find the mount or the logical volume that holds that disk on {}."
 CLEAN_UP = "Then type `crm_resource --cleanup --resource {}`."
 
 
@@ -72,7 +69,8 @@ def why_failed(evidence: Evidence, failure: Fact) -> Chain:
         own = (e for e in seen if e.agent_of == failure.resource and e.at_s >= failure.at_s - 1)
         if state := next((each for each in own if GONE.search(each.text)), None):
             effect = effect.because(words.quoted(evidence, state))  # an agent logs that as INFO
-        return effect.because(not_found(f"the log of {failure.resource} itself on {failure.node}"))
+        own_log = f"the log of {failure.resource} itself on {failure.node}"
+        return effect.because(not_found(own_log, from_resource=True))
     return effect.because(not_found(f"the journal of {failure.node} from the time of that failure"))
 
 
@@ -96,7 +94,7 @@ def _stopped_before(evidence: Evidence, failure: Fact) -> Chain:
     if asked[-1].action != "monitor" or not done or done[-1].action != "stop":
         return Chain()
     text = f"Pacemaker had ordered that monitor while it was still stopping {name}"
-    return logged(text, done[-1].line, f"Check that {name} runs again. {CLEAN_UP.format(name)}")
+    return logged(text, done[-1].line, f"Check that {name} runs again.").then(CLEAN_UP.format(name))
 
 
 def _of_worker(evidence: Evidence, failure: Fact) -> Line | None:
@@ -143,18 +141,18 @@ def _after(evidence: Evidence, failure: Fact) -> str:
     return f" after {timeout_s:g} s" if (timeout_s := _timeout_s(evidence, failure)) else ""
 
 
-def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> str:
+def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> Fix:
     name, node = failure.resource, failure.node
     if evidence.is_fence_device(failure):
-        return CHECK_DEVICE.format(name)
+        return check_fence_device(name)
     if line and re.search(r"open\(/dev/\S+\) failed: .* busy", line.text):
-        return DISK_BUSY.format(node)
+        return advice_of_rule("lvm-scans-guests", DISK_BUSY.format(node))
     if line and re.search(r"(?i)busy|held open|in use", line.text):
         return f"Find the program that uses it on {node} (fuser, lsof), and keep it away."
     if line and (fix := words.what_is_missing(evidence, line, name)):
         return fix
     if line and (trouble := trouble_of(line)):
-        return advice(trouble, line)
+        return advice_for_complaint(trouble, line)
     if not line and failure.is_timeout:
         return (
             f"Find out what slows {name} on {node}, or raise the timeout of `op {failure.action}`."

@@ -5,13 +5,14 @@ from functools import cached_property, partial
 from pathlib import Path
 
 from quorate.incident import words
+from quorate.incident.advice import start_pacemaker
 from quorate.incident.chain import Chain, configured, logged, not_found
 from quorate.incident.course import outcomes
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.causes import why_late
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
-from quorate.incident.pacemaker.placement import START_PACEMAKER, why_down, why_kept
+from quorate.incident.pacemaker.placement import why_down, why_kept
 from quorate.incident.ranking.novel import novel
 from quorate.incident.symptoms import chains
 from quorate.incident.trial.consoles import console_lines
@@ -64,7 +65,7 @@ class Inquiry:
             return self.diagnosed(at.guest, at.node) or self._of_answer(at) or self._console(at)
         if at.step == "start" and (last := self._last_words.get(at.node)):
             text = f"Pacemaker on {at.node} ended while that node had the disk of {at.guest}"
-            return logged(text, last, f"On {at.node}, type `{START_PACEMAKER}`.")
+            return logged(text, last, start_pacemaker(at.node))
         resource = self.record.topology.guests[at.guest].resource
         period = self.record.settled_s, self.record.end_s
         cause = why_down(self.evidence, resource, *period, partial(injected, self.record))
@@ -142,9 +143,9 @@ class Inquiry:
             for line in novel(own, (), replace(cause, silent_s=at_s), cause.links)
         ]
 
-    def stayed_down(self) -> list[str]:
-        """Return a sentence for each node whose Pacemaker had ended for good when the test did."""
-        return [f"Pacemaker on {node} stopped, and stayed down." for node in self._last_words]
+    def nodes_without_pacemaker(self) -> tuple[str, ...]:
+        """Return the nodes whose Pacemaker had stopped, and not started again by the end."""
+        return tuple(self._last_words)
 
     @cached_property
     def _last_words(self) -> dict[str, Line]:

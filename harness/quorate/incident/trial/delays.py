@@ -35,9 +35,6 @@ class Delay(NamedTuple):
     at: Recovery
     took_s: float
 
-    def __str__(self) -> str:
-        return f"The {self.at.step} took {self.took_s:.1f} s."
-
 
 def slow_step(judged: Judgement, record: Record, missed: Finding) -> Delay | None:
     """Return the step that missed its own limit, or else the one that made the outage too long.

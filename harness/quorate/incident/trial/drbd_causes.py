@@ -3,6 +3,7 @@
 import re
 from itertools import islice
 
+from quorate.incident.advice import advice_of_rule
 from quorate.incident.chain import Chain, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.causes import why_late, why_not_fenced
@@ -35,7 +36,7 @@ def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
     name = f"drbd {record.topology.guests[guest].volume}: "
     for line in first_lines(record, evidence, "fence-peer helper broken, returned 12[67]$", name):
         text = f"DRBD's fence-peer handler on {line.node} ended with {line.text.split()[-1]}"
-        return logged(text, line, f"{INSTALL_HANDLER} See `quorate rules fence-handler-missing`.")
+        return logged(text, line, advice_of_rule("fence-handler-missing", INSTALL_HANDLER))
     return Chain()
 
 

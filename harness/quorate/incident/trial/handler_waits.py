@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 from math import inf
 
+from quorate.incident.advice import advice_of_rule
 from quorate.incident.chain import Chain, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
@@ -15,7 +16,7 @@ from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 from quorate.site.drbd import installed_wrappers, replication
 
-SHORTER = "Give the handler a shorter `--timeout`. See `quorate rules handler-outlasts-promotion`."
+SHORTER = advice_of_rule("handler-outlasts-promotion", "Give the handler a shorter `--timeout`.")
 BACK = "{node} was back in Corosync without Pacemaker, which the handler does not take for fenced"
 
 

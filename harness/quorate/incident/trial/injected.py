@@ -6,11 +6,10 @@ from dataclasses import replace
 from math import inf
 from pathlib import Path
 
+from quorate.incident.advice import Advice, Topic, advice_of_rule
 from quorate.incident.chain import Chain, configured, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Kind
-from quorate.incident.node.deaths import WHAT_ENDED
-from quorate.incident.resources.operations import CHECK_DEVICE
 from quorate.incident.trial.recorded_evidence import RECORD
 from quorate.incident.trial.usual import without_usual
 from quorate.incident.troubles import Trouble
@@ -31,8 +30,6 @@ WORKING_SET = (
     "systemd-tmpfiles --create memory.conf"
 )
 LIMIT = "Limit what one service may take of {node}, with `{key}=` in its unit."
-OF_A_KILL = r"log of that VM|audit log and the core dumps|the log of \S+ itself on"
-"""Where `explain` sends a reader to find out why a VM has ended."""
 ENDS_PROCESS = ("killed_process", "stopped_process")
 """Pacemaker kills a daemon that hangs."""
 SEARCHES = {
@@ -61,26 +58,46 @@ def faults_behind(record: Record, broken: Finding) -> list[FaultInjecting]:
 
 
 def beyond_faults(cause: Chain, faults: Sequence[FaultInjecting], evidence: Evidence) -> Chain:
-    """Return a cause without the faults themselves, and without the advice to search for them."""
-    named_s = {fact.at_s for fact in evidence.all(Kind.FAULT)} & {one.at_s for one in faults}
+    """Return `cause` without the `faults` themselves, and without the advice to search for them."""
+    kinds = {fault.form.get("kind") for fault in faults}
+    named_s = {fact.at_s for fact in evidence.all(Kind.FAULT)} & {fault.at_s for fault in faults}
     if cause and cause.intended and cause.links[-1].at_s in named_s:
         cause = replace(cause, links=cause.links[:-1])
-    if any(one.form.get("kind") == "killed_guest" for one in faults) and re.search(
-        OF_A_KILL, f"{cause.fetch} {cause.fix}"
-    ):
-        return Chain()  # it only says that the VM has ended
-    ended = [one.form for one in faults if one.form.get("kind") in ENDS_PROCESS]
-    if any(cause.fix == WHAT_ENDED.format(name=f["program"], node=f["node"]) for f in ended):
+    only_says_vm_ended = cause.fetches_from_resource or cause.advises(Topic.FIND_WHAT_ENDED_VM)
+    if "killed_guest" in kinds and only_says_vm_ended:
+        return Chain()
+    if any(_only_searches_for_killer(cause, fault) for fault in faults):
         cause = Chain(cause.links[:-1])
-    if any(one.form.get("kind") == "faulty_fence_agent" for one in faults):
-        cause = replace(cause, fix=re.sub(CHECK_DEVICE.format(r"\S+"), "", cause.fix).strip())
-    for kinds, (troubles, instead) in SEARCHES.items():
-        for node in (n for f in faults if f.form.get("kind") in kinds.split() for n in f.victims):
-            for search in (trouble.value.format(node=node) for trouble in troubles):
-                if search in cause.fix:
-                    fix = cause.fix.replace(search, instead.format(node=node)).strip()
-                    cause = replace(cause, fix=fix, fetch="")
+    if "faulty_fence_agent" in kinds:
+        others = (step for step in cause.advice if step.topic is not Topic.CHECK_FENCE_DEVICE)
+        cause = cause.with_fix(tuple(others))
+    for fault in faults:
+        cause = _without_search_for(fault, cause)
     return without_usual(cause, evidence)
+
+
+def _only_searches_for_killer(cause: Chain, fault: FaultInjecting) -> bool:
+    """Return whether the whole fix of `cause` is to find out what ended the daemon of `fault`."""
+    if fault.form.get("kind") not in ENDS_PROCESS:
+        return False
+    search = (Topic.FIND_WHAT_ENDED_DAEMON, fault.form["node"], fault.form["program"])
+    return [(step.topic, step.node, step.program) for step in cause.advice] == [search]
+
+
+def _without_search_for(fault: FaultInjecting, cause: Chain) -> Chain:
+    """Return `cause` with the advice of `SEARCHES` in place of each search for `fault`."""
+    for kinds, (troubles, instead) in SEARCHES.items():
+        if fault.form.get("kind") not in kinds.split():
+            continue
+        steps = []
+        for step in cause.advice:
+            if step.topic not in troubles or step.node not in fault.victims:
+                steps.append(step)
+            elif instead:
+                steps.append(Advice(instead.format(node=step.node)))
+        if tuple(steps) != cause.advice:
+            return replace(cause, advice=tuple(steps), fetch="", fetches_from_resource=False)
+    return cause
 
 
 def used_up(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:
@@ -123,7 +140,7 @@ def _of_cpu(node: str, settings: str) -> Chain:
         text = f"Pacemaker got too little CPU there, despite {weight[0]}"
         return configured(text, RECORD, LIMIT.format(node=node, key="CPUQuota"))
     lack = "has no CPU share of its own" if "CPUWeight=" in settings else "got too little CPU"
-    fix = f"On each node, type `{WEIGHT}`. See `quorate rules cpu-weight-missing`."
+    fix = advice_of_rule("cpu-weight-missing", f"On each node, type `{WEIGHT}`.")
     return configured(f"Pacemaker {lack} there", RECORD, fix)
 
 
@@ -139,5 +156,5 @@ def _of_memory(node: str, settings: str) -> Chain:
         return configured(text, RECORD, LIMIT.format(node=node, key="MemoryMax"))
     if ttl:
         text += ", and its kernel does not protect the pages that are in use (min_ttl_ms is 0)"
-    fix = f"On each node, type `{WORKING_SET}`. See `quorate rules node-hangs-without-memory`."
+    fix = advice_of_rule("node-hangs-without-memory", f"On each node, type `{WORKING_SET}`.")
     return configured(text, RECORD, fix)

@@ -3,6 +3,7 @@
 import re
 import shlex
 
+from quorate.incident.advice import advice_of_rule
 from quorate.incident.chain import Chain, configured, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.trial.drbd_causes import first_lines
@@ -21,13 +22,11 @@ def started_by_libvirt(broken: Finding) -> Chain:
     text = str(broken.facts.get("text"))
     if found := AUTOSTART.search(text):
         command = shlex.join(["virsh", "autostart", "--disable", found[1]])
-        fix = f"On each node, type `{command}`. See `quorate rules guest-autostarts`."
+        fix = advice_of_rule("guest-autostarts", f"On each node, type `{command}`.")
         return configured(f"libvirt starts {found[1]} when its node boots (autostart)", RECORD, fix)
     if found := SAVED.search(text):
-        fix = (
-            "On each node, type `systemctl disable libvirt-guests`. "
-            "See `quorate rules service-competes`."
-        )
+        remedy = "On each node, type `systemctl disable libvirt-guests`."
+        fix = advice_of_rule("service-competes", remedy)
         return configured(f"{found[1]} was saved at the shutdown of its node", RECORD, fix)
     return Chain()
 

@@ -27,10 +27,6 @@ class Stay(NamedTuple):
     destination: str
     """Empty if any other node would do."""
 
-    def __str__(self) -> str:
-        what = f"move to {self.destination}" if self.destination else f"leave {self.node}"
-        return f"{self.guest} did not {what}."
-
 
 def unmet_of(record: Record | None, finding: Finding) -> Unmet | None:
     """Return the condition at which a test has failed; None for any other finding."""

@@ -2,9 +2,8 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
 
-from quorate.incident.chain import Chain
+from quorate.incident.chain import Chain, Link
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
@@ -15,21 +14,26 @@ OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
 """These log the test's own commands."""
 OF_A_LOST_NODE = re.compile(
     r"PingAck did not arrive|meta connection shut down by peer|sock was shut down by peer"
-    r"|-> (NetworkFailure|BrokenPipe)|^DRBD on \S+ lost the connection of|^\S+ left the cluster$"
+    r"|-> (NetworkFailure|BrokenPipe)"
     r"|Token has not been received|A processor failed|Failed to receive the leave message"
     r"|link: \d+ is down|has no active links|state is now lost|Our peer on the DC"
     r"|waiting for reply from controller API|Command failed: Resource temporarily unavailable"
     r"|st_notify_fence notification|Support for the Master role|context switch within RCU"
 )
-"""What the others log about a node that is gone, and the links that say the same."""
+"""What the others log about a node that is gone."""
 
 
 def without_usual(cause: Chain, evidence: Evidence) -> Chain:
     """Return `cause` without the last links that only tell of a node which a fault has taken."""
     links = [*cause.links]
-    while links and evidence.all(Kind.FAULT) and OF_A_LOST_NODE.search(links[-1].text):
+    while links and evidence.all(Kind.FAULT) and _tells_of_lost_node(links[-1]):
         links.pop()
-    return cause if len(links) == len(cause.links) else replace(Chain(), links=tuple(links))
+    return cause if len(links) == len(cause.links) else Chain(tuple(links))
+
+
+def _tells_of_lost_node(link: Link) -> bool:
+    """Return whether `link` states the loss of a node, or quotes a log line about one."""
+    return link.topic == "loss" or bool(OF_A_LOST_NODE.search(link.text))
 
 
 def unusual_lines(record: Record, evidence: Evidence) -> Iterator[Line]:

@@ -144,7 +144,7 @@ def test_a_start_that_pacemaker_delays_has_that_setting_as_its_cause(tmp_path, d
 
 def test_nobody_is_sent_to_find_out_why_the_killed_vm_has_ended():
     died = logged("a VM had ended", Line(0, "alpha", "kernel", 5, "", RECORD))
-    cause = died.because(not_found("the log of that VM in /var/log/libvirt/qemu on alpha"))
+    cause = died.because(not_found("what QEMU has logged", from_resource=True))
     faults = under(KilledGuest(ALPHA, load().guests["web"])).faults
     evidence = evidence_of(honest(), Path("none"), None)
     assert beyond_faults(cause, faults, evidence) == Chain()
