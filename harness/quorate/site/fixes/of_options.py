@@ -110,4 +110,4 @@ def recent_machine(site: Site, hit: Hit) -> Edits:
 
     From its next start, the VM sees other hardware. Windows may ask for a new activation.
     """
-    return _attribute(site, hit, "type[machine]/machine", "q35" if "q35" in hit.text else "pc")
+    return _attribute(site, hit, "type[machine]/machine", hit.names["TYPE"] or "")

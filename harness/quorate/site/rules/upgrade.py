@@ -222,9 +222,10 @@ def machine_type_removed(site: Site) -> Hits:
 
     The guest does not start on an upgraded node.
 
-    Write `machine='pc'` or a recent type, and restart the guest.
+    Write `machine='TYPE'` or a recent type, and restart the guest.
     """
     for guest in site.definitions:
         for one in guest.root.iterfind("os/type"):
             if re.fullmatch(r"pc-(i440fx-|q35-)?([01]\.\d+|2\.[0-3])", one.get("machine", "")):
-                yield guest.at(one), f"{guest.name}: {one.get('machine')}"
+                newest = "q35" if one.get("machine", "").startswith("pc-q35-") else "pc"
+                yield guest.at(one), f"{guest.name}: {one.get('machine')}", {"TYPE": newest}
