@@ -62,6 +62,26 @@ def is_version_9(site: Site, drbd: Drbd) -> bool:
     return loaded >= (9,) if loaded else drbd.is_version_9
 
 
+def is_version_in_doubt(site: Site, drbd: Drbd) -> bool:
+    """Return whether only the scripts of `drbd` show its version, and contradict each other."""
+    if versions.drbd(site) or drbd.has_syntax_of_9 or not drbd.is_version_9:
+        return False
+    is_script_of_8 = drbd.word("fence-peer").endswith("fence-peer.sh")
+    return is_script_of_8 or installed_wrappers.is_called(site, drbd)
+
+
+def may_be_8_3(site: Site, drbd: Drbd) -> bool:
+    """Return whether `drbd` may run on DRBD 8.3: by the loaded module, or else by its syntax."""
+    if loaded_version := versions.drbd(site):
+        return loaded_version < (8, 4)
+    return drbd.has_syntax_of_8_3 and not drbd.is_version_9
+
+
+def other_spellings(site: Site, drbd: Drbd) -> dict[str, str]:
+    """Return the name in `drbd` of each node that Pacemaker spells differently."""
+    return {node: host for node, host in hosts_by_node(site, drbd).items() if host != node}
+
+
 @once
 def loaded(site: Site) -> dict[str, dict[str, drbd_show.LoadedResource]]:
     """Return the resources in the kernel of each node that was read."""

@@ -84,6 +84,8 @@ def _handlers(site: Site, drbd: Drbd) -> Edits:
     command, is_9 = drbd.handler.value, replication.is_version_9(site, drbd)
     if drbd["outdate-peer"]:
         raise ByHand("it is in the syntax of DRBD 8.3")
+    if replication.is_version_in_doubt(site, drbd):
+        raise ByHand("the files do not show DRBD's version; `quorate collect` reads it")
     if is_9:
         is_right = drbd.word("fence-peer").endswith("/crm-fence-peer.9.sh")
         new = command if is_right else f"{SCRIPTS}/crm-fence-peer.9.sh"
@@ -98,6 +100,8 @@ def _handlers(site: Site, drbd: Drbd) -> Edits:
 
 
 def _unfencing(site: Site, drbd: Drbd) -> Iterator[Edit]:
+    if replication.is_version_in_doubt(site, drbd):
+        raise ByHand("the files do not show DRBD's version; `quorate collect` reads it")
     is_9 = replication.is_version_9(site, drbd) or ".9.sh" in drbd.word("unfence-peer")
     right = "unfence-peer" if is_9 else "after-resync-target"
     script = f"crm-unfence-peer{'.9' * is_9}.sh"

@@ -11,6 +11,15 @@ from quorate.site.read.sections import Directive
 from quorate.survival.drbd_handler import script_wait_s
 
 CONNECTIONS = ("connection", "connection-mesh")
+OPTIONS_OF_9 = (
+    "node-id", "quorum", "on-no-quorum", "quorum-minimum-redundancy", "quorum-lost", "auto-promote",
+    "auto-promote-timeout", "on-suspended-primary-outdated", "peer-ack-window", "peer-ack-delay",
+    "twopc-timeout", "twopc-retry-timeout", "max-io-depth", "transport", "allow-remote-read", "tls",
+    "load-balance-paths", "bitmap", "block-size", "disconnected",
+)  # fmt: skip
+"""The options and handlers that only DRBD 9 has."""
+OPTIONS_OF_8_3 = ("rate", "outdate-peer", "no-disk-flushes", "no-md-flushes", "no-disk-barrier")
+"""The options that DRBD 8.4 has renamed."""
 
 
 class Options:
@@ -134,10 +143,22 @@ class Drbd(Options):
         """The hosts without a disk: tiebreakers and clients."""
         return {host for host, own in self.on.items() if own.word("disk") == "none"}
 
-    @property
+    @cached_property
+    def has_syntax_of_9(self) -> bool:
+        """Whether the resource has an option or a section that DRBD 8 does not know."""
+        return any(self[name] for name in OPTIONS_OF_9) or bool(self.section.all(*CONNECTIONS))
+
+    @cached_property
+    def has_syntax_of_8_3(self) -> bool:
+        """Whether the resource has an option or a section that DRBD 8.4 has replaced."""
+        has_syncer = self.section["syncer"] or self.common["syncer"]
+        return bool(has_syncer) or any(self[name] for name in OPTIONS_OF_8_3)
+
+    @cached_property
     def is_version_9(self) -> bool:
-        """Whether it has what DRBD 8 does not know."""
-        return bool(self["node-id"] or self["quorum"] or self.section.all(*CONNECTIONS))
+        """Whether the resource has the syntax of DRBD 9, or calls one of its scripts."""
+        hooks = ("fence-peer", "unfence-peer", "after-resync-target")
+        return self.has_syntax_of_9 or any(self.word(hook).endswith(".9.sh") for hook in hooks)
 
     @cached_property
     def devices(self) -> set[str]:

@@ -150,5 +150,5 @@ def handler_for_drbd_9(site: Site) -> Hits:
                 yield one[hook].place, one.stated(hook)
         if one["quorum"]:
             yield one["quorum"].place, f"{one.stated('quorum')}, which 8.4 refuses"
-        elif one.is_version_9:
+        elif one.has_syntax_of_9:
             yield one.place, f"{one.name} is written for DRBD 9"

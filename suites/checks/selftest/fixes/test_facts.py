@@ -34,3 +34,21 @@ def test_the_name_of_a_vm_does_not_choose_its_chipset(tmp_path, machine, newest)
         re.sub(r"machine=\S[\w.-]+.", f"machine='{machine}'", definition.read_text())
     )
     assert [*new_values(fix_of("machine-type-removed", tmp_path)).values()] == [newest]
+
+
+SCRIPTS_OF_9 = ["drbd.res | peer.sh | peer.9.sh", "drbd.res | after-resync-target | unfence-peer"]
+
+
+def test_the_scripts_of_drbd_9_show_its_version_and_stay(tmp_path):
+    edits = all_edits(edited(tmp_path, *SCRIPTS_OF_9))
+    assert [edit for edit in edits if edit.kind in ("file", "drbd")] == []
+
+
+def test_an_option_of_drbd_9_gets_its_script(tmp_path):
+    edited(tmp_path, "drbd.res | internal; | internal; options { auto-promote no; }")
+    assert new_values(fix_of("handler-for-drbd-8", tmp_path))["fence-peer"].endswith(".9.sh")
+
+
+def test_scripts_of_both_versions_get_no_handler(tmp_path):
+    edits = all_edits(edited(tmp_path, "drbd.res | unfence-peer.sh | unfence-peer.9.sh"))
+    assert [edit for edit in edits if edit.name.endswith("fence-peer")] == []
