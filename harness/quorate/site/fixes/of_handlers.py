@@ -86,6 +86,8 @@ def _handlers(site: Site, drbd: Drbd) -> Edits:
         raise ByHand("it is in the syntax of DRBD 8.3")
     if replication.is_version_in_doubt(site, drbd):
         raise ByHand("the files do not show DRBD's version; `quorate collect` reads it")
+    if replication.other_spellings(site, drbd) or drbd.section["floating"]:
+        raise ByHand(f"the handler needs Pacemaker's names of the nodes in {drbd.name}")
     if is_9:
         is_right = drbd.word("fence-peer").endswith("/crm-fence-peer.9.sh")
         new = command if is_right else f"{SCRIPTS}/crm-fence-peer.9.sh"

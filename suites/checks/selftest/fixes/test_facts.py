@@ -52,3 +52,21 @@ def test_an_option_of_drbd_9_gets_its_script(tmp_path):
 def test_scripts_of_both_versions_get_no_handler(tmp_path):
     edits = all_edits(edited(tmp_path, "drbd.res | unfence-peer.sh | unfence-peer.9.sh"))
     assert [edit for edit in edits if edit.name.endswith("fence-peer")] == []
+
+
+WITH_DOMAIN = [
+    "drbd.res | on east | on east.example.net",
+    "drbd.res | on west | on west.example.net",
+]
+FLOATING = [
+    "drbd.res | on east { address 198.51.100.11:7788; } | floating 198.51.100.11:7788;",
+    "drbd.res | on west { address 198.51.100.12:7788; } | floating 198.51.100.12:7788;",
+]
+NO_FENCING = "drbd.res | fencing resource-and-stonith; |"
+
+
+@pytest.mark.parametrize("hosts", [WITH_DOMAIN, FLOATING], ids=["domain", "floating"])
+@pytest.mark.parametrize("policy", [[], [NO_FENCING]], ids=["fences", "does-not-fence"])
+def test_no_handler_is_written_that_would_not_find_its_peer(tmp_path, hosts, policy):
+    edits = all_edits(edited(tmp_path, *hosts, *policy))
+    assert [edit for edit in edits if edit.name.endswith(("fence-peer", "fencing"))] == []
