@@ -1,5 +1,6 @@
 """Fixes of DRBD's options."""
 
+from quorate.site.drbd import replication
 from quorate.site.fixes.fix import ByHand, Edits, recipe
 from quorate.site.fixes.of_handlers import SCRIPTS
 from quorate.site.fixes.settings import drbd_option, drbds_of
@@ -20,7 +21,14 @@ def ko_count(site: Site, hit: Hit) -> Edits:
 
 @recipe("lost-peer-noticed-late", "promotion-ends-before-drbd")
 def ping_int(site: Site, hit: Hit) -> Edits:
-    """Let DRBD notice a lost peer before Corosync does."""
+    """Let DRBD notice a lost peer before Corosync does.
+
+    A link that is silent for about 2 s is dropped, and DRBD fences. DRBD's manual wants `ping-int`
+    above `timeout`.
+    """
+    for drbd in drbds_of(site, hit):
+        if not (drbd.fences or replication.has_quorum_rule(drbd)):
+            raise ByHand("DRBD must first fence")
     return _set(site, hit, "net", "ping-int", "1")
 
 

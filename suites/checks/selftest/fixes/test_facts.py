@@ -70,3 +70,13 @@ NO_FENCING = "drbd.res | fencing resource-and-stonith; |"
 def test_no_handler_is_written_that_would_not_find_its_peer(tmp_path, hosts, policy):
     edits = all_edits(edited(tmp_path, *hosts, *policy))
     assert [edit for edit in edits if edit.name.endswith(("fence-peer", "fencing"))] == []
+
+
+SLOW_PING = "drbd.res | ping-int 1; |"
+
+
+def test_a_short_ping_int_is_a_choice_and_needs_drbds_fencing(tmp_path):
+    fix = fix_of("lost-peer-noticed-late", edited(tmp_path / "fences", SLOW_PING))
+    assert (fix.kind, new_values(fix)) == ("choice", {"ping-int": "1"})
+    unfenced = edited(tmp_path / "unfenced", SLOW_PING, NO_FENCING, "TWO_PRIMARIES")
+    assert fix_of("lost-peer-noticed-late", unfenced).kind == "by hand"
