@@ -72,7 +72,7 @@ def test_no_handler_is_written_that_would_not_find_its_peer(tmp_path, hosts, pol
     assert [edit for edit in edits if edit.name.endswith(("fence-peer", "fencing"))] == []
 
 
-SLOW_PING = "drbd.res | ping-int 1; |"
+SLOW_PING = "drbd.res | ping-int 2; |"
 
 
 def test_a_short_ping_int_is_a_choice_and_needs_drbds_fencing(tmp_path):
