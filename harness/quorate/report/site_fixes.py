@@ -27,7 +27,8 @@ Copy this folder to each node, and work in it as root in bash. Never copy the ot
 `{new}` to a node: their passwords may be masked.
 
 Paste each block whole, with its parentheses, on the nodes that it names, one after the other. A
-block ends at its first failure. Each `quorate-edit` compares the old value, changes it, and checks
+block ends at its first failure. Then stop on all nodes: mend the cause and paste it again, or undo.
+Each `quorate-edit` compares the old value, changes it, and checks
 the new one. If it finds the new value, it does nothing, so you can repeat a block. Any third value
 stops it. This only compares, and shows how far a node has come:
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 IN_CIB = ("property", "default", "attribute", "utilization", "param", "meta", "op", "constraint")
 ON_NODES = ("file", "kernel", "service", "drbd", "corosync", "variable", "vm")
@@ -45,6 +45,13 @@ class Edit:
     """Of an operation in the CIB."""
     hint: str = ""
     """The command that prints a new file, if there is one."""
+    position: int = field(default=0, compare=False)
+    """Its place among the edits of the CIB, in the order that moves the least."""
+
+    @property
+    def is_for_sbd(self) -> bool:
+        """Whether it changes SBD's file, which SBD reads only at its start."""
+        return self.kind == "variable" and self.owner.endswith("/sbd")
 
     @property
     def setting(self) -> tuple[object, ...]:

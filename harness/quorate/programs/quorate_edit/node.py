@@ -2,37 +2,31 @@
 
 from __future__ import annotations
 
-import glob
-import os
 import re
-import subprocess
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
-from . import braces, cib, texts
+from . import cib, corosync, drbd, texts
 from .edit import IN_CIB, Edit, Stop, digest
-
-FILES = {"drbd": "/etc/drbd.conf", "corosync": "/etc/corosync/corosync.conf"}
-KEPT = "/var/lib/quorate-edit"
-"""Has each file that was replaced, and each former value of the kernel, for the undo."""
-
-
-def at(path: str) -> Path:
-    """Return a path of this machine, or of the tree that QUORATE_EDIT_ROOT names."""
-    return Path(os.environ.get("QUORATE_EDIT_ROOT", "/"), path.lstrip("/"))
+from .machine import KEPT, local_path, output_of, read_text, replace_file, run
 
 
 def values(edit: Edit) -> set[str]:
     """Return what the setting of `edit` is now. For a file, that is its digest."""
     if edit.kind in IN_CIB:
-        return {cib.value_in(ET.fromstring(_output("cibadmin", "--query")), edit)}
+        return {cib.value_in(running_cib(), edit)}
     if edit.kind == "service":
-        return {_output("systemctl", "show", "--value", "-p", "UnitFileState", edit.name).strip()}
+        return {output_of("systemctl", "show", "--value", "-p", "UnitFileState", edit.name).strip()}
     if edit.kind == "file":
-        return {digest(_text(at(edit.name)))}
+        return {digest(read_text(local_path(edit.name)))}
     if edit.kind == "kernel":
-        return {_of_kernel(edit) if _backup_of(edit.name).exists() else ""}
-    return texts.values(_files(edit), edit)
+        return {_kernel_value(edit) if _backup_of(edit.name).exists() else ""}
+    return texts.values(_files_with(edit), edit)
+
+
+def running_cib() -> ET.Element:
+    """Return the CIB of the cluster."""
+    return ET.fromstring(output_of("cibadmin", "--query"))
 
 
 def write(edit: Edit, source: Path | None) -> None:
@@ -44,81 +38,78 @@ def write(edit: Edit, source: Path | None) -> None:
     elif edit.kind in (*IN_CIB, "service"):
         raise Stop("name the command that changes it, after `--`")
     else:
-        for name, text in texts.written(_files(edit), edit).items():
-            _replace(Path(name), text)
+        _edit_files(edit)
 
 
-def _output(*command: str) -> str:
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Stop(f"{command[0]} fails: {' '.join(done.stderr.split())}")
-    return done.stdout
-
-
-def _text(file: Path) -> str:
-    return file.read_bytes().decode(errors="surrogateescape") if file.exists() else ""
-
-
-def _files(edit: Edit) -> texts.Texts:
+def _files_with(edit: Edit) -> texts.Texts:
     """Return the file with the setting of `edit`; for DRBD, also all that it includes."""
-    found: texts.Texts = {}
-    waiting = [at(FILES.get(edit.kind, edit.owner))]
-    for file in (one for one in waiting if one.exists() and str(one) not in found):
-        found[str(file)] = text = _text(file)
-        for entry in braces.parse("", text, braces.DRBD).options("include"):
-            pattern = at(entry.value) if entry.value[0] == "/" else file.parent / entry.value
-            waiting += map(Path, sorted(glob.glob(str(pattern))))  # noqa: PTH207
-    return found
+    if edit.kind == "drbd":
+        return drbd.read_files()
+    file = local_path(corosync.FILE if edit.kind == "corosync" else edit.owner)
+    return {str(file): read_text(file)} if file.exists() else {}
 
 
-def _replace(file: Path, text: str, mode: int | None = None) -> None:
-    """Nobody sees half of the file, and a handler that runs now goes on with the old one."""
-    file = file.resolve()
-    file.parent.mkdir(parents=True, exist_ok=True)
-    part = file.with_name(f".{file.name}.part")
-    part.touch(0o600)
-    with part.open("wb") as stream:
-        stream.write(text.encode(errors="surrogateescape"))
-        stream.flush()
-        os.fsync(stream.fileno())
-    if mode is None:
-        before = file.stat()
-        os.chown(part, before.st_uid, before.st_gid)
-        mode = before.st_mode
-    part.chmod(mode)
-    part.replace(file)
+def _edit_files(edit: Edit) -> None:
+    """Make `edit` in its files. Each is tested before it is in place."""
+    files = _files_with(edit)
+    edited = texts.written(files, edit)
+    test = None
+    if edit.kind == "drbd":
+        drbd.test_files({**files, **edited})
+    elif edit.kind == "corosync":
+        test = corosync.test_file
+    elif edit.kind == "vm":
+        test = _test_xml
+    elif edit.is_for_sbd:
+        test = _test_script
+    for name, text in edited.items():
+        replace_file(Path(name), text, test=test)
+
+
+def _test_xml(draft: Path) -> None:
+    try:
+        ET.parse(draft)
+    except ET.ParseError as error:
+        raise Stop(f"the edited file would be no XML ({error}), so it stays") from None
+
+
+def _test_script(draft: Path) -> None:
+    if run("bash", "-n", str(draft)).returncode:
+        raise Stop("a shell would refuse the edited file, so it stays; make this fix by hand")
 
 
 def _backup_of(name: str) -> Path:
-    return at(KEPT) / name.strip("/").replace("/", "-")
+    return local_path(KEPT) / name.strip("/").replace("/", "-")
 
 
 def _install(edit: Edit, source: Path | None) -> None:
-    """Without `source`, the new text is one that an earlier edit has replaced."""
-    file = at(edit.name)
+    """Replace or remove a whole file. Without `source`, the new text is one that was kept."""
+    file = local_path(edit.name)
     if edit.new:
         source = source or _backup_of(edit.new)
-        if digest(text := _text(source)) != edit.new:
+        text = read_text(source)
+        if digest(text) != edit.new:
             raise Stop(f"{source} is missing or changed; copy it again")
     if edit.old:
-        _replace(_backup_of(edit.old), _text(file), 0o600)
+        replace_file(_backup_of(edit.old), read_text(file), 0o600)
     if edit.new:
-        _replace(file, text, 0o755 if text.startswith("#!") else 0o644)
+        replace_file(file, text, 0o755 if text.startswith("#!") else 0o644)
     else:
         file.unlink()
 
 
-def _of_kernel(edit: Edit) -> str:
-    """A file of the kernel shows a choice in brackets, and bits as a hexadecimal number."""
-    text = _text(at(edit.name)).strip()
-    chosen = re.search(r"\[(\w+)\]", text)
-    return chosen[1] if chosen else str(int(text, 16)) if text.startswith("0x") else text
+def _kernel_value(edit: Edit) -> str:
+    """Return the kernel's value. It shows a choice in brackets, and bits in hexadecimal."""
+    text = read_text(local_path(edit.name)).strip()
+    if chosen := re.search(r"\[(\w+)\]", text):
+        return chosen[1]
+    return str(int(text, 16)) if text.startswith("0x") else text
 
 
 def _set_kernel(edit: Edit) -> None:
-    kept = _backup_of(edit.name)
+    backup = _backup_of(edit.name)
     if edit.new:
-        _replace(kept, _of_kernel(edit), 0o600)
-    at(edit.name).write_text(f"{edit.new or _text(kept)}\n")
+        replace_file(backup, _kernel_value(edit), 0o600)
+    local_path(edit.name).write_text(f"{edit.new or read_text(backup)}\n")
     if not edit.new:
-        kept.unlink()
+        backup.unlink()

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 
+from quorate.programs.quorate_edit.corosync import OWN_KEYS
 from quorate.site.drift.drift import Drift
 from quorate.site.read.cib import Value, Values
 from quorate.site.read.corosync import Corosync
@@ -16,11 +17,6 @@ PLAIN = re.compile(
     r"name|addr|transport|crypto|mode|provider|algorithm|host|tls|tie_breaker|_version"
 )
 """Keys whose values are no secrets."""
-OWN_KEYS = re.compile(
-    r"totem\.(interface\..*|key|knet_compression_\w+)|nodelist\.local_node_pos"
-    r"|quorum\.(cancel_wait_for_all|device\.(master_wins|heuristics\.exec_.*))"
-)
-"""Corosync sets these itself, or they may hold a secret."""
 
 
 def not_loaded(site: Site) -> Iterator[Drift]:

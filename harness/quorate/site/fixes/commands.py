@@ -4,23 +4,27 @@ Where pcs or crmsh cannot make exactly that edit, Pacemaker's tool does it.
 """
 
 import re
+from collections.abc import Collection
 from typing import Literal
 
 from lxml import etree
 
-from quorate.site.fixes.fix import Edit
+from quorate.programs.quorate_edit.edit import Edit
 from quorate.site.once import once
 from quorate.site.site import Site
 
 Tool = Literal["pacemaker", "pcs", "crmsh"]
-OF_VALUES = {
+OF_ATTRIBUTES = {
     "property": "crm_attribute -n {name}",
     "default": "crm_attribute --type rsc_defaults -n {name}",
     "attribute": "crm_attribute --node {owner} -n {name}",
     "utilization": "crm_attribute --node {owner} --utilization -n {name}",
-    "param": "crm_resource -r {owner} {flag} {name}",
-    "meta": "crm_resource -r {owner} --meta {flag} {name}",
 }
+OF_RESOURCES = {
+    "param": "crm_resource -r {owner}",
+    "meta": "crm_resource -r {owner} --force --meta",
+}
+"""Without `--force`, a meta attribute may go to the resource's clone, or to a group's members."""
 IN_PCS = {
     "property": "pcs property set {name}={new}",
     "attribute": "pcs node attribute {owner} {name}={new}",
@@ -33,103 +37,156 @@ IN_CRMSH = {
     "utilization": "crm node utilization {owner} set {name} {new}",
     "param": "crm resource param {owner} set {name} {new}",
 }
-"""crmsh asks a question before some changes of meta attributes, and pcs wants to know whether a
-resource is a fence device."""
+"""crmsh asks a question before some changes of meta attributes."""
 
 
 @once
 def tool_of(site: Site) -> Tool:
-    """Return the tool that the files are from. pcs is known by the ids that it gives."""
+    """Return the tool that the files of `site` are from. pcs is known by the ids that it gives."""
     if site.files.of("crm"):
         return "crmsh"
-    texts = (source.text for source in site.files.of("pcs-script"))
-    by_ids = any(re.search(r"-[a-z]+-interval-\d", name) for name in site.cib.by_id)
-    is_pcs = site.files.of("pcs") or by_ids or any(re.search(r"\bpcs ", one) for one in texts)
-    return "pcs" if is_pcs else "pacemaker"
+    has_its_ids = any(re.search(r"-[a-z]+-interval-\d", name) for name in site.cib.by_id)
+    calls_it = any(re.search(r"\bpcs ", script.text) for script in site.files.of("pcs-script"))
+    return "pcs" if site.files.of("pcs") or has_its_ids or calls_it else "pacemaker"
 
 
-def command(edit: Edit, tool: Tool = "pacemaker") -> list[str]:
+@once
+def fence_devices_of(site: Site) -> frozenset[str]:
+    """Return the ids of the fence devices, which `pcs resource` refuses since pcs 0.12."""
+    return frozenset(resource.id for resource in site.resources if resource.is_fence_device)
+
+
+def command_for(site: Site, edit: Edit) -> list[str]:
+    """Return the words of the command for `edit`, with the tool of `site`."""
+    return command(edit, tool_of(site), fence_devices_of(site))
+
+
+def command(edit: Edit, tool: Tool = "pacemaker", fence_devices: Collection[str] = ()) -> list[str]:
     """Return the words of the command for `edit`; none if quorate-edit makes it itself."""
     if edit.kind == "service":
         return ["systemctl", edit.new.removesuffix("d"), edit.name]
     if re.search(r'role="?(Master|Slave)', edit.new):  # pcs and crmsh would write newer words
         tool = "pacemaker"
+    if edit.kind == "op" and tool == "pcs" and edit.owner not in fence_devices:
+        return _operation_in_pcs(edit) or _operation_in_cibadmin(edit)
+    if edit.kind == "op" and tool == "crmsh":
+        return _operation_in_crmsh(edit) or _operation_in_cibadmin(edit)
     if edit.kind == "op":
-        return _operation(edit, tool)
+        return _operation_in_cibadmin(edit)
     if edit.kind == "constraint":
-        return _constraint(edit, tool)
-    return _value(edit, tool) if edit.kind in OF_VALUES else []
+        return _constraint_command(edit, tool)
+    if edit.kind in OF_ATTRIBUTES or edit.kind in OF_RESOURCES:
+        return [word.format(**vars(edit)) for word in _form_for_value(edit, tool).split()]
+    return []
 
 
-def _value(edit: Edit, tool: Tool) -> list[str]:
-    own = {"pcs": IN_PCS, "crmsh": IN_CRMSH}.get(tool, {})
-    if not (form := re.fullmatch(r"[\w.:]+", edit.new) and own.get(edit.kind)):
-        ending = "-v {new}" if edit.new else "" if "{flag}" in OF_VALUES[edit.kind] else "--delete"
-        form = f"{OF_VALUES[edit.kind]} {ending}"
-    return [word.format(flag="-p" if edit.new else "-d", **vars(edit)) for word in form.split()]
+def _form_for_value(edit: Edit, tool: Tool) -> str:
+    forms = {"pcs": IN_PCS, "crmsh": IN_CRMSH}.get(tool, {})
+    if edit.kind in forms and re.fullmatch(r"[\w.:]+", edit.new):
+        return forms[edit.kind]
+    if edit.kind in OF_RESOURCES:
+        return OF_RESOURCES[edit.kind] + (" -p {name} -v {new}" if edit.new else " -d {name}")
+    return OF_ATTRIBUTES[edit.kind] + (" -v {new}" if edit.new else " --delete")
 
 
-def _operation(edit: Edit, tool: Tool) -> list[str]:
+def _operation_in_pcs(edit: Edit) -> list[str]:
+    action, _, interval = edit.name.partition("/")
+    if not edit.new:
+        return []
+    if not edit.old:
+        return ["pcs", "resource", "op", "add", edit.owner, action, *edit.new.split()]
+    if interval and "role=" not in edit.new:  # pcs would take the first of several monitors
+        return []
+    return ["pcs", "resource", "update", edit.owner, "op", action, *edit.new.split()]
+
+
+def _operation_in_crmsh(edit: Edit) -> list[str]:
     action, _, interval = edit.name.partition("/")
     changed = {*edit.new.split()} - {*edit.old.split()}
-    if tool == "pcs" and edit.new and not (edit.old and interval and "role=" not in edit.new):
-        start = ["update", edit.owner, "op"] if edit.old else ["op", "add", edit.owner]
-        return ["pcs", "resource", *start, action, *edit.new.split()]
-    if tool == "crmsh" and len(changed) == 1 and 0 < edit.old.count("=") <= edit.new.count("="):
-        key, _, text = changed.pop().partition("=")
-        if not (interval or "." in edit.owner):  # crmsh would guess the id of a monitor
-            return ["crm", "configure", "set", f"{edit.owner}.{action}.{key}", text]
-    which = f'[@name="{action}"]' + f'[@interval="{interval}"]' * bool(interval)
-    xpath = f'//primitive[@id="{edit.owner}"]/operations/op{which}'
+    sets_one_value = len(changed) == 1 and 0 < edit.old.count("=") <= edit.new.count("=")
+    if not sets_one_value or interval or "." in edit.owner:  # crmsh would guess a monitor's id
+        return []
+    key, _, value = changed.pop().partition("=")
+    return ["crm", "configure", "set", f"{edit.owner}.{action}.{key}", value]
+
+
+def _operation_in_cibadmin(edit: Edit) -> list[str]:
+    action, _, interval = edit.name.partition("/")
+    xpath = f'//primitive[@id="{edit.owner}"]/operations/op[@name="{action}"]'
+    if interval:
+        xpath += f'[@interval="{interval}"]'
     if not edit.new:
         return ["cibadmin", "--delete", "--xpath", xpath]
-    op = etree.tostring(operation_of(edit), encoding="unicode")
+    operation = etree.tostring(operation_of(edit), encoding="unicode")
     if edit.old:  # the text of crmsh does not show the id
-        return ["cibadmin", "--replace", "--xpath", xpath, "-X", op]
-    inside = f'<primitive id="{edit.owner}"><operations>{op}</operations></primitive>'
-    return ["cibadmin", "--modify", "-X", inside]
+        return ["cibadmin", "--replace", "--xpath", xpath, "-X", operation]
+    primitive = f'<primitive id="{edit.owner}"><operations>{operation}</operations></primitive>'
+    return ["cibadmin", "--modify", "-X", primitive]
 
 
 def operation_of(edit: Edit) -> etree._Element:
-    """Return the new element of an operation."""
+    """Return the new element of the operation that `edit` sets."""
     values = dict(pair.split("=") for pair in edit.new.split())
     return etree.Element("op", {"id": edit.id, "name": edit.name.partition("/")[0]} | values)
 
 
-def _constraint(edit: Edit, tool: Tool) -> list[str]:
+def _constraint_command(edit: Edit, tool: Tool) -> list[str]:
     element = etree.fromstring(edit.new or edit.old)
-    if not edit.new:
-        own = {"pcs": "pcs constraint remove", "crmsh": "crm configure delete"}.get(tool)
-        stub = etree.tostring(etree.Element(element.tag, id=edit.name), encoding="unicode")
-        return [*own.split(), edit.name] if own else ["cibadmin", "--delete", "-X", stub]
-    if tool != "pacemaker" and (words := statement(element, tool)):
-        return [*("pcs constraint" if tool == "pcs" else "crm configure").split(), *words.split()]
-    return ["cibadmin", "--create", "--scope", "constraints", "-X", edit.new]
+    if edit.new:
+        words = [] if tool == "pacemaker" else statement(element, tool).split()
+        if not words:
+            return ["cibadmin", "--create", "--scope", "constraints", "-X", edit.new]
+        return ["pcs", "constraint", *words] if tool == "pcs" else ["crm", "configure", *words]
+    if tool == "pcs":
+        return ["pcs", "constraint", "remove", edit.name]
+    if tool == "crmsh":
+        return ["crm", "configure", "delete", edit.name]
+    stub = etree.tostring(etree.Element(element.tag, id=edit.name), encoding="unicode")
+    return ["cibadmin", "--delete", "-X", stub]
 
 
-def statement(element: etree._Element, tool: Tool) -> str:
-    """Return a mandatory constraint in the words of pcs or crmsh; "" for any other one."""
-    rest = {str(key): str(text) for key, text in element.items()}
-    own = rest.pop("id")
-
-    def take(key: str, usual: str = "") -> str:
-        return rest.pop(key, usual)
-
-    if element.tag == "rsc_order" and take("kind") == "Mandatory":
-        first, then, before = take("first"), take("then"), take("first-action", "start")
-        after, one_way = take("then-action", before), take("symmetrical")
-        more = f"symmetrical={one_way}" * bool(one_way)
-        in_pcs = f"order {before} {first} then {after} {then} id={own} kind=Mandatory {more}"
-        in_crmsh = f"order {own} Mandatory: {first}:{before} {then}:{after} {more}"
-    elif element.tag == "rsc_colocation" and take("score") == "INFINITY":
-        user, other, role = take("rsc"), take("with-rsc"), take("with-rsc-role")
-        in_pcs = f"colocation add {user} with {role} {other} id={own}"
-        in_crmsh = f"colocation {own} inf: {user} {other}{':' * bool(role)}{role}"
-    elif element.tag == "rsc_location" and "node" in rest:
-        user, node, score, probes = map(take, ("rsc", "node", "score", "resource-discovery"))
-        more = f"resource-discovery={probes}" * bool(probes)
-        in_pcs = f"location add {own} {user} {node} {score} {more}"
-        in_crmsh = f"location {own} {user} {more} {score.replace('INFINITY', 'inf')}: {node}"
+def statement(constraint: etree._Element, tool: Tool) -> str:
+    """Return a mandatory `constraint` in the words of pcs or crmsh; "" for any other one."""
+    unsaid = {str(key): str(value) for key, value in constraint.items()}
+    name = unsaid.pop("id")
+    if constraint.tag == "rsc_order" and unsaid.pop("kind", "") == "Mandatory":
+        words = _order(name, unsaid, tool)
+    elif constraint.tag == "rsc_colocation" and unsaid.pop("score", "") == "INFINITY":
+        words = _colocation(name, unsaid, tool)
+    elif constraint.tag == "rsc_location" and "node" in unsaid:
+        words = _location(name, unsaid, tool)
     else:
         return ""
-    return "" if rest or len(element) else " ".join((in_pcs if tool == "pcs" else in_crmsh).split())
+    return "" if unsaid or len(constraint) else " ".join(words.split())
+
+
+def _order(name: str, unsaid: dict[str, str], tool: Tool) -> str:
+    first, then = unsaid.pop("first", ""), unsaid.pop("then", "")
+    first_action = unsaid.pop("first-action", "start")
+    then_action = unsaid.pop("then-action", first_action)
+    option = _take_option(unsaid, "symmetrical")
+    if tool == "pcs":
+        sequence = f"{first_action} {first} then {then_action} {then}"
+        return f"order {sequence} id={name} kind=Mandatory {option}"
+    return f"order {name} Mandatory: {first}:{first_action} {then}:{then_action} {option}"
+
+
+def _colocation(name: str, unsaid: dict[str, str], tool: Tool) -> str:
+    follower, leader = unsaid.pop("rsc", ""), unsaid.pop("with-rsc", "")
+    role = unsaid.pop("with-rsc-role", "")
+    if tool == "pcs":
+        return f"colocation add {follower} with {role} {leader} id={name}"
+    return f"colocation {name} inf: {follower} {f'{leader}:{role}' if role else leader}"
+
+
+def _location(name: str, unsaid: dict[str, str], tool: Tool) -> str:
+    resource, node, score = (unsaid.pop(key, "") for key in ("rsc", "node", "score"))
+    option = _take_option(unsaid, "resource-discovery")
+    if tool == "pcs":
+        return f"location add {name} {resource} {node} {score} {option}"
+    return f"location {name} {resource} {option} {score.replace('INFINITY', 'inf')}: {node}"
+
+
+def _take_option(unsaid: dict[str, str], key: str) -> str:
+    value = unsaid.pop(key, "")
+    return f"{key}={value}" if value else ""

@@ -5,14 +5,19 @@ its undo works wherever it has ended.
 """
 
 import shlex
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import count
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from quorate.programs.quorate_edit.cli import compared
-from quorate.programs.quorate_edit.edit import IN_CIB, ON_NODES, digest
+from quorate.programs.quorate_edit.drbd import is_for_kernel
+from quorate.programs.quorate_edit.edit import IN_CIB, ON_NODES, Edit, digest
+from quorate.programs.quorate_edit.folder import UNDO
+from quorate.site.fixes import scripts
 from quorate.site.fixes.commands import Tool, command
-from quorate.site.fixes.fix import Edit, Fix
+from quorate.site.fixes.fix import Fix
 
 TITLES = {
     "node": "Files and settings of the nodes",
@@ -22,36 +27,6 @@ TITLES = {
     "sbd": "SBD, with a restart of each node's cluster services",
 }
 """In the order of the steps. What calls a file comes after it, and restarts come last."""
-NOT_DRBD_9 = """\
-if grep -qs '^version: 9' /proc/drbd; then echo 'The wrapper is not for DRBD 9.' >&2; exit 1; fi"""
-ADJUST = """\
-for resource in $(drbdadm sh-resources); do
-  if drbdsetup status "$resource" &> /dev/null; then drbdadm adjust "$resource"; fi
-done"""
-"""`adjust all` would also bring up a replica that Pacemaker has stopped."""
-OOM_SCORE = """\
-for unit in corosync pacemaker; do
-  score=$(systemctl show --value -p OOMScoreAdjust "$unit")
-  for pid in $(cat "/sys/fs/cgroup/system.slice/$unit.service/cgroup.procs" 2> /dev/null); do
-    choom -n "$score" -p "$pid" > /dev/null || [ ! -e "/proc/$pid" ]
-  done
-done"""
-"""A daemon that runs would keep its score until its next start."""
-RESTART = """\
-[ {file} -nt /run/sbd.pid ] || exit 0
-NODE=$(crm_node --name)
-./quorate-safe --take-out "$NODE"
-crm_attribute --node "$NODE" --name standby --update on
-./quorate-safe --without "$NODE" --wait 600 ||
-  {{ crm_attribute --node "$NODE" --name standby --delete; exit 1; }}
-systemctl stop pacemaker corosync
-systemctl start corosync pacemaker
-if systemctl --quiet is-enabled corosync-qdevice 2> /dev/null; then
-  systemctl start corosync-qdevice
-fi
-./quorate-safe --bring-back "$NODE" --wait 600
-crm_attribute --node "$NODE" --name standby --delete
-./quorate-safe --wait 86400"""
 
 
 class Block(NamedTuple):
@@ -59,6 +34,8 @@ class Block(NamedTuple):
 
     nodes: tuple[str, ...]
     script: str
+    effect: str = ""
+    """What it reloads or restarts, as a sentence."""
 
 
 class Step(NamedTuple):
@@ -74,13 +51,19 @@ def layer_of(edit: Edit) -> str:
     """Return the key in `TITLES` of the step that makes `edit`."""
     if edit.kind in IN_CIB:
         return "cib"
-    return edit.kind if edit.kind in TITLES else "sbd" if edit.owner.endswith("/sbd") else "node"
+    if edit.kind in TITLES:
+        return edit.kind
+    return "sbd" if edit.is_for_sbd else "node"
 
 
 def in_order(edits: Iterable[Edit]) -> list[Edit]:
-    """Return `edits` in the order in which they are made. Those of the CIB keep theirs."""
-    kinds = {kind: number for number, kind in enumerate(ON_NODES)}
-    return sorted(edits, key=lambda one: ([*TITLES].index(layer_of(one)), kinds.get(one.kind, 0)))
+    """Return `edits` in the order in which they are made."""
+
+    def rank(edit: Edit) -> tuple[int, int]:
+        within_layer = edit.position if edit.kind in IN_CIB else ON_NODES.index(edit.kind)
+        return [*TITLES].index(layer_of(edit)), within_layer
+
+    return sorted(edits, key=rank)
 
 
 def source_of(edit: Edit) -> str:
@@ -88,72 +71,127 @@ def source_of(edit: Edit) -> str:
     return f"{PurePosixPath(edit.name).stem}-{digest(edit.new)[:6]}.new"
 
 
-def steps_of(fixes: Sequence[Fix], nodes: Sequence[str], tool: Tool = "pacemaker") -> list[Step]:
-    """Return the steps for `fixes`. The first of `nodes` makes the edits of the CIB."""
+def steps_of(
+    fixes: Sequence[Fix],
+    nodes: Sequence[str],
+    tool: Tool = "pacemaker",
+    *,
+    fence_devices: Collection[str] = (),
+    reactions: Mapping[Edit, Sequence[str]] = frozendict(),
+    waits: bool = True,
+) -> list[Step]:
+    """Return the steps for `fixes`. The first of `nodes` makes the edits of the CIB.
+
+    `reactions` says what Pacemaker does after an edit or an undo. With `waits`, the next line runs
+    only when that is done.
+    """
     rules: dict[Edit, list[str]] = {}
     for fix in fixes:
         for edit in fix.edits:
             rules.setdefault(edit, []).append(fix.rule)
+    layers: dict[str, list[Edit]] = {}
+    for edit in in_order(rules):
+        layers.setdefault(layer_of(edit), []).append(edit)
+
+    writer = _Writer(rules, nodes, tool, fence_devices, reactions, waits)
+    labels = map(str, count(1))
+    undo_labels = (f"{UNDO}{number}" for number in count(1))
+    undo = {}
+    for layer, edits in reversed(layers.items()):
+        undo[layer] = _framed(writer.blocks(edits[::-1], is_undo=True), undo_labels)
     steps = []
-    for layer, title in TITLES.items():
-        edits = [edit for edit in in_order(rules) if layer_of(edit) == layer]
-        run, undo = (
-            (*_blocks([(e, rules[e]) for e in own], nodes, tool, is_undo=own is not edits),)
-            for own in (edits, edits[::-1])
-        )
-        named = dict.fromkeys(rule for edit in edits for rule in rules[edit])
-        steps += [Step(title, (*named,), run, undo)] if edits else []
+    for layer, edits in layers.items():
+        its_rules = dict.fromkeys(rule for edit in edits for rule in rules[edit])
+        run = _framed(writer.blocks(edits, is_undo=False), labels)
+        steps.append(Step(TITLES[layer], tuple(its_rules), run, undo[layer]))
     return steps
 
 
-def _blocks(
-    edits: list[tuple[Edit, list[str]]], nodes: Sequence[str], tool: Tool, *, is_undo: bool
+def _framed(blocks: Iterable[Block], labels: Iterator[str]) -> tuple[Block, ...]:
+    """Return `blocks` so that each ends at its first failure, and none runs after a failed one."""
+    framed = []
+    for block in blocks:
+        script = scripts.FRAME.format(label=next(labels), script=block.script)
+        framed.append(block._replace(script=script))
+    return tuple(framed)
+
+
+@dataclass(frozen=True)
+class _Writer:
+    """Writes the lines of the blocks. `steps_of` describes the fields."""
+
+    rules: Mapping[Edit, Sequence[str]]
+    nodes: Sequence[str]
+    tool: Tool
+    fence_devices: Collection[str]
+    reactions: Mapping[Edit, Sequence[str]]
+    waits: bool
+
+    def blocks(self, edits: Sequence[Edit], *, is_undo: bool) -> Iterator[Block]:
+        """Yield one block for all nodes that get the same of `edits`, then what loads them."""
+        by_node: dict[str, list[Edit]] = {}
+        for edit in edits:
+            for node in edit.nodes or self.nodes[:1]:
+                by_node.setdefault(node, []).append(edit)
+        nodes_by_script: dict[tuple[str, str], list[str]] = {}
+        for node, its_edits in by_node.items():
+            script = "\n".join(self._lines(its_edits, is_undo=is_undo))
+            effect = scripts.effect_on_node(its_edits)
+            nodes_by_script.setdefault((script, effect), []).append(node)
+        for (script, effect), nodes in nodes_by_script.items():
+            yield Block(tuple(nodes), script, effect)
+        yield from _loading_blocks(edits, tuple(by_node), is_undo=is_undo)
+
+    def _lines(self, edits: Sequence[Edit], *, is_undo: bool) -> Iterator[str]:
+        if not is_undo:
+            yield from scripts.requirements(edits)
+        heading = ""
+        for edit in edits:
+            if heading != ", ".join(self.rules[edit]):
+                heading = ", ".join(self.rules[edit])
+                yield f"# {heading}"
+            made = edit.undo if is_undo else edit
+            yield self._edit_line(made, is_undo=is_undo)
+            reactions = self.reactions.get(made, ())
+            for reaction in reactions:
+                yield f"{scripts.REACTION}{reaction}"
+            if reactions and self.waits:
+                yield scripts.WAIT
+        yield from scripts.systemd_reload(edits)
+
+    def _edit_line(self, edit: Edit, *, is_undo: bool) -> str:
+        options = {
+            "--from": compared(edit).old,
+            "--to": compared(edit).new,
+            "--resources": " ".join(edit.resources),
+        }
+        if edit.kind == "file" and not is_undo:
+            options["--source"] = source_of(edit)
+        words = ["./quorate-edit", *filter(None, (edit.kind, edit.owner, edit.name))]
+        for option, value in options.items():
+            if value.startswith("-"):
+                words.append(f"{option}={value}")
+            elif value:
+                words += [option, value]
+        if own_command := command(edit, self.tool, self.fence_devices):
+            return f"{shlex.join(words)} -- \\\n  {shlex.join(own_command)}"
+        return shlex.join(words)
+
+
+def _loading_blocks(
+    edits: Sequence[Edit], nodes: tuple[str, ...], *, is_undo: bool
 ) -> Iterator[Block]:
-    """Yield one block for all nodes that get the same lines, and then what takes them up."""
-    by_node: dict[str, list[tuple[Edit, list[str]]]] = {}
-    for edit, rules in edits:
-        for node in edit.nodes or nodes[:1]:
-            by_node.setdefault(node, []).append((edit, rules))
-    scripts: dict[str, list[str]] = {}
-    for node, own in by_node.items():
-        scripts.setdefault("\n".join(_lines(own, tool, is_undo=is_undo)), []).append(node)
-    yield from (Block((*own,), _block(script)) for script, own in scripts.items())
-    for first, _ in edits[:1]:
-        if first.kind == "drbd":
-            yield Block((*by_node,), _block(ADJUST))
-        elif first.kind == "corosync":
-            yield Block((*by_node,)[:1], _block("corosync-cfgtool -R"))
-        elif layer_of(first) == "sbd":
-            yield Block((*by_node,), _block(RESTART.format(file=first.owner)))
-
-
-def _lines(edits: list[tuple[Edit, list[str]]], tool: Tool, *, is_undo: bool) -> Iterator[str]:
-    last: list[str] = []
-    for edit, rules in edits:
-        if rules != last:
-            yield f"# {', '.join(last := rules)}"
-        if edit.kind == "file" and edit.hint and not is_undo:
-            yield NOT_DRBD_9
-        yield _line(edit.undo if is_undo else edit, tool, is_undo=is_undo)
-    if edits[0][0].kind == "drbd":
-        yield "drbdadm dump all > /dev/null"
-    elif edits[0][0].kind == "corosync":
-        yield "corosync -t"
-    if drop_ins := [edit.new for edit, _ in edits if ".service.d/" in edit.name]:
-        yield "systemctl daemon-reload"
-        yield from [OOM_SCORE] * any("OOMScoreAdjust" in text for text in drop_ins)
-
-
-def _line(edit: Edit, tool: Tool, *, is_undo: bool) -> str:
-    shown = compared(edit)
-    source = source_of(edit) if edit.kind == "file" and not is_undo else ""
-    options = {"--from": shown.old, "--to": shown.new, "--resources": " ".join(edit.resources)}
-    words = ["./quorate-edit", *filter(None, (edit.kind, edit.owner, edit.name))]
-    for option, text in (options | {"--source": source}).items():
-        words += [f"{option}={text}"] if text.startswith("-") else [option, text] * bool(text)
-    typed = shlex.join(command(edit, tool))
-    return shlex.join(words) + f" -- \\\n  {typed}" * bool(typed)
-
-
-def _block(script: str) -> str:
-    return f"( set -euo pipefail\n{script}\n)"
+    """Yield the block that lets the `edits` of one layer take effect on all `nodes`."""
+    option = " --undo" if is_undo else ""
+    if any(map(is_for_kernel, edits)):
+        effect = "DRBD reloads its options, with `drbdadm adjust`. The replicas stay connected."
+        yield Block(nodes, f"./quorate-edit load drbd{option}", effect)
+    elif edits[0].kind == "corosync":
+        effect = "Corosync reloads its file on all nodes, with `corosync-cfgtool -R`."
+        yield Block(nodes[:1], f"./quorate-edit load corosync{option}", effect)
+    elif edits[0].is_for_sbd:
+        effect = (
+            "One after the other, each node goes into standby, so its resources move or stop. "
+            "It restarts Corosync, Pacemaker and SBD, and leaves the standby."
+        )
+        yield Block(nodes, scripts.RESTART.format(file=shlex.quote(edits[0].owner)), effect)

@@ -10,9 +10,11 @@ import subprocess
 
 from lxml import etree
 from quorate.site import tools
+from quorate.site.drift.corosync import _flat
 from quorate.site.fixes import folder as written
 from quorate.site.fixes.of_nodes import MEMORY
 from quorate.site.fixes.steps import steps_of
+from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.files import find
 from quorate.site.read.xml import FROM_FILE
 from quorate.site.site import Site
@@ -28,10 +30,24 @@ PLACES = {
 }
 KERNEL = dict(zip(MEMORY, ("0x0007", "0", "[always] madvise never"), strict=True))
 KERNEL["/proc/sys/kernel/sched_rr_timeslice_ms"] = "100"
+PROC_DRBD = "version: {} (api:1/proto:86-101)\n"
+SCRIPTS = [f"crm-{what}-peer{nine}.sh" for what in ("fence", "unfence") for nine in ("", ".9")]
 LOGS = 'echo "${0##*/} $*" >> "$HOME/calls"'
 PROGRAMS = {
-    "drbdadm": f"""[ $1 != adjust ] || {{ {LOGS}; exit; }}
-exec {tools.find("drbdadm")} -c "$QUORATE_EDIT_ROOT/etc/drbd.conf" "$@" """,
+    # The kernel has loaded the file `kernel`: what drbdadm makes of the files, but for handlers.
+    "drbdadm": f"""real() {{ {tools.find("drbdadm")} -c "$QUORATE_EDIT_ROOT/etc/drbd.conf" "$@"; }}
+case $* in
+  adjust*) {LOGS}; real -d up $2 > "$HOME/kernel-$2" ;;
+  *--dry-run*) real -c $2 -d up $5 | diff - "$HOME/kernel-$5" | cat ;;
+  start-all) for name in $(real sh-resources); do real -d up $name > "$HOME/kernel-$name"; done ;;
+  *) real "$@" ;;
+esac""",
+    "drbdsetup": '[ ! -e "$HOME/kernel-$2" ] || cat "$HOME/kernel-$2"',
+    "corosync-cmapctl": 'cat "$HOME/cmap"',
+    "crm_node": "echo $__DRBD_NODE__",
+    "uname": "echo $__DRBD_NODE__",
+    "crm_resource": f"""[ $1 != --wait ] || {{ {LOGS}; exit; }}
+exec {tools.find("crm_resource")} "$@" """,
     "pcs": f'exec {shutil.which("pcs", path="/usr/sbin:/usr/bin")} -f "$CIB_file" "$@"',
     # For the defaults too, Pacemaker 2.1 looks up the node that it runs on.
     "crm_attribute": f"""case $* in *rsc_defaults*) set -- --node $__DRBD_NODE__ "$@" ;; esac
@@ -41,7 +57,7 @@ exec {tools.find("crm_attribute")} "$@" """,
   enable*|disable*) echo "$1d" > "$HOME/state" ;;
   *) {LOGS} ;;
 esac""",
-    **dict.fromkeys(("drbdsetup", "corosync", "corosync-cfgtool", "choom"), LOGS),
+    **dict.fromkeys(("corosync", "corosync-cfgtool", "choom"), LOGS),
 }
 GLOBAL = 'global { usage-count no; disable-ip-verification; }\ninclude "drbd.d/*.res";\n'
 
@@ -56,6 +72,8 @@ class Node:
         root.attrib.update(HEAD)
         if root.find("status") is None:
             etree.SubElement(root, "status")
+        if "dc-version" not in site.options:
+            set_option(root, "dc-version", "2.1.5")
         (files / "crm.txt").unlink(missing_ok=True)
         self.cib.write_bytes(etree.tostring(root))
         for path, text in (KERNEL | {"etc/drbd.conf": GLOBAL}).items():
@@ -67,6 +85,13 @@ class Node:
         for program, text in PROGRAMS.items():
             self.put(f"../bin/{program}", f"#!/bin/sh\n{text}\n").chmod(0o755)
         self.put("../state", "enabled\n")
+        for script in (*SCRIPTS, "notify-split-brain.sh"):
+            self.put(f"usr/lib/drbd/{script}", "#!/bin/sh\n").chmod(0o755)
+        self.drbd_version = "9.0.0" if "node-id" in self.drbd else "8.4.11"
+        self.put("proc/drbd", PROC_DRBD.format(self.drbd_version))
+        self.put("../cmap", "".join(_cmap(site)))
+        (home / "fixes").mkdir(exist_ok=True)
+        self.shell("drbdadm start-all")
 
     def put(self, path, text):
         file = (self.root / path.lstrip("/")).resolve()
@@ -77,6 +102,7 @@ class Node:
     def get(self, fixes, tool="pacemaker"):
         """Copy the folder of `fixes` to the node."""
         self.steps = steps_of(fixes, [self.name], tool)
+        shutil.rmtree(self.home / "fixes")
         written.write_steps(written.Written(fixes, []), self.steps, self.home / "fixes")
 
     def run(self):
@@ -96,7 +122,7 @@ class Node:
         env = {"CIB_file": self.cib, "QUORATE_EDIT_ROOT": self.root, "__DRBD_NODE__": self.name}
         env |= dict.fromkeys(("HOME", "CIB_shadow_dir"), self.home)
         env["PATH"] = f"{self.home}/bin:{os.defpath}:/usr/sbin"
-        env["DRBD_DRIVER_VERSION_OVERRIDE"] = "9.0.0" if "node-id" in self.drbd else "8.4.11"
+        env["DRBD_DRIVER_VERSION_OVERRIDE"] = self.drbd_version
         return subprocess.run(
             ["bash", "-c", script],
             cwd=self.home / "fixes",
@@ -126,6 +152,15 @@ class Node:
         return words, (self.home / "state").read_text(), meaning(etree.parse(self.cib).getroot())
 
 
+def _cmap(site):
+    """Yield the lines of corosync-cmapctl for a Corosync that has loaded the site's file."""
+    sections = {"totem": site.corosync.totem, "quorum": site.corosync.quorum}
+    sections |= {f"nodelist.node.{number}": node for number, node in enumerate(site.corosync.nodes)}
+    for prefix, section in sections.items():
+        for value in _flat(prefix, section):
+            yield f"{value.name} (str) = {value.text}\n"
+
+
 def meaning(root):
     """Return each setting of a CIB, with what it belongs to."""
     found = set()
@@ -135,7 +170,7 @@ def meaning(root):
             own["interval"] = "0"
         if own.get("rsc-role") == "Started":  # pcs writes the default
             del own["rsc-role"]
-        if own and one.tag != "node":
+        if own and one.tag != "node" and own.get("name") != "dc-version":
             owners = one.xpath("ancestor::node/@uname|ancestor::*[@class or primitive]/@id")
             found.add((*owners, one.getparent().tag, one.tag, *sorted(own.items())))
     return found
