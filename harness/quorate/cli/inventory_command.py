@@ -10,7 +10,7 @@ from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.existing.first_inventory import ask
-from quorate.files import write_text
+from quorate.outputs import NEW_FILE
 
 _NODE = typer.Argument(help="Any node, as HOST or USER@HOST. The user is root, or has sudo.")
 _INTO = typer.Option(metavar="FILE", dir_okay=False, help="A new file.")
@@ -27,8 +27,9 @@ def inventory(
 
     It reads the nodes, the services and their addresses from one node. It allows no fault.
     """
-    if into.is_file():
+    if not NEW_FILE.may_replace(into):
         raise InputError(f"{into}: exists; remove it, or name another file with --into")
-    write_text(into, text := ask(node, ssh_config))
+    text = ask(node, ssh_config)
+    NEW_FILE.write(into, text)
     write(f"{into}:", *text.splitlines())
     write(f"Check it, then type: quorate test smoke --inventory {shlex.quote(str(into))}")

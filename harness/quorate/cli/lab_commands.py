@@ -28,12 +28,12 @@ from quorate.cli.options import (
 )
 from quorate.cli.output import print_json
 from quorate.errors import ClusterError, Exit, InputError, LabError
-from quorate.files import write_text
 from quorate.host.checks import Verdict
 from quorate.host.doctor import examine
 from quorate.lab.capsule import Capsule, require_root
 from quorate.lab.choices import forget_unused
 from quorate.lab.state import State
+from quorate.outputs import BUG_REPORT
 from quorate.paths import reports_of
 from quorate.plan.load import DEFAULT_PLAN, load, origins
 from quorate.plan.plan import Plan
@@ -65,11 +65,13 @@ def doctor(
     Prints a finding for each need, and the remedy for what is lacking. Changes and builds nothing.
     Exits with 1 if something needed is lacking.
     """
+    if report:
+        BUG_REPORT.check(REPORT)
     state = State(lab_dir, lab)
     findings = examine(state, plan)
     if report:
         run_log = reports_of(Path.cwd()) / "latest" / "log.txt"
-        write_text(REPORT, bug_report(state, findings, run_log))
+        BUG_REPORT.write(REPORT, bug_report(state, findings, run_log))
         reporter.say(f"wrote {REPORT}; it has paths of this machine: read it before you send it")
     lacking = any(found.verdict is Verdict.LACKING for found in findings)
     if as_json:

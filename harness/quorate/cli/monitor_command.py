@@ -14,8 +14,8 @@ from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.cli.site_commands import NO_STATUS, SSH, SUDO
 from quorate.errors import InputError, LabError
-from quorate.files import write_text
 from quorate.machine import own_path
+from quorate.outputs import METRICS, MONITOR_SETUP, sealed
 from quorate.report import site_monitor as report
 from quorate.risks.file import read_risks, risk_files
 from quorate.risks.risk import Risk
@@ -84,11 +84,13 @@ def monitor(
         ]
         _write_setup(setup, [*words, *(hosts or ())], textfile or monitor_setup.TEXTFILE, timeout)
         return
+    if textfile:
+        METRICS.check(textfile)
     began_s = time.monotonic()
     health = _health(hosts or [], login, ack or [], files, strict=strict)
     if textfile:
         duration_s = time.monotonic() - began_s
-        write_text(textfile, report.metrics(health, textfile.stem, time.time(), duration_s))
+        METRICS.write(textfile, report.metrics(health, textfile.stem, time.time(), duration_s))
     write("\n".join((report.line(health), *(report.details(health) if verbose else ()))))
     raise typer.Exit(0 if textfile else health.status)
 
@@ -125,8 +127,10 @@ def _write_setup(folder: Path, words: list[str], textfile: Path, timeout_s: int)
     command = [*program, "monitor", f"--textfile={own_path(textfile.absolute())}", *words]
     folder.mkdir(parents=True, exist_ok=True)
     files = monitor_setup.files(command, textfile, timeout_s)
+    for name in files:
+        MONITOR_SETUP.check(folder / name)
     for name, text in files.items():
-        write_text(folder / name, text)
+        MONITOR_SETUP.write(folder / name, sealed(text))
     service, timer, rules = (shlex.quote(own_path(folder / name)) for name in files)
     write(
         "Now type, as root:",

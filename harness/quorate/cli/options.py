@@ -10,6 +10,8 @@ import typer
 
 from quorate.cli.help import BY_HAND, GROUPS, App, Group
 from quorate.errors import Exit, InputError
+from quorate.files import Output
+from quorate.outputs import PAGE
 from quorate.paths import HOME, given_path, labs_of, reports_of
 from quorate.project.launch import lab_defaults
 
@@ -21,17 +23,18 @@ LITERAL = {"allow_interspersed_args": False}
 that look like options."""
 
 
-def new_file(option: str, text: str) -> Path:
-    """Return the absolute path of a file to write. Its folder must be there.
+def output_file(option: str, kind: Output, text: str) -> Path:
+    """Return the absolute path of the file that `option` names for an output of this `kind`.
 
     Raises:
-        InputError: it is a folder, or its folder is not there, as after a typing error.
+        InputError: it is a folder or a file of the user's, or its folder is not there.
     """
-    file = given_path(text)
+    file = Path(text) if text.startswith("/dev/") else given_path(text)  # a pipe has no real path
     if file.is_dir():
         raise InputError(f"{option} {file}: is a folder; name a file")
     if not file.parent.is_dir():
         raise InputError(f"{option} {file}: there is no folder {file.parent}; make it first")
+    kind.check(file)
     return file
 
 
@@ -64,7 +67,10 @@ _MOMENT = typer.Argument(help="RUN/TEST, as printed by the run.", show_default=F
 _RUN = typer.Argument(help="Folder of a run.", show_default="reports/latest")
 _RUNS = typer.Argument(metavar="RUN", help="Folders of runs.", show_default=False)
 _PAGE = typer.Option(
-    "--page", parser=partial(new_file, "--page"), metavar="FILE", help="HTML file to write."
+    "--page",
+    parser=partial(output_file, "--page", PAGE),
+    metavar="FILE",
+    help="HTML file to write.",
 )
 _BEFORE = typer.Argument(help="Folder of a run before the change.", show_default=False)
 _AFTER = typer.Argument(help="Folder of a run after it.", show_default=False)

@@ -8,7 +8,8 @@ import typer
 from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.files import write_bytes
+from quorate.files import Output
+from quorate.outputs import NODE_COMMAND, NODE_MODULE
 from quorate.programs import COMMANDS, node_files
 
 _FOLDER = typer.Argument(help="For example /usr/local/sbin on a node. It is made if it is missing.")
@@ -29,9 +30,20 @@ def programs(folder: Annotated[str, _FOLDER]) -> None:
 
 
 def write_programs(folder: Path) -> None:
-    """Write each file that a node needs into a folder."""
-    for name, content in node_files().items():
+    """Write each file that a node needs into `folder`.
+
+    Raises:
+        InputError: a file of the user's has one of their names. Nothing is written then.
+    """
+    files = node_files()
+    for name in files:
+        _kind_of(name).check(folder / name)
+    for name, content in files.items():
         file = folder / name
         file.parent.mkdir(parents=True, exist_ok=True)
-        write_bytes(file, content)
+        _kind_of(name).write(file, content)
         file.chmod(0o755 if name in COMMANDS else 0o644)
+
+
+def _kind_of(name: str) -> Output:
+    return NODE_MODULE if name.endswith(".py") else NODE_COMMAND

@@ -12,7 +12,7 @@ import typer
 from quorate.cli.options import LITERAL, app
 from quorate.cli.output import write
 from quorate.errors import InputError
-from quorate.files import write_bytes, write_text
+from quorate.outputs import NEW_FILE
 from quorate.paths import FIXTURES, IN_CHECKOUT, PACKAGE, lacks_lab, project_at
 from quorate.project.folder import shipped_suites
 from quorate.project.launch import launch
@@ -71,11 +71,11 @@ def _examples() -> dict[str, Path]:
 def _copy(files: dict[str, Path], folder: Path) -> None:
     for name, file in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        write_bytes(folder / name, file.read_bytes())
+        NEW_FILE.write(folder / name, file.read_bytes())
         shutil.copymode(file, folder / name)
     for name, text in {".gitignore": IGNORED, SCHEMA: SHIPPED_SCHEMA.read_text()}.items():
         if not os.path.lexists(folder / name):
-            write_text(folder / name, text)
+            NEW_FILE.write(folder / name, text)
 
 
 def _is_project(folder: Path) -> bool:

@@ -10,10 +10,10 @@ from typing import Annotated, Literal
 
 import typer
 
-from quorate.cli.options import Json, Page, app, new_file
+from quorate.cli.options import Json, Page, app, output_file
 from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
-from quorate.files import write_text
+from quorate.outputs import SARIF
 from quorate.report import site_check as report, site_data, site_fixes, site_words
 from quorate.site.check.check import STDIN, BrokenRule, Checked, check, clusters
 from quorate.site.check.compare import Difference, both_sides, compare
@@ -31,7 +31,7 @@ _AGAINST = typer.Option(
 )
 _FAIL_ON = typer.Option(help="Exit with 1 for a finding of this severity, or a worse one.")
 _SARIF = typer.Option(
-    parser=partial(new_file, "--sarif"),
+    parser=partial(output_file, "--sarif", SARIF),
     metavar="FILE",
     help="SARIF file to write, for a code host.",
 )
@@ -94,7 +94,7 @@ def check_files(
     if page:
         report.write_check(sites, page, difference)
     if sarif:
-        write_text(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
+        SARIF.write(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
     _exit(sites, left, fail_on)
 
 

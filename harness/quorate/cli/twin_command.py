@@ -35,6 +35,7 @@ def twin(
         if into.resolve().is_relative_to(path.resolve()):
             why = f"it would be read as a part of {path}"
             raise InputError(f"--into {into}: {why}; name a folder outside of that")
+    folder.check_place(into)
     files, *others = clusters(paths)
     if others:
         raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")

@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 
-from quorate.files import write_text
 from quorate.lab.images import updates
 from quorate.night import clusters, files
 from quorate.night.answer import NightAnswer
@@ -11,6 +10,7 @@ from quorate.night.plan import NightPlan
 from quorate.night.stored import read_run
 from quorate.night.summary import summary
 from quorate.night.today import Today
+from quorate.outputs import NIGHT_SUMMARY
 from quorate.report import allure
 from quorate.report.page import write_report
 from quorate.runs import night as nights
@@ -38,7 +38,7 @@ def end_night(plan: NightPlan, answer: NightAnswer, keep: int, more: Sequence[st
         write_report(by_name(runs), reports / "night.html")
         allure.join((run / "allure" for run in runs), reports / "night-allure")
         lines.append(f"Report: {reports / 'night.html'}")
-    write_text(reports / "night.txt", "\n".join(lines) + "\n")
+    NIGHT_SUMMARY.write(reports / "night.txt", "\n".join(lines) + "\n")
     if plan.today:
         _remove_old(plan.today)
     (reports / nights.NIGHT).unlink()

@@ -6,9 +6,11 @@ from pathlib import Path
 from typing import Self
 
 from quorate.errors import InputError, LabError, first_line
+from quorate.files import write_text
 from quorate.gate.vms import Lineup, concerned_vms
 from quorate.night.files import by_name, keep
 from quorate.night.inputs import Request
+from quorate.outputs import NIGHT_SUMMARY, PAGE, first_foreign_file, list_contents
 from quorate.paths import INI, project_at
 from quorate.plan.twin import PLAN
 from quorate.progress import reporter
@@ -25,6 +27,7 @@ from quorate.site.twin.own_vm import split
 
 COLLECTED = "collected"
 """The folder in `reports` with the files that all nodes last gave."""
+COLLECTED_CONTENTS = ".collected.json"
 SSH = "ssh -o ConnectTimeout=15 -o BatchMode=yes"
 
 
@@ -93,12 +96,16 @@ class Origin:
     def _collect(self) -> list[str]:
         """Half of today's files and half of the last ones would be a cluster that never ran."""
         last, new = self.files[0], self.files[0].with_name(f".{COLLECTED}")
+        _check_collected(last)
         shutil.rmtree(new, ignore_errors=True)
         with reporter.step("collecting the files of the nodes"):
             errors = save_visits(fetch(self.nodes, self.login, None), new)
+        if not errors:
+            last.with_name(COLLECTED_CONTENTS).unlink(missing_ok=True)
         shutil.rmtree(new if errors else last, ignore_errors=True)
         if not errors:
             new.rename(last)
+            write_text(last.with_name(COLLECTED_CONTENTS), list_contents(last))
         return errors
 
     def _read(self) -> Files:
@@ -106,6 +113,21 @@ class Origin:
         if others:
             raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
         return files
+
+
+def _check_collected(collected: Path) -> None:
+    """Refuse a folder `collected` that has a file of the user's, because each night replaces it."""
+    contents = collected.with_name(COLLECTED_CONTENTS)
+    foreign: Path | None
+    if collected.is_symlink() or collected.is_file():
+        foreign = collected
+    elif collected.exists() and contents.exists():
+        foreign = first_foreign_file(collected, contents)
+    else:  # release 0.9.0 kept no list
+        strangers = (node for node in collected.glob("*") if not (node / "cib.xml").exists())
+        foreign = next(strangers, None)
+    if foreign:
+        raise InputError(f"{foreign}: is yours, and each night replaces {collected}; move it away")
 
 
 def _twin_of(project: Path) -> Path:
@@ -120,9 +142,13 @@ def _twin_of(project: Path) -> Path:
 
 def begin_night(request: Request, origin: Origin | None) -> Night:
     """Return tonight, with today's files and their twin. A night that continues keeps its own."""
+    answers = {"night.txt": NIGHT_SUMMARY, "night.html": PAGE}
+    for name, kind in (answers | {"history.html": PAGE}).items():
+        kind.check(request.reports / name)
     night = nights.begin(request.reports, [*request.arguments])
-    for name in ("night.txt", "night.html"):  # nobody may take yesterday's for today's
-        (request.reports / name).unlink(missing_ok=True)
+    for name in answers:  # nobody may take yesterday's for today's
+        if (request.reports / name).is_file():
+            (request.reports / name).resolve().unlink()
     if night.cluster:
         return night
     earlier = (one.files for one in nights.all_runs(request.reports).values() if not one.untested)

@@ -7,6 +7,9 @@ from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
 
+from quorate.errors import LabError
+from quorate.files import write_bytes
+
 
 @dataclass(frozen=True)
 class Upgrade:
@@ -24,17 +27,33 @@ def upgrade_files(project: Path, shipped: Mapping[str, Path]) -> Upgrade:
     The folder of the former files begins with a dot, so that pytest collects none of its tests.
     """
     places = (project / f".before-upgrade-{number}" for number in count(1))
-    done = Upgrade([], [], next(place for place in places if not os.path.lexists(place)))
+    kept_in = next(place for place in places if not os.path.lexists(place))
+    upgrade = Upgrade([], [], kept_in)
     for name, source in shipped.items():
-        own = project / name
-        if own.is_file() and own.read_bytes() == source.read_bytes():
+        file = project / name
+        if file.is_file() and file.read_bytes() == source.read_bytes():
             continue
-        if os.path.lexists(own):
-            (done.kept_in / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.move(own, done.kept_in / name)
-            done.replaced.append(name)
+        if os.path.lexists(file):
+            _replace(file, source, backup=kept_in / name)
+            upgrade.replaced.append(name)
         else:
-            own.parent.mkdir(parents=True, exist_ok=True)
-            done.added.append(name)
-        shutil.copy(source, own)
-    return done
+            _copy(source, file)
+            upgrade.added.append(name)
+    return upgrade
+
+
+def _replace(file: Path, source: Path, backup: Path) -> None:
+    """Move `file` to `backup`, and copy `source` to its place. If that fails, it moves back."""
+    backup.parent.mkdir(parents=True, exist_ok=True)
+    shutil.move(file, backup)
+    try:
+        _copy(source, file)
+    except LabError:
+        shutil.move(backup, file)
+        raise
+
+
+def _copy(source: Path, file: Path) -> None:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    write_bytes(file, source.read_bytes())
+    shutil.copymode(source, file)

@@ -3,16 +3,17 @@
 It adds options, marks and fixtures. The rest is loaded when a collected test uses the cluster.
 """
 
-from __future__ import annotations
-
 import gc
+import os
 import sys
+from collections.abc import Generator, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, nullcontext
 from pathlib import Path
 
 import pytest
+from _pytest.fixtures import SubRequest
 
-from quorate.errors import Exit
+from quorate.errors import Exit, InputError, LabError
 from quorate.paths import CHECKOUT, project_at
 from quorate.project.folder import shipped_name
 from quorate.project.options import anchored
@@ -28,12 +29,7 @@ from quorate.pytest_plugin.use import (
     our_fixtures,
     refuse_lab,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator, Sequence
-
-    from _pytest.fixtures import SubRequest
+lazy from quorate.outputs import JUNIT
 
 pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
@@ -77,6 +73,8 @@ def pytest_configure(config: pytest.Config) -> None:
     """Add the marks. Check the options, if there are any, before pytest collects and builds."""
     for mark in MARKS:
         config.addinivalue_line("markers", mark)
+    if config.getoption("xmlpath", None) and (any_given(config) or is_project(config)):
+        _check_junit_file(config)
     if hasattr(config, "workerinput") or config.getoption("dist", "no") != "no":
         _add_workers(config)
     if config.getoption("hosts", None) is None and (any_given(config) or is_project(config)):
@@ -88,6 +86,15 @@ def pytest_configure(config: pytest.Config) -> None:
 
             config.stash[USED] = True
             check(config)  # it imports the stack
+
+
+def _check_junit_file(config: pytest.Config) -> None:
+    """Refuse a `--junitxml` that names a file of the user's, which pytest would overwrite."""
+    try:
+        JUNIT.check(Path(os.path.expandvars(config.option.xmlpath)).expanduser())
+    except (InputError, LabError) as error:
+        config.stash[USED] = True
+        raise pytest.UsageError(f"--junitxml {error}") from None
 
 
 @contextmanager

@@ -2,14 +2,15 @@
 
 import json
 import os
+import re
 import shutil
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 
 from allure_commons import model2
 
-from quorate.files import write_text
 from quorate.judge.judgement import Verdict
+from quorate.outputs import ALLURE_SETTINGS
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.allure_counts import RUN
 from quorate.report.ending import figures, remarks
@@ -43,6 +44,8 @@ HIDDEN = ["host", "thread", "framework", "language", "package", "parentSuite", "
 """Labels that would push the figures off the first screen."""
 SETTINGS = "allurerc.json"
 """For Allure 3."""
+SETTING_NAMES = (SETTINGS, "categories.json", "environment.properties", "executor.json")
+RESULT_NAME = re.compile(r".+-(result\.json|container\.json|attachment\.\w+)")
 LARGEST = 2 * 2**20
 """Bytes of an attachment. A longer log is cut at its beginning."""
 EpochMs = Callable[[Record, float], int]
@@ -104,34 +107,55 @@ def _logs(folder: Path, attach: Attach) -> Iterator[model2.Attachment]:
 
 def complete(folder: Path, facts: Mapping[str, str], runs: Overview | None = None) -> None:
     """Add the categories and the facts of the run to a folder of results."""
-    write_text(folder / "categories.json", json.dumps(CATEGORIES, indent=1) + "\n")
+    _write_unless_foreign(folder / "categories.json", json.dumps(CATEGORIES, indent=1) + "\n")
     _write_settings(folder, runs)
     named = {LABELS.get(key, key.replace("_", " ").capitalize()): facts[key] for key in facts}
     lines = (f"{name.replace(' ', '_')}={_property(str(named[name]))}\n" for name in named)
-    write_text(folder / "environment.properties", "".join(lines))
+    _write_unless_foreign(folder / "environment.properties", "".join(lines))
     executor = {"name": "Quorate", "buildName": folder.resolve().parent.name}
-    write_text(folder / "executor.json", json.dumps(executor, indent=1) + "\n")
+    _write_unless_foreign(folder / "executor.json", json.dumps(executor, indent=1) + "\n")
 
 
 def join(folders: Iterable[Path], joined: Path) -> None:
-    """Make one folder of the results in the folders of several runs, with links to their files."""
+    """Link the results in the `folders` of several runs into `joined`, in place of earlier ones.
+
+    Other files stay there, such as the history that Allure's trends need.
+    """
     folders = [*folders]
-    shutil.rmtree(joined, ignore_errors=True)
-    for file in (file for folder in folders for file in folder.glob("*")):
+    for file in filter(_is_replaceable, [*joined.glob("*")]):
+        file.unlink()
+    results = [file for folder in folders for file in folder.glob("*") if file.is_file()]
+    for file in results:
         joined.mkdir(exist_ok=True)
-        (joined / file.name).unlink(missing_ok=True)
+        link = joined / file.name
+        if os.path.lexists(link) and not _is_replaceable(link):
+            continue
+        link.unlink(missing_ok=True)
         try:
-            os.link(file, joined / file.name)
+            os.link(file, link)
         except OSError:
-            shutil.copy(file, joined)
-    if joined.exists():
+            shutil.copy(file, link)
+    if results:
         _write_settings(joined, Overview(by_name(folder.parent for folder in folders)))
+
+
+def _is_replaceable(file: Path) -> bool:
+    """Return whether `file` is a result of Allure's plugin, or settings that Quorate wrote."""
+    if RESULT_NAME.fullmatch(file.name):
+        return True
+    return file.name in SETTING_NAMES and ALLURE_SETTINGS.may_replace(file)
+
+
+def _write_unless_foreign(file: Path, text: str) -> None:
+    """Write settings for Allure. In the folder of `--alluredir`, the user may have their own."""
+    if ALLURE_SETTINGS.may_replace(file):
+        ALLURE_SETTINGS.write(file, text)
 
 
 def _write_settings(folder: Path, runs: Overview | None) -> None:
     name = " ".join(_heading(runs)) if runs else "Quorate"
     settings = {"name": name, "categories": {"rules": CATEGORIES}, "hideLabels": HIDDEN}
-    write_text(folder / SETTINGS, json.dumps(settings, indent=1) + "\n")
+    _write_unless_foreign(folder / SETTINGS, json.dumps(settings, indent=1) + "\n")
 
 
 def _heading(runs: Overview) -> Iterator[str]:

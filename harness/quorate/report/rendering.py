@@ -11,7 +11,7 @@ from urllib.parse import quote
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup, escape
 
-from quorate.files import write_text
+from quorate.outputs import PAGE
 
 TEMPLATES = Path(__file__).parent / "templates"
 
@@ -25,6 +25,7 @@ def write_html(
     """Write a page. All values are escaped, and links are relative, so its folder can be moved.
 
     Raises:
+        InputError: `page` is a file of the user's.
         LabError: it cannot be written.
     """
 
@@ -36,7 +37,7 @@ def write_html(
     jinja.filters["link"] = lambda file: quote(os.fsencode(relative(file)))
     jinja.filters["argument"] = lambda file: shlex.quote(relative(file))
     text = jinja.get_template(f"{template}.html.j2").render(values)
-    write_text(page, text.encode(errors="replace").decode())  # a file's name may be no text
+    PAGE.write(page, text)
 
 
 def render(template: str, values: Mapping[str, object]) -> str:

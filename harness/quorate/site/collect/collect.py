@@ -8,6 +8,7 @@ of its own, so that none follows a failed one.
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
@@ -244,14 +245,21 @@ def _stays_inside(name: str) -> bool:
 
 
 def save_visits(visits: list[Visit], into: Path) -> list[str]:
-    """Store the files of each node, and return what could not be read."""
+    """Store the files of each node in the empty folder `into`. Return what could not be read.
+
+    Raises:
+        LabError: a file cannot be written. None stays then: a part would pass for a cluster.
+    """
     errors = [visit.error for visit in visits if visit.error]
-    for visit in (visit for visit in visits if visit.files):
-        into.mkdir(parents=True, exist_ok=True)
-        into.chmod(0o700)  # also one that was there, and empty
-        for name, text in visit.files.items():
-            (into / visit.node / name).parent.mkdir(parents=True, exist_ok=True)
-            write_text(into / visit.node / name, text)
+    answered = [visit for visit in visits if visit.files]
+    try:
+        for visit in answered:
+            _save_files(visit, into)
+    except LabError, OSError:
+        for visit in answered:
+            shutil.rmtree(into / visit.node, ignore_errors=True)
+        raise
+    for visit in answered:
         if paths := visit.files.get(UNREADABLE, "").splitlines():
             errors.append(
                 f"{visit.host}: cannot read {named(paths)}; log in as root, or add --sudo"
@@ -261,6 +269,15 @@ def save_visits(visits: list[Visit], into: Path) -> list[str]:
                 f"{visit.host}: no answer for {named(outputs)}; `quorate check` tells more"
             )
     return errors
+
+
+def _save_files(visit: Visit, into: Path) -> None:
+    into.mkdir(parents=True, exist_ok=True)
+    into.chmod(0o700)  # also one that was there, and empty
+    for name, text in visit.files.items():
+        file = into / visit.node / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        write_text(file, text)
 
 
 def login_command(ssh: str, hosts: list[str]) -> list[str]:

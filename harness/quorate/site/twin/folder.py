@@ -65,9 +65,11 @@ def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
     known |= {*_limits(made.objectives["kvm"])}
     if entries and _digest((ABOUT_PLAN + _yaml(before)).encode()) in known:
         known.add(_digest((folder / PLAN).read_bytes()))
-    there = (name for name in files if (folder / name).exists())
-    edited = [name for name in there if _digest((folder / name).read_bytes()) not in known]
-    if others := [name for name in edited if name != OBJECTIVES]:
+    edited = [name for name in files if _is_edited(folder / name, known)]
+    others = [name for name in edited if name != OBJECTIVES]
+    if OBJECTIVES in edited and _is_edited(folder / f"{OBJECTIVES}.new", known):
+        others.append(f"{OBJECTIVES}.new")
+    if others:
         way_out = "move that away, or name another folder with --into"
         raise InputError(f"{folder}: you have edited {', '.join(others)}; {way_out}")
     folder.mkdir(parents=True, exist_ok=True)
@@ -76,6 +78,21 @@ def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
         write_text(folder / (f"{name}.new" if name in edited else name), text)
     copy_risks(made.risks, folder)
     return edited
+
+
+def check_place(folder: Path) -> None:
+    """Refuse a `folder` that is neither new, empty nor a twin.
+
+    Raises:
+        InputError: it has other files.
+    """
+    _known(folder)
+
+
+def _is_edited(file: Path, known_digests: set[str]) -> bool:
+    if file.is_symlink():
+        return True
+    return file.exists() and _digest(file.read_bytes()) not in known_digests
 
 
 def limits_text(objectives: Mapping[str, Any]) -> str:
