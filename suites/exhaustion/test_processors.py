@@ -2,6 +2,7 @@
 
 import pytest
 from quorate import RealTimeLoad, Stress, nobody_fenced_but, runs_on
+from quorate.suites.exhaustion.monitor_round import MonitorRound
 from quorate.suites.exhaustion.roles import ROLES
 from quorate.suites.monitors import reaction_time
 
@@ -23,20 +24,25 @@ def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     cluster, guest, clients, inject, objectives, role
 ):
     """Given a cluster that serves,
-    when a program with 300 processes computes on all CPUs of a node, on a data node for as
-    long as Pacemaker needs to notice that the monitor of a replica hangs,
-    then nobody is fenced, no guest moves, and all keep serving.
+    when a program with 300 processes computes on all CPUs of a node, on a data node until each
+    of its monitors has begun and ended under that load,
+    then no monitor fails, nobody is fenced, no guest moves, and all keep serving.
     """
     host, node = cluster.host_of(guest), ROLES[role](cluster, guest)
     for client in clients.values():
         client.require(objectives.unaffected)
-    # The arbitrator has no replica whose monitor could hang.
-    watched = "drbd" if cluster.topology.storage == "drbd" else "guest"
-    noticed = reaction_time(cluster, watched, promoted=watched == "drbd", hangs=role == "host")
+    stay = nobody_fenced_but() & runs_on(guest, host)
+    load = Stress(node, "processors")
 
-    with inject(Stress(node, "processors")):
-        stay = nobody_fenced_but() & runs_on(guest, host)
-        cluster.holds(stay, throughout=noticed)
+    if role == "host":
+        with MonitorRound(cluster, inject, host) as monitors, inject(load):
+            monitors.run_each_once(while_holding=stay)
+    else:  # the arbitrator has no replica or guest whose monitor could hang
+        watched = "drbd" if cluster.topology.storage == "drbd" else "guest"
+        with inject(load):
+            cluster.holds(
+                stay, throughout=reaction_time(cluster, watched, promoted=watched == "drbd")
+            )
 
 
 def test_guest_moves_when_a_real_time_program_takes_the_processors_of_its_node(

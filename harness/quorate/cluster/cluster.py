@@ -302,12 +302,20 @@ class Cluster(Expectations):
         """Wait until each member counts as many votes as these nodes and quorum devices have."""
         self.wait_until(counts_votes(sum(voter.votes for voter in voters)))
 
-    def holds(self, condition: Condition, *, throughout: timedelta = REACTION) -> None:
+    def holds(
+        self,
+        condition: Condition,
+        *,
+        throughout: timedelta = REACTION,
+        until: Callable[[], bool] = lambda: False,
+    ) -> None:
         """Check that the condition holds in every snapshot for that time, by default `REACTION`.
 
         Use it to check that something does not happen. Pacemaker forgets for a moment what runs
         when one of its daemons starts again. Such a snapshot is no breach, but in the end one must
         show that the condition holds.
+
+        `until` is asked after each snapshot. Once it returns True, the check ends early.
 
         Example:
             cluster.holds(nobody_fenced_but(victim))
@@ -325,6 +333,8 @@ class Cluster(Expectations):
                     error = Broken(f"did not hold: {condition.sentence}{parts}; seen: {status}")
                     error.unmet = Unmet(condition.sentence, tuple(condition.lacking(status)))
                     raise error
+                if until():
+                    break
         if not condition.holds(status):
             self.wait_until(condition)
 
