@@ -79,8 +79,10 @@ def wait_while_observed[T](
     """
 
     def observe_unless_ended() -> T:
-        if timeline.knows(Failure):
-            raise Invalid(f"no honest test: {timeline.of(Failure)[0].reason}")
+        # `Cluster.check` notes a failure of the cluster, after which the test goes on.
+        for failure in timeline.of(Failure) if timeline.knows(Failure) else ():
+            if failure.blame == "lab":
+                raise Invalid(f"no honest test: {failure.reason}")
         return observe()
 
     return wait_for(

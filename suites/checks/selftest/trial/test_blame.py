@@ -65,3 +65,11 @@ def test_nothing_is_waited_for_when_an_observer_has_ended(clock):
     with pytest.raises(Invalid, match="no honest test: icmp_probe ended: boom"):
         wait(timeline)
     assert clock.now_s - begin_s == 2
+
+
+@pytest.mark.usefixtures("clock")
+def test_a_wait_goes_on_after_a_failed_check_of_the_cluster():
+    timeline = Timeline()
+    timeline.note(Failure(reason="did not hold: nobody is fenced", blame="cluster"))
+    with pytest.raises(Timeout):
+        wait(timeline)
