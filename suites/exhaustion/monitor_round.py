@@ -67,7 +67,8 @@ class MonitorRound:
     def run_each_once(self, *, while_holding: Condition) -> None:
         """Let the monitors run, and check a condition until each has ended or one has failed.
 
-        The check lasts at least as long as Corosync needs to drop a silent node.
+        The check lasts at least as long as Corosync needs to drop a silent node. The judge
+        finds a failed monitor in the record.
 
         Raises:
             Broken: the condition does not hold.
@@ -86,8 +87,6 @@ class MonitorRound:
         limit = cluster.timings.patience + timedelta(seconds=longest.timeout_s)
         cluster.holds(while_holding, throughout=limit, until=is_decided)
         wait_until(f"each monitor of {self._node} has ended", is_decided, within=timedelta())
-        if not nothing_failed().holds(cluster.last_seen):
-            cluster.check(nothing_failed())
 
     def _ended(self) -> set[str]:
         member = self._cluster.some_member(but=self._node)

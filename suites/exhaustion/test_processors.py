@@ -37,6 +37,7 @@ def test_nothing_moves_when_the_processors_of_a_node_are_busy(
     if role == "host":
         with MonitorRound(cluster, inject, host) as monitors, inject(load):
             monitors.run_each_once(while_holding=stay)
+        cluster.wait_for_pacemaker(within=cluster.timings.patience)  # it may recover a resource
     else:  # the arbitrator has no replica or guest whose monitor could hang
         watched = "drbd" if cluster.topology.storage == "drbd" else "guest"
         with inject(load):

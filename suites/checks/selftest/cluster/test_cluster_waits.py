@@ -131,6 +131,18 @@ def test_what_holds_is_looked_at_until_the_end(cluster, clock):
     assert max(looks) - min(looks) == 5 * POLL.total_seconds()
 
 
+def test_a_hold_ends_when_what_it_waits_for_has_been_seen(cluster, clock):
+    seen_s = clock.now_s + 2 * POLL.total_seconds()
+    quiet = Condition("it is quiet", lambda _: True)
+    cluster.holds(quiet, throughout=timedelta(minutes=5), until=lambda: clock.now_s >= seen_s)
+    assert clock.now_s == seen_s
+
+
+def test_what_was_seen_does_not_excuse_a_broken_condition(cluster):
+    with pytest.raises(Broken):
+        cluster.holds(NEVER, until=lambda: True)
+
+
 def test_what_stops_holding_is_told_at_once(cluster, clock):
     end = clock.now_s + 2 * POLL.total_seconds()
     quiet = Condition("it is quiet", lambda _: clock.now_s < end)
