@@ -30,12 +30,28 @@ NEEDS = {
     "freeze": ["outside fencing"],
     "failed disk": ["drbd", "one primary"],
 }
-IN_ORDER = ("shutdown", "failed disk")
-"""Losses after which the guest is moved, and nobody is fenced."""
+POWER_CUT = "suites/failover/test_power_cut.py::test_guest_moves_when_its_node_loses_power"
+CRASH = "suites/failover/test_node_crash.py::test_guest_moves_when_the_kernel_of_its_node_crashes"
+FREEZE = (
+    "suites/failover/test_node_crash.py::"
+    "test_guest_moves_when_its_node_freezes_for_longer_than_the_token"
+)
+SHUTDOWN = "suites/failover/test_shutdown.py::test_guest_moves_first_when_its_node_is_shut_down"
+FAILED_DISK = (
+    "suites/storage/test_failed_disk.py::test_guest_moves_when_the_disk_of_its_primary_fails"
+)
 GATE = {
-    "power cut": [pytest.mark.core, pytest.mark.concerns("placement", "resync")],
-    "shutdown": [pytest.mark.nightly],
+    "power cut": [
+        pytest.mark.core,
+        pytest.mark.concerns("placement", "resync"),
+        pytest.mark.includes(POWER_CUT),
+    ],
+    "crash": [pytest.mark.includes(CRASH, how="panic")],
+    "freeze": [pytest.mark.includes(FREEZE)],
+    "shutdown": [pytest.mark.nightly, pytest.mark.includes(SHUTDOWN)],
+    "failed disk": [pytest.mark.includes(FAILED_DISK)],
 }
+"""The test of an isolation is not included: it watches for longer."""
 
 
 @pytest.mark.parametrize(
@@ -52,5 +68,8 @@ def test_node_returns_after_a(cluster, guest, outcome, objectives, how):
     then the node joins without help, its replicas are resynchronised in time, both copies of each
     disk are equal, and the guest does not fail back.
     """
-    limits = objectives.planned_move if how in IN_ORDER else objectives.power_cut
-    outcome.verify(LOSSES[how](cluster.host_of(guest), guest), limits=limits)
+    loss = LOSSES[how](cluster.host_of(guest), guest)
+    if how == "isolation":
+        outcome.verify(loss, limits=objectives.power_cut)
+    else:
+        outcome.verify(loss)

@@ -126,6 +126,7 @@ MARKS = (
     "common: a common fault of another kind, for -m 'quick or common'",
     "one_guest: runs for the first guest only, because the data nodes are alike",
     "per_node: judges all guests, so one run serves each guest of the same node",
+    "includes(test, **parameters): has the fault and all promises of that test, so it serves both",
     "core: a gate runs it for any change, and so does each night",
     "nightly: a night prefers one of its cases to the other tests that wait their turn",
     "concerns(*topics): a gate runs it for a change of these, as concerns('memory', 'placement')",
