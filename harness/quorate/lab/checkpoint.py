@@ -26,6 +26,7 @@ from quorate.lab.images.disk import overlay
 from quorate.lab.saved_machine import files_of
 from quorate.lab.state import State
 from quorate.lab.suspension import is_emulated
+from quorate.plan.plan import Plan
 from quorate.progress import log, reporter
 
 MANIFEST = "manifest.json"
@@ -68,6 +69,13 @@ class Checkpoint:
         """Return whether there is a complete checkpoint, made from the inputs of this digest."""
         try:
             return bool(self._manifest()["digest"] == digest)
+        except OSError, ValueError, KeyError:
+            return False
+
+    def is_built_from(self, plan: Plan) -> bool:
+        """Return whether there is a checkpoint of `plan`. Its images or its stack may be old."""
+        try:
+            return str(self._manifest()["digest"]).startswith(f"{plan.build_digest}-")
         except OSError, ValueError, KeyError:
             return False
 
