@@ -29,7 +29,7 @@ def use_with_clock(lab: Lab, plan: Plan) -> None:
 def _slowness(lab: Lab) -> float:
     if known := speed.known_slowness(lab.state):
         return known
-    with lab.state.building():  # labs that start together would disturb each other's measurement
+    with lab.state.measuring():
         return speed.known_slowness(lab.state) or _measured(lab)
 
 

@@ -87,7 +87,7 @@ def _restore_or_build(lab: Lab, *, keep: bool) -> None:
     """Restore the lab's checkpoint, or another lab's. If none fits, build a cluster and save it."""
     lab.checkpoint = Checkpoint(lab.state.checkpoint, lab.state.disks)  # it may be a derived one
     if not _resumed(lab, keep=keep):
-        with lab.state.building():
+        with lab.state.building(lab.digest(_digest())):
             if not _taken_over(lab, keep=keep):
                 with reporter.counting(_steps(lab) + 1):
                     _build(lab, keep=keep)

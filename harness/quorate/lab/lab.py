@@ -243,10 +243,12 @@ class Lab:
         for other in () if self.plan.own_vm else self.state.others:  # each has its own copy
             theirs = Checkpoint(other.checkpoint, other.disks)
             if theirs.valid_for(digest):
-                with suppress(OSError, LabError):  # it is being deleted
+                # The other lab may be deleting it, or have another one by now.
+                with self.state.taking_over(), suppress(OSError, LabError):
                     self.checkpoint.take_over(theirs)
                     shutil.copytree(other.keys, self.state.keys, dirs_exist_ok=True)
-                    return True
+                    if self.checkpoint.valid_for(digest):
+                        return True
         return False
 
     def save_as(self, checkpoint: Checkpoint, digest: str, *, step: str) -> None:

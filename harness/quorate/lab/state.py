@@ -1,11 +1,12 @@
 """The folders of labs: one for all labs, and in it one for each lab by its name."""
 
 import fcntl
+import hashlib
 import os
 import re
 import stat
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
@@ -125,14 +126,32 @@ class State:
         self.folder.chmod(0o700)
         self.keys.chmod(0o700)
 
+    def building(self, digest: str) -> AbstractContextManager[None]:
+        """Let one lab at a time build the checkpoint of `digest`: the others can take it over.
+
+        Labs of different clusters build at once.
+        """
+        name = hashlib.sha256(digest.encode()).hexdigest()[:12]
+        return self._in_turn(f"build-{name}", "builds the same cluster")
+
+    def taking_over(self) -> AbstractContextManager[None]:
+        """Let one lab at a time take over a checkpoint, so that no keys change meanwhile."""
+        return self._in_turn("take-over", "takes over a checkpoint")
+
+    def measuring(self) -> AbstractContextManager[None]:
+        """Let one lab at a time measure this machine: two would slow each other."""
+        return self._in_turn("measure", "measures this machine")
+
     @contextmanager
-    def building(self) -> Iterator[None]:
-        """Let one lab of this folder at a time build a cluster: the others can take it over."""
-        with (self.root / "building.lock").open("w") as lock:
+    def _in_turn(self, lock_name: str, activity: str) -> Iterator[None]:
+        """Hold a lock that all labs of this folder share. `activity` is what its holder does."""
+        locks = self.root / ".locks"
+        locks.mkdir(parents=True, exist_ok=True)
+        with (locks / lock_name).open("w") as lock:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                with reporter.step("waiting for another lab, which builds its cluster"):
+                with reporter.step(f"waiting for another lab, which {activity}"):
                     fcntl.flock(lock, fcntl.LOCK_EX)
             yield
 

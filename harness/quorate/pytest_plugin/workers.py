@@ -6,11 +6,9 @@ worker reports what the controller needs for the summary and the exit status.
 Both import little before a test uses the cluster, as plugin.py does.
 """
 
-from __future__ import annotations
-
 import json
+import os
 import time
-from itertools import count
 from pathlib import Path
 
 import pytest
@@ -120,7 +118,5 @@ def has_ssh_workers(config: pytest.Config) -> bool:
 
 
 def _new_folder(reports: Path) -> Path:
-    """Return the name of a folder that does not exist."""
-    name = time.strftime("%Y-%m-%d_%H%M%S")
-    names = (name if number == 1 else f"{name}-{number}" for number in count(1))
-    return next(reports / one for one in names if not (reports / one).exists())
+    """Return the name of a run's folder. With the process id, no run beside this one takes it."""
+    return reports / f"{time.strftime('%Y-%m-%d_%H%M%S')}-{os.getpid()}"

@@ -198,6 +198,27 @@ def test_a_hypervisor_that_takes_too_much_raises_doubt_about_a_broken_promise_on
     assert judge(Record([change(event) for event in quick.events])).verdict is expected
 
 
+@pytest.mark.parametrize("has_clock", [False, True], ids=["fixed rate", "adaptive clock"])
+@pytest.mark.parametrize(
+    ("taken", "limit_s", "expected"),
+    [(0.0, 20, Verdict.FAIL), (0.5, 20, Verdict.INVALID), (0.5, 30, Verdict.PASS)],
+)
+def test_another_lab_makes_a_missed_limit_invalid_with_a_doubt_of_load(
+    has_clock, taken, limit_s, expected
+):
+    clock = Pacing(rate=0.04, working_rate=0.04, missed=taken) if has_clock else None
+    shared = {"neighbours": 0.5, "clock": clock}
+
+    def change(event):
+        if not isinstance(event, HostLoad):
+            return event
+        return event.model_copy(update=shared | {"waited": dict.fromkeys(event.waited, taken)})
+
+    judgement = judge(real(1.0, limit_s=limit_s, change=change))
+    assert judgement.verdict is expected
+    assert any(doubt.is_of("load") for doubt in judgement.doubts) == (expected is Verdict.INVALID)
+
+
 def test_slowness_excuses_no_second_copy():
     second = running("alpha", ["web"], 60, 65, boot=boot_of("alpha", last=True))
     assert judge(real(3.5, limit_s=55, also=(*second,))).verdict is Verdict.FAIL

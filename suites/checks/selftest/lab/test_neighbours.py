@@ -52,17 +52,20 @@ def test_a_process_with_the_id_of_a_run_that_has_ended_is_no_neighbour(state, ot
     assert host(state).neighbours() == set()
 
 
-def test_one_lab_at_a_time_builds_a_cluster(state, other):
+@pytest.mark.parametrize(
+    ("others_cluster", "order"), [("old", ["first", "other"]), ("new", ["other", "first"])]
+)
+def test_only_labs_of_the_same_cluster_build_in_turn(state, other, others_cluster, order):
     done = []
 
     def build():
-        with other.building():
+        with other.building(others_cluster):
             done.append("other")
 
-    with state.building():
+    with state.building("old"):
         beside = threading.Thread(target=build)
         beside.start()
-        beside.join(0.1)
+        beside.join(0.1 if others_cluster == "old" else 30)
         done.append("first")
     beside.join()
-    assert done == ["first", "other"]
+    assert done == order
