@@ -28,8 +28,8 @@ cut, and 5.1 with a flapping link."""
 FAULT_S, RETURNS_S, MINUTES_S = 6, 20, 25
 """In seconds of the lab: a test with a fault, and what the marks `returns` and `minutes` add. The
 cluster's own waits come on top."""
-BUSY_S = 120
-"""How long a test keeps the CPUs busy, until a monitor can time out. The clock stays slow."""
+BUSY_S = 20
+"""How long a test keeps the CPUs busy, until each monitor has run once. The clock stays slow."""
 EACH_START_S = 6
 """What each further VM adds to a failover. Four were back after 28 to 39 s."""
 SLOW_RESYNC_S = 25

@@ -48,14 +48,14 @@ def test_a_test_is_expected_sooner_with_the_labs_clock_than_at_its_working_rate(
     assert seconds(fixed) / seconds(adaptive) == pytest.approx(2.5)
 
 
-def test_busy_cpus_keep_the_clock_at_its_working_rate_until_a_monitor_can_time_out(tmp_path, state):
+def test_busy_cpus_keep_the_clock_at_its_working_rate_until_each_monitor_has_run(tmp_path, state):
     def seconds(plan):
         estimate = Estimate(plan, state, "tcg", tmp_path)
         return estimate.test_s(TEST, {"minutes"}, ["monitors.busy"], has_fault=True)
 
     adaptive = load()
     assert seconds(adaptive) == seconds(adaptive.model_copy(update={"clock_rate": 0.1}))
-    assert seconds(adaptive) > (29 + 60) / 0.1  # the interval and timeout of a fixed twin
+    assert seconds(adaptive) > adaptive.topology.timers.membership_s / 0.1
 
 
 @pytest.mark.parametrize(("release", "is_long"), [("bookworm", True), ("trixie", False)])
