@@ -16,7 +16,6 @@ from quorate import (
     Maintenance,
     Node,
     lab_time,
-    nothing_failed,
     wait_until,
 )
 from quorate.faults.inject import Injector
@@ -79,7 +78,7 @@ class MonitorRound:
         self._maintenance.close()
 
         def is_decided() -> bool:
-            if not nothing_failed().holds(cluster.last_seen):
+            if cluster.last_seen.view.failures:
                 return True
             return lab_time.now_s() >= earliest_end_s and self._monitors <= self._ended()
 

@@ -307,7 +307,7 @@ class Cluster(Expectations):
         condition: Condition,
         *,
         throughout: timedelta = REACTION,
-        until: Callable[[], bool] = lambda: False,
+        until: Callable[[], bool] | None = None,
     ) -> None:
         """Check that the condition holds in every snapshot for that time, by default `REACTION`.
 
@@ -333,7 +333,7 @@ class Cluster(Expectations):
                     error = Broken(f"did not hold: {condition.sentence}{parts}; seen: {status}")
                     error.unmet = Unmet(condition.sentence, tuple(condition.lacking(status)))
                     raise error
-                if until():
+                if until and until():
                     break
         if not condition.holds(status):
             self.wait_until(condition)
