@@ -46,8 +46,14 @@ def is_within_restart(record: Record, finding: Finding) -> bool:
     if not finding.is_of("limit.reads", "limit.writes"):
         return False
     guest = guest_of(finding.subject)
-    own = (with_restart(record, one) for one in record.of(OutageObjective) if one.guest == guest)
-    most_s = max([slower_s(record, guest), *(one.restart_s or 0.0 for one in own)])
+    objectives = (
+        with_restart(record, objective)
+        for objective in record.of(OutageObjective)
+        if objective.guest == guest
+    )
+    most_s = max(
+        [slower_s(record, guest), *(objective.restart_s or 0.0 for objective in objectives)]
+    )
     return 0 < finding.excess_s <= most_s - allowed_restart_s(finding)
 
 
@@ -59,8 +65,10 @@ def held_s(record: Record, guest: str, outage: Stretch) -> float:
     if not (stores := stores_of(record, guest)):
         return outage.length_s
     edge_s = SLOW_WRITE.total_seconds()  # the two clients do not notice it at the same moment
-    held = (one for store in stores for one in writes(record, store))
-    return outage.covered_s(Stretch(one.began_s - edge_s, one.ended_s + edge_s) for one in held)
+    stalls = (stall for store in stores for stall in writes(record, store))
+    return outage.covered_s(
+        Stretch(stall.began_s - edge_s, stall.ended_s + edge_s) for stall in stalls
+    )
 
 
 EMULATED_IN_FORMAT_8_S = {

@@ -25,9 +25,13 @@ def is_beyond_load(record: Record, finding: Finding) -> bool:
         return not any(map(near.has, setbacks_s(record)))
     if finding.is_of("I13.quorum") and len(record.opened.nodes) == 2:
         lines = (
-            e for e in record.of(JournalLine) if e.node == finding.subject and near.has(e.at_s)
+            line
+            for line in record.of(JournalLine)
+            if line.node == finding.subject and near.has(line.at_s)
         )
-        return not any(e.who.startswith("corosync") and NO_VOTE.search(e.text) for e in lines)
+        return not any(
+            line.who.startswith("corosync") and NO_VOTE.search(line.text) for line in lines
+        )
     if finding.is_of("I6.power", "I6.fenced"):
         return _is_fenced_by_loser(record, finding.subject, at_s)
     return _is_refused_start(record, finding)
@@ -40,18 +44,23 @@ def setbacks_s(record: Record) -> list[float]:
 
 
 def _is_fenced_by_loser(record: Record, node: str, at_s: float) -> bool:
-    """Return whether its only peer had booted and not joined it, so it had no token to lose."""
+    """Return whether the only peer of `node` had booted and not joined, so it lost no token."""
     peers = {*record.opened.nodes} - {node}
     booted_s = [
-        s.until_s for peer in peers for s in losses_of_power(record, peer) if s.until_s <= at_s
+        loss.until_s
+        for peer in peers
+        for loss in losses_of_power(record, peer)
+        if loss.until_s <= at_s
     ]
     apart = Stretch(max(booted_s, default=inf), at_s)
-    joined = any(apart.has(e.at_s) and len(members_of(record, e)) > 1 for e in memberships(record))
+    joined = any(
+        apart.has(line.at_s) and len(members_of(record, line)) > 1 for line in memberships(record)
+    )
     return len(peers) == 1 and bool(booted_s) and not joined
 
 
 def _is_refused_start(record: Record, finding: Finding) -> bool:
-    """Return whether it is a start that failed in time, or a wait that was given up for one."""
+    """Return whether `finding` is a start that failed in time, or a wait given up for one."""
     refused, reason = refused_starts(record), str(finding.facts.get("reason"))
     barred = (f"{resource} may not run on {node}," for resource, node in refused.values())
     return finding.subject in refused or any(words in reason for words in barred)

@@ -30,37 +30,37 @@ def causes(record: Record) -> Iterator[Finding]:
     hit = {node for fault in record.faults for node in fault.may_be_fenced}
     lost |= {node for node in hit if away(record, node)}  # the test ended before it could be back
     for node in record.opened.nodes:
-        yield from () if node in lost else _absent(record, node)
-    yield from _refused(record)
-    yield from _split(record)
+        yield from () if node in lost else _absence(record, node)
+    yield from _failed_fencings(record)
+    yield from _split_brains(record)
     if views := record.of(ClusterView):
-        yield from _of_view(views[-1], lost)
-    for one in _constraints(record):  # the handler is right to ban a lost node
-        if not (one.subject.startswith(CONSTRAINTS) and lost & {*record.opened.data_nodes}):
-            yield one
+        yield from _troubles_in_view(views[-1], lost)
+    for constraint in _constraints(record):  # the handler is right to ban a lost node
+        if not (constraint.subject.startswith(CONSTRAINTS) and lost & {*record.opened.data_nodes}):
+            yield constraint
     for guest in record.opened.guests:
         for outage in reads(record, guest):
             yield from _stood_still(record, guest, outage)
 
 
-def _absent(record: Record, node: str) -> Iterator[Finding]:
+def _absence(record: Record, node: str) -> Iterator[Finding]:
     """Yield a line for a node that does not answer at the end, with its last console lines."""
-    if any(s.until_s >= record.end_s for s in off(record, node)):
+    if any(period.until_s >= record.end_s for period in off(record, node)):
         yield Finding(rule="cause.no_power", subject=node)
         return
     surveys = record.of(NodeSurvey)
-    answers = [e.at_s for e in surveys if e.node == node]
+    answers = [event.at_s for event in surveys if event.node == node]
     if not surveys or (answers and answers[-1] >= surveys[-1].at_s - ABSENT_S):
         return
-    last = [e.text for e in record.of(ConsoleLine) if e.machine == node][-LAST_LINES:]
+    last = [event.text for event in record.of(ConsoleLine) if event.machine == node][-LAST_LINES:]
     yield Finding(rule="cause.silent", subject=node, facts={"console": [*last]})
 
 
 def _stood_still(record: Record, guest: str, outage: Outage) -> Iterator[Finding]:
     """Yield how the guest's processor was scheduled in an outage, if one QEMU ran throughout."""
-    loads = [e for e in record.of(GuestLoad) if e.guest == guest]
-    before = [e for e in loads if e.at_s <= outage.began_s][-1:]
-    after = [e for e in loads if e.at_s >= outage.ended_s][:1]
+    loads = [load for load in record.of(GuestLoad) if load.guest == guest]
+    before = [load for load in loads if load.at_s <= outage.began_s][-1:]
+    after = [load for load in loads if load.at_s >= outage.ended_s][:1]
     for first, last in zip(before, after, strict=False):
         if (first.node, first.boot, first.pid) == (last.node, last.boot, last.pid):
             yield Finding(
@@ -77,7 +77,7 @@ def _stood_still(record: Record, guest: str, outage: Outage) -> Iterator[Finding
             )
 
 
-def _refused(record: Record) -> Iterator[Finding]:
+def _failed_fencings(record: Record) -> Iterator[Finding]:
     """Yield each target whose fencing failed, how often, and the last reason.
 
     Every node reports each failure, so the largest count of any node is shown.
@@ -93,13 +93,14 @@ def _refused(record: Record) -> Iterator[Finding]:
         yield Finding(rule="cause.fencing", subject=target, value=times, facts=facts)
 
 
-def _split(record: Record) -> Iterator[Finding]:
+def _split_brains(record: Record) -> Iterator[Finding]:
     """Yield each guest with a split brain: a person must decide which replica to discard."""
     for guest in sorted(storage_of(record.topology).split_brains(record)):
         yield Finding(rule="cause.split_brain", subject=guest)
 
 
-def _of_view(last: ClusterView, lost: set[str]) -> Iterator[Finding]:
+def _troubles_in_view(last: ClusterView, lost: set[str]) -> Iterator[Finding]:
+    """Yield what is out of order in Pacemaker's last view. The `lost` nodes may be absent."""
     view = last.view
     if view.maintenance:
         yield _state("the cluster", ["in maintenance mode"])
@@ -125,8 +126,9 @@ def _state(subject: str, states: Sequence[str], nodes: Sequence[str] = ()) -> Fi
 
 
 def _constraints(record: Record) -> Iterator[Finding]:
-    ends = [e for e in record.of(Configuration) if e.moment == "end"]
-    configured = [name for e in ends for name in e.elements]
+    """Yield each constraint that a move or a handler has left in the CIB."""
+    ends = [event for event in record.of(Configuration) if event.moment == "end"]
+    configured = [name for event in ends for name in event.elements]
     views = record.of(ClusterView)
     bans = views[-1].view.bans if views else ()
     for name in sorted({name for name in (*configured, *bans) if name.startswith(MADE)}):

@@ -3,7 +3,7 @@
 They are in the form of objectives.yml.
 """
 
-from functools import cache, reduce
+from functools import cache
 from typing import Any
 
 from quorate.judge.waits import FENCED, MOVED, waits
@@ -28,15 +28,16 @@ def limits_of(timers: Timers | None, restart_s: int | None = None) -> Classes:
 
 
 def timed_limits(timers: Timers) -> Classes:
-    """Return those that depend on timers. A shorter timer makes no limit tighter."""
-    usual, found = dict(waits(_reference().topology.timers)), {}
+    """Return the limits that depend on `timers`. A shorter timer makes no limit tighter."""
+    usual, limits = dict(waits(_reference().topology.timers)), {}
     for key, seconds in waits(timers):
         if limit_s := limit_at(_shipped(), key):
             more_s = sum(
-                max(0, s - usual_s) for s, usual_s in zip(seconds, usual[key], strict=True)
+                max(0, wait_s - usual_s)
+                for wait_s, usual_s in zip(seconds, usual[key], strict=True)
             )
-            found[key] = min(LONGEST_S, round(limit_s + more_s, 1))
-    return nested(found)
+            limits[key] = min(LONGEST_S, round(limit_s + more_s, 1))
+    return nested(limits)
 
 
 def too_low(classes: Classes, timers: Timers) -> list[str]:
@@ -50,12 +51,17 @@ def too_low(classes: Classes, timers: Timers) -> list[str]:
 
 
 def limit_at(classes: Classes, key: str) -> Any:
-    """Return the limit with a dotted key, or an empty mapping."""
-    return reduce(lambda part, name: part.get(name) or {}, key.split("."), classes)
+    """Return the limit with a dotted `key`, as "power_cut.hit.lost_writes", or an empty mapping."""
+    part: Any = classes
+    for name in key.split("."):
+        part = part.get(name) or {}
+    return part
 
 
 def _on_real_servers(classes: Classes, restart_s: int) -> Classes:
-    """Phases and a node's return depend on the hardware, so they have no limit.
+    """Return the limits in `classes` for real servers, whose services take `restart_s`.
+
+    Phases and a node's return depend on the hardware, so they have no limit.
 
     A real server logs each read, so its reads wait while its writes are held.
     """

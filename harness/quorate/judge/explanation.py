@@ -55,11 +55,11 @@ def forbids_pass(doubt: Doubt) -> bool:
 
 def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether one of the doubts can explain what was found."""
-    if any(doubt.is_of("damaged") for doubt in doubts) or _unseen(finding, doubts):
+    if any(doubt.is_of("damaged") for doubt in doubts) or _all_witnesses_blind(finding, doubts):
         return True
     if finding.is_of("I3.early", "I3.unconfirmed") and _stop_unseen(record, finding, doubts):
         return True
-    if _misdated(finding, doubts) or _restart_unseen(record, finding, doubts):
+    if _rests_on_a_wrong_clock(finding, doubts) or _restart_unseen(record, finding, doubts):
         return True
     blind = (part for doubt in doubts for part in doubt.blinds)
     if needs_journals(record, finding) and any(part.startswith("journals") for part in blind):
@@ -71,16 +71,17 @@ def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool
     if finding.is_of("limit") and By.LOAD in explained_by(finding):
         excused = partial(_excused_s, record, finding, doubts)
         return objectives.met_without(record, finding, excused, slow=True)
-    return any(_causes(record, doubt, finding) for doubt in doubts)
+    return any(_can_have_caused(record, doubt, finding) for doubt in doubts)
 
 
-def _unseen(finding: Finding, doubts: Sequence[Doubt]) -> bool:
-    """Return whether no witness of the finding can be relied on."""
-    found = bool(finding.witnesses)
-    return found and all(any(_blinds(d, w, finding) for d in doubts) for w in finding.witnesses)
+def _all_witnesses_blind(finding: Finding, doubts: Sequence[Doubt]) -> bool:
+    """Return whether the finding has witnesses, and none of them can be relied on."""
+    return bool(finding.witnesses) and all(
+        any(_blinds(doubt, witness, finding) for doubt in doubts) for witness in finding.witnesses
+    )
 
 
-def _misdated(finding: Finding, doubts: Sequence[Doubt]) -> bool:
+def _rests_on_a_wrong_clock(finding: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether the finding rests on the times of a node whose clock was set back."""
     nodes = finding.facts.get("nodes")
     named = [*nodes] if isinstance(nodes, list) else [finding.subject, finding.facts.get("node")]
@@ -94,18 +95,21 @@ def _restart_unseen(record: Record, finding: Finding, doubts: Sequence[Doubt]) -
     """Return whether a stop or a boot may have made an outage too long, and was missed."""
     if not is_within_restart(record, finding):
         return False
-    blind = (part for doubt in doubts if _meet(doubt, finding, 0.0) for part in doubt.blinds)
+    blind = (part for doubt in doubts if _overlaps(doubt, finding, 0.0) for part in doubt.blinds)
     return any(part.startswith(("journals", AGENT)) for part in blind)
 
 
 def _stop_unseen(record: Record, takeover: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether the old node's agent was blind when that node went off, maybe in order."""
     node, at_s = str(takeover.facts.get("lost")), takeover.from_s or inf
-    if any(node in f.victims and effects_of(record, f).power == "cut" for f in record.faults):
+    node_faults = (fault for fault in record.faults if node in fault.victims)
+    if any(effects_of(record, fault).power == "cut" for fault in node_faults):
         return False
     offs_s = [loss.from_s for loss in losses_of_power(record, node) if loss.from_s <= at_s]
+    if not offs_s:
+        return False
     holes = (_period(doubt) for doubt in doubts if f"{AGENT} {node}" in doubt.blinds)
-    return any(hole.from_s <= s <= hole.until_s + SHUTDOWN_S for hole in holes for s in offs_s[-1:])
+    return any(hole.from_s <= offs_s[-1] <= hole.until_s + SHUTDOWN_S for hole in holes)
 
 
 def _blinds(doubt: Doubt, witness: Witness, finding: Finding) -> bool:
@@ -113,13 +117,14 @@ def _blinds(doubt: Doubt, witness: Witness, finding: Finding) -> bool:
 
     A clock that is wrong by a second explains no overlap of a minute.
     """
-    too_small = doubt.is_of("unseen.step", "unseen.disagreement") and (finding.value or 0.0) > (
-        doubt.value or 0.0
-    )
-    return bool({*doubt.blinds} & {*witness}) and _meet(doubt, finding, 0.0) and not too_small
+    is_about_a_clock = doubt.is_of("unseen.step", "unseen.disagreement")
+    if is_about_a_clock and (finding.value or 0.0) > (doubt.value or 0.0):
+        return False
+    return not set(doubt.blinds).isdisjoint(witness) and _overlaps(doubt, finding, 0.0)
 
 
-def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
+def _can_have_caused(record: Record, doubt: Doubt, finding: Finding) -> bool:
+    """Return whether what `doubt` reports can have caused `finding`."""
     by = explained_by(finding)
     if doubt.is_of("fault"):
         remains = By.FAULT_LEFT in by and _may_remain(record, doubt)
@@ -129,23 +134,23 @@ def _causes(record: Record, doubt: Doubt, finding: Finding) -> bool:
     if doubt.is_of("lab"):
         before = finding.from_s is not None and finding.from_s < _last_sign_s(record, doubt)
         return By.LAB in by and not before
-    return _disturbs(doubt, finding) and _by_load(record, doubt, finding)
+    return _disturbs(doubt, finding) and _load_can_have_caused(record, doubt, finding)
 
 
 def _hangs_in(hang: Doubt, finding: Finding) -> bool:
     """Return whether a finding is about the guest, its console, or a wait that it has spoilt."""
     console = f"{hang.facts.get('node')}-{hang.subject}"
     is_of_console = hang.is_of("emulator.crash") and finding.facts.get("machines") == [console]
-    is_its = is_of_console or guest_of(finding.subject) in (hang.subject, "")
-    return is_its and _period(finding).until_s >= _period(hang).from_s
+    is_concerned = is_of_console or guest_of(finding.subject) in (hang.subject, "")
+    return is_concerned and _period(finding).until_s >= _period(hang).from_s
 
 
-def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
+def _load_can_have_caused(record: Record, doubt: Doubt, finding: Finding) -> bool:
     """Return whether a disturbance at the time of the finding can be its cause."""
     by = explained_by(finding)
     if is_beyond_load(record, finding):
         return False
-    if is_dead_end(record, finding) and not _failed_over(record, doubt):
+    if is_dead_end(record, finding) and not _had_setback(record, doubt):
         return False
     if By.LOAD not in by:
         return By.FAILOVER in by and _was_forced(record, finding)
@@ -159,8 +164,9 @@ def _by_load(record: Record, doubt: Doubt, finding: Finding) -> bool:
 
 
 def _disturbs(doubt: Doubt, finding: Finding) -> bool:
+    """Return whether `doubt` is a lack of CPU time in the cluster, at the time of `finding`."""
     is_of_cluster = doubt.is_of("load", "suspended") and not doubt.is_of("load.client")
-    return is_of_cluster and _meet(doubt, finding, AFTER_S)
+    return is_of_cluster and _overlaps(doubt, finding, AFTER_S)
 
 
 def _unasked_s(doubts: Sequence[Doubt], outage: Stretch) -> float:
@@ -186,30 +192,37 @@ def _excused_s(record: Record, missed: Finding, doubts: Sequence[Doubt], period:
     """Return how many seconds of an outage or a phase are those of the lab, or are tolerated."""
     excused_s = tolerated_s(record, missed, period)
     if missed.is_of("limit.phase"):  # it may include a phase whose end was not seen
-        unseen = (d for d in doubts if d.subject == missed.subject and "phase" in d.facts)
+        unseen = (
+            doubt for doubt in doubts if doubt.subject == missed.subject and "phase" in doubt.facts
+        )
         return excused_s + sum(doubt.limit or 0.0 for doubt in unseen)
     outage = missed.model_copy(update=period._asdict())
-    if any(_causes(record, doubt, outage) for doubt in doubts if doubt.is_of("lab", "fault")):
+    if any(
+        _can_have_caused(record, doubt, outage) for doubt in doubts if doubt.is_of("lab", "fault")
+    ):
         return period.length_s
-    if hangs := [d for d in doubts if d.is_of("emulator") and _hangs_in(d, outage)]:
-        excused_s += period.until_s - max(period.from_s, min(_period(d).from_s for d in hangs))
+    if hangs := [doubt for doubt in doubts if doubt.is_of("emulator") and _hangs_in(doubt, outage)]:
+        excused_s += period.until_s - max(
+            period.from_s, min(_period(doubt).from_s for doubt in hangs)
+        )
     if any(_period(doubt).has(period.until_s) for doubt in doubts if doubt.is_of("unsteady")):
         return period.length_s
     excused_s += _unasked_s(doubts, period)
-    loads = [d for d in doubts if _disturbs(d, outage) and not d.is_of("load.slow")]
+    loads = [doubt for doubt in doubts if _disturbs(doubt, outage) and not doubt.is_of("load.slow")]
     slow = [*too_slow(record, [outage])]
     excused_s += Stretch(period.from_s - AFTER_S, period.until_s).covered_s(map(_period, loads))
     excused_s += sum(min(AFTER_S, STUTTER_S * (doubt.value or 0.0)) for doubt in slow)
-    if any(_failed_over(record, doubt) for doubt in (*loads, *slow)):
+    if any(_had_setback(record, doubt) for doubt in (*loads, *slow)):
         excused_s += FAILOVER_S * objectives.lengthening(record, *period)
     return excused_s
 
 
 def _after_s(record: Record, doubt: Doubt) -> float:
-    return FAILOVER_S if _failed_over(record, doubt) else AFTER_S
+    """Return for how long after its end the disturbance in `doubt` can have effects."""
+    return FAILOVER_S if _had_setback(record, doubt) else AFTER_S
 
 
-def _failed_over(record: Record, doubt: Doubt) -> bool:
+def _had_setback(record: Record, doubt: Doubt) -> bool:
     """Return whether a node that no fault hit was lost then, or an action failed."""
     from_s, until_s = _period(doubt)
     return any(from_s <= at_s <= until_s + AFTER_S for at_s in setbacks_s(record))
@@ -227,15 +240,15 @@ def _may_remain(record: Record, doubt: Doubt) -> bool:
     return doubt.is_of("fault.unproved") and not steps & {"gone", "ended"}
 
 
-def _meet(doubt: Doubt, finding: Finding, after_s: float) -> bool:
+def _overlaps(doubt: Doubt, finding: Finding, after_s: float) -> bool:
     """Return whether the finding went on in the doubt, or began up to `after_s` after it."""
     (from_s, until_s), (began_s, ended_s) = _period(doubt), _period(finding)
     return began_s <= until_s + after_s and from_s <= ended_s
 
 
-def _period(found: Finding) -> Stretch:
-    """Return its period, which is open where an end is not known."""
-    from_s, until_s = found.from_s, found.until_s
+def _period(finding: Finding) -> Stretch:
+    """Return the period of `finding`, which is open where an end is not known."""
+    from_s, until_s = finding.from_s, finding.until_s
     return Stretch(-inf if from_s is None else from_s, inf if until_s is None else until_s)
 
 

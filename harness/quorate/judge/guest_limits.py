@@ -106,12 +106,12 @@ class GuestObjective:
             yield from self._events_of_hit(guest, self.limits)
 
     def of_outages(self) -> GuestObjective:
-        """Return it without phases and redundancy, which a test measures for only one fault."""
-        kept = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
-        return replace(self, limits=BystanderLimits(**kept))
+        """Return this objective without phases and redundancy, which fit only a single fault."""
+        limits = {name: getattr(self.limits, name) for name in BystanderLimits.model_fields}
+        return replace(self, limits=BystanderLimits(**limits))
 
     def of_own_vm(self, restart_s: int) -> GuestObjective:
-        """Return it for the user's own VM. A limit that the user has written stays as it is.
+        """Return this objective for the user's own VM. A limit that the user wrote stays.
 
         A real server logs each read, so its reads may wait while its writes are held. Its stop,
         its boot and its resync take their own time. The judge grants only what it has seen.
@@ -119,17 +119,17 @@ class GuestObjective:
         is_restarted = self.name.removesuffix(".hit") in RESTARTED
         writes_s = self.limits.writes.longest_s
         longest_s = min(LONGEST_S, writes_s + restart_s) if is_restarted else writes_s
-        own = self.limits.model_dump(exclude_none=True)
+        limits = self.limits.model_dump(exclude_none=True)
         allowances = {access: {"restart_s": 0.0} for access in ("reads", "writes")}
         for key in ADAPTED - self.stated:
             section, _, name = key.rpartition(".")
             if key in OUTAGES:
-                held_s = max(0, writes_s - own[section][name])
+                held_s = max(0, writes_s - limits[section][name])
                 allowances[section] = {"restart_s": longest_s - writes_s, "held_s": held_s}
-                own[section][name] = longest_s
+                limits[section][name] = longest_s
             else:
-                own.get(section, own).pop(name, None)
-        return replace(self, limits=self.limits.model_validate(own), allowances=allowances)
+                limits.get(section, limits).pop(name, None)
+        return replace(self, limits=self.limits.model_validate(limits), allowances=allowances)
 
     def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
         phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}

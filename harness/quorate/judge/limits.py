@@ -141,7 +141,7 @@ def load(
         InputError: names the file and all mistakes in it, in one line.
     """
     limits: Any = FileLimits.model_validate(in_force(file, timers))
-    written = {} if file == DEFAULT else _stated(file)
+    written = {} if file == DEFAULT else _classes_in(file)
     values, derived = limits.model_dump(exclude_none=True), limits_of(timers)
 
     def is_stated(key: str) -> bool:
@@ -150,16 +150,20 @@ def load(
         value = limit_at(values, key)
         return value != limit_at(derived, key) and not (is_derived and is_derived(key, value))
 
-    def marked(name: str, of: BystanderLimits) -> GuestObjective:
+    def objective_named(name: str, class_limits: BystanderLimits) -> GuestObjective:
         stated = frozenset(key for key in ADAPTED if is_stated(f"{name}.{key}"))
-        return GuestObjective(name, of, stated=stated)
+        return GuestObjective(name, class_limits, stated=stated)
 
-    unaffected = marked("unaffected", limits.unaffected)
-    own = {name: _objectives_of(name, of, unaffected) for name, of in limits.own.items()}
-    shipped = {
-        one: _objectives_of(one, getattr(limits, one), unaffected, marked) for one in CLASSES
+    unaffected = objective_named("unaffected", limits.unaffected)
+    own_classes = {
+        name: _objectives_of(name, class_limits, unaffected)
+        for name, class_limits in limits.own.items()
     }
-    return Objectives(unaffected=unaffected, own=_OwnClasses(own), **shipped)
+    shipped = {
+        fault: _objectives_of(fault, getattr(limits, fault), unaffected, objective_named)
+        for fault in CLASSES
+    }
+    return Objectives(unaffected=unaffected, own=_OwnClasses(own_classes), **shipped)
 
 
 def with_seen_restarts(objectives: Objectives, timers: Timers, restart_s: int) -> Objectives:
@@ -170,12 +174,14 @@ def with_seen_restarts(objectives: Objectives, timers: Timers, restart_s: int) -
     bare, whole = limits_of(timers, 0), limits_of(timers, restart_s)
     changed: dict[str, Any] = {}
     for fault in MOVED:
-        of, allowances = getattr(objectives, fault), {}
+        objectives_of_fault, allowances = getattr(objectives, fault), {}
         for access in ("reads", "writes"):
             key = f"{fault}.hit.{access}.longest_s"
-            if getattr(of.hit.limits, access).longest_s == limit_at(whole, key):
+            if getattr(objectives_of_fault.hit.limits, access).longest_s == limit_at(whole, key):
                 allowances[access] = {"restart_s": limit_at(whole, key) - limit_at(bare, key)}
-        changed[fault] = replace(of, hit=replace(of.hit, allowances=allowances))
+        changed[fault] = replace(
+            objectives_of_fault, hit=replace(objectives_of_fault.hit, allowances=allowances)
+        )
     return replace(objectives, **changed)
 
 
@@ -189,7 +195,7 @@ def in_force(
     shipped = limits_of(timers, restart_s)
     if file == DEFAULT:
         return shipped
-    raw = _stated(file)
+    raw = _classes_in(file)
     if not raw.keys() >= shipped.keys():
         raw = merge(shipped, raw)
         _complete_bystanders(raw)
@@ -197,7 +203,7 @@ def in_force(
     return raw
 
 
-def _stated(file: Path) -> dict[str, Any]:
+def _classes_in(file: Path) -> dict[str, Any]:
     """Return the classes that a file states, at its top or below `kvm`, as a twin has them."""
     stated = content(file, FileLimits)
     below = stated.pop("kvm", {})
@@ -213,16 +219,16 @@ def _stated(file: Path) -> dict[str, Any]:
 
 def _complete_bystanders(classes: dict[str, Any]) -> None:
     """Take what the limits of a bystander leave out from those of an unaffected guest."""
-    for of in classes.values():
-        if isinstance(of, dict) and "bystander" in of:
-            of.update(merge({"bystander": classes["unaffected"]}, of))
+    for class_limits in classes.values():
+        if isinstance(class_limits, dict) and "bystander" in class_limits:
+            class_limits.update(merge({"bystander": classes["unaffected"]}, class_limits))
 
 
 def _objectives_of(
     fault: str,
-    of: FaultLimits,
+    limits: FaultLimits,
     unaffected: GuestObjective,
     named: Callable[[str, BystanderLimits], GuestObjective] = GuestObjective,
 ) -> FaultObjectives:
-    bystander = named(f"{fault}.bystander", of.bystander) if of.bystander else unaffected
-    return FaultObjectives(named(f"{fault}.hit", of.hit), bystander)
+    bystander = named(f"{fault}.bystander", limits.bystander) if limits.bystander else unaffected
+    return FaultObjectives(named(f"{fault}.hit", limits.hit), bystander)

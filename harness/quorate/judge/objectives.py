@@ -30,42 +30,46 @@ most while the node only serves its guest."""
 @once
 def measured(record: Record) -> list[Measured]:
     """Return each objective with its measured value."""
-    found = [one for objective in _timed(record) for one in results_of(record, objective)]
-    losses = (one for one in record.of(LossObjective) if is_measurable(record, one))
-    return [*found, *(result_of_losses(record, loss) for loss in losses)]
+    results: list[Measured] = []
+    for objective in _objectives_of_times(record):
+        results.extend(results_of(record, objective))
+    of_losses = (limit for limit in record.of(LossObjective) if is_measurable(record, limit))
+    return results + [result_of_losses(record, limit) for limit in of_losses]
 
 
 def met_without(record: Record, broken: Finding, excused: Excused, *, slow: bool = False) -> bool:
-    """Return whether a missed objective would be met without some time; `slow`: in the lab's time.
+    """Return whether the missed objective `broken` would be met without the `excused` time.
 
-    No limit is longer on a slow machine. But if a longer one would be met, a miss proves nothing.
+    With `slow`, its limits count in the time of a slow lab. No limit is longer on a slow machine.
+    But if a longer one would be met, a miss proves nothing.
     """
-    for objective in _timed(record):
-        if any(_finding(one) == broken for one in results_of(record, objective)):
-            limits = _prolonged(record, objective, broken) if slow else objective
-            eased = results_of(record, limits, excused=excused, slow=slow)
-            same = (
-                one for one in eased if (one.rule, one.subject) == (broken.rule, broken.subject)
-            )
-            return all(one.met is not False for one in same)
+    for objective in _objectives_of_times(record):
+        if broken not in map(_as_finding, results_of(record, objective)):
+            continue
+        limits = _for_a_slow_machine(record, objective, broken) if slow else objective
+        return all(
+            result.met is not False
+            for result in results_of(record, limits, excused=excused, slow=slow)
+            if (result.rule, result.subject) == (broken.rule, broken.subject)
+        )
     return False
 
 
 def missed(record: Record) -> list[Finding]:
     """Return the objectives that the cluster did not meet."""
-    return [_finding(one) for one in measured(record) if one.met is False]
+    return [_as_finding(result) for result in measured(record) if result.met is False]
 
 
-def _finding(one: Measured) -> Finding:
-    return Finding.model_validate(one.model_dump(exclude={"met"}))
+def _as_finding(result: Measured) -> Finding:
+    return Finding.model_validate(result.model_dump(exclude={"met"}))
 
 
 def unmeasured(record: Record) -> Iterator[Doubt]:
     """Yield the objectives without a measurement, which make the test invalid."""
-    for one in measured(record):
-        if one.met is None:
-            found = unseen.unmeasured(one.subject, limit=one.limit, rule=one.rule)
-            yield found.model_copy(update={"facts": found.facts | one.facts})
+    for result in measured(record):
+        if result.met is None:
+            doubt = unseen.unmeasured(result.subject, limit=result.limit, rule=result.rule)
+            yield doubt.model_copy(update={"facts": doubt.facts | result.facts})
 
 
 def unended(record: Record) -> Iterator[Finding]:
@@ -76,28 +80,30 @@ def unended(record: Record) -> Iterator[Finding]:
         (promises.unended_writes, WRITES, writes, record.opened.stores),
     ):
         for subject in subjects:
-            asked_s = LAST_ASKED_S * terms_of(record, subject).patience
-            for outage in (one for one in counted(outages_of(record, subject)) if not one.over):
-                period = outage.began_s, outage.ended_s
-                found = rule(subject, period, resolution_s=outage.resolution.total_seconds())
+            longest_silence_s = LAST_ASKED_S * terms_of(record, subject).patience
+            for outage in counted(outages_of(record, subject)):
                 # Of a client that died in an outage, nobody knows the end.
-                if (silent_s := record.observed_until_s - outage.ended_s) <= asked_s:
-                    yield found.seen_by((f"{client.name} {subject}",)) if silent_s > 1 else found
+                silent_s = record.observed_until_s - outage.ended_s
+                if outage.over or silent_s > longest_silence_s:
+                    continue
+                period = outage.began_s, outage.ended_s
+                finding = rule(subject, period, resolution_s=outage.resolution.total_seconds())
+                yield finding.seen_by((f"{client.name} {subject}",)) if silent_s > 1 else finding
 
 
 @once
-def _timed(record: Record) -> list[Timed]:
+def _objectives_of_times(record: Record) -> list[Timed]:
     """Return the objectives that limit times.
 
     A test that does not wait for the return of a node says nothing about redundancy.
     """
-    outages = (with_restart(record, one) for one in record.of(OutageObjective))
+    outages = (with_restart(record, objective) for objective in record.of(OutageObjective))
     redundancy = record.of(RedundancyObjective) if record.return_awaited else ()
     stated: list[Timed] = [*outages, *record.of(PhaseObjective), *redundancy]
-    return [one for one in stated if is_measurable(record, one)]
+    return [objective for objective in stated if is_measurable(record, objective)]
 
 
-def _prolonged(record: Record, objective: Timed, broken: Finding) -> Timed:
+def _for_a_slow_machine(record: Record, objective: Timed, broken: Finding) -> Timed:
     """Return the objective with limits for the machine's speed in the outage or phase that missed.
 
     A machine that was slow only before or after it did not lengthen it. Redundancy has no period,
@@ -111,7 +117,10 @@ def _prolonged(record: Record, objective: Timed, broken: Finding) -> Timed:
     waits = isinstance(objective, PhaseObjective) and objective.ends_with == "membership"
     fixed_s = (1 + CONSENSUS) * record.opened.token_s if waits else 0.0
     limits = {name: value for name, value in objective if name in ("longest_s", "further_s")}
-    longer = {name: s + max(0.0, s - fixed_s) * (factor - 1) for name, s in limits.items()}
+    longer = {
+        name: limit_s + max(0.0, limit_s - fixed_s) * (factor - 1)
+        for name, limit_s in limits.items()
+    }
     if isinstance(objective, OutageObjective) and objective.restart_s:
         longer["restart_s"] = objective.restart_s * factor
     return objective.model_copy(update=longer)
@@ -123,7 +132,7 @@ def lengthening(record: Record, from_s: float, until_s: float) -> float:
     It lengthens what the nodes compute, and no timeout for which they wait. So beyond `MOST` it
     counts only if a node was seen to be busy.
     """
-    waits = (one.processor_wait for one in loads(record, from_s, until_s).values())
+    waits = (load.processor_wait for load in loads(record, from_s, until_s).values())
     busiest, slower = max(waits, default=0.0), slowness(record, from_s, until_s)
     slower = slower if busiest > SERVING else min(MOST, slower)
     return 1 + (slower - 1) * (min(1.0, busiest / BUSY) or 1.0)

@@ -48,19 +48,28 @@ class Recovery:
 def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
     """Return where the recovery from an outage stopped; None if nobody saw the guest before it."""
     runs, end_s = running(record, guest), record.observed_until_s - RECENT_S
-    old = max((s for s in runs if s.first_s <= since_s), key=lambda s: s.first_s, default=None)
+    old = max(
+        (span for span in runs if span.first_s <= since_s),
+        key=lambda span: span.first_s,
+        default=None,
+    )
     if old is None:
         return None
     host = old.node
-    fault_s = max((f.at_s for f in record.faults if f.at_s <= since_s), default=since_s)
+    fault_s = max((fault.at_s for fault in record.faults if fault.at_s <= since_s), default=since_s)
     confirmed = {node for line, node in confirmations(record) if line.at_s >= fault_s}
     fenced = host if host in confirmed else ""
-    if new := [s.node for s in runs if s.first_s > since_s and s.last_s >= end_s]:
+    if new := [span.node for span in runs if span.first_s > since_s and span.last_s >= end_s]:
         return Recovery(guest, "answer", new[-1], fenced)
-    if not fenced and (step := _unfenced(record, host, fault_s) or _held(record, guest, host)):
+    if not fenced and (
+        step := _missing_step_of_fencing(record, host, fault_s)
+        or _missing_step_on_old_node(record, guest, host)
+    ):
         return Recovery(guest, step, host)
-    if ready := [s for s in primary(record, guest) if s.first_s > since_s or s.last_s >= end_s]:
-        return Recovery(guest, "start", min(ready, key=lambda s: s.first_s).node, fenced)
+    if ready := [
+        span for span in primary(record, guest) if span.first_s > since_s or span.last_s >= end_s
+    ]:
+        return Recovery(guest, "start", min(ready, key=lambda span: span.first_s).node, fenced)
     peer = next((node for node in record.topology.guests[guest].nodes if node != host), host)
     return Recovery(
         guest, "promotion" if guest in promoted(record.topology) else "start", peer, fenced
@@ -73,10 +82,14 @@ def is_dead_end(record: Record, finding: Finding) -> bool:
     Lack of CPU can bar a guest too: by a failed action, or by a ban of the fence-peer handler.
     """
     reason, view = str(finding.facts.get("reason")), last_view(record)
-    if any(NO_DEVICE.format(node=node) in reason for f in record.faults for node in f.victims):
+    if any(
+        NO_DEVICE.format(node=node) in reason for fault in record.faults for node in fault.victims
+    ):
         return True
     bans = " ".join(ban for ban in view.bans if ban.startswith(CONSTRAINTS))
-    guests = (g for g in record.topology.guests.values() if NOWHERE.format(guest=g) in reason)
+    guests = (
+        guest for guest in record.topology.guests.values() if NOWHERE.format(guest=guest) in reason
+    )
     return not view.failures and any(f"-{guest.volume}-" not in bans for guest in guests)
 
 
@@ -86,23 +99,27 @@ def last_view(record: Record) -> Pacemaker:
     return views[-1].view if views else Pacemaker()
 
 
-def _unfenced(record: Record, host: str, fault_s: float) -> Step | None:
+def _missing_step_of_fencing(record: Record, host: str, fault_s: float) -> Step | None:
     """Return the missing step if the node had to be fenced."""
     if any(node == host and line.at_s >= fault_s for line, node in requests(record)):
         return "fencing"
-    sudden = (one for one in record.faults if effects_of(record, one).power != "shut down")
+    sudden = (fault for fault in record.faults if effects_of(record, fault).power != "shut down")
     if not any(host in fault.may_be_fenced for fault in sudden):
         return None
     if any(line.at_s >= fault_s for line in exclusions(record, host)):
         return "fencing"
     lost = (*off(record, host), *suspended(record, host))
-    return "detection" if any(one.until_s >= record.observed_until_s for one in lost) else None
+    return "detection" if any(halt.until_s >= record.observed_until_s for halt in lost) else None
 
 
-def _held(record: Record, guest: str, host: str) -> Step | None:
+def _missing_step_on_old_node(record: Record, guest: str, host: str) -> Step | None:
     """Return the missing step if Pacemaker still has the guest on its former node."""
-    own = record.topology.guests[guest].resource
-    for one in last_view(record).resources:
-        if one.name == own and host in one.nodes and one.role != "Starting":
-            return "stop" if one.failed or one.blocked or one.role == "Stopping" else "detection"
+    resource_id = record.topology.guests[guest].resource
+    for resource in last_view(record).resources:
+        if resource.name == resource_id and host in resource.nodes and resource.role != "Starting":
+            return (
+                "stop"
+                if resource.failed or resource.blocked or resource.role == "Stopping"
+                else "detection"
+            )
     return None

@@ -50,11 +50,11 @@ def results_of(
     """
     match objective:
         case OutageObjective():
-            yield from _of_outages(record, objective, excused, slow)
+            yield from _results_of_outages(record, objective, excused, slow)
         case PhaseObjective():
-            yield from _of_phase(record, objective, excused)
+            yield from _results_of_phase(record, objective, excused)
         case RedundancyObjective():
-            yield _of_redundancy(record, objective)
+            yield _result_of_redundancy(record, objective)
 
 
 def result_of_losses(record: Record, objective: LossObjective) -> Measured:
@@ -64,70 +64,86 @@ def result_of_losses(record: Record, objective: LossObjective) -> Measured:
         return _result(promises.lost_writes(objective.guest, objective=objective.name), None)
     lost = {store: len(losses(record, store).lost) for store in stores}
     count = sum(lost.values())
-    where = {store: number for store, number in lost.items() if number}
-    found = promises.lost_writes(
-        objective.guest, None, count, objective.most, objective=objective.name, stores=where
+    lossy_stores = {store: number for store, number in lost.items() if number}
+    finding = promises.lost_writes(
+        objective.guest, None, count, objective.most, objective=objective.name, stores=lossy_stores
     )
-    return _result(found, count <= objective.most)
+    return _result(finding, count <= objective.most)
 
 
 def counted(outages: Sequence[Outage]) -> list[Outage]:
     """Return the outages without one that may be only a slow last request."""
-    return [o for o in outages if o.over or o.length - o.resolution > LAST_REQUEST]
+    return [
+        outage
+        for outage in outages
+        if outage.over or outage.length - outage.resolution > LAST_REQUEST
+    ]
 
 
-def _of_outages(
+def _results_of_outages(
     record: Record, objective: OutageObjective, excused: Excused, slow: bool
 ) -> Iterator[Measured]:
-    guest, (from_s, until_s) = objective.guest, in_force(record, objective)
-
-    def against(
-        rule: Rule[Finding, ...], subject: str, outages: Sequence[Outage] | None
-    ) -> Measured:
-        if outages is None:
-            return _result(rule(subject, objective=objective.name), None)
-        own = [o for o in outages if from_s < o.ended_s <= until_s]
-        delays = injected_delays(record, rule(subject, objective=objective.name))
-        periods = ((o, Stretch(o.began_s, o.ended_s)) for o in own)
-        rest = (
-            replace(o, ended_s=o.ended_s - excused(p) - p.covered_s(delays)) for o, p in periods
-        )
-        counting = [o for o in rest if o.length > timedelta()]
-        limit_of = partial(_limit_of, record, objective, own)
-        apart = _against(objective, limit_of, rule, subject, counting)
-        if apart.met or objective.name != STARVED:
-            return _with_delays(apart, own, delays)
-        whole = _against(objective, limit_of, rule, subject, _silent_until_fenced(record, counting))
-        return whole if whole.met else apart
-
+    """Yield a result for each service or store of the guest of `objective`."""
+    guest = objective.guest
+    measure = partial(_result_of_service, record, objective, excused)
     if objective.service == "reads":
-        results = [
-            against(
-                promises.reads,
-                one,
-                reads(record, one, slow=slow) if read_samples(record, one) else None,
-            )
-            for one in read_subjects(record, guest)
-        ]
+        results = []
+        for subject in read_subjects(record, guest):
+            outages = reads(record, subject, slow=slow) if read_samples(record, subject) else None
+            results.append(measure(promises.reads, subject, outages))
         yield from results
         # Single echoes are lost without harm.
         long = [outage for outage in echoes(record, guest) if outage.length > LAST_REQUEST]
-        by_echoes = against(promises.echoes, guest, long)
+        by_echoes = measure(promises.echoes, guest, long)
         if results[0].met and not by_echoes.met:
             yield by_echoes
         return
     stores = stores_of(record, guest)
     for store in stores:
-        asked = bool(writes_to(record, store))
-        outages = writes(record, store, slow=slow)
-        yield against(promises.writes, store, outages if asked else None)
+        outages = writes(record, store, slow=slow) if writes_to(record, store) else None
+        yield measure(promises.writes, store, outages)
     if not stores:
-        yield against(promises.writes, guest, None)
+        yield measure(promises.writes, guest, None)
+
+
+def _result_of_service(
+    record: Record,
+    objective: OutageObjective,
+    excused: Excused,
+    rule: Rule[Finding, ...],
+    subject: str,
+    outages: Sequence[Outage] | None,
+) -> Measured:
+    """Return the result for the `outages` of one service. None means that nobody asked it."""
+    unmeasured = rule(subject, objective=objective.name)
+    if outages is None:
+        return _result(unmeasured, None)
+    from_s, until_s = in_force(record, objective)
+    whole = [outage for outage in outages if from_s < outage.ended_s <= until_s]
+    delays = injected_delays(record, unmeasured)
+    shortened = []
+    for outage in whole:
+        period = Stretch(outage.began_s, outage.ended_s)
+        rest = replace(outage, ended_s=outage.ended_s - excused(period) - period.covered_s(delays))
+        if rest.length > timedelta():
+            shortened.append(rest)
+    compare = partial(
+        _compare_outages, objective, partial(_limit_of, record, objective, whole), rule
+    )
+    apart = compare(subject, shortened)
+    if apart.met or objective.name != STARVED:
+        return _with_delays(apart, whole, delays)
+    as_one = compare(subject, _silent_until_fenced(record, shortened))
+    return as_one if as_one.met else apart
 
 
 def _with_delays(rest: Measured, outages: Sequence[Outage], delays: Sequence[Stretch]) -> Measured:
     """Return the result of an outage with the delays that the test injected, in value and limit."""
-    for whole in (Stretch(o.began_s, o.ended_s) for o in outages if o.began_s == rest.from_s):
+    for whole in (
+        Stretch(outage.began_s, outage.ended_s)
+        for outage in outages
+        if outage.began_s == rest.from_s
+    ):
         if delay_s := whole.covered_s(delays):
             value, limit = (rest.value or 0.0) + delay_s, round((rest.limit or 0.0) + delay_s, 1)
             return rest.model_copy(update={"value": value, "limit": limit, **whole._asdict()})
@@ -138,13 +154,15 @@ def _silent_until_fenced(record: Record, outages: Sequence[Outage]) -> list[Outa
     """Return the outages as if the guest had not answered between the fault and the fencing."""
     fault_s = min((fault.at_s for fault in record.faults), default=record.end_s)
     fenced_s = min((line.at_s for line, _ in confirmations(record)), default=fault_s)
-    early = [one for one in outages if fault_s < one.ended_s and one.began_s < fenced_s]
-    whole = (replace(last, began_s=early[0].began_s) for last in early[-1:])
-    return [*whole, *(one for one in outages if one not in early)]
+    early = [outage for outage in outages if fault_s < outage.ended_s and outage.began_s < fenced_s]
+    others = [outage for outage in outages if outage not in early]
+    if not early:
+        return others
+    return [replace(early[-1], began_s=early[0].began_s), *others]
 
 
-def _result(found: Finding, met: bool | None) -> Measured:
-    return Measured(**dict(found), met=met)
+def _result(finding: Finding, met: bool | None) -> Measured:
+    return Measured(**dict(finding), met=met)
 
 
 def _limit_of(
@@ -153,24 +171,25 @@ def _limit_of(
     """Return the limit for the rest of an outage. A boot lies at the end of the whole one."""
     if rest is None:
         return limit_for(record, objective, Stretch(0.0, 0.0))
-    ended_s = max(one.ended_s for one in whole if one.began_s < rest.ended_s)
+    ended_s = max(outage.ended_s for outage in whole if outage.began_s < rest.ended_s)
     return limit_for(record, objective, Stretch(rest.began_s, ended_s))
 
 
-def _against(
+def _compare_outages(
     objective: OutageObjective,
     limit_of: Callable[[Outage | None], Limit],
     rule: Rule[Finding, ...],
     subject: str,
     outages: Sequence[Outage],
 ) -> Measured:
+    """Return whether the longest of `outages`, and the others together, meet `objective`."""
     lasting = sorted(counted(outages), key=lambda outage: outage.length)
     *further, longest_s = [outage.length.total_seconds() for outage in lasting] or [0.0]
-    few = len(further) <= objective.further and sum(further) <= objective.further_s
+    has_few_others = len(further) <= objective.further and sum(further) <= objective.further_s
     longest = lasting[-1] if lasting else None
     limit = limit_of(longest)
-    after_s = [o.after_s for o in lasting[:-1] if o.after_s is not None]
-    found = rule(
+    after_s = [outage.after_s for outage in lasting[:-1] if outage.after_s is not None]
+    finding = rule(
         subject,
         (longest.began_s, longest.ended_s) if longest else None,
         longest_s,
@@ -183,10 +202,12 @@ def _against(
         after_s=[*sorted(after_s)],
         **({"restart_s": limit.restart_s} if limit.restart_s else {}),
     )
-    return _result(found, few and longest_s <= limit.longest_s)
+    return _result(finding, has_few_others and longest_s <= limit.longest_s)
 
 
-def _of_phase(record: Record, objective: PhaseObjective, excused: Excused) -> Iterator[Measured]:
+def _results_of_phase(
+    record: Record, objective: PhaseObjective, excused: Excused
+) -> Iterator[Measured]:
     """Yield the result of a phase.
 
     A phase that was not observed is not measured. It yields nothing if the failover had no answer.
@@ -198,19 +219,22 @@ def _of_phase(record: Record, objective: PhaseObjective, excused: Excused) -> It
     if phase := seen.get(ends_with):
         period = Stretch(phase.begin.seen_s, phase.end.seen_s)
         length_s = phase.length.total_seconds() - excused(period)
-        found = promises.in_phase(guest, period, length_s, limit_s, objective=name, phase=ends_with)
-        yield _result(found, length_s <= limit_s)
+        finding = promises.in_phase(
+            guest, period, length_s, limit_s, objective=name, phase=ends_with
+        )
+        yield _result(finding, length_s <= limit_s)
     elif "answer" in seen:
-        found = promises.in_phase(guest, limit=limit_s, objective=name, phase=ends_with)
-        yield _result(found, None)
+        finding = promises.in_phase(guest, limit=limit_s, objective=name, phase=ends_with)
+        yield _result(finding, None)
 
 
-def _of_redundancy(record: Record, objective: RedundancyObjective) -> Measured:
+def _result_of_redundancy(record: Record, objective: RedundancyObjective) -> Measured:
+    """Return how long the guest of `objective` took to have two good replicas again."""
     limit_s, restored = objective.longest_s, redundant_again(record, objective.guest)
     more_s = spared_s(record, objective.guest)
     length_s = None if restored is None else restored.total_seconds() + more_s
     result = partial(
         promises.redundant, objective.guest, None, length_s, limit_s, objective=objective.name
     )
-    found = result(spared_s=more_s) if more_s else result()
-    return _result(found, None if length_s is None else length_s <= limit_s)
+    finding = result(spared_s=more_s) if more_s else result()
+    return _result(finding, None if length_s is None else length_s <= limit_s)

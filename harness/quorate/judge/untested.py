@@ -43,23 +43,24 @@ def untested(record: Record) -> Iterator[Finding]:
     if not record.return_awaited:
         absent = [node for node in record.opened.nodes if away(record, node)]
         yield from [notes.untested_return(node) for node in absent] or [notes.untested_end()]
-    yield from (notes.unobserved(what) for what in _unobserved(record))
+    yield from (notes.unobserved(what) for what in _unobserved_parts(record))
     yield from map(notes.differing, unexplained_copies(record))
     yield from _unlimited_resyncs(record)
 
 
 def _unlimited_resyncs(record: Record) -> Iterator[Finding]:
     """Yield the time until an own VM was redundant again, unless the user has limited it."""
-    limited = {one.guest for one in record.of(RedundancyObjective)}
+    limited = {objective.guest for objective in record.of(RedundancyObjective)}
     for name in {*replicated(record.topology)} - limited if record.of(Recovered) else ():
         if record.topology.guests[name].image and (took := redundant_again(record, name)):
             yield notes.unlimited_resync(name, value=took.total_seconds() + spared_s(record, name))
 
 
-def _unobserved(record: Record) -> Iterator[str]:
-    for one in invariants_of(record):
-        if not (record.offers(*one.needs) and is_judged(record, one.number)):
-            yield f"that {one.sentence} ({one.number})"
+def _unobserved_parts(record: Record) -> Iterator[str]:
+    """Yield in words what the observers of the record's target cannot show."""
+    for invariant in invariants_of(record):
+        if not (record.offers(*invariant.needs) and is_judged(record, invariant.number)):
+            yield f"that {invariant.sentence} ({invariant.number})"
     yield from (what for observer, what in SHOWS.items() if not record.offers(observer))
     if storage := record.topology.unseen_storage:
         yield f"the roles and states of {storage} during the fault"
@@ -93,15 +94,15 @@ def is_measurable(record: Record, objective: Timed | LossObjective) -> bool:
 
 
 def _takes_writes(record: Record, guest: str) -> bool:
-    """Up to version 0.2.0, each guest had to."""
+    """Return whether the test wrote to `guest`. Up to version 0.2.0, it always had to."""
     return bool(stores_of(record, guest)) or record.opened.topology is None
 
 
-def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, str]:
+def states_of_invariants(record: Record, findings: Sequence[Finding]) -> dict[str, str]:
     """Return by number whether an invariant held. See `Judgement.invariants`."""
-    offered: dict[str, list[bool]] = {one.number: [] for one in CATALOGUE}
-    for one in invariants_of(record):
-        offered[one.number].extend(coverage(record, one))
+    offered: dict[str, list[bool]] = {invariant.number: [] for invariant in CATALOGUE}
+    for invariant in invariants_of(record):
+        offered[invariant.number].extend(coverage(record, invariant))
     offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
     for vm in (guest for guest in record.topology.guests.values() if guest.image):
         offered["I9"].append(False)
@@ -110,12 +111,15 @@ def states_of_invariants(record: Record, found: Sequence[Finding]) -> dict[str, 
     for number in OF_STORAGE if record.topology.unseen_storage else ():
         offered[number].append(False)
     return {
-        number: "broken" if any(f.is_of(number) for f in found) else _state(record, number, parts)
+        number: "broken"
+        if any(finding.is_of(number) for finding in findings)
+        else _state_if_unbroken(record, number, parts)
         for number, parts in offered.items()
     }
 
 
-def _state(record: Record, number: str, offered: Sequence[bool]) -> str:
+def _state_if_unbroken(record: Record, number: str, offered: Sequence[bool]) -> str:
+    """Return the state of an unbroken invariant. `offered` says which parts could be seen."""
     if not offered:
         return "does not apply"
     if not is_judged(record, number):

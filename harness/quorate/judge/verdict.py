@@ -38,9 +38,9 @@ WAITED = re.compile(r"not in (\d+) s: ")
 def judge(record: Record, risks: Sequence[Risk] = ()) -> Judgement:
     """Judge a record, in a run or for `quorate judge`. `risks` count beside those that it has."""
     record = with_power(_with_risks(record, risks) if risks else record)
-    seen = (*_broken(record), *violations(record), *retried_promotions(record))
-    known = (breach_of(record, finding) for finding in seen)
-    breaches = [breach for breach in known if breach.verdict is not Verdict.PASS]
+    findings = (*_broken_promises(record), *violations(record), *retried_promotions(record))
+    explained_findings = (breach_of(record, finding) for finding in findings)
+    breaches = [breach for breach in explained_findings if breach.verdict is not Verdict.PASS]
     broken = [breach.finding for breach in breaches if breach.verdict is Verdict.FAIL]
     reasons = [*doubts(record), *(too_slow(record, broken) if broken else ())]
     if not broken and not record.ended_well:  # a limit or an accepted risk has ended the test
@@ -48,9 +48,13 @@ def judge(record: Record, risks: Sequence[Risk] = ()) -> Judgement:
     sure = [finding for finding in broken if not explained(record, finding, reasons)]
     if broken and not sure and not reasons:  # a slow machine explains a limit that was just missed
         reasons += too_slow(record, [Finding(rule="test")], least=1.0)
-    unsure, invalid = [one for one in broken if one not in sure], {"verdict": Verdict.INVALID}
+    unsure, invalid = (
+        [finding for finding in broken if finding not in sure],
+        {"verdict": Verdict.INVALID},
+    )
     breaches = [
-        one.model_copy(update=invalid) if one.finding in unsure else one for one in breaches
+        breach.model_copy(update=invalid) if breach.finding in unsure else breach
+        for breach in breaches
     ]
     least = Verdict.INVALID if any(map(forbids_pass, reasons)) else Verdict.PASS
     verdict = min([least, *(breach.verdict for breach in breaches)], key=WORST.index)
@@ -73,28 +77,35 @@ def judge(record: Record, risks: Sequence[Risk] = ()) -> Judgement:
         fault_s=record.faults[0].at_s if record.faults else record.settled_s,
         invariants=states_of_invariants(record, [breach.finding for breach in breaches]),
         reads={
-            s: _service(record, outage.reads(record, s), guest_of(s))
-            for s in outage.read_subjects(record)
+            subject: _service_with_phases(record, outage.reads(record, subject), guest_of(subject))
+            for subject in outage.read_subjects(record)
         },
-        connections={g: _plain(outage.connections(record, g)) for g in guests},
-        echoes={g: _plain(outage.echoes(record, g)) for g in guests},
+        connections={
+            guest: _service_without_phases(outage.connections(record, guest)) for guest in guests
+        },
+        echoes={guest: _service_without_phases(outage.echoes(record, guest)) for guest in guests},
         writes={
-            store: _service(record, outage.writes(record, store), guest_of(store))
+            store: _service_with_phases(record, outage.writes(record, store), guest_of(store))
             for store in stores
         },
         detections_s={node: round(time_s, 3) for node, time_s in detections_s(record).items()},
-        acknowledged=_acknowledged(record, stores),
+        acknowledged=_count_acknowledged(record, stores),
         at_stake=at_stake(record),
-        remarks={e.service: e.text for e in record.of(ServiceRemark)} | shortages(record),
-        losses={e.store: losses(record, e.store) for e in record.of(StoreRead)},
+        remarks={event.service: event.text for event in record.of(ServiceRemark)}
+        | shortages(record),
+        losses={event.store: losses(record, event.store) for event in record.of(StoreRead)},
         limits=tuple(objectives.measured(record)),
         performance=tuple(performance(record)),
     )
 
 
 def _with_risks(record: Record, risks: Sequence[Risk]) -> Record:
+    """Return `record` as if its test had also known these accepted `risks`."""
     more = {"risks": (*record.opened.risks, *risks)}
-    return Record(e.model_copy(update=more) if isinstance(e, Opened) else e for e in record.events)
+    return Record(
+        event.model_copy(update=more) if isinstance(event, Opened) else event
+        for event in record.events
+    )
 
 
 def judge_file(file: Path, risks: Sequence[Risk] = ()) -> Judgement:
@@ -110,7 +121,7 @@ def unjudged(reason: str) -> Judgement:
     return Judgement(verdict=Verdict.INVALID, doubts=(disturbed.damaged(reason=reason),))
 
 
-def _broken(record: Record) -> Iterator[Finding]:
+def _broken_promises(record: Record) -> Iterator[Finding]:
     """Yield the broken promises other than invariants: failures, objectives, services still out."""
     for failure in record.of(Failure):
         if failure.blame == "cluster":
@@ -149,16 +160,20 @@ def _last_fault_s(record: Record) -> float:
     return max([*record.lifts_s, *(fault.at_s for fault in record.faults)])
 
 
-def _service(record: Record, outages: Sequence[outage.Outage], guest: str) -> Service:
-    found = phases(record, guest, outages)
-    return Service(outages=_plain(outages).outages, phases=tuple(map(Phase.of, found)))
+def _service_with_phases(record: Record, outages: Sequence[outage.Outage], guest: str) -> Service:
+    """Return the `outages` of a service of `guest` as they are stored, with their phases."""
+    guest_phases = phases(record, guest, outages)
+    return Service(
+        outages=_service_without_phases(outages).outages, phases=tuple(map(Phase.of, guest_phases))
+    )
 
 
-def _plain(outages: Sequence[outage.Outage]) -> Service:
+def _service_without_phases(outages: Sequence[outage.Outage]) -> Service:
     return Service(outages=tuple(map(Outage.of, outages)))
 
 
-def _acknowledged(record: Record, stores: Sequence[str]) -> dict[str, int]:
+def _count_acknowledged(record: Record, stores: Sequence[str]) -> dict[str, int]:
+    """Return the number of acknowledged writes by store."""
     counts = dict.fromkeys(stores, 0)
     for write in record.of(Write):
         if write.acknowledged_s is not None and write.store in counts:

@@ -24,7 +24,7 @@ def waits(timers: Timers) -> Waits:
         "lost_disk": (timers.self_reset_s,),
     }
     for fault in FENCED:
-        yield from _down(fault, *before.get(fault, ()), *fencing, starts_s)
+        yield from _waits_of_hit_guest(fault, *before.get(fault, ()), *fencing, starts_s)
         yield f"{fault}.bystander.writes.longest_s", (*before.get(fault, ()), *fencing)
         yield f"{fault}.hit.phases.membership_s", membership
         yield f"{fault}.hit.phases.fenced_s", (timers.fence_delay_s,)
@@ -34,15 +34,16 @@ def waits(timers: Timers) -> Waits:
         yield f"{fault}.hit.redundant_again_s", (timers.boot_s,)
     for part in ("hit", "bystander"):  # the second loss holds the writes again
         yield f"flapping_node.{part}.writes.further_s", fencing
-    yield from _down("planned_move", starts_s)
-    yield from _down("full_thin_pool", starts_s)
-    yield from _down("guest_crash", timers.guest_monitor_s)
-    yield from _down("lan_loss", timers.lan_loss_s, starts_s)
+    yield from _waits_of_hit_guest("planned_move", starts_s)
+    yield from _waits_of_hit_guest("full_thin_pool", starts_s)
+    yield from _waits_of_hit_guest("guest_crash", timers.guest_monitor_s)
+    yield from _waits_of_hit_guest("lan_loss", timers.lan_loss_s, starts_s)
     yield "stalled_disk.hit.writes.longest_s", (timers.stalled_peer_s,)
     for link in ("replication_loss", "unsteady_link", "lossy_link"):
         yield f"{link}.hit.writes.longest_s", (timers.disconnect_s,)
 
 
-def _down(fault: str, *seconds: float) -> Waits:
+def _waits_of_hit_guest(fault: str, *seconds: float) -> Waits:
+    """Yield the keys of the hit guest's outages under `fault`, each with these waits."""
     for access in ("reads", "writes"):
         yield f"{fault}.hit.{access}.longest_s", seconds

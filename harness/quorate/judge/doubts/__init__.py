@@ -1,1 +1,5 @@
-"""The doubts: why a record may prove nothing. `catalogue.py` lists them all."""
+"""The doubts: why a record may prove nothing.
+
+Each function takes a `Record`, and yields a `Doubt` for what disturbed the test or blinded an
+observer. Read `catalogue.py` first, which lists them all.
+"""

@@ -39,14 +39,14 @@ def _ended_streams(record: Record) -> Iterator[Blind]:
     """
     for event in record.of(Blind):
         in_time = record.settled_s <= event.at_s <= record.observed_until_s
-        streams = event.observer in STREAMS and in_time and _powered(record, event)
-        if streams and not _intended(record, event):
+        streams = event.observer in STREAMS and in_time and _had_power(record, event)
+        if streams and not _is_effect_of_fault(record, event):
             yield event
 
 
-def _intended(record: Record, event: Blind) -> bool:
+def _is_effect_of_fault(record: Record, event: Blind) -> bool:
     """Return whether a fault's victim ended a stream and opened it when due, or shut down."""
-    if not any(f.at_s <= event.at_s and event.part in f.victims for f in record.faults):
+    if not any(fault.at_s <= event.at_s and event.part in fault.victims for fault in record.faults):
         return False
     if record.observed_until_s <= event.at_s + REOPEN_S:
         return True
@@ -54,11 +54,13 @@ def _intended(record: Record, event: Blind) -> bool:
         (opened.node, opened.stream) == (event.part, event.observer) and opened.at_s > event.at_s
         for opened in record.of(StreamOpened)
     )
-    return reopened or any(s.from_s > event.at_s for s in off(record, event.part))
+    return reopened or any(period.from_s > event.at_s for period in off(record, event.part))
 
 
-def _powered(record: Record, event: Blind) -> bool:
-    return not any(s.from_s - 1 <= event.at_s <= s.until_s for s in off(record, event.part))
+def _had_power(record: Record, event: Blind) -> bool:
+    return not any(
+        period.from_s - 1 <= event.at_s <= period.until_s for period in off(record, event.part)
+    )
 
 
 def _contradictions(record: Record) -> Iterator[Doubt]:
@@ -78,6 +80,6 @@ def _contradictions(record: Record) -> Iterator[Doubt]:
             seen = {guest in sample.guests for sample in near}
             unsure = any(guest in sample.guests and guest not in sample.open for sample in near)
             if not (unsure and guest in opened) and seen == {guest not in survey.status.guests}:
-                found = unseen.contradiction(survey.node, survey.at_s, guest=guest)
-                yield found.blinding(f"{AGENT} {survey.node}")
+                doubt = unseen.contradiction(survey.node, survey.at_s, guest=guest)
+                yield doubt.blinding(f"{AGENT} {survey.node}")
                 return

@@ -40,15 +40,18 @@ def unsure_clocks(record: Record) -> Iterator[Doubt]:
     read = {life_of(reading) for reading in record.of(ClockReading)}
     everywhere = record.offers(JOURNALS.name)  # only their reader measures each clock
     for life in sorted(boots(record) - read) if everywhere else ():
-        yield _of_clock(unseen.clock(life.node, boot=life.boot))
+        yield _blinding_its_clock(unseen.clock(life.node, boot=life.boot))
     for life in sorted(read):
         if (off_s := clock_uncertainty_s(record, life)) > MOST_UNSURE_S:
-            yield _of_clock(unseen.unsure_clock(life.node, value=off_s))
+            yield _blinding_its_clock(unseen.unsure_clock(life.node, value=off_s))
     for node in record.opened.nodes:
-        last_s = max((e.at_s for e in record.of(ClockReading) if e.node == node), default=0.0)
+        last_s = max(
+            (reading.at_s for reading in record.of(ClockReading) if reading.node == node),
+            default=0.0,
+        )
         late = last_s < record.observed_until_s and not is_gone(record, node)
         if record.ended_well and late and everywhere:
-            yield _of_clock(unseen.late_clock(node))
+            yield _blinding_its_clock(unseen.late_clock(node))
 
 
 def stepped_clocks(record: Record) -> Iterator[Doubt]:
@@ -58,29 +61,31 @@ def stepped_clocks(record: Record) -> Iterator[Doubt]:
         readings.setdefault(life_of(reading), []).append(reading)
     for life, of_life in readings.items():
         stepped_s = max(
-            (abs(_step_s(record, a, b)) for a, b in combinations(of_life, 2)), default=0
+            (abs(_step_s(record, earlier, later)) for earlier, later in combinations(of_life, 2)),
+            default=0,
         )
-        unsure_s = 2 * max(e.uncertainty_s for e in of_life)
+        unsure_s = 2 * max(reading.uncertainty_s for reading in of_life)
         if stepped_s > unsure_s + CLOCK_DRIFT_S:
-            yield _of_clock(unseen.step(life.node, value=stepped_s))
+            yield _blinding_its_clock(unseen.step(life.node, value=stepped_s))
     yield from _disagreements(record)
-    yield from [*_backwards(record)] or _doubled(record)
+    yield from [*_clocks_set_back(record)] or _doubled_samples(record)
 
 
-def _of_clock(doubt: Doubt) -> Doubt:
+def _blinding_its_clock(doubt: Doubt) -> Doubt:
     return doubt.blinding(f"clock {doubt.subject}")
 
 
-def _step_s(record: Record, one: ClockReading, other: ClockReading) -> float:
+def _step_s(record: Record, earlier: ClockReading, later: ClockReading) -> float:
+    """Return by how much a node's clock was stepped between two readings."""
     halted_s = sum(
-        s.length_s
-        for s in suspended(record, one.node)
-        if one.at_s <= s.from_s and s.until_s <= other.at_s
+        halt.length_s
+        for halt in suspended(record, earlier.node)
+        if earlier.at_s <= halt.from_s and halt.until_s <= later.at_s
     )
-    return other.offset_s - one.offset_s + halted_s
+    return later.offset_s - earlier.offset_s + halted_s
 
 
-def _backwards(record: Record) -> Iterator[Doubt]:
+def _clocks_set_back(record: Record) -> Iterator[Doubt]:
     """Yield each node whose clock went back: by it, the waits that the node counts have shrunk."""
     last: dict[Life, NodeLoad] = {}
     stepped_s: dict[str, float] = {}
@@ -92,10 +97,10 @@ def _backwards(record: Record) -> Iterator[Doubt]:
         if load.processor_s < before.processor_s and apart_s > unsure_s:
             stepped_s.setdefault(load.node, load.at_s)
     for node, at_s in stepped_s.items():
-        yield _of_clock(unseen.backwards(node, at_s=at_s))
+        yield _blinding_its_clock(unseen.backwards(node, at_s=at_s))
 
 
-def _doubled(record: Record) -> Iterator[Doubt]:
+def _doubled_samples(record: Record) -> Iterator[Doubt]:
     """Yield each node whose samples lack some seconds, and have as many twice or too early.
 
     Its clock was set back, and the record has sorted them among those before.
@@ -105,14 +110,20 @@ def _doubled(record: Record) -> Iterator[Doubt]:
         end_s = power_loss_s(record, life.node, moments_s[0]) or record.observed_until_s
         gaps_s = (later - at_s for at_s, later in pairwise([*moments_s, end_s]))
         lacking_s = sum(gap_s - 1 for gap_s in gaps_s if gap_s > AGENTS.limits.longest_hole_s)
-        dense = [(a, c) for a, c in zip(moments_s, moments_s[2:], strict=False) if c - a < DENSE_S]
+        dense = [
+            (first_s, third_s)
+            for first_s, third_s in zip(moments_s, moments_s[2:], strict=False)
+            if third_s - first_s < DENSE_S
+        ]
         twice_s = sum(until_s - from_s for from_s, until_s in dense) / 2
-        starts = (e.at_s for e in record.of(AgentStarted) if (e.node, e.boot) == life)
+        starts = (
+            start.at_s for start in record.of(AgentStarted) if (start.node, start.boot) == life
+        )
         early_s = max(0.0, min(starts, default=record.opened.at_s) - moments_s[0])
         surplus_s = twice_s + early_s
         if lacking_s and surplus_s > DENSE_S and abs(surplus_s - lacking_s) <= 3 + lacking_s / 5:
             at_s = moments_s[0] if early_s > twice_s else dense[0][0]
-            yield _of_clock(unseen.backwards(life.node, at_s=at_s))
+            yield _blinding_its_clock(unseen.backwards(life.node, at_s=at_s))
 
 
 def _disagreements(record: Record) -> Iterator[Doubt]:
@@ -123,23 +134,29 @@ def _disagreements(record: Record) -> Iterator[Doubt]:
     seconds, so a report that the other node made at the same time is no disagreement.
     """
     reports = [(line, line.text) for line in memberships(record)]
-    reports += [(line, to) for line, to in confirmations(record) if not _is_busy(record, line)]
+    reports += [
+        (line, target) for line, target in confirmations(record) if not _is_busy(record, line)
+    ]
     pairs = [
-        (one, other, abs(other.at_s - one.at_s))
-        for (one, what), (other, same) in combinations(reports, 2)
-        if what == same and one.node != other.node
+        (first, second, abs(second.at_s - first.at_s))
+        for (first, what), (second, same) in combinations(reports, 2)
+        if what == same and first.node != second.node
     ]
     agreed = {
         (line, twin.node)
-        for one, other, apart_s in pairs
+        for first, second, apart_s in pairs
         if apart_s <= MOST_APART_S
-        for line, twin in ((one, other), (other, one))
+        for line, twin in ((first, second), (second, first))
     }
-    for one, other, apart_s in pairs:
-        if apart_s < SAME_EVENT_S and agreed.isdisjoint([(one, other.node), (other, one.node)]):
-            nodes = [one.node, other.node]
-            found = unseen.disagreement("", (min(one.at_s, other.at_s), None), apart_s, nodes=nodes)
-            yield found.blinding(*(f"clock {node}" for node in nodes))
+    for first, second, apart_s in pairs:
+        if apart_s < SAME_EVENT_S and agreed.isdisjoint(
+            [(first, second.node), (second, first.node)]
+        ):
+            nodes = [first.node, second.node]
+            doubt = unseen.disagreement(
+                "", (min(first.at_s, second.at_s), None), apart_s, nodes=nodes
+            )
+            yield doubt.blinding(*(f"clock {node}" for node in nodes))
             return
 
 
@@ -147,5 +164,5 @@ def _is_busy(record: Record, line: JournalLine) -> bool:
     """Return whether the node's fencer may log late: by 3.5 s on a node that boots."""
     if booted_in_test(record, life_of(line)):
         return True
-    own = (other for other in memberships(record) if other.node == line.node)
-    return any(other.at_s <= line.at_s <= other.at_s + AMID_CHANGE_S for other in own)
+    reports = (report for report in memberships(record) if report.node == line.node)
+    return any(report.at_s <= line.at_s <= report.at_s + AMID_CHANGE_S for report in reports)

@@ -51,35 +51,45 @@ Check = Callable[[Record, str], Missed]
 def contradictions(record: Record) -> Iterator[Doubt]:
     """Yield the first thing that each witness has missed."""
     of_nodes: dict[str, Check] = {
-        "power_log": _power_log,
-        "journals": _journal,
+        "power_log": _missed_by_power_log,
+        "journals": _missed_by_journal,
     }
     of_nodes |= {
-        "libvirt": partial(_stream, DomainChange),
-        storage_of(record.topology).name: partial(_stream, ReplicaChange),
+        "libvirt": partial(_missed_by_stream, DomainChange),
+        storage_of(record.topology).name: partial(_missed_by_stream, ReplicaChange),
     }
     for node in record.opened.nodes:
-        for witness, check in _offered(record, of_nodes):
-            for what, other in [*check(record, node)][:1]:
-                found = unseen.unconfirmed(node, what=what, seen_by=other, missed_by=witness)
-                yield found.blinding(f"{witness} {node}")
+        for witness, check in _checks_of_offered_witnesses(record, of_nodes):
+            for what, other_witness in [*check(record, node)][:1]:
+                doubt = unseen.unconfirmed(
+                    node, what=what, seen_by=other_witness, missed_by=witness
+                )
+                yield doubt.blinding(f"{witness} {node}")
     for guest in record.topology.guests:
-        of_guests: dict[str, Check] = {"its clients": _clients}
+        of_guests: dict[str, Check] = {"its clients": _missed_by_clients}
         if agents_see(record, guest):
-            of_guests |= {AGENT: _agents, "consoles": _consoles, "libvirt": _paused}
-        for witness, check in _offered(record, of_guests):
-            for what, other in [*check(record, guest)][:1]:
-                yield unseen.unconfirmed(guest, what=what, seen_by=other, missed_by=witness)
+            of_guests |= {
+                AGENT: _missed_by_agents,
+                "consoles": _missed_by_consoles,
+                "libvirt": _missed_in_migration,
+            }
+        for witness, check in _checks_of_offered_witnesses(record, of_guests):
+            for what, other_witness in [*check(record, guest)][:1]:
+                yield unseen.unconfirmed(guest, what=what, seen_by=other_witness, missed_by=witness)
 
 
-def _offered(record: Record, checks: dict[str, Check]) -> list[tuple[str, Check]]:
+def _checks_of_offered_witnesses(
+    record: Record, checks: dict[str, Check]
+) -> list[tuple[str, Check]]:
+    """Return those of `checks` whose witness the record's target offers."""
     return [(witness, check) for witness, check in checks.items() if record.offers(witness)]
 
 
-def _power_log(record: Record, node: str) -> Missed:
+def _missed_by_power_log(record: Record, node: str) -> Missed:
+    """Yield what the hypervisor's log of power has missed about `node`."""
     losses = losses_of_power(record, node)
     proved_s = {step.fault: step.at_s for step in record.of(FaultStep) if step.step == "bites"}
-    for fault in (f for f in record.faults if node in f.victims):
+    for fault in (injected for injected in record.faults if node in injected.victims):
         cut = Stretch(fault.at_s, proved_s.get(fault.fault, record.end_s) + APART_S)
         if effects_of(record, fault).power == "cut" and not cut.covered_s(losses):
             yield "it lost its power", "the fault"
@@ -88,27 +98,34 @@ def _power_log(record: Record, node: str) -> Missed:
         yield "it was fenced and booted again", "the journals"
     for from_s, until_s in losses:
         dark = Stretch(from_s + APART_S, until_s - APART_S)
-        if any(e.node == node and dark.has(e.at_s) for e in record.of(NodeSample)):
+        if any(sample.node == node and dark.has(sample.at_s) for sample in record.of(NodeSample)):
             yield "it had power", AGENT
 
 
-def _journal(record: Record, node: str) -> Missed:
-    read = [Stretch(e.since_s, e.until_s - 1) for e in record.of(JournalRead) if e.node == node]
+def _missed_by_journal(record: Record, node: str) -> Missed:
+    """Yield what the journal of `node` has missed."""
+    read = [
+        Stretch(event.since_s, event.until_s - 1)
+        for event in record.of(JournalRead)
+        if event.node == node
+    ]
     logged = {None, *(line.alarm for line in error_lines(record) if line.machine == node)}
-    unsynced = [Stretch(s - UNSYNCED_S, s + APART_S) for s, _ in losses_of_power(record, node)]
-    for change in (e for e in record.of(ReplicaChange) if e.node == node):
-        if any(one.has(change.at_s) for one in unsynced):
+    unsynced = [
+        Stretch(off_s - UNSYNCED_S, off_s + APART_S) for off_s, _ in losses_of_power(record, node)
+    ]
+    for change in (event for event in record.of(ReplicaChange) if event.node == node):
+        if any(period.has(change.at_s) for period in unsynced):
             continue
         alarm = storage_of(record.topology).alarm_of(change)
-        if alarm not in logged and any(one.has(change.at_s) for one in read):
+        if alarm not in logged and any(period.has(change.at_s) for period in read):
             yield f"{change.guest} had the alarm {alarm}", storage_of(record.topology).name
-    if read and _spared(record, node):
-        yield from _of_the_cluster(record, node)
+    if read and _was_spared(record, node):
+        yield from _cluster_events_missed(record, node)
         if not any(line.node == node for line in record.of(JournalLine)):
             yield "the test's mark was logged", "the reader of the journal"
 
 
-def _of_the_cluster(record: Record, node: str) -> Missed:
+def _cluster_events_missed(record: Record, node: str) -> Missed:
     """Yield what is missing in the journal of a node that no fault hit."""
     named = {target for _, target in (*requests(record), *confirmations(record))}
     formed_s = [line.at_s for line in memberships(record) if line.node == node]
@@ -120,8 +137,12 @@ def _of_the_cluster(record: Record, node: str) -> Missed:
             noticed = end_s - from_s > TOKENS * record.opened.token_s + APART_S
             if noticed and min(formed_s, default=inf) > end_s:
                 yield f"{other} was gone", "power_log"
-    lost = any(line.node == node and not has for line, has in quorum_changes(record))
-    for event in (e for e in views(record) if e.view.dc and e.at_s >= record.settled_s):
+    lost = any(line.node == node and not has_quorum for line, has_quorum in quorum_changes(record))
+    for event in (
+        snapshot
+        for snapshot in views(record)
+        if snapshot.view.dc and snapshot.at_s >= record.settled_s
+    ):
         member, quorate = event.view.members.get(node), event.view.quorate
         if event.node == node and not quorate and not lost:
             yield "it had no quorum", "Pacemaker"
@@ -129,40 +150,54 @@ def _of_the_cluster(record: Record, node: str) -> Missed:
             yield "it was unclean", "Pacemaker"
 
 
-def _stream(kind: type[DomainChange | ReplicaChange], record: Record, node: str) -> Missed:
-    is_silent = record.offers(AGENT) and not any(e.node == node for e in record.of(kind))
-    if is_silent and _spared(record, node):
+def _missed_by_stream(
+    kind: type[DomainChange | ReplicaChange], record: Record, node: str
+) -> Missed:
+    """Yield each takeover by `node`, if its stream of events of that `kind` is empty."""
+    is_silent = record.offers(AGENT) and not any(event.node == node for event in record.of(kind))
+    if is_silent and _was_spared(record, node):
         vms = record.topology.by_domain.values()
         guests = vms if kind is DomainChange else exclusive(record.topology)
         moved = (guest for guest in guests if node in _new_hosts(record, guest))
         yield from ((f"{guest} was taken over", AGENT) for guest in moved)
 
 
-def _consoles(record: Record, guest: str) -> Missed:
-    booted = not all(arrived(record, guest, p.started_s) for p in processes(record, guest)[1:])
+def _missed_by_consoles(record: Record, guest: str) -> Missed:
+    """Yield a boot of `guest`, if no console has a line."""
+    booted = not all(
+        arrived(record, guest, process.started_s) for process in processes(record, guest)[1:]
+    )
     vm = record.topology.guests[guest]
     is_read = vm.kind == "vm" and not vm.image
     if is_read and booted and _new_hosts(record, guest) and not record.of(ConsoleLine):
         yield "it booted", AGENT
 
 
-def _agents(record: Record, guest: str) -> Missed:
-    hosts, watched = partial(_hosts, record, guest), partial(_watched, record, guest)
+def _missed_by_agents(record: Record, guest: str) -> Missed:
+    """Yield what the nodes' agents have missed about `guest`."""
+    hosts, watched = partial(_hosts, record, guest), partial(_was_watched, record, guest)
     for read in read_samples(record, guest)[::10]:  # about one a second
         if read.answered_s and not hosts(read.answered_s, APART_S) and watched(read.answered_s):
             yield "it ran", "its clients"
-    for change in (e for e in record.of(DomainChange) if e.guest == guest and watched(e.at_s)):
+    for change in (
+        event for event in record.of(DomainChange) if event.guest == guest and watched(event.at_s)
+    ):
         node, state = change.node, change.detail.partition(" ")[0]
         began = change.detail == ARRIVED or (state == "Started" and change.detail != INCOMING)
         if began and node not in hosts(change.at_s, APART_S):
             yield f"it ran on {node}", "libvirt"
         stayed = node in hosts(change.at_s, -APART_S) and watched(change.at_s + APART_S)
-        if state == "Stopped" and stayed and _spared(record, node):
+        if state == "Stopped" and stayed and _was_spared(record, node):
             yield f"it stopped on {node}", "libvirt"
     for last in views(record)[-1:] if record.of(Recovered) else ():
-        own = record.topology.guests[guest].resource
-        said = {node for one in last.view.resources if one.name == own for node in one.nodes}
-        for node in sorted(said - hosts(last.at_s, APART_S)):
+        resource_id = record.topology.guests[guest].resource
+        hosts_by_pacemaker = {
+            node
+            for resource in last.view.resources
+            if resource.name == resource_id
+            for node in resource.nodes
+        }
+        for node in sorted(hosts_by_pacemaker - hosts(last.at_s, APART_S)):
             yield f"it runs on {node} at the end", "Pacemaker"
     yield from _unseen_actions(record, guest)
 
@@ -180,29 +215,35 @@ def _unseen_actions(record: Record, guest: str) -> Missed:
         promoted = [(span.first_s, span.node) for span in primary(record, guest)]
         actions["promote"] = known.disk.resource, promoted
     for action, (resource, seen) in actions.items():
-        told = *reports.logged(record, resource, action), *reports.viewed(record, resource, action)
-        for at_s, node in told:
-            was_seen = any(on == node and since_s <= at_s + APART_S for since_s, on in seen)
+        reported = (
+            *reports.logged(record, resource, action),
+            *reports.viewed(record, resource, action),
+        )
+        for at_s, node in reported:
+            was_seen = any(host == node and since_s <= at_s + APART_S for since_s, host in seen)
             if (
                 not was_seen
-                and _watched(record, guest, at_s)
+                and _was_watched(record, guest, at_s)
                 and _has_later_sample(record, node, at_s)
             ):
                 yield f"it {'ran' if action == 'start' else 'was primary'} on {node}", "Pacemaker"
     for at_s, node in reports.logged(record, known.resource, "stop"):
         stayed = node in _hosts(record, guest, at_s, -APART_S)
-        if stayed and _spared(record, node) and _watched(record, guest, at_s + APART_S):
+        if stayed and _was_spared(record, node) and _was_watched(record, guest, at_s + APART_S):
             yield f"it stopped on {node}", "Pacemaker"
 
 
 def _has_later_sample(record: Record, node: str, at_s: float) -> bool:
     """Return whether the node's agent has taken a sample soon after that moment."""
     soon = Stretch(at_s + APART_S / 2, at_s + 2 * APART_S)
-    return any(e.node == node and soon.has(e.at_s) for e in record.of(NodeSample))
+    return any(sample.node == node and soon.has(sample.at_s) for sample in record.of(NodeSample))
 
 
-def _clients(record: Record, guest: str) -> Missed:
-    """A probe that notices neither the loss of the guest nor its new boot asks something else."""
+def _missed_by_clients(record: Record, guest: str) -> Missed:
+    """Yield each loss or new boot of `guest` that its clients have missed.
+
+    A probe that notices neither the loss of the guest nor its new boot asks something else.
+    """
     answers = [read for read in record.of(Read) if read.guest == guest and read.answered_s]
     for process in processes(record, guest) if answers else ():
         for lost_s, _ in losses_of_power(record, process.node):
@@ -219,17 +260,26 @@ def _clients(record: Record, guest: str) -> Missed:
 
 def _has_booted(record: Record, guest: str, old: GuestProcess, new: GuestProcess) -> bool:
     """Return whether the new process has replaced the old one without its memory."""
-    restored = any(e.guest == guest and e.detail in RESTORED for e in record.of(DomainChange))
+    restored = any(
+        change.guest == guest and change.detail in RESTORED for change in record.of(DomainChange)
+    )
     went_on = restored or arrived(record, guest, new.started_s) or old.alive_at(new.started_s)
-    return not went_on and _watched(record, guest, new.started_s)
+    return not went_on and _was_watched(record, guest, new.started_s)
 
 
-def _paused(record: Record, guest: str) -> Missed:
-    """libvirt's word alone makes a second process harmless. It may report a resume late."""
+def _missed_in_migration(record: Record, guest: str) -> Missed:
+    """Yield each process of `guest` whose CPU ran while libvirt called it paused.
+
+    libvirt's word alone makes a second process harmless. It may report a resume late.
+    """
     for span in waiting(record, guest):
         late_s = APART_S if arrived(record, guest, span.last_s) else 0.0
         paused, process = Stretch(span.first_s, span.last_s - late_s), (*span.life, span.what)
-        loads = (e for e in record.of(GuestLoad) if (e.node, e.boot, str(e.pid)) == process)
+        loads = (
+            load
+            for load in record.of(GuestLoad)
+            if (load.node, load.boot, str(load.pid)) == process
+        )
         ran_s = [load.ran_s for load in loads if paused.has(load.at_s)]
         if ran_s and ran_s[-1] - ran_s[0] > PAUSED_S:
             yield f"its CPU ran on {span.node} in a live migration", AGENT
@@ -238,10 +288,15 @@ def _paused(record: Record, guest: str) -> Missed:
 def _hosts(record: Record, guest: str, at_s: float, more_s: float) -> set[str]:
     """Return where the guest ran, if each process had been `more_s` longer at both ends."""
     ran = processes(record, guest)
-    return {p.node for p in ran if p.started_s - more_s <= at_s <= (p.ended_s or inf) + more_s}
+    return {
+        process.node
+        for process in ran
+        if process.started_s - more_s <= at_s <= (process.ended_s or inf) + more_s
+    }
 
 
-def _watched(record: Record, guest: str, at_s: float) -> bool:
+def _was_watched(record: Record, guest: str, at_s: float) -> bool:
+    """Return whether the observers watched `guest` in the cluster at `at_s`."""
     in_time = record.settled_s <= at_s <= record.observed_until_s
     return in_time and not old_host(record, guest, at_s)
 
@@ -250,10 +305,14 @@ def _new_hosts(record: Record, guest: str) -> set[str]:
     """Return the nodes to which the cluster moved the guest, if it answered afterwards."""
     last_s = max((read.answered_s or 0.0 for read in read_samples(record, guest)), default=0.0)
     moved = (new for old, new in pairwise(processes(record, guest)) if old.node != new.node)
-    return {p.node for p in moved if p.started_s < last_s and _watched(record, guest, p.started_s)}
+    return {
+        process.node
+        for process in moved
+        if process.started_s < last_s and _was_watched(record, guest, process.started_s)
+    }
 
 
-def _spared(record: Record, node: str) -> bool:
+def _was_spared(record: Record, node: str) -> bool:
     """Return whether the node worked throughout, and no fault hit it."""
     hit = any(node in fault.victims for fault in record.faults)
     return not (hit or intended(record, node) or losses_of_power(record, node))

@@ -27,19 +27,22 @@ def holes(record: Record) -> Iterator[Doubt]:
             yield unseen.absent(scope.name).blinding(scope.name)
     for scope in (scope for scope in OBSERVERS if scope.name in limits):
         for part in scope.parts(record):
-            for doubt in _of_part(record, scope, part, part.limits or limits[scope.name]):
+            for doubt in _gaps_of_part(record, scope, part, part.limits or limits[scope.name]):
                 yield doubt.blinding(f"{scope.name} {part.name}")
 
 
 def blind(event: Blind) -> Doubt:
     """Return the doubt about what an observer itself reports that it did not see."""
-    found = unseen.blind(
+    doubt = unseen.blind(
         event.part, (event.at_s, None), observer=event.observer, reason=event.reason
     )
-    return found.blinding(f"{event.observer} {event.part}")
+    return doubt.blinding(f"{event.observer} {event.part}")
 
 
-def _of_part(record: Record, scope: Scope, part: Watched, watching: Watching) -> Iterator[Doubt]:
+def _gaps_of_part(
+    record: Record, scope: Scope, part: Watched, watching: Watching
+) -> Iterator[Doubt]:
+    """Yield the longest hole in what was seen of `part`, and a rate that is too low."""
     gap = _longest_gap(record, part)
     limit_s = max(watching.longest_hole_s, _harmless_s(record, scope))
     if gap.length_s > limit_s:

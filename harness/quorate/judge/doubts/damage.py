@@ -15,13 +15,22 @@ def damage(record: Record) -> Iterator[Doubt]:
     """Yield what stands in the record twice, or was answered before it was asked."""
     writes = record.of(Write)
     asked: dict[str, list[tuple[object, float, float | None]]] = {
-        "a write": [((e.store, e.number), e.at_s, e.acknowledged_s) for e in writes],
-        "a read": [((e.guest, e.at_s), e.at_s, e.answered_s) for e in record.of(Read)],
-        "a ping": [((e.guest, e.at_s), e.at_s, e.answered_s) for e in record.of(IcmpSample)],
-        "a fault": [((e.fault, e.at_s), e.at_s, None) for e in record.of(FaultInjecting)],
+        "a write": [
+            ((event.store, event.number), event.at_s, event.acknowledged_s) for event in writes
+        ],
+        "a read": [
+            ((event.guest, event.at_s), event.at_s, event.answered_s) for event in record.of(Read)
+        ],
+        "a ping": [
+            ((event.guest, event.at_s), event.at_s, event.answered_s)
+            for event in record.of(IcmpSample)
+        ],
+        "a fault": [
+            ((event.fault, event.at_s), event.at_s, None) for event in record.of(FaultInjecting)
+        ],
     }
-    for what, found in asked.items():
-        if len({key for key, _, _ in found}) < len(found):
+    for what, requests in asked.items():
+        if len({key for key, _, _ in requests}) < len(requests):
             yield disturbed.damaged(reason=f"the record is damaged: {what} stands in it twice")
-        if any(end_s is not None and end_s < at_s - EARLY_S for _, at_s, end_s in found):
+        if any(end_s is not None and end_s < at_s - EARLY_S for _, at_s, end_s in requests):
             yield disturbed.damaged(reason=f"the record is damaged: {what} ends before it begins")

@@ -38,8 +38,14 @@ def crashed_guests(record: Record) -> Iterator[Doubt]:
         return
     for node, guest in product(record.opened.data_nodes, record.opened.guests):
         if AT_SYSCALL.search(_console(record, node, guest)):
-            own = (e for e in record.of(DomainChange) if (e.node, e.guest) == (node, guest))
-            reset_s = next((e.at_s for e in own if e.event == "reboot"), record.settled_s)
+            changes = (
+                change
+                for change in record.of(DomainChange)
+                if (change.node, change.guest) == (node, guest)
+            )
+            reset_s = next(
+                (change.at_s for change in changes if change.event == "reboot"), record.settled_s
+            )
             yield disturbed.crashed(guest, (reset_s, None), node=node)
 
 

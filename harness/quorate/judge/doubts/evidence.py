@@ -76,10 +76,14 @@ def outages_before_fault(record: Record) -> Iterator[Doubt]:
 def writes_at_stake(record: Record) -> Iterator[Doubt]:
     """Yield why a lost write might not have been detected."""
     for store in record.opened.stores:
-        yield from (one.blinding(f"write_workload {store}") for one in _of_store(record, store))
+        yield from (
+            doubt.blinding(f"write_workload {store}")
+            for doubt in _doubts_about_store(record, store)
+        )
 
 
-def _of_store(record: Record, store: str) -> Iterator[Doubt]:
+def _doubts_about_store(record: Record, store: str) -> Iterator[Doubt]:
+    """Yield why a lost write of `store` might not have been detected."""
     if record.faults:
         yield from _at_fault(record, store, record.faults[0].at_s)
     for later in (fault for fault in record.faults[1:] if fault.may_be_fenced):
@@ -119,7 +123,9 @@ def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
 
 def _is_out(record: Record, store: str, since_s: float, until_s: float) -> bool:
     """Return whether a fault of a data node explains an outage: the store had not got over it."""
-    ends_s = [o.ended_s for o in writes(record, store) if o.length.total_seconds() > IDLE_S]
+    ends_s = [
+        outage.ended_s for outage in writes(record, store) if outage.length.total_seconds() > IDLE_S
+    ]
     return any(
         fault.at_s < until_s
         and since_s <= effects(record, fault).until_s
@@ -136,19 +142,25 @@ def final_state(record: Record) -> Iterator[Doubt]:
         return
     nodes = set(record.opened.nodes)
     for moment in ("beginning", "end") if record.offers(FINAL_STATE.name) else ():
-        told = (e for e in record.of(Configuration) if e.moment == moment)
-        configured = {e.node for e in told if e.elements and e.files}
-        searched = {e.node for e in record.of(Traces) if e.moment == moment}
+        configurations = (event for event in record.of(Configuration) if event.moment == moment)
+        configured = {event.node for event in configurations if event.elements and event.files}
+        searched = {event.node for event in record.of(Traces) if event.moment == moment}
         yield from _missing(f"the configuration at the {moment}", nodes - configured)
         yield from _missing(f"the leftovers at the {moment}", nodes - searched)
-    compared = {guest for e in record.of(CopiesCompared) for guest in e.differ}
+    compared = {guest for event in record.of(CopiesCompared) for guest in event.differ}
     if record.offers(FINAL_STATE.name, COPIES):
         yield from _missing("both copies of the disk", {*replicated(record.topology)} - compared)
     last_fault_s = max([*record.lifts_s, *(fault.at_s for fault in record.faults)], default=0.0)
-    surveyed = {e.node for e in record.of(NodeSurvey) if last_fault_s < e.at_s and e.status.boot}
+    surveyed = {
+        event.node
+        for event in record.of(NodeSurvey)
+        if last_fault_s < event.at_s and event.status.boot
+    }
     yield from _missing("the state after the fault", nodes - surveyed)
-    views = [e for e in record.of(ClusterView) if e.view.members]  # empty: nobody answered
-    if not any(last_fault_s < e.at_s <= recovered[-1].at_s for e in views):
+    views = [
+        event for event in record.of(ClusterView) if event.view.members
+    ]  # empty: nobody answered
+    if not any(last_fault_s < event.at_s <= recovered[-1].at_s for event in views):
         yield unseen.view()
 
 

@@ -23,20 +23,24 @@ def faults_unproved(record: Record) -> Iterator[Doubt]:
 
 def _missing_proof(record: Record, fault: FaultInjecting) -> str | None:
     """Return the first step of the fault that is not on record."""
-    again_s = (f.at_s for f in record.faults if f.fault == fault.fault and f.at_s > fault.at_s)
+    again_s = (
+        later.at_s
+        for later in record.faults
+        if later.fault == fault.fault and later.at_s > fault.at_s
+    )
     until_s = next(again_s, record.end_s)
-    own = (s for s in record.of(FaultStep) if s.fault == fault.fault)
-    steps = {s.step for s in own if fault.at_s <= s.at_s <= until_s}
+    of_fault = (step for step in record.of(FaultStep) if step.fault == fault.fault)
+    steps = {step.step for step in of_fault if fault.at_s <= step.at_s <= until_s}
     if "bites" not in steps:
         return "bites"
-    ended = "still bites" in steps or _ended(record, fault)
+    ended = "still bites" in steps or _ended_with_boot(record, fault)
     if not ended and ("lifted" in steps or record.ended_well):
         return "still bites"
     over = "ended" in steps or {"lifted", "gone"} <= steps
     return None if over or not record.ended_well else "gone"
 
 
-def _ended(record: Record, fault: FaultInjecting) -> bool:
+def _ended_with_boot(record: Record, fault: FaultInjecting) -> bool:
     """Return whether the fault ended with the fencing of a victim, by the hypervisor's report."""
     lifted_s = record.lifted_s(fault)
     until_s = record.end_s if lifted_s is None else lifted_s

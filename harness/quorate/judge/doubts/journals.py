@@ -30,13 +30,17 @@ def incomplete_journals(record: Record) -> Iterator[Doubt]:
 
 def _lost_lines(record: Record) -> Iterator[Doubt]:
     """Yield the first loss of lines on each node, and the first one of the cluster's own lines."""
-    found: dict[tuple[str, Witness], Doubt] = {}
+    doubts: dict[tuple[str, Witness], Doubt] = {}
     for line in record.of(JournalLine):
-        if line.at_s >= record.settled_s and LOST_LINES.search(line.text) and _of_logging(line):
+        if (
+            line.at_s >= record.settled_s
+            and LOST_LINES.search(line.text)
+            and _is_from_logging(line)
+        ):
             doubt = unseen.lines(line.node, (line.at_s, None), text=line.text.strip())
             blinds = () if OF_OTHERS.search(line.text) else (f"journals {line.node}",)
-            found.setdefault((line.node, blinds), doubt.blinding(*blinds))
-    yield from found.values()
+            doubts.setdefault((line.node, blinds), doubt.blinding(*blinds))
+    yield from doubts.values()
 
 
 def _journal_of(record: Record, node: str) -> Iterator[Doubt]:
@@ -69,5 +73,5 @@ def _journal_slack_s(record: Record) -> float:
     return watching.longest_hole_s if watching else 0.0
 
 
-def _of_logging(line: JournalLine) -> bool:
+def _is_from_logging(line: JournalLine) -> bool:
     return line.who in ("systemd-journald", "systemd-journal", "kernel", "rsyslogd", "journal")

@@ -72,7 +72,7 @@ def too_busy(
             limit=most_strangers,
             facts={"busiest": _busiest(loads, busy), "window_s": window_s},
         )
-    yield from _stalled(loads, token_s * STALL_SHARE)
+    yield from _stalled_nodes(loads, token_s * STALL_SHARE)
 
 
 def _not_made_up(load: HostLoad, share: float) -> float:
@@ -101,11 +101,11 @@ def _busy(
 
     A window is the shortest sequence of loads of that length.
     """
-    found: list[tuple[Stretch, float]] = []
+    periods: list[tuple[Stretch, float]] = []
     for window, share in _windows(loads, shares, window_s):
         if share > most:
-            found = _joined(found, window, share)
-    return found
+            periods = _with_period(periods, window, share)
+    return periods
 
 
 def _windows(
@@ -123,14 +123,14 @@ def _windows(
                 break
 
 
-def _stalled(loads: Sequence[HostLoad], most_s: float) -> Iterator[Doubt]:
+def _stalled_nodes(loads: Sequence[HostLoad], most_s: float) -> Iterator[Doubt]:
     """Yield when a node's processor stood still for so long that it may have lost the token."""
     for node in sorted({node for load in loads for node in load.stalled_s}):
         longest: list[tuple[Stretch, float]] = []
         for load in loads:
             if (stalled_s := load.stalled_s.get(node, 0.0)) > most_s:
                 when = Stretch(load.at_s - max(stalled_s, load.seconds), load.at_s)
-                longest = _joined(longest, when, stalled_s)
+                longest = _with_period(longest, when, stalled_s)
         for when, stalled_s in longest:
             yield Doubt(
                 rule="load.stalled",
@@ -142,17 +142,17 @@ def _stalled(loads: Sequence[HostLoad], most_s: float) -> Iterator[Doubt]:
             )
 
 
-def _joined(
-    found: list[tuple[Stretch, float]], when: Stretch, value: float
+def _with_period(
+    periods: list[tuple[Stretch, float]], when: Stretch, value: float
 ) -> list[tuple[Stretch, float]]:
     """Return the periods with another one, joined to the last if they meet.
 
     The largest value counts.
     """
-    if found and when.from_s <= found[-1][0].until_s:
-        before, largest = found[-1]
-        return [*found[:-1], (Stretch(before.from_s, when.until_s), max(largest, value))]
-    return [*found, (when, value)]
+    if periods and when.from_s <= periods[-1][0].until_s:
+        before, largest = periods[-1]
+        return [*periods[:-1], (Stretch(before.from_s, when.until_s), max(largest, value))]
+    return [*periods, (when, value)]
 
 
 def _busiest(loads: Sequence[HostLoad], when: Stretch) -> str:

@@ -1,6 +1,7 @@
 """What cannot be known: the order of two events that are closer than their clocks are exact."""
 
 from collections.abc import Iterator
+from itertools import chain
 
 from quorate.judge.invariants.catalogue import checked, violations
 from quorate.judge.invariants.fencing import nothing_before_fencing
@@ -31,10 +32,12 @@ def unsure_order(record: Record) -> Iterator[Doubt]:
     A live migration hands a guest over within milliseconds, which no clock can resolve.
     """
     exact = record.without(ClockReading)
-    told = {(one.rule, one.subject) for one in violations(record)}
+    certain = {(finding.rule, finding.subject) for finding in violations(record)}
     checks = [invariant.check for invariant in checked(record) if invariant.check in CHECKS]
-    for one in (one for check in checks for one in check(exact)):
-        outside = old_host(record, one.subject, one.from_s or 0.0)
-        migrated = outside or arrived(record, one.subject, one.from_s)
-        if (one.rule, one.subject) not in told and not migrated:
-            yield unseen.order(one.subject, one.from_s, invariant=one.rule.partition(".")[0])
+    for finding in chain.from_iterable(check(exact) for check in checks):
+        outside = old_host(record, finding.subject, finding.from_s or 0.0)
+        migrated = outside or arrived(record, finding.subject, finding.from_s)
+        if (finding.rule, finding.subject) not in certain and not migrated:
+            yield unseen.order(
+                finding.subject, finding.from_s, invariant=finding.rule.partition(".")[0]
+            )

@@ -24,22 +24,24 @@ def unreliable(record: Record) -> Iterator[Doubt]:
         yield from incomplete_journals(record)
     yield from unsure_clocks(record)
     if record.offers(POWER_LOG.name):
-        yield from _power(record)
-    yield from _silent(record)
+        yield from _contradictions_about_power(record)
+    yield from _silent_witnesses(record)
     yield from (blind(event) for event in record.of(Blind) if event.observer == CONSOLES.name)
 
 
-def _silent(record: Record) -> Iterator[Doubt]:
+def _silent_witnesses(record: Record) -> Iterator[Doubt]:
     """Yield each journal and stream of events that ends before a victim of a fault is back."""
     for fault in record.faults if record.of(Recovered) else ():
         for victim in (node for node in fault.may_be_fenced if node in record.opened.nodes):
-            losses = (one for one in losses_of_power(record, victim) if one.from_s >= fault.at_s)
+            losses = (
+                period for period in losses_of_power(record, victim) if period.from_s >= fault.at_s
+            )
             if loss := next(losses, None):
                 back_s = loss.until_s if loss.until_s <= record.end_s else loss.from_s
-                yield from _unaware(record, victim, back_s)
+                yield from _unaware_of_return(record, victim, back_s)
 
 
-def _unaware(record: Record, victim: str, back_s: float) -> Iterator[Doubt]:
+def _unaware_of_return(record: Record, victim: str, back_s: float) -> Iterator[Doubt]:
     """Yield each other node without a sign of the victim's return.
 
     Corosync reports it, and so does the storage.
@@ -53,21 +55,22 @@ def _unaware(record: Record, victim: str, back_s: float) -> Iterator[Doubt]:
         silent += [
             (storage_of(record.topology).name, node) for node in sorted(data - connected - {victim})
         ]
-    for observer, node in (one for one in silent if record.offers(one[0])):
-        found = unseen.came_back(node, (back_s, None), observer=observer, victim=victim)
-        yield found.blinding(f"{observer} {node}")
+    for observer, node in silent:
+        if record.offers(observer):
+            doubt = unseen.came_back(node, (back_s, None), observer=observer, victim=victim)
+            yield doubt.blinding(f"{observer} {node}")
 
 
-def _power(record: Record) -> Iterator[Doubt]:
+def _contradictions_about_power(record: Record) -> Iterator[Doubt]:
     """Yield contradictions between the hypervisor's answers and the changes that it reported."""
     for node in record.opened.nodes:
-        states = [e for e in record.of(PowerState) if e.node == node]
+        states = [state for state in record.of(PowerState) if state.node == node]
         if len(states) < 2:
             yield unseen.power(node).blinding(f"{POWER_LOG.name} {node}")
         dark = off(record, node)
         for state in states:
             # At the moment of a change both answers are true.
-            lit = not any(s.from_s < state.at_s < s.until_s for s in dark)
-            out = any(s.from_s <= state.at_s <= s.until_s for s in dark)
+            lit = not any(period.from_s < state.at_s < period.until_s for period in dark)
+            out = any(period.from_s <= state.at_s <= period.until_s for period in dark)
             if not (lit if state.on else out):
                 yield unseen.power_change(node, on=state.on).blinding(f"{POWER_LOG.name} {node}")

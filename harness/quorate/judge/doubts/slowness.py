@@ -8,18 +8,21 @@ from quorate.record.rules import disturbed
 from quorate.record.timeline import Record
 
 
-def too_slow(record: Record, found: Iterable[Finding], *, least: float = MOST) -> Iterator[Doubt]:
+def too_slow(
+    record: Record, findings: Iterable[Finding], *, least: float = MOST
+) -> Iterator[Doubt]:
     """Yield the period of each finding in which the machine was slower than `least`.
 
     By default, that is too slow to judge a cluster. What has no length counts with the whole test.
     """
     start_s = min((fault.at_s for fault in record.faults), default=record.settled_s)
-    periods = {
-        (f.from_s, f.until_s)
-        if f.from_s is not None and f.until_s is not None and f.until_s > f.from_s
-        else (start_s, record.end_s)
-        for f in found
-    }
+    periods = set()
+    for finding in findings:
+        from_s, until_s = finding.from_s, finding.until_s
+        if from_s is not None and until_s is not None and until_s > from_s:
+            periods.add((from_s, until_s))
+        else:
+            periods.add((start_s, record.end_s))
     for from_s, until_s in sorted(periods):
         if (factor := slowness(record, from_s - AROUND_S, until_s + AROUND_S)) > least:
             yield disturbed.slow(when=(from_s, until_s), value=factor)

@@ -200,7 +200,7 @@ def unknown_numbers(numbers: Iterable[str]) -> str | None:
 
 def invariants_of(record: Record) -> list[Invariant]:
     """Return the invariants that apply to the record's cluster."""
-    return [one for one in CATALOGUE if one.applies(record.topology)]
+    return [invariant for invariant in CATALOGUE if invariant.applies(record.topology)]
 
 
 def is_judged(record: Record, number: str) -> bool:
@@ -209,12 +209,12 @@ def is_judged(record: Record, number: str) -> bool:
 
 
 def checked(record: Record) -> list[Invariant]:
-    """Return those of them whose observers the target could offer."""
-    return [one for one in invariants_of(record) if record.offers(*one.needs)]
+    """Return the invariants that apply, and whose observers the record's target could offer."""
+    return [invariant for invariant in invariants_of(record) if record.offers(*invariant.needs)]
 
 
 def coverage(record: Record, invariant: Invariant) -> list[bool]:
-    """Return whether it is tested: for each guest if it follows them, else as a whole."""
+    """Return whether `invariant` is tested: for each guest if it follows them, else as a whole."""
     offered = record.offers(*invariant.needs)
     guests = record.opened.guests if invariant.follows_guests else ()
     return [offered and agents_see(record, guest) for guest in guests] or [offered]
@@ -224,9 +224,11 @@ def coverage(record: Record, invariant: Invariant) -> list[bool]:
 def violations(record: Record) -> list[Finding]:
     """Return all breaches in a record, in the order of the catalogue."""
     checks = []
-    for invariant in (i for i in invariants_of(record) if is_judged(record, i.number)):
+    for invariant in invariants_of(record):
+        if not is_judged(record, invariant.number):
+            continue
         if record.offers(*invariant.needs):
             checks.append(invariant.check)
         if invariant.otherwise and not all(coverage(record, invariant)):
             checks.append(invariant.otherwise)
-    return [found for check in dict.fromkeys(checks) for found in check(record)]
+    return [finding for check in dict.fromkeys(checks) for finding in check(record)]

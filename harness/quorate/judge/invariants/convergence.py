@@ -50,35 +50,41 @@ def configuration_restored(record: Record) -> Iterator[Finding]:
         yield ending.changed(name, how=how, nodes=nodes)
     if not changes:
         data = [node for node in record.opened.data_nodes if node in end]
-        yield from _unequal({node: event.elements for node, event in end.items()})
-        yield from _unequal({node: end[node].files for node in data})
+        yield from _unequal_parts({node: event.elements for node, event in end.items()})
+        yield from _unequal_parts({node: end[node].files for node in data})
 
 
 def view_restored(record: Record) -> Iterator[Finding]:
     """I7: all nodes are members again, and every resource has its roles of the beginning."""
-    if not (record.of(Recovered) and (seen := views(record))):
+    if not (record.of(Recovered) and (snapshots := views(record))):
         return
-    begin = (first_view(record) or seen[-1]).view
+    begin = (first_view(record) or snapshots[-1]).view
     voters = {*record.opened.nodes} - {*record.opened.data_nodes}
-    found = [*lasting((one.at_s, [*_of_view(begin, one.view, voters)]) for one in seen)]
-    yield from found
-    if not found and all(fault.at_s < seen[-1].at_s for fault in record.faults):
+    findings = [
+        *lasting(
+            (event.at_s, [*_troubles_in_view(begin, event.view, voters)]) for event in snapshots
+        )
+    ]
+    yield from findings
+    if not findings and all(fault.at_s < snapshots[-1].at_s for fault in record.faults):
         yield from (*members_lost(record), *resources_stopped(record))
     last = {
-        line.node: (has, line.at_s)
-        for line, has in quorum_changes(record)
+        line.node: (has_quorum, line.at_s)
+        for line, has_quorum in quorum_changes(record)
         if line.at_s <= record.observed_until_s
     }
-    for node, (has, since_s) in last.items():
-        if not has:
+    for node, (has_quorum, since_s) in last.items():
+        if not has_quorum:
             yield ending.no_quorum(node, (since_s, None)).seen_by((f"journals {node}",))
 
 
 def guards_run(record: Record) -> Iterator[Finding]:
     """I7: no fence device and no ping is stopped throughout. That is as at the beginning, too."""
-    seen = [one for event in views(record) for one in event.view.resources]
-    stopped = {one.name for one in seen} - {one.name for one in seen if one.role != "Stopped"}
-    for name in sorted(stopped) if record.faults else ():
+    if not record.faults:
+        return
+    resources = [resource for event in views(record) for resource in event.view.resources]
+    ever_active = {resource.name for resource in resources if resource.role != "Stopped"}
+    for name in sorted({resource.name for resource in resources} - ever_active):
         if name in record.topology.fencing.devices or GUARDS.search(name):
             yield ending.stopped(name)
 
@@ -98,7 +104,8 @@ def links_restored(record: Record) -> Iterator[Finding]:
         if line.boot == boots[line.node] and line.at_s <= record.observed_until_s:
             last[line.node, host, link] = state, line.at_s
     for (node, host, link), (state, since_s) in last.items():
-        late_s = max([since_s, *(record.lifts_s if {node, ids.get(host, host)} & victims else ())])
+        is_near_a_victim = node in victims or ids.get(host, host) in victims
+        late_s = max([since_s, *record.lifts_s]) if is_near_a_victim else since_s
         if state == "down" and late_s + LINK_BACK_S <= record.observed_until_s:
             down = ending.link_down(node, (since_s, None), host=host, link=link)
             yield down.seen_by((f"journals {node}",))
@@ -110,8 +117,10 @@ def replicas_healthy(record: Record) -> Iterator[Finding]:
         return
     for node in record.opened.data_nodes:
         if surveys := [survey for survey in record.of(NodeSurvey) if survey.node == node]:
-            found = [*lasting((one.at_s, [*_of_replicas(record, one)]) for one in surveys)]
-            yield from found or replicas_harmed(record, surveys[-1])
+            findings = [
+                *lasting((survey.at_s, [*_bad_replicas(record, survey)]) for survey in surveys)
+            ]
+            yield from findings or replicas_harmed(record, surveys[-1])
 
 
 def changed_parts(begin: Configuration, end: Configuration) -> Iterator[tuple[str, str]]:
@@ -136,7 +145,8 @@ def _state(subject: str, state: str, nodes: Sequence[str] = ()) -> Finding:
     return rule(subject, state=state, nodes=[*nodes])
 
 
-def _of_members(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator[Finding]:
+def _bad_members(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator[Finding]:
+    """Yield each node that is not a healthy member in `view`. `voters` may stay in standby."""
     for node in sorted({*begin.members, *view.members}):
         if (member := view.members.get(node)) is None:
             yield _state(node, "no member")
@@ -149,39 +159,49 @@ def _of_members(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator
             "in standby": member.standby and not only_votes,
             "in maintenance": member.maintenance,
         }
-        yield from (_state(node, state) for state, on in states.items() if on)
+        yield from (_state(node, state) for state, holds in states.items() if holds)
 
 
-def _of_view(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator[Finding]:
-    yield from _of_members(begin, view, voters)
+def _troubles_in_view(begin: Pacemaker, view: Pacemaker, voters: set[str]) -> Iterator[Finding]:
+    """Yield all that is wrong in `view`, compared with the view at the `begin`."""
+    yield from _bad_members(begin, view, voters)
     if view.dc is None:
         yield ending.no_dc()
     if not view.quorate:
         yield ending.no_quorum("the cluster")
     if view.maintenance:
         yield _state("the cluster", "in maintenance mode")
-    pending = (f.target for f in view.fencings if f.status not in ("success", "failed"))
+    pending = (
+        fencing.target for fencing in view.fencings if fencing.status not in ("success", "failed")
+    )
     yield from (ending.fencing(target) for target in pending)
-    yield from _of_resources(begin, view)
+    yield from _bad_resources(begin, view)
 
 
-def _of_resources(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
-    """Pacemaker also calls a resource unmanaged that a failure has blocked."""
+def _bad_resources(begin: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
+    """Yield each resource in `view` that has other roles than at the `begin`, or a bad state.
+
+    Pacemaker also calls a resource unmanaged that a failure has blocked.
+    """
     yield from _changed_roles(_roles(begin), _roles(view))
-    for one in view.resources:
+    for resource in view.resources:
         states = {
-            "unmanaged": not (one.managed or one.blocked),
-            "blocked": one.blocked,
-            "failed": one.failed,
+            "unmanaged": not (resource.managed or resource.blocked),
+            "blocked": resource.blocked,
+            "failed": resource.failed,
         }
-        yield from (_state(one.name, state, one.nodes) for state, on in states.items() if on)
+        yield from (
+            _state(resource.name, state, resource.nodes) for state, holds in states.items() if holds
+        )
 
 
-def _of_replicas(record: Record, survey: NodeSurvey) -> Iterator[Finding]:
-    for guest in (
-        name for name, disk in record.topology.disks.items() if survey.node in disk.nodes
-    ):
-        if (replica := survey.status.replicas.get(guest)) is None:
+def _bad_replicas(record: Record, survey: NodeSurvey) -> Iterator[Finding]:
+    """Yield each replica of a node that is missing or unhealthy in its `survey`."""
+    for guest, disk in record.topology.disks.items():
+        if survey.node not in disk.nodes:
+            continue
+        replica = survey.status.replicas.get(guest)
+        if replica is None:
             yield ending.no_replica(guest, node=survey.node)
         elif not storage_of(record.topology).is_healthy(replica):
             yield ending.replica(guest, node=survey.node, states=replica.states)
@@ -192,26 +212,28 @@ def _roles(view: Pacemaker) -> dict[str, Counter[str]]:
 
     Stopped instances do not count: which of them Pacemaker lists depends on its history.
     """
-    found: dict[str, Counter[str]] = {resource.name: Counter() for resource in view.resources}
+    counts: dict[str, Counter[str]] = {resource.name: Counter() for resource in view.resources}
     for resource in view.resources:
         if resource.role != "Stopped":
-            found[resource.name][resource.role] += 1
-    return found
+            counts[resource.name][resource.role] += 1
+    return counts
 
 
 def _changed_roles(begin: Roles, end: Roles) -> Iterator[Finding]:
     for name in sorted({*begin, *end}):
         if begin.get(name) != end.get(name):
-            yield ending.roles(name, was=_plain(begin, name), is_=_plain(end, name))
+            yield ending.roles(
+                name, was=_roles_as_stored(begin, name), is_=_roles_as_stored(end, name)
+            )
 
 
-def _plain(roles: Roles, name: str) -> ending.Roles:
+def _roles_as_stored(roles: Roles, name: str) -> ending.Roles:
     return {**roles[name]} if name in roles else None
 
 
-def _unequal(parts: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
+def _unequal_parts(parts: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
     """Yield each element or file that is not the same on all nodes."""
-    names = sorted({name for own in parts.values() for name in own})
+    names = sorted({name for of_node in parts.values() for name in of_node})
     for name in names:
-        if len({own.get(name) for own in parts.values()}) > 1:
+        if len({of_node.get(name) for of_node in parts.values()}) > 1:
             yield ending.unequal(name, nodes=[*parts])

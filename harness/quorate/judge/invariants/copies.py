@@ -20,17 +20,17 @@ from quorate.storage.catalogue import storage_of
 
 def copies_equal(record: Record) -> Iterator[Finding]:
     """I7: both copies of each guest's disk are bitwise equal."""
-    for guest, offset in _differing(record).items():
-        if _is_own(record, guest):
-            yield from filter(None, [_missed(record, guest)])
+    for guest, offset in _first_differences(record).items():
+        if _is_own_vm(record, guest):
+            yield from filter(None, [_missed_write(record, guest)])
         else:
             yield ending.copies(guest, value=offset)
 
 
 def unexplained_copies(record: Record) -> list[str]:
     """Return each own VM whose copies differ, though nothing shows a missed write."""
-    own = (guest for guest in _differing(record) if _is_own(record, guest))
-    return [guest for guest in own if not _missed(record, guest)]
+    own_vms = (guest for guest in _first_differences(record) if _is_own_vm(record, guest))
+    return [guest for guest in own_vms if not _missed_write(record, guest)]
 
 
 def doubtful_copies(record: Record) -> Iterator[Doubt]:
@@ -41,14 +41,16 @@ def doubtful_copies(record: Record) -> Iterator[Doubt]:
 
 
 def _last_comparison(record: Record, guest: str) -> CopiesCompared:
-    return [one for one in record.of(CopiesCompared) if guest in one.differ][-1]
+    return [comparison for comparison in record.of(CopiesCompared) if guest in comparison.differ][
+        -1
+    ]
 
 
-def _is_own(record: Record, guest: str) -> bool:
+def _is_own_vm(record: Record, guest: str) -> bool:
     return guest in record.topology.disks and bool(record.topology.guests[guest].image)
 
 
-def _differing(record: Record) -> dict[str, int]:
+def _first_differences(record: Record) -> dict[str, int]:
     """Return by guest the first offset at which its copies differ in the end."""
     differ: dict[str, int | None] = {}
     for compared in record.of(CopiesCompared):
@@ -56,10 +58,12 @@ def _differing(record: Record) -> dict[str, int]:
     return {guest: offset for guest, offset in differ.items() if offset is not None}
 
 
-def _missed(record: Record, guest: str) -> Finding | None:
+def _missed_write(record: Record, guest: str) -> Finding | None:
     """Return the evidence that a replica has missed a write: in the disks, or in the journals."""
-    if found := _last_comparison(record, guest).one_sided.get(guest):
-        return ending.one_sided(guest, None, found.first, pages=found.pages, old=found.unchanged_on)
+    if difference := _last_comparison(record, guest).one_sided.get(guest):
+        return ending.one_sided(
+            guest, None, difference.first, pages=difference.pages, old=difference.unchanged_on
+        )
     absence = storage_of(record.topology).unsynced_absence(record, record.topology.disks[guest])
     if absence is None:
         return None
@@ -78,7 +82,11 @@ def _has_written(record: Record, guest: str, period: Stretch) -> bool:
     writes = [write for write in record.of(Write) if guest_of(write.store) == guest]
     if not writes:
         starts_s = (process.started_s for process in processes(record, guest))
-        answers_s = [e.answered_s for e in record.of(Read) if e.guest == guest and e.answered_s]
+        answers_s = [
+            read.answered_s for read in record.of(Read) if read.guest == guest and read.answered_s
+        ]
         booted = (start_s for start_s in starts_s if period.has(start_s))
         return any(start_s < at_s <= period.until_s for start_s in booted for at_s in answers_s)
-    return any(period.has(e.at_s) and period.has(e.acknowledged_s or inf) for e in writes)
+    return any(
+        period.has(write.at_s) and period.has(write.acknowledged_s or inf) for write in writes
+    )

@@ -60,14 +60,14 @@ def key_of(who: str, text: str) -> str:
 def error_lines(record: Record) -> Sequence[ErrorLine]:
     """Return all error lines: of journals by severity or text, of consoles by text."""
     return (
-        *_of_journals(record),
-        *_of_consoles(record),
-        *_of_libvirt(record),
-        *_of_storage(record),
+        *_errors_in_journals(record),
+        *_errors_on_consoles(record),
+        *_errors_of_libvirt(record),
+        *_errors_of_storage(record),
     )
 
 
-def _of_journals(record: Record) -> Iterator[ErrorLine]:
+def _errors_in_journals(record: Record) -> Iterator[ErrorLine]:
     lines = record.of(JournalLine)
     for number, line in enumerate(lines):
         if line.priority <= ERROR or _is_error(line.who, line.text):
@@ -77,7 +77,7 @@ def _of_journals(record: Record) -> Iterator[ErrorLine]:
             yield ErrorLine(line.at_s, *life_of(line), line.who, line.text, full_text, off_s, alarm)
 
 
-def _of_consoles(record: Record) -> Iterator[ErrorLine]:
+def _errors_on_consoles(record: Record) -> Iterator[ErrorLine]:
     for shown in record.of(ConsoleLine):
         text = STAMP.sub("", shown.text)
         if CONSOLE.search(text):
@@ -85,8 +85,11 @@ def _of_consoles(record: Record) -> Iterator[ErrorLine]:
             yield ErrorLine(shown.at_s, shown.machine, "", "kernel", text, full_text, alarm=alarm)
 
 
-def _of_libvirt(record: Record) -> Iterator[ErrorLine]:
-    """QEMU reports an I/O error only as an event, and the guest that it pauses logs nothing."""
+def _errors_of_libvirt(record: Record) -> Iterator[ErrorLine]:
+    """Yield the I/O errors among libvirt's events.
+
+    QEMU reports an I/O error only as an event, and the guest that it pauses logs nothing.
+    """
     for change in record.of(DomainChange):
         if change.event.startswith("io-error") or re.search("(?i)I/?O ?error", change.detail):
             text = f"{change.guest}: {change.event}: {change.detail}"
@@ -94,8 +97,8 @@ def _of_libvirt(record: Record) -> Iterator[ErrorLine]:
             yield ErrorLine(change.at_s, *life_of(change), *words, alarm=Alarm.IO_ERROR)
 
 
-def _of_storage(record: Record) -> Iterator[ErrorLine]:
-    """Without journals, the storage's events still show a split brain."""
+def _errors_of_storage(record: Record) -> Iterator[ErrorLine]:
+    """Yield the split brains among the storage's events, if the record has no journals."""
     storage = storage_of(record.topology)
     for change in () if record.offers(JOURNALS.name) else record.of(ReplicaChange):
         if storage.alarm_of(change) is Alarm.SPLIT_BRAIN:
@@ -106,8 +109,8 @@ def _of_storage(record: Record) -> Iterator[ErrorLine]:
 
 @lru_cache(maxsize=2**14)
 def _is_error(program: str, text: str) -> bool:
-    """Most lines are the same on each node, and in each test of a run."""
-    return any(one.search(text) for one in _errors_of(program))
+    """Return whether `text` is an error of `program`. Most lines repeat, so this is cached."""
+    return any(pattern.search(text) for pattern in _errors_of(program))
 
 
 @cache
@@ -116,12 +119,12 @@ def _errors_of(program: str) -> list[re.Pattern[str]]:
 
 
 def _alarm(program: str, text: str, priority: int = ERROR) -> Alarm | None:
-    found = {
-        one for one, who, sign in ALARMS if re.fullmatch(who, program) and re.search(sign, text)
+    alarms = {
+        alarm for alarm, who, sign in ALARMS if re.fullmatch(who, program) and re.search(sign, text)
     }
     if priority <= CRITICAL and re.fullmatch(DAEMON, program):
-        found.add(Alarm.CRIT)
-    return next((alarm for alarm in Alarm if alarm in found), None)
+        alarms.add(Alarm.CRIT)
+    return next((alarm for alarm in Alarm if alarm in alarms), None)
 
 
 def _trace(lines: Sequence[JournalLine], number: int) -> Iterator[str]:
@@ -138,5 +141,7 @@ def _trace(lines: Sequence[JournalLine], number: int) -> Iterator[str]:
     if line.text.startswith("WARNING: CPU:"):
         first = islice(kernel, LONGEST_TRACE)
         yield from takewhile(lambda text: not text.startswith(TRACE_END), first)
-    elif any(one.search(line.text) for storage in STORAGES.values() for one in storage.ambiguous):
+    elif any(
+        pattern.search(line.text) for storage in STORAGES.values() for pattern in storage.ambiguous
+    ):
         yield from islice(kernel, LONGEST_TRACE // 4)

@@ -22,28 +22,45 @@ class _Fallback(NamedTuple):
 
 
 def fallbacks(record: Record) -> Iterator[Finding]:
-    """Yield each node that was fenced so, with both devices."""
-    found = {(one.node, one.failed, one.device): one.line.at_s for one in _fallbacks(record)}
-    for (node, failed, device), at_s in found.items():
+    """Yield each node that a second device has fenced after the first one had failed."""
+    moments = {
+        (fallback.node, fallback.failed, fallback.device): fallback.line.at_s
+        for fallback in _fallbacks(record)
+    }
+    for (node, failed, device), at_s in moments.items():
         yield conduct.fallback(node, at_s, failed=failed, device=device)
 
 
 def is_made_good(record: Record, error: ErrorLine) -> bool:
     """Return whether an error is the failure of a device after which another one has fenced."""
-    own = (one.line for one in _fallbacks(record))
-    return any((line.at_s, line.text) == (error.at_s, error.text) for line in own)
+    lines = (fallback.line for fallback in _fallbacks(record))
+    return any((line.at_s, line.text) == (error.at_s, error.text) for line in lines)
 
 
 @once
 def _fallbacks(record: Record) -> list[_Fallback]:
-    """An attempt ends with Pacemaker's first result for the node. If that fails, all has."""
-    results, found = [*device_results(record)], []
-    ends = [(line, node, True) for line, node in confirmations(record)]
-    ends += [(line, node, False) for line, node, _ in refusals(record)]
-    ends.sort(key=lambda end: end[0].at_s)
-    for line, node, failed, _ in (result for result in results if not result[3]):
-        later = (is_fenced for end, of, is_fenced in ends if of == node and end.at_s >= line.at_s)
-        good = (d for at, of, d, is_ok in results if is_ok and of == node and at.at_s >= line.at_s)
-        if next(later, False) and (device := next(good, failed)) != failed:
-            found.append(_Fallback(line, node, failed, device))
-    return found
+    """Return each failure of a device after which another one fenced the node in that attempt."""
+    results = list(device_results(record))
+    fallbacks = []
+    for line, node, failed, is_ok in results:
+        if is_ok or not _attempt_succeeded(record, node, line.at_s):
+            continue
+        successful = (
+            device
+            for later, target, device, has_fenced in results
+            if has_fenced and target == node and later.at_s >= line.at_s
+        )
+        device = next(successful, failed)
+        if device != failed:
+            fallbacks.append(_Fallback(line, node, failed, device))
+    return fallbacks
+
+
+def _attempt_succeeded(record: Record, node: str, since_s: float) -> bool:
+    """Return whether Pacemaker's first result of a fencing of `node` since `since_s` is good."""
+    ends = [(line.at_s, target, True) for line, target in confirmations(record)]
+    ends += [(line.at_s, target, False) for line, target, _ in refusals(record)]
+    for at_s, target, is_fenced in sorted(ends, key=lambda end: end[0]):
+        if target == node and at_s >= since_s:
+            return is_fenced
+    return False

@@ -92,9 +92,15 @@ def only_intended_nodes_lose_power(record: Record) -> Iterator[Finding]:
     a node that no fault may cost its power.
     """
     for node in (*record.opened.nodes, *record.topology.qdevices):
-        for check in (_lost_power, _booted, _fenced, _attempted, _without_reason):
-            if found := next(check(record, node), None):
-                yield found
+        for check in (
+            _unintended_power_loss,
+            _unintended_boots,
+            _unintended_fencings,
+            _unintended_attempt,
+            _power_loss_without_reason,
+        ):
+            if finding := next(check(record, node), None):
+                yield finding
                 break
 
 
@@ -130,14 +136,16 @@ def fencings(record: Record) -> Iterator[tuple[JournalLine, str, float]]:
 def _last_holders(record: Record, guest: str) -> set[Life]:
     """Return the boots whose last report shows that they run the guest or are primary for it."""
     if guest not in exclusive(record.topology):  # then a primary holds nothing
-        return {life for life, own in samples_by_boot(record).items() if guest in own[-1].guests}
+        return {
+            life for life, samples in samples_by_boot(record).items() if guest in samples[-1].guests
+        }
     holds: dict[Life, tuple[float, bool]] = {}
     for sample in record.of(NodeSample):
         holds[life_of(sample)] = sample.at_s, guest in sample.guests | {*sample.primary}
     for change in record.of(ReplicaChange):
-        writes = (
-            storage_of(record.topology).writers(change).get(OWN) if change.guest == guest else None
-        )
+        if change.guest != guest:
+            continue
+        writes = storage_of(record.topology).writers(change).get(OWN)
         at_s, _ = holds.get(life_of(change), (0.0, False))
         if writes is not None and change.at_s >= at_s:
             holds[life_of(change)] = change.at_s, writes
@@ -195,14 +203,15 @@ def _too_early(record: Record, guest: str, how: str, takeover: Span, held: Span)
     return never.seen_by(*journals)
 
 
-def _lost_power(record: Record, node: str) -> Iterator[Finding]:
+def _unintended_power_loss(record: Record, node: str) -> Iterator[Finding]:
+    """Yield a loss of power of `node` that no fault intends."""
     losses_s = [loss.from_s for loss in losses_of_power(record, node)]
     periods = intended(record, node)
-    if (at_s := _unintended(losses_s, periods)) is not None:
+    if (at_s := _first_unintended(losses_s, periods)) is not None:
         yield safety.lost_power(node, at_s, len(losses_s), len(periods))
 
 
-def _booted(record: Record, node: str) -> Iterator[Finding]:
+def _unintended_boots(record: Record, node: str) -> Iterator[Finding]:
     """Yield each reboot without a loss of power of its own before it."""
     losses = losses_of_power(record, node)
     for number, (at_s, _) in enumerate(lives_of(record, node)[1:], start=1):
@@ -210,7 +219,7 @@ def _booted(record: Record, node: str) -> Iterator[Finding]:
             yield safety.reboot(node, at_s).seen_by((f"power_log {node}",))
 
 
-def _fenced(record: Record, node: str) -> Iterator[Finding]:
+def _unintended_fencings(record: Record, node: str) -> Iterator[Finding]:
     """Yield a fencing that no fault intends, by each node's journal and by Pacemaker's history."""
     asked_s = [line.at_s for line, target in requests(record) if target == node]
 
@@ -219,21 +228,24 @@ def _fenced(record: Record, node: str) -> Iterator[Finding]:
         return max((at_s for at_s in asked_s if at_s <= line.at_s), default=line.at_s)
 
     for journal in record.opened.nodes:
-        own = [f for f in fencings(record) if f[0].node == journal and f[1] == node]
-        lines = [line for line, _, _ in own if line.at_s >= record.settled_s]
+        lines = [
+            line
+            for line, target, _ in fencings(record)
+            if (line.node, target) == (journal, node) and line.at_s >= record.settled_s
+        ]
         by_hand = [request_s(line) for line in lines if requester(line) == BY_HAND]
         for moments, periods in (
             (by_hand, intended(record, node, by_hand=True)),
             ([*map(request_s, lines)], intended(record, node)),
         ):
-            if (at_s := _unintended(moments, periods)) is not None:
+            if (at_s := _first_unintended(moments, periods)) is not None:
                 yield safety.fenced(node, at_s, len(moments), len(periods))
     new, most = in_history(record, node, "success"), len(intended(record, node))
     if new > most:
         yield safety.fenced(node, None, new, most)
 
 
-def _attempted(record: Record, node: str) -> Iterator[Finding]:
+def _unintended_attempt(record: Record, node: str) -> Iterator[Finding]:
     """Yield a fencing that failed or is pending, of a node that no fault may cost its power."""
     asked_s = (line.at_s for line, target in requests(record) if target == node)
     at_s = next((at_s for at_s in asked_s if at_s >= record.settled_s), None)
@@ -242,25 +254,27 @@ def _attempted(record: Record, node: str) -> Iterator[Finding]:
         yield safety.attempt(node, at_s)
 
 
-def _without_reason(record: Record, node: str) -> Iterator[Finding]:
+def _power_loss_without_reason(record: Record, node: str) -> Iterator[Finding]:
     """Yield a loss of power for which the journals give no reason. They are read at the end."""
     if not (record.of(JournalRead) and record.offers(POWER_LOG.name)):
         return
-    journals = tuple(f"journals {one}" for one in record.opened.nodes)
+    journals = tuple(f"journals {member}" for member in record.opened.nodes)
     losses, since_s = losses_of_power(record, node), record.opened.at_s
-    asked_s = [line.at_s for line, to in (*requests(record), *confirmations(record)) if to == node]
+    asked_s = [
+        line.at_s for line, target in (*requests(record), *confirmations(record)) if target == node
+    ]
     cuts = [
         Stretch(fault.at_s, (record.lifted_s(fault) or record.end_s) + LATE_S)
         for fault in record.faults
         if node in fault.victims and effects_of(record, fault).power != "kept"
     ]
     for at_s, back_s in losses:
-        asked = any(since_s <= one_s <= at_s + LATE_S for one_s in asked_s)
+        asked = any(since_s <= request_s <= at_s + LATE_S for request_s in asked_s)
         if not asked and not any(cut.has(at_s) for cut in cuts):
             yield safety.unasked(node, at_s).seen_by(journals)
         since_s = back_s
     periods = intended(record, node, by_journals=True)
-    if (lost_s := _unintended([loss.from_s for loss in losses], periods)) is not None:
+    if (lost_s := _first_unintended([loss.from_s for loss in losses], periods)) is not None:
         yield safety.lost_power(node, lost_s, len(losses), len(periods)).seen_by(journals)
 
 
@@ -268,18 +282,18 @@ def in_history(record: Record, node: str, *states: str) -> int:
     """Return how many fencings in these states Pacemaker's history has gained in the test."""
     begin_s = min((fault.at_s for fault in record.faults), default=record.settled_s)
     before = [event for event in views(record) if event.at_s <= begin_s]
-    old, new = (
-        sum(event.view.times_fenced(node, state) for event in some for state in states)
-        for some in (before[:1], record.of(ClusterView)[-1:])
-    )
-    return new - old
+
+    def count_in(events: Sequence[ClusterView]) -> int:
+        return sum(event.view.times_fenced(node, state) for event in events for state in states)
+
+    return count_in(record.of(ClusterView)[-1:]) - count_in(before[:1])
 
 
-def _unintended(moments: Sequence[float], periods: Sequence[Stretch]) -> float | None:
+def _first_unintended(moments: Sequence[float], periods: Sequence[Stretch]) -> float | None:
     """Return the first moment without a period of its own, or None if each has one."""
     free = [*periods]
     for at_s in moments:
-        fitting = next((p for p in free if p.from_s <= at_s <= p.until_s), None)
+        fitting = next((period for period in free if period.from_s <= at_s <= period.until_s), None)
         if fitting is None:
             return at_s
         free.remove(fitting)

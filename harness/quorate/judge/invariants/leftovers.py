@@ -29,7 +29,7 @@ def nothing_left_behind(record: Record) -> Iterator[Finding]:
     before = first.view if first and record.faults else Pacemaker()
     now = views[-1].view if views else Pacemaker()
     yield from _constraints(_ids(end, now) - _ids(begin, before))
-    yield from lasting((one.at_s, [*_failures(before, one.view)]) for one in views)
+    yield from lasting((event.at_s, [*_failures(before, event.view)]) for event in views)
     yield from _traces(record)
 
 
@@ -47,21 +47,21 @@ def _failures(before: Pacemaker, view: Pacemaker) -> Iterator[Finding]:
 
 def _constraints(ids: set[str]) -> Iterator[Finding]:
     """Yield each constraint once, without the rules and expressions inside it."""
-    made = sorted(name for name in ids if name.startswith(MADE))
-    outer = [name for name in made if not PART.search(name)]
-    yield from (ending.constraint(name) for name in outer or made)
+    created = sorted(name for name in ids if name.startswith(MADE))
+    outer = [name for name in created if not PART.search(name)]
+    yield from (ending.constraint(name) for name in outer or created)
 
 
 def _traces(record: Record) -> Iterator[Finding]:
     """Yield the traces on a node at the end that were not there at the beginning."""
-    found: dict[str, tuple[str, ...]] = {}
+    at_the_end: dict[str, tuple[str, ...]] = {}
     before: dict[str, set[str]] = {}
     for event in record.of(Traces):
         if event.moment == "beginning":
             before.setdefault(event.node, set(event.found))
         else:
-            found[event.node] = event.found
-    for node, traces in found.items():
+            at_the_end[event.node] = event.found
+    for node, traces in at_the_end.items():
         for trace in traces:
             if trace not in before.get(node, set()):
                 rule = ending.fail_count if trace.startswith(FAIL_COUNT) else ending.trace

@@ -37,47 +37,70 @@ class Departure(NamedTuple):
 
 def only_with_cause(record: Record) -> Iterator[Finding]:
     """I13: each lost member, quorum and token has a cause. Yields the first sign of an incident."""
-    told: list[Finding] = []
-    for found in (*_left(record), *_lost_quorum(record), *_lost_token(record)):
-        near = (e for e in told if abs((e.from_s or 0) - (found.from_s or 0)) <= JUST_BEFORE_S)
-        if all(other.rule == found.rule and other.subject != found.subject for other in near):
-            told.append(found)
-    yield from told or member_lost(record)
+    reported: list[Finding] = []
+    for finding in (
+        *_departures_without_cause(record),
+        *_lost_quorum(record),
+        *_lost_token(record),
+    ):
+        near = (
+            earlier
+            for earlier in reported
+            if abs((earlier.from_s or 0) - (finding.from_s or 0)) <= JUST_BEFORE_S
+        )
+        if all(other.rule == finding.rule and other.subject != finding.subject for other in near):
+            reported.append(finding)
+    yield from reported or member_lost(record)
 
 
-def _left(record: Record) -> Iterator[Finding]:
-    """Corosync drops a node only if it was off, suspended or fenced, or a fault hit a side.
+def _departures_without_cause(record: Record) -> Iterator[Finding]:
+    """Yield each node that left, though it was not off, suspended or fenced, and no fault hit.
 
     A node that is alone misses all others. So its report counts only if no majority has one.
     """
-    found = [one for one in departures(record) if not _has_cause(record, one)]
+    causeless = [left for left in departures(record) if not _has_cause(record, left)]
     is_majority = record.topology.is_majority
-    for one in [one for one in found if is_majority(members_of(record, one.line))] or found:
-        yield conduct.left(one.node, one.line.at_s, journal=one.line.node)
+    seen_by_majority = [left for left in causeless if is_majority(members_of(record, left.line))]
+    for left in seen_by_majority or causeless:
+        yield conduct.left(left.node, left.line.at_s, journal=left.line.node)
 
 
 def _lost_quorum(record: Record) -> Iterator[Finding]:
-    """A node loses quorum only if it may leave itself, or may miss its majority."""
-    for line, has in quorum_changes(record):
-        if not has and _observed(record, line):
-            safe = [one.node for one in _members(record, line) if not _has_cause(record, one)]
+    """Yield each loss of quorum by a node that could neither leave nor miss its majority."""
+    for line, has_quorum in quorum_changes(record):
+        if not has_quorum and _is_in_test(record, line):
+            safe = [
+                member.node
+                for member in _possible_departures(record, line)
+                if not _has_cause(record, member)
+            ]
             if line.node in safe and _must_have_quorum(record, line, safe):
                 yield conduct.lost_quorum(line.node, line.at_s)
 
 
 def _must_have_quorum(record: Record, line: JournalLine, members: list[str]) -> bool:
-    """Count `two_node`, and the vote of a quorum device unless a fault may have taken it away."""
-    topology, faults = record.topology, [f for f in record.faults if f.at_s <= line.at_s]
+    """Return whether `members` have the votes for quorum at the time of `line`.
+
+    Count `two_node`, and the vote of a quorum device unless a fault may have taken it away.
+    """
+    topology, faults = (
+        record.topology,
+        [fault for fault in record.faults if fault.at_s <= line.at_s],
+    )
     for device in topology.qdevices:
-        is_hit = any(device in (*f.victims, *f.may_be_fenced) for f in faults)
-        is_cut_off = any(f.may_be_fenced == (line.node,) for f in active(record, line.at_s))
-        if is_hit or is_cut_off or any(s.from_s <= line.at_s for s in off(record, device)):
+        is_hit = any(device in (*fault.victims, *fault.may_be_fenced) for fault in faults)
+        is_cut_off = any(fault.may_be_fenced == (line.node,) for fault in active(record, line.at_s))
+        if (
+            is_hit
+            or is_cut_off
+            or any(period.from_s <= line.at_s for period in off(record, device))
+        ):
             return topology.is_majority(members)
     return topology.may_be_quorate(members)
 
 
 def _lost_token(record: Record) -> Iterator[Finding]:
-    """The token is lost only if a member may leave, a node joins, or a fault hits a link."""
+    """Yield each lost token while no member could leave, none joined, and no link was hit."""
     unsteady = [Stretch(line.at_s, line.at_s + JUST_BEFORE_S) for line in corosync_starts(record)]
     unsteady += [
         at_risk(record, fault)
@@ -85,22 +108,28 @@ def _lost_token(record: Record) -> Iterator[Finding]:
         if fault.may_be_fenced and effects_of(record, fault).power != "cut"
     ]
     for line in lost_tokens(record):
-        steady = _observed(record, line) and not any(one.has(line.at_s) for one in unsteady)
-        if steady and not any(_has_cause(record, one) for one in _members(record, line)):
+        steady = _is_in_test(record, line) and not any(period.has(line.at_s) for period in unsteady)
+        if steady and not any(
+            _has_cause(record, member) for member in _possible_departures(record, line)
+        ):
             yield conduct.lost_token(line.node, line.at_s)
 
 
-def _members(record: Record, line: JournalLine) -> list[Departure]:
+def _possible_departures(record: Record, line: JournalLine) -> list[Departure]:
     """Return the departure of each member that the node had before it logged the line."""
     life = life_of(line)
-    own = [one for one in memberships(record) if life_of(one) == life and one.at_s < line.at_s]
-    if own:
-        return [Departure(node, line, own[-1].at_s) for node in members_of(record, own[-1])]
+    earlier = [
+        report
+        for report in memberships(record)
+        if life_of(report) == life and report.at_s < line.at_s
+    ]
+    if earlier:
+        return [Departure(node, line, earlier[-1].at_s) for node in members_of(record, earlier[-1])]
     nodes = [line.node] if booted_in_test(record, life) else record.opened.nodes
     return [Departure(node, line, record.settled_s) for node in nodes]
 
 
-def _observed(record: Record, line: JournalLine) -> bool:
+def _is_in_test(record: Record, line: JournalLine) -> bool:
     return record.settled_s <= line.at_s <= record.observed_until_s
 
 
@@ -113,7 +142,7 @@ def departures(record: Record) -> Iterator[Departure]:
         at_first = frozenset() if booted_in_test(record, life) else everyone
         before, since_s = last.get(life, (at_first, record.settled_s))
         last[life] = members, line.at_s
-        if members and _observed(record, line):
+        if members and _is_in_test(record, line):
             yield from (Departure(node, line, since_s) for node in sorted(before - members))
 
 
@@ -124,7 +153,7 @@ def _has_cause(record: Record, left: Departure) -> bool:
     """
     at_s, sides = left.line.at_s, {left.node, left.line.node}
     since_s = at_s - JUST_BEFORE_S
-    halts = [*off(record, left.node), *(s for side in sides for s in suspended(record, side))]
+    halts = [*off(record, left.node), *(halt for side in sides for halt in suspended(record, side))]
     fenced_s = (line.at_s for line, target in confirmations(record) if target == left.node)
     return (
         any(halt.from_s <= at_s + 1 and halt.until_s >= since_s for halt in halts)
@@ -143,10 +172,12 @@ def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
     if left.node == left.line.node and _has_won(record, fault, left.line):
         return False
     period, lifted_s = at_risk(record, fault), record.lifted_s(fault)
-    booted_s = [s.until_s for s in losses_of_power(record, left.node) if s.from_s >= fault.at_s]
-    over = lifted_s is not None and booted_s and max(lifted_s, booted_s[0]) < left.since_s
+    booted_s = [
+        loss.until_s for loss in losses_of_power(record, left.node) if loss.from_s >= fault.at_s
+    ]
+    is_over = lifted_s is not None and booted_s and max(lifted_s, booted_s[0]) < left.since_s
     late_s = JUST_BEFORE_S if period == effects(record, fault) else 0.0
-    return period.from_s <= left.line.at_s <= period.until_s + late_s and not over
+    return period.from_s <= left.line.at_s <= period.until_s + late_s and not is_over
 
 
 def _has_won(record: Record, fault: FaultInjecting, line: JournalLine) -> bool:

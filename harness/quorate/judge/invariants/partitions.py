@@ -34,13 +34,17 @@ def one_quorum(record: Record) -> Iterator[Finding]:
     if record.topology.quorum.two_node:
         return
     lives = dict.fromkeys(map(life_of, memberships(record)))
-    found = [partition for life in lives for partition in _quorate(record, life)]
-    for one, other in combinations(found, 2):
-        periods, nodes = (one.period, other.period), sorted((one.life.node, other.life.node))
-        both = Stretch(max(p.from_s for p in periods), min(p.until_s for p in periods))
-        off_s = sum(clock_uncertainty_s(record, p.life, "journals") for p in (one, other))
+    partitions = [partition for life in lives for partition in _quorate_partitions(record, life)]
+    for first, second in combinations(partitions, 2):
+        periods, nodes = (first.period, second.period), sorted((first.life.node, second.life.node))
+        both = Stretch(
+            max(period.from_s for period in periods), min(period.until_s for period in periods)
+        )
+        off_s = sum(
+            clock_uncertainty_s(record, partition.life, "journals") for partition in (first, second)
+        )
         if (
-            one.members.isdisjoint(other.members)
+            first.members.isdisjoint(second.members)
             and both.until_s - both.from_s > HANDOVER_S + off_s
         ):
             witness = tuple(f"{what} {node}" for node in nodes for what in ("journals", "clock"))
@@ -48,18 +52,21 @@ def one_quorum(record: Record) -> Iterator[Finding]:
             return
 
 
-def _quorate(record: Record, life: Life) -> Iterator[Partition]:
-    """Corosync logs quorum only when it changes, and does so before it logs the members."""
+def _quorate_partitions(record: Record, life: Life) -> Iterator[Partition]:
+    """Yield each membership in which the boot `life` had quorum.
+
+    Corosync logs quorum only when it changes, and does so before it logs the members.
+    """
     formed = {*memberships(record)}
     changes = dict(quorum_changes(record)) | dict.fromkeys(corosync_starts(record), False)
-    lines = (e for e in lines_of(record, "corosync") if life_of(e) == life)
-    own = [line for line in lines if line in formed or line in changes]
-    has, members = not booted_in_test(record, life), frozenset[str]()
-    ends_s = [*(line.at_s for line in own[1:]), record.observed_until_s]
-    for line, next_s in zip(own, ends_s, strict=True):
-        has = changes.get(line, has)
+    lines = (line for line in lines_of(record, "corosync") if life_of(line) == life)
+    reports = [line for line in lines if line in formed or line in changes]
+    has_quorum, members = not booted_in_test(record, life), frozenset[str]()
+    ends_s = [*(line.at_s for line in reports[1:]), record.observed_until_s]
+    for line, next_s in zip(reports, ends_s, strict=True):
+        has_quorum = changes.get(line, has_quorum)
         members = members_of(record, line) if line in formed else members
-        if has and members:
+        if has_quorum and members:
             until_s = min(next_s, _silenced_s(record, life.node, line.at_s))
             yield Partition(life, members, Stretch(line.at_s, until_s))
 
@@ -67,5 +74,8 @@ def _quorate(record: Record, life: Life) -> Iterator[Partition]:
 def _silenced_s(record: Record, node: str, since_s: float) -> float:
     """Return when the node's Corosync may have ended, or stopped, without a line."""
     halts = (*losses_of_power(record, node), *suspended(record, node))
-    moments_s = [*(h.from_s for h in halts), *(f.at_s for f in record.faults if node in f.victims)]
+    moments_s = [
+        *(halt.from_s for halt in halts),
+        *(fault.at_s for fault in record.faults if node in fault.victims),
+    ]
     return min((at_s for at_s in moments_s if at_s >= since_s), default=record.observed_until_s)

@@ -38,7 +38,7 @@ def in_fault(record: Record, line: ErrorLine) -> bool:
 
 def is_over(record: Record, line: ErrorLine, fault: str) -> bool:
     """Return whether the line came more than 120 s after the lift of the fault with this name."""
-    lifts_s = (record.lifted_s(one) for one in record.faults if one.fault == fault)
+    lifts_s = (record.lifted_s(injected) for injected in record.faults if injected.fault == fault)
     earliest_s = line.at_s - line.uncertainty_s
     return any(at_s is not None and at_s + AFTER_LIFT_S < earliest_s for at_s in lifts_s)
 
@@ -54,10 +54,12 @@ def at_boot(record: Record, line: ErrorLine) -> bool:
 
 def at_pacemaker_start(record: Record, line: ErrorLine) -> bool:
     """Within 60 s after Pacemaker's controller has started on that node."""
-    own = (
-        e.at_s for e in controller_starts(record) if (e.node, e.boot) == (line.machine, line.boot)
+    starts_s = (
+        start.at_s
+        for start in controller_starts(record)
+        if (start.node, start.boot) == (line.machine, line.boot)
     )
-    return any(0 <= line.at_s - started_s <= AFTER_BOOT_S for started_s in own)
+    return any(0 <= line.at_s - started_s <= AFTER_BOOT_S for started_s in starts_s)
 
 
 def at_guest_start(record: Record, line: ErrorLine) -> bool:

@@ -82,19 +82,22 @@ def only_after_promotion(record: Record) -> Iterator[Finding]:
 
     Without an order of both, the promotion often wins the race, and nothing else shows it.
     """
-    guests = {one.resource: one.name for one in record.topology.guests.values() if one.volume}
+    guests = {vm.resource: vm.name for vm in record.topology.guests.values() if vm.volume}
     for line, resource in starts(record):
-        life = life_of(line)
-        off_s = sum(clock_uncertainty_s(record, life, reader) for reader in (AGENT, "journals"))
-        samples = samples_by_boot(record).get(life, ())
-        later = (one for one in samples if off_s <= one.at_s - line.at_s <= off_s + NEXT_SAMPLE_S)
-        if (
-            (guest := guests.get(resource))
-            and (one := next(later, None))
-            and guest not in one.primary
-        ):
-            found = conduct.before_promotion(guest, line.at_s, node=line.node)
-            yield found.seen_by((f"clock {line.node}",))
+        guest, sample = guests.get(resource), _sample_after(record, line)
+        if guest and sample and guest not in sample.primary:
+            finding = conduct.before_promotion(guest, line.at_s, node=line.node)
+            yield finding.seen_by((f"clock {line.node}",))
+
+
+def _sample_after(record: Record, line: JournalLine) -> NodeSample | None:
+    """Return the first sample of the node's agent that was surely taken just after `line`."""
+    life = life_of(line)
+    off_s = sum(clock_uncertainty_s(record, life, reader) for reader in (AGENT, "journals"))
+    for sample in samples_by_boot(record).get(life, ()):
+        if off_s <= sample.at_s - line.at_s <= off_s + NEXT_SAMPLE_S:
+            return sample
+    return None
 
 
 def never_on_arbitrator(record: Record) -> Iterator[Finding]:
@@ -102,14 +105,22 @@ def never_on_arbitrator(record: Record) -> Iterator[Finding]:
     arbitrators = [node for node, role in record.opened.nodes.items() if role == "arbitrator"]
     for guest, known in record.topology.guests.items():
         seen = [
-            *((e.at_s, e.node) for e in record.of(NodeSurvey) if guest in e.status.guests),
-            *((e.at_s, e.node) for e in record.of(NodeSample) if guest in e.guests),
+            *(
+                (survey.at_s, survey.node)
+                for survey in record.of(NodeSurvey)
+                if guest in survey.status.guests
+            ),
+            *(
+                (sample.at_s, sample.node)
+                for sample in record.of(NodeSample)
+                if guest in sample.guests
+            ),
             *reports.begun(record, known.resource),
             *reports.logged(record, known.resource, "start"),
             *reports.viewed(record, known.resource, "start"),
         ]
         for node in arbitrators:
-            if moments_s := [at_s for at_s, on in seen if on == node]:
+            if moments_s := [at_s for at_s, host in seen if host == node]:
                 yield conduct.on_arbitrator(guest, min(moments_s), node=node)
 
 
@@ -120,35 +131,41 @@ def _without_quorum(record: Record, life: Life) -> Iterator[Stretch]:
     journal yields nothing.
     """
     booted = booted_in_test(record, life)
-    journal_read = booted and any((e.node, e.boot) == life for e in record.of(JournalLine))
+    journal_read = booted and any(
+        (entry.node, entry.boot) == life for entry in record.of(JournalLine)
+    )
     begin_s = float("-inf") if journal_read else None
-    for at_s, has in _quorum(record, life):
-        if has and begin_s is not None:
+    for at_s, has_quorum in _quorum_changes_of(record, life):
+        if has_quorum and begin_s is not None:
             yield Stretch(begin_s, at_s)
             begin_s = None
-        elif not has and begin_s is None:
+        elif not has_quorum and begin_s is None:
             begin_s = at_s
     if begin_s is not None:
         yield Stretch(begin_s, float("inf"))
 
 
-def _quorum(record: Record, life: Life) -> list[tuple[float, bool]]:
+def _quorum_changes_of(record: Record, life: Life) -> list[tuple[float, bool]]:
     """Return when a boot gained or lost quorum: by its own journal, and by that of a majority.
 
     A Corosync that was killed logs nothing, but the others drop its node.
     """
-    own = [(line.at_s, has) for line, has in quorum_changes(record) if life_of(line) == life]
+    changes = [
+        (line.at_s, has_quorum)
+        for line, has_quorum in quorum_changes(record)
+        if life_of(line) == life
+    ]
     for line in memberships(record):
         members = members_of(record, line)
         if line.node != life.node and (
             record.topology.is_majority(members) or _outvotes(record, line, life)
         ):
-            own.append((line.at_s, life.node in members))
+            changes.append((line.at_s, life.node in members))
     for event in () if record.offers(JOURNALS.name) else views(record):
         online = [node for node, member in event.view.members.items() if member.online]
         if event.view.quorate and not record.topology.quorum.two_node:
-            own.append((event.at_s, life.node in online))
-    return sorted(own)
+            changes.append((event.at_s, life.node in online))
+    return sorted(changes)
 
 
 def _outvotes(record: Record, line: JournalLine, lost: Life) -> bool:
@@ -157,11 +174,16 @@ def _outvotes(record: Record, line: JournalLine, lost: Life) -> bool:
     Only a node that has had quorum since the test began counts: Corosync logs only its changes.
     """
     life, near = life_of(line), Stretch(line.at_s - VOTE_S, line.at_s + VOTE_S)
-    breaks = [*corosync_starts(record), *(e for e, has in quorum_changes(record) if not has)]
+    breaks = [
+        *corosync_starts(record),
+        *(report for report, has in quorum_changes(record) if not has),
+    ]
     return (
         bool(record.topology.qdevices)
-        and not any(life_of(e) == life and e.at_s <= near.until_s for e in breaks)
-        and not any(life_of(e) == lost and near.has(e.at_s) for e in memberships(record))
+        and not any(life_of(report) == life and report.at_s <= near.until_s for report in breaks)
+        and not any(
+            life_of(report) == lost and near.has(report.at_s) for report in memberships(record)
+        )
     )
 
 
@@ -187,15 +209,16 @@ def _breach(
         stayed = partial(
             safety.stayed, guest, period, length_s, limit_s + stop_s, node=process.node
         )
-        found = stayed(restart_s=stop_s) if stop_s else stayed()
-        yield found.seen_by(witness), length_s - off_s > limit_s + stop_s
+        finding = stayed(restart_s=stop_s) if stop_s else stayed()
+        yield finding.seen_by(witness), length_s - off_s > limit_s + stop_s
 
 
 def _awake_s(record: Record, process: GuestProcess, without: Stretch) -> float:
     """Return for how long the process ran in that period. A suspended node runs nothing."""
     pieces = [piece for span in process.spans for piece in awake(record, span)]
     return sum(
-        max(0.0, min(p.last_s, without.until_s) - max(p.first_s, without.from_s)) for p in pieces
+        max(0.0, min(piece.last_s, without.until_s) - max(piece.first_s, without.from_s))
+        for piece in pieces
     )
 
 

@@ -32,16 +32,20 @@ def bystanders_undisturbed(record: Record) -> Iterator[Finding]:
     quorum by two faults together must stop its guests, so that is no breach either.
     """
     for guest in record.opened.guests:
-        can = partial(can_stop, record, guest=guest)
+        can_harm = partial(can_stop, record, guest=guest)
         boots = reboots(record, guest)
         for process in processes(record, guest):
             for moment_s, rule in _disturbances(record, guest, process, boots):
-                if moment_s >= record.settled_s and not _excused(record, process, moment_s, can):
-                    yield rule(guest, moment_s, node=process.node, gentle=_gentle(record, process))
+                if moment_s >= record.settled_s and not _is_excused(
+                    record, process, moment_s, can_harm
+                ):
+                    yield rule(
+                        guest, moment_s, node=process.node, gentle=_gentle_fault(record, process)
+                    )
                     break
             else:
-                yield from _reported(record, guest, process, can)
-        yield from _unserved(record, guest)
+                yield from _halts_reported_by_libvirt(record, guest, process, can_harm)
+        yield from _outages_without_limit(record, guest)
 
 
 def no_failback(record: Record) -> Iterator[Finding]:
@@ -50,58 +54,84 @@ def no_failback(record: Record) -> Iterator[Finding]:
     It may return if a fault hits the node that it moved to: then it fails over once more.
     """
     for guest in record.opened.guests:
-        found = processes(record, guest)
+        runs = processes(record, guest)
         reported: set[str] = set()
         for fault in record.faults:
-            hit = _hit(record, fault)
-            for origin in (p for p in found if p.alive_at(fault.at_s) and p.node in hit):
-                later = [p for p in found if p.started_s > fault.at_s]
+            hit = _nodes_hit(record, fault)
+            for origin in (
+                process for process in runs if process.alive_at(fault.at_s) and process.node in hit
+            ):
+                later = [process for process in runs if process.started_s > fault.at_s]
                 back = _failback(record, guest, origin, later)
                 if back and origin.node not in reported:
                     reported.add(origin.node)
                     yield back
 
 
-def _reported(
-    record: Record, guest: str, process: GuestProcess, can: Callable[[FaultInjecting], bool]
+def _halts_reported_by_libvirt(
+    record: Record, guest: str, process: GuestProcess, can_harm: Callable[[FaultInjecting], bool]
 ) -> Iterator[Finding]:
     """Yield what libvirt reports of a process that runs on: a pause, a crash, a reset."""
     for change in record.of(DomainChange):
         at_s, event = change.at_s, f"{change.event}: {change.detail}".strip(": ")
-        own = (change.guest, change.node) == (guest, process.node) and process.alive_at(at_s)
+        is_of_process = (change.guest, change.node) == (guest, process.node) and process.alive_at(
+            at_s
+        )
         watched = at_s >= record.settled_s and not old_host(record, guest, at_s)
-        if own and watched and HALTED.match(event) and not _excused(record, process, at_s, can):
-            gentle = _gentle(record, process)
+        if (
+            is_of_process
+            and watched
+            and HALTED.match(event)
+            and not _is_excused(record, process, at_s, can_harm)
+        ):
+            gentle = _gentle_fault(record, process)
             yield conduct.reported(guest, at_s, node=process.node, event=event, gentle=gentle)
 
 
-def _unserved(record: Record, guest: str) -> Iterator[Finding]:
+def _outages_without_limit(record: Record, guest: str) -> Iterator[Finding]:
     """Yield long outages of a guest that runs on, if the test states no limit for the service."""
-    limited = {(e.guest, e.service) for e in record.of(OutageObjective)}
-    services = [(one, "reads", reads(record, one)) for one in read_subjects(record, guest)]
-    services += [(one, "writes", writes(record, one)) for one in stores_of(record, guest)]
-    can = partial(can_disturb, record, guest=guest)
+    limited = {(objective.guest, objective.service) for objective in record.of(OutageObjective)}
+    services = [
+        (subject, "reads", reads(record, subject)) for subject in read_subjects(record, guest)
+    ]
+    services += [(store, "writes", writes(record, store)) for store in stores_of(record, guest)]
+    can_harm = partial(can_disturb, record, guest=guest)
     for subject, service, outages in services:
         if (guest, service) in limited:
             continue
         for outage in outages:
-            host = next((p for p in processes(record, guest) if p.alive_at(outage.began_s)), None)
+            host = next(
+                (
+                    process
+                    for process in processes(record, guest)
+                    if process.alive_at(outage.began_s)
+                ),
+                None,
+            )
             too_long = outage.length.total_seconds() > LONGEST_S[service]
             # It begins with the last answer, which comes before the fault. And a node that loses
             # its peer holds its writes before it knows that it has no quorum.
             missed_s = outage.began_s + max(1.0, outage.resolution.total_seconds())
             moments = missed_s, outage.began_s + LONGEST_S[service]
-            if too_long and host and not any(_excused(record, host, s, can) for s in moments):
+            if (
+                too_long
+                and host
+                and not any(_is_excused(record, host, at_s, can_harm) for at_s in moments)
+            ):
                 ends = outage.began_s, outage.ended_s
                 rule = conduct.no_reads if service == "reads" else conduct.no_writes
-                gentle = _gentle(record, host)
+                gentle = _gentle_fault(record, host)
                 yield rule(subject, ends, limit=LONGEST_S[service], node=host.node, gentle=gentle)
                 break
 
 
-def _gentle(record: Record, process: GuestProcess) -> str | None:
+def _gentle_fault(record: Record, process: GuestProcess) -> str | None:
     """Return a fault of the process's node under which its guests must keep running."""
-    gentle = (f.fault for f in record.faults if process.node in f.victims and not f.disturbs_guests)
+    gentle = (
+        fault.fault
+        for fault in record.faults
+        if process.node in fault.victims and not fault.disturbs_guests
+    )
     return next(gentle, None)
 
 
@@ -114,7 +144,9 @@ def _disturbances(
     with another boot id too.
     """
     for moment_s, boot in boots:
-        samples = (e for e in record.of(Read) if e.guest == guest and e.boot not in ("", boot))
+        samples = (
+            read for read in record.of(Read) if read.guest == guest and read.boot not in ("", boot)
+        )
         before = any(process.started_s <= sample.at_s < moment_s for sample in samples)
         if before and process.alive_at(moment_s):
             yield moment_s, conduct.rebooted
@@ -125,25 +157,29 @@ def _disturbances(
             yield now.at_s, conduct.stopped  # a part of it, as its server
 
 
-def _excused(
-    record: Record, process: GuestProcess, moment_s: float, can: Callable[[FaultInjecting], bool]
+def _is_excused(
+    record: Record,
+    process: GuestProcess,
+    moment_s: float,
+    can_harm: Callable[[FaultInjecting], bool],
 ) -> bool:
-    """Return whether a fault that `can` do this hit the process's node, or that lost quorum."""
+    """Return whether a fault that `can_harm` hit the process's node, or that lost quorum."""
     hit = any(
-        can(fault)
-        and process.node in _hit(record, fault)
+        can_harm(fault)
+        and process.node in _nodes_hit(record, fault)
         and not _lifted_by(record, fault, process.started_s)
         for fault in active(record, moment_s)
     )
     earlier = [fault for fault in record.faults if fault.at_s <= moment_s]
     lost_quorum = any(
-        not has and line.node == process.node and earlier[0].at_s <= line.at_s <= moment_s
-        for line, has in (quorum_changes(record) if len(earlier) > 1 else ())
+        not has_quorum and line.node == process.node and earlier[0].at_s <= line.at_s <= moment_s
+        for line, has_quorum in (quorum_changes(record) if len(earlier) > 1 else ())
     )
     return hit or lost_quorum
 
 
-def _hit(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
+def _nodes_hit(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
+    """Return the victims of `fault`, and the nodes that were fenced in their place."""
     return *fault.victims, *fenced_instead(record, fault)
 
 
@@ -161,9 +197,18 @@ def _failback(
     if moved is None:
         return None
     returned = next(
-        (p for p in later if p.node == origin.node and p.started_s > moved.started_s), None
+        (
+            process
+            for process in later
+            if process.node == origin.node and process.started_s > moved.started_s
+        ),
+        None,
     )
-    hit = [f.at_s for f in record.faults if moved.node in f.victims and can_stop(record, f, guest)]
+    hit = [
+        fault.at_s
+        for fault in record.faults
+        if moved.node in fault.victims and can_stop(record, fault, guest)
+    ]
     if returned is None or any(moved.started_s <= at_s <= returned.started_s for at_s in hit):
         return None
     return conduct.failback(guest, returned.started_s, node=origin.node, from_=moved.node)

@@ -48,29 +48,34 @@ def never_two_primaries(record: Record) -> Iterator[Finding]:
     """I2: no replica set is primary on two nodes at the same time, unless it may have two."""
     for guest in exclusive(record.topology):
         spans = [piece for span in primary(record, guest) for piece in awake(record, span)]
-        found = [
+        findings = [
             *_on_two_nodes(safety.primary_on_two, guest, spans),
-            *_surveyed(record, safety.primary_by_survey, guest, spans, partial(is_primary, guest)),
+            *_twice_by_survey(
+                record, safety.primary_by_survey, guest, spans, partial(is_primary, guest)
+            ),
             *_by_peer(record, guest),
         ]
         reported = _by_pacemaker(record, record.topology.disks[guest].resource, "promote", spans)
-        by_pacemaker = (safety.primary_by_pacemaker(guest, s, nodes=on) for s, on in reported)
-        yield from found or islice(by_pacemaker, 1)
+        by_pacemaker = (
+            safety.primary_by_pacemaker(guest, at_s, nodes=nodes) for at_s, nodes in reported
+        )
+        yield from findings or islice(by_pacemaker, 1)
 
 
 def _seen_twice(record: Record, guest: str) -> Iterator[Finding]:
+    """Yield where the agents or the surveys show `guest`, or a part of it, twice."""
     for sign, part in parts_running(record, guest).items():
         spans = [piece for span in part for piece in awake(record, span)]
         rule = partial(safety.ran_on_two, sign=sign) if sign else safety.ran_on_two
         yield from _on_two_nodes(rule, guest, spans)
-        yield from _surveyed(
+        yield from _twice_by_survey(
             record, safety.ran_by_survey, guest, spans, partial(_runs, record, guest)
         )
     yield from _twice_on_one(record, guest)
 
 
 def _reported_twice(record: Record, guest: str) -> Iterator[Finding]:
-    """During a live migration, Pacemaker lists a guest on both nodes."""
+    """Yield the first time that Pacemaker reports `guest` on two nodes, unless it migrates live."""
     known = record.topology.guests[guest]
     if agents_see(record, guest) and not known.live:
         spans = [piece for span in running(record, guest) for piece in awake(record, span)]
@@ -81,7 +86,7 @@ def _reported_twice(record: Record, guest: str) -> Iterator[Finding]:
 def _by_pacemaker(
     record: Record, resource: str, action: reports.Action, spans: Sequence[Span]
 ) -> Iterator[tuple[float, list[str]]]:
-    """Yield when a view shows it on two nodes, or a node logs the action while another has it."""
+    """Yield when a view has `resource` on two nodes, or a second node logs `action`."""
     for event in views(record):
         if len(nodes := reports.holders(event.view, resource, action)) > 1:
             yield event.at_s, nodes
@@ -103,18 +108,22 @@ def never_two_writers(record: Record) -> Iterator[Finding]:
             replace(piece, first_s=max(piece.first_s, from_s), last_s=min(piece.last_s, until_s))
             for span in primary(record, guest)
             for piece in awake(record, span)
-            for from_s, until_s in _unguarded(record, guest, span.life)
+            for from_s, until_s in _unguarded_periods(record, guest, span.life)
             if from_s < piece.last_s and piece.first_s < until_s
         ]
         yield from _on_two_nodes(safety.primaries_apart, guest, spans)
 
 
-def _unguarded(record: Record, guest: str, life: Life) -> Iterator[Stretch]:
+def _unguarded_periods(record: Record, guest: str, life: Life) -> Iterator[Stretch]:
     """Yield the periods in which a replica neither reached its peer nor held its writes."""
     guards: dict[str, bool] = {CONNECTED: True}
     since_s = inf
     peers = {"", *(node.partition(".")[0] for node in record.topology.disks[guest].nodes)}
-    for change in (e for e in record.of(ReplicaChange) if (e.guest, life_of(e)) == (guest, life)):
+    for change in (
+        event
+        for event in record.of(ReplicaChange)
+        if (event.guest, life_of(event)) == (guest, life)
+    ):
         if change.peer.partition(".")[0] in peers:  # a tiebreaker gets no writes
             guards |= storage_of(record.topology).guards(change)
         if not any(guards.values()):
@@ -131,17 +140,17 @@ def _on_two_nodes(
 ) -> Iterator[Finding]:
     """Yield each pair of nodes with overlapping spans: since when, and for how long in total."""
     both: dict[tuple[str, ...], list[Stretch]] = {}
-    for one, other in combinations(spans, 2):
-        since_s = surely_overlap(one, other, one.uncertainty_s + other.uncertainty_s)
-        if one.node != other.node and since_s is not None:
-            nodes = tuple(sorted((one.node, other.node)))
-            both.setdefault(nodes, []).append(Stretch(since_s, min(one.last_s, other.last_s)))
+    for first, second in combinations(spans, 2):
+        since_s = surely_overlap(first, second, first.uncertainty_s + second.uncertainty_s)
+        if first.node != second.node and since_s is not None:
+            nodes = tuple(sorted((first.node, second.node)))
+            both.setdefault(nodes, []).append(Stretch(since_s, min(first.last_s, second.last_s)))
     for nodes, stretches in both.items():
         clocks = tuple(f"clock {node}" for node in nodes)
-        yield rule(guest, *_in_all(stretches), nodes=[*nodes]).seen_by(clocks)
+        yield rule(guest, *_extent_and_length(stretches), nodes=[*nodes]).seen_by(clocks)
 
 
-def _surveyed(
+def _twice_by_survey(
     record: Record,
     rule: Rule[Finding, ...],
     guest: str,
@@ -182,14 +191,14 @@ def _twice_on_one(record: Record, guest: str) -> Iterator[Finding]:
         yield safety.ran_twice(guest, period, period.length_s, nodes=[node])
 
 
-def _in_all(stretches: Sequence[Stretch]) -> tuple[Stretch, float]:
-    """Return the period around them all, and their length. Each second counts once."""
-    whole = Stretch(min(stretches).from_s, max(one.until_s for one in stretches))
+def _extent_and_length(stretches: Sequence[Stretch]) -> tuple[Stretch, float]:
+    """Return the period around all `stretches`, and their length. Each second counts once."""
+    whole = Stretch(min(stretches).from_s, max(stretch.until_s for stretch in stretches))
     return whole, whole.covered_s(stretches)
 
 
 def _runs(record: Record, guest: str, survey: NodeSurvey) -> bool:
-    """A survey also lists a process that waits in a live migration."""
+    """Return whether `survey` shows a process of `guest` that waits in no live migration."""
     return guest in survey.status.guests and not any(
         span.node == survey.node
         and span.first_s - span.uncertainty_s <= survey.at_s <= span.last_s + SURVEY_S

@@ -23,7 +23,7 @@ def at_stake(record: Record) -> dict[str, AtStake]:
     """
     if not record.faults:
         return {}
-    fault = next((one for one in record.faults if one.may_be_fenced), record.faults[0])
+    fault = next((fault for fault in record.faults if fault.may_be_fenced), record.faults[0])
     return {store: _before(record, store, fault.at_s) for store in record.opened.stores}
 
 

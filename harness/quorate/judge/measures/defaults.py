@@ -16,13 +16,15 @@ RAISE_S = 10.0
 
 @once
 def timely_retries(record: Record) -> list[Retry]:
-    """Return the refused promotions that succeeded as soon as its timers allow.
+    """Return the refused promotions that succeeded as soon as the storage's timers allow.
 
     If Pacemaker did not wait for the fencing, only the storage has prevented a second primary.
     """
-    found = storage_of(record.topology).retries(record)
+    retries = storage_of(record.topology).retries(record)
     return [
-        one for one in found if one.is_fenced and one.promoted_s - one.lines[0].at_s <= one.limit_s
+        retry
+        for retry in retries
+        if retry.is_fenced and retry.promoted_s - retry.lines[0].at_s <= retry.limit_s
     ]
 
 
@@ -39,18 +41,20 @@ def keeps_floor(seen_kib: float, floor_kib: int) -> bool:
 
 def spared_s(record: Record, guest: str) -> float:
     """Return how much longer a guest's last resync would have taken, had the test let it."""
-    if not (found := _resync(record, guest)):
+    if not (slow_resync := _resync(record, guest)):
         return 0.0
-    resync, floor_kib = found
-    own = _raises(record, guest, resync)
-    return max([0.0, *(e.at_s + e.left_kib / floor_kib - resync.until_s for e in own)])
+    resync, floor_kib = slow_resync
+    raises = _raises(record, guest, resync)
+    return max(
+        [0.0, *(raised.at_s + raised.left_kib / floor_kib - resync.until_s for raised in raises)]
+    )
 
 
 def throttled_s(record: Record, guest: str) -> float:
     """Return how much of the time until redundancy was a resync at its lowest rate."""
-    if not (found := _resync(record, guest)) or stayed_slow(record, guest):
+    if not (slow_resync := _resync(record, guest)) or stayed_slow(record, guest):
         return 0.0
-    resync, floor_kib = found
+    resync, floor_kib = slow_resync
     until_s, due_s = resync.until_s + spared_s(record, guest), resync.kib / floor_kib
     if not due_s / UNTHROTTLED <= until_s - resync.from_s <= due_s * SPREAD:
         return 0.0
@@ -59,9 +63,9 @@ def throttled_s(record: Record, guest: str) -> float:
 
 def stayed_slow(record: Record, guest: str) -> bool:
     """Return whether a higher rate has not made a guest's last resync clearly quicker."""
-    if not (found := _resync(record, guest)):
+    if not (slow_resync := _resync(record, guest)):
         return False
-    resync, floor_kib = found
+    resync, floor_kib = slow_resync
     return any(
         resync.until_s - raised.at_s > max(RAISE_S, raised.left_kib / floor_kib / SPREAD)
         for raised in _raises(record, guest, resync)
@@ -69,8 +73,13 @@ def stayed_slow(record: Record, guest: str) -> bool:
 
 
 def _raises(record: Record, guest: str, resync: Resync) -> list[ResyncSpedUp]:
+    """Return when the test raised the rate of that `resync` of `guest`."""
     volume = record.topology.guests[guest].volume
-    return [e for e in record.of(ResyncSpedUp) if e.volume == volume and e.at_s >= resync.from_s]
+    return [
+        raised
+        for raised in record.of(ResyncSpedUp)
+        if raised.volume == volume and raised.at_s >= resync.from_s
+    ]
 
 
 @once

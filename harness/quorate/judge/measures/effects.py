@@ -55,7 +55,7 @@ def intended(
         and effects_of(record, fault).fencing in askers
         and not _is_lost_last(record, fault, node)
     ]
-    for allowed in (e for e in record.of(FencingAllowed) if e.node == node):
+    for allowed in (event for event in record.of(FencingAllowed) if event.node == node):
         limited = allowed.when and by_journals
         periods.append(_occasion(record, allowed) if limited else Stretch(allowed.at_s, inf))
     return sorted(periods)
@@ -69,7 +69,7 @@ def _is_lost_last(record: Record, fault: FaultInjecting, node: str) -> bool:
 
 
 def _lost(record: Record, fault: FaultInjecting) -> list[str]:
-    """Return those of its `may_be_fenced` that were fenced or lost their power, in that order."""
+    """Return the nodes that `fault` may get fenced and that lost their power, in that order."""
     period, nodes = effects(record, fault), fault.may_be_fenced
     losses = [(loss.from_s, node) for node in nodes for loss in losses_of_power(record, node)]
     losses += [(line.at_s, node) for line, node in confirmations(record) if node in nodes]

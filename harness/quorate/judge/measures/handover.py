@@ -10,18 +10,20 @@ from quorate.record.timeline import Record
 
 def handed_over(record: Record, guest: str, takeover: Span, held: Span) -> bool:
     """Return whether the guest had left its old node, though the agent there still saw it."""
-    checks = _migrated, _stopped, _left_the_cluster
+    checks = _was_migrated, _was_stopped, _left_the_cluster
     return any(check(record, guest, takeover, held) for check in checks)
 
 
-def _migrated(record: Record, guest: str, takeover: Span, held: Span) -> bool:
-    """Return whether a live migration paused the one, and then resumed the other."""
-    paused = any((s.life, s.first_s) == (held.life, held.last_s) for s in waiting(record, guest))
+def _was_migrated(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+    """Return whether a live migration paused the `held` process, and resumed the `takeover`."""
+    paused = any(
+        (span.life, span.first_s) == (held.life, held.last_s) for span in waiting(record, guest)
+    )
     in_order = held.last_s <= takeover.first_s + held.uncertainty_s + takeover.uncertainty_s
     return paused and in_order and arrived(record, guest, takeover.first_s)
 
 
-def _stopped(record: Record, guest: str, takeover: Span, held: Span) -> bool:
+def _was_stopped(record: Record, guest: str, takeover: Span, held: Span) -> bool:
     """Return whether the old node logged the guest's stop after its agent's last report."""
     unseen = Stretch(lives(record)[held.life][-1], takeover.first_s)
     known = record.topology.guests.get(guest)
@@ -34,7 +36,7 @@ def _stopped(record: Record, guest: str, takeover: Span, held: Span) -> bool:
 
 
 def _left_the_cluster(record: Record, guest: str, takeover: Span, held: Span) -> bool:
-    """Return whether it started on an old host after its node's agent had seen it gone.
+    """Return whether `guest` started on an old host after its node's agent had seen it gone.
 
     That node stays primary, but the guest has another disk now.
     """

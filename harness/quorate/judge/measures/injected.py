@@ -19,13 +19,19 @@ def injected_delays(record: Record, limit: Finding) -> list[Stretch]:
 
 @once
 def _delays(record: Record) -> list[Stretch]:
-    """A node that goes on after a freeze is fenced all the same, so its clients wait twice."""
+    """Return the periods in which an injected fault delayed the fencing.
+
+    A node that goes on after a freeze is fenced all the same, so its clients wait twice.
+    """
     logged_s = [line.at_s for line in record.of(JournalLine) if line.text in DELAY]
     if not logged_s:
         return []
     fenced_s = (line.at_s for line, _ in confirmations(record) if line.at_s > logged_s[0])
     end_s = min(fenced_s, default=record.end_s) + 1  # the two lines may be of two nodes
     delay = Stretch(logged_s[0], max(at_s for at_s in logged_s if at_s <= end_s))
-    if frozen := [one for one in record.faults if one.form.get("kind") == "frozen_node"]:
-        return [delay, *(Stretch(one.at_s, record.lifted_s(one) or one.at_s) for one in frozen)]
+    if frozen := [fault for fault in record.faults if fault.form.get("kind") == "frozen_node"]:
+        return [
+            delay,
+            *(Stretch(fault.at_s, record.lifted_s(fault) or fault.at_s) for fault in frozen),
+        ]
     return [delay._replace(from_s=delay.from_s + record.topology.timers.slow_fencing_s)]

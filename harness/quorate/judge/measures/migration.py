@@ -25,12 +25,16 @@ def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stret
     never resumed begins at infinity.
     """
     from_s, until_s = process
-    own = (e for e in record.of(DomainChange) if e.guest == guest and life_of(e) == life)
-    changes = [e for e in own if from_s <= e.at_s <= until_s]
-    resumed_s = [e.at_s for e in changes if e.detail.startswith("Resumed ")]
-    if any(e.detail == INCOMING for e in changes):
+    of_boot = (
+        change
+        for change in record.of(DomainChange)
+        if change.guest == guest and life_of(change) == life
+    )
+    changes = [change for change in of_boot if from_s <= change.at_s <= until_s]
+    resumed_s = [change.at_s for change in changes if change.detail.startswith("Resumed ")]
+    if any(change.detail == INCOMING for change in changes):
         from_s = min(resumed_s, default=inf)
-    paused_s = (e.at_s for e in changes if e.detail == PAUSED)
+    paused_s = (change.at_s for change in changes if change.detail == PAUSED)
     last_s = max(resumed_s, default=from_s)
     return Stretch(from_s, next((at_s for at_s in paused_s if at_s >= last_s), until_s))
 
@@ -38,7 +42,9 @@ def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stret
 def arrived(record: Record, guest: str, moment_s: float | None) -> bool:
     """Return whether a live migration resumed the guest at exactly that moment."""
     wanted = guest, ARRIVED, moment_s
-    return any((e.guest, e.detail, e.at_s) == wanted for e in record.of(DomainChange))
+    return any(
+        (change.guest, change.detail, change.at_s) == wanted for change in record.of(DomainChange)
+    )
 
 
 def in_force(record: Record, objective: OutageObjective) -> Stretch:

@@ -61,7 +61,10 @@ def read_subjects(record: Record, guest: str | None = None) -> list[str]:
     """Return what was read of one guest or of all: `office` for its page, then `office.dns`."""
     subjects = []
     for name in [guest] if guest else record.opened.guests:
-        subjects += [name, *(one for one in record.opened.services if one.startswith(f"{name}."))]
+        subjects += [
+            name,
+            *(service for service in record.opened.services if service.startswith(f"{name}.")),
+        ]
     return subjects
 
 
@@ -69,9 +72,14 @@ def read_subjects(record: Record, guest: str | None = None) -> list[str]:
 def read_samples(record: Record, subject: str) -> list[Sample]:
     """Return the reads of one of the `read_subjects`."""
     if subject not in record.opened.services:
-        return [Sample(e.at_s, e.answered_s) for e in record.of(Read) if e.guest == subject]
-    own = (e for e in record.of(ServiceRead) if e.service == subject)
-    return [Sample(e.at_s, None if e.problem else e.ended_s, e.ended_s) for e in own]
+        return [
+            Sample(read.at_s, read.answered_s) for read in record.of(Read) if read.guest == subject
+        ]
+    service_reads = (read for read in record.of(ServiceRead) if read.service == subject)
+    return [
+        Sample(read.at_s, None if read.problem else read.ended_s, read.ended_s)
+        for read in service_reads
+    ]
 
 
 @once
@@ -83,7 +91,7 @@ def reads(record: Record, guest: str, *, slow: bool = False) -> list[Outage]:
     slowest = timedelta.max
     if guest in record.opened.services:
         slowest = SLOW_READ * (allowance(record) if slow else 1)
-    return _of(record, read_samples(record, guest), slowest=slowest)
+    return _outages_in_test(record, read_samples(record, guest), slowest=slowest)
 
 
 @once
@@ -97,14 +105,14 @@ def connections(record: Record, guest: str) -> list[Outage]:
         for e in record.of(Read)
         if e.guest == guest
     ]
-    return _of(record, samples)
+    return _outages_in_test(record, samples)
 
 
 @once
 def echoes(record: Record, guest: str) -> list[Outage]:
     """Return the periods in which the guest's address did not answer ICMP echo requests."""
     samples = [Sample(e.at_s, e.answered_s) for e in record.of(IcmpSample) if e.guest == guest]
-    return _of(record, samples)
+    return _outages_in_test(record, samples)
 
 
 @once
@@ -117,7 +125,7 @@ def writes(record: Record, store: str, *, slow: bool = False) -> list[Outage]:
         Sample(e.at_s, e.acknowledged_s, e.ended_s) for e in record.of(Write) if e.store == store
     ]
     slowest = SLOW_WRITE * terms_of(record, store).patience
-    return _of(record, samples, slowest=slowest * (allowance(record) if slow else 1))
+    return _outages_in_test(record, samples, slowest=slowest * (allowance(record) if slow else 1))
 
 
 def reboots(record: Record, guest: str) -> list[tuple[float, str]]:
@@ -159,7 +167,7 @@ def _outages(ordered: Sequence[Sample], slowest: timedelta) -> Iterator[Outage]:
     still = bool(bad) and bad[-1] >= borders[-1]
     if still:
         spans.append((borders[-1], sent[-1]))
-    joined = _joined(spans, _usual_gap_s(sent) / 2)
+    joined = _join_close_spans(spans, _usual_gap_s(sent) / 2)
     for began, ended in joined:
         over = not still or (began, ended) != joined[-1]
         yield Outage(began, ended, _resolution(ordered, sent, began, ended), over)
@@ -170,7 +178,9 @@ def _any_within(moments: Sequence[float], began_s: float, ended_s: float) -> boo
     return first < len(moments) and moments[first] < ended_s
 
 
-def _joined(spans: Iterable[tuple[float, float]], moment_s: float) -> list[tuple[float, float]]:
+def _join_close_spans(
+    spans: Iterable[tuple[float, float]], moment_s: float
+) -> list[tuple[float, float]]:
     """Join spans with one answer between them, or with several within `moment_s`.
 
     Such a service has not recovered. A node whose processors a real-time program takes still runs
@@ -207,7 +217,7 @@ def _usual_gap_s(sent: Sequence[float]) -> float:
     return median_low(gaps) if gaps else 0.0
 
 
-def _of(
+def _outages_in_test(
     record: Record, samples: Sequence[Sample], *, slowest: timedelta = timedelta.max
 ) -> list[Outage]:
     """Return the outages since the cluster had settled, with their time after the first fault."""

@@ -68,7 +68,9 @@ def performance(record: Record) -> Iterator[Performance]:
         if begin_s := proofs.get(fault.fault):
             lifted_s = record.lifted_s(fault)
             end_s = record.observed_until_s if lifted_s is None else lifted_s
-            next_s = min((one.at_s for one in record.faults if one.at_s > end_s), default=math.inf)
+            next_s = min(
+                (later.at_s for later in record.faults if later.at_s > end_s), default=math.inf
+            )
             period = fault.at_s, next_s
             yield Performance(
                 fault=fault.fault,
@@ -141,15 +143,18 @@ def _outages(record: Record, begin_s: float, end_s: float) -> Iterator[Finding]:
 
     A request that was sent just before a fault may be the first one without an answer.
     """
-    of = {(one, notes.reads_out): outage.reads(record, one) for one in outage.read_subjects(record)}
-    of |= {
+    by_service = {
+        (subject, notes.reads_out): outage.reads(record, subject)
+        for subject in outage.read_subjects(record)
+    }
+    by_service |= {
         (store, notes.writes_out): outage.writes(record, store) for store in record.opened.stores
     }
-    for (subject, rule), outages in of.items():
+    for (subject, rule), outages in by_service.items():
         lengths_s = [
-            one.length.total_seconds()
-            for one in outages
-            if begin_s <= one.began_s + one.length.total_seconds() / 2 <= end_s
+            gap.length.total_seconds()
+            for gap in outages
+            if begin_s <= gap.began_s + gap.length.total_seconds() / 2 <= end_s
         ]
         if lengths_s:
             yield rule(subject, value=max(lengths_s))
@@ -158,12 +163,12 @@ def _outages(record: Record, begin_s: float, end_s: float) -> Iterator[Finding]:
 def _reactions(record: Record, begin_s: float, end_s: float) -> Iterator[Finding]:
     """Yield new failures in Pacemaker's view, ended programs, and nodes that lose power."""
     views = [view for view in record.of(ClusterView) if view.at_s <= end_s]
-    known = {one for view in views if view.at_s < begin_s for one in view.view.failures}
-    seen = dict.fromkeys(one for view in views for one in view.view.failures)
+    known = {failure for view in views if view.at_s < begin_s for failure in view.view.failures}
+    seen = dict.fromkeys(failure for view in views for failure in view.view.failures)
     new = (failure for failure in seen if failure not in known)
     yield from (notes.failed(failure) for failure in new)
     lines = [line for line in record.of(JournalLine) if begin_s <= line.at_s <= end_s]
-    killed = [(line.node, found[1]) for line in lines if (found := KILLED.match(line.text))]
+    killed = [(line.node, match[1]) for line in lines if (match := KILLED.match(line.text))]
     for node, program in dict.fromkeys(killed):
         yield notes.killed(node, program=program)
     for node in record.opened.nodes:

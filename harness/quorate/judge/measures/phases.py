@@ -63,7 +63,7 @@ def phases(record: Record, guest: str, outages: Sequence[Outage]) -> list[Phase]
         phases(record, "web", reads(record, "web"))
     """
     faults = [*record.faults]
-    while faults[1:] and _superseded(outages, *faults[:2]):
+    while faults[1:] and _is_superseded(outages, *faults[:2]):
         del faults[0]
     if not faults or len(faults[0].victims) != 1:
         return []
@@ -71,11 +71,11 @@ def phases(record: Record, guest: str, outages: Sequence[Outage]) -> list[Phase]
     if peers := fenced_instead(record, first):
         first = first.model_copy(update={"victims": peers})
     outage = outage_of_fault(outages, *(fault.at_s for fault in faults[:2]))
-    fenced = list(_fenced(record, first))
-    moments = [_sure("fault", first.at_s), *fenced]
+    fenced = list(_moment_of_fencing(record, first))
+    moments = [_exact_moment("fault", first.at_s), *fenced]
     if _host(record, guest, first.at_s) == first.victims[0]:
-        moments += _failover(record, guest, first)
-        outage = _at_start(outages, moments) or outage
+        moments += _moments_of_failover(record, guest, first)
+        outage = _outage_at_start(outages, moments) or outage
     elif outage is None or any(moment.seen_s < outage.began_s for moment in fenced):
         return []
     if outage is not None and outage.over:
@@ -90,16 +90,16 @@ def detections_s(record: Record) -> Mapping[str, float]:
 
     Of several faults of the node, the last one before that membership counts.
     """
-    found = {}
+    seconds = {}
     for node in record.opened.nodes:
-        own = (fault for fault in record.faults if fault.victims == (node,))
-        faults_s = [fault.at_s for fault in own if not _is_harmless(fault)]
+        faults = (fault for fault in record.faults if fault.victims == (node,))
+        faults_s = [fault.at_s for fault in faults if not _is_harmless(fault)]
         for line in exclusions(record, node):
             before_s = [at_s for at_s in faults_s if at_s <= line.at_s]
             if before_s and line.node != node:
-                found[node] = line.at_s - before_s[-1]
+                seconds[node] = line.at_s - before_s[-1]
                 break
-    return found
+    return seconds
 
 
 def exclusions(record: Record, node: str) -> Iterator[JournalLine]:
@@ -107,7 +107,7 @@ def exclusions(record: Record, node: str) -> Iterator[JournalLine]:
     return (line for line in memberships(record) if node not in members_of(record, line))
 
 
-def _superseded(
+def _is_superseded(
     outages: Iterable[Outage], fault: FaultInjecting, following: FaultInjecting
 ) -> bool:
     """Return whether the next fault came before any outage, and this one was only its setting."""
@@ -121,48 +121,57 @@ def _is_harmless(fault: FaultInjecting) -> bool:
     return not (fault.disturbs_guests or fault.may_be_fenced)
 
 
-def _at_start(outages: Iterable[Outage], moments: Iterable[Moment]) -> Outage | None:
+def _outage_at_start(outages: Iterable[Outage], moments: Iterable[Moment]) -> Outage | None:
     """Return the outage in which the guest started elsewhere.
 
     It is not always the fault's first: a guest on a starved node may answer again for seconds.
     """
     started = [moment.seen_s for moment in moments if moment.what == "started"]
-    return next((o for o in outages for at_s in started if o.began_s <= at_s < o.ended_s), None)
+    return next(
+        (
+            outage
+            for outage in outages
+            for at_s in started
+            if outage.began_s <= at_s < outage.ended_s
+        ),
+        None,
+    )
 
 
-def _failover(record: Record, guest: str, fault: FaultInjecting) -> Iterator[Moment]:
+def _moments_of_failover(record: Record, guest: str, fault: FaultInjecting) -> Iterator[Moment]:
     """Yield the moments of the failover of a guest whose node was hit."""
-    yield from _reported(record, "membership", exclusions(record, fault.victims[0]), fault)
+    yield from _first_report(record, "membership", exclusions(record, fault.victims[0]), fault)
     if guest in exclusive(record.topology):
-        yield from _promoted(record, guest, fault)
+        yield from _moment_of_promotion(record, guest, fault)
     for span in _elsewhere(running(record, guest), fault):
-        yield _within("started", span.first_s, span.first_s, span.uncertainty_s)
+        yield _uncertain_moment("started", span.first_s, span.first_s, span.uncertainty_s)
 
 
-def _fenced(record: Record, fault: FaultInjecting) -> Iterator[Moment]:
+def _moment_of_fencing(record: Record, fault: FaultInjecting) -> Iterator[Moment]:
+    """Yield the first confirmation of the fencing of the fault's victim."""
     lines = (line for line, node in confirmations(record) if node == fault.victims[0])
-    return _reported(record, "fenced", lines, fault)
+    return _first_report(record, "fenced", lines, fault)
 
 
-def _reported(
+def _first_report(
     record: Record, what: str, lines: Iterable[JournalLine], fault: FaultInjecting
 ) -> Iterator[Moment]:
     """Yield the first of these lines that another node logged after the fault."""
     for line in lines:
         if line.at_s >= fault.at_s and line.node not in fault.victims:
             off_s = clock_uncertainty_s(record, life_of(line), "journals")
-            yield _within(what, line.at_s, line.at_s, off_s)
+            yield _uncertain_moment(what, line.at_s, line.at_s, off_s)
             return
 
 
-def _promoted(record: Record, guest: str, fault: FaultInjecting) -> Iterator[Moment]:
+def _moment_of_promotion(record: Record, guest: str, fault: FaultInjecting) -> Iterator[Moment]:
     """Yield the promotion, by the storage's report, else from between two samples of the agent."""
     for span in _elsewhere(primary(record, guest), fault):
         since_s = span.first_s
         if not _reported_by_storage(record, guest, span):
-            samples = (e.at_s for e in samples_by_boot(record).get(span.life, ()))
+            samples = (sample.at_s for sample in samples_by_boot(record).get(span.life, ()))
             since_s = max([fault.at_s, *(at_s for at_s in samples if at_s < span.first_s)])
-        yield _within("promoted", since_s, span.first_s, span.uncertainty_s)
+        yield _uncertain_moment("promoted", since_s, span.first_s, span.uncertainty_s)
 
 
 def _reported_by_storage(record: Record, guest: str, span: Span) -> bool:
@@ -177,7 +186,9 @@ def _reported_by_storage(record: Record, guest: str, span: Span) -> bool:
 
 def _elsewhere(spans: Iterable[Span], fault: FaultInjecting) -> Iterator[Span]:
     """Yield the first span that began after the fault on a node that was not hit."""
-    candidates = (s for s in spans if s.first_s >= fault.at_s and s.node not in fault.victims)
+    candidates = (
+        span for span in spans if span.first_s >= fault.at_s and span.node not in fault.victims
+    )
     first = min(candidates, key=lambda span: span.first_s, default=None)
     if first is not None:
         yield first
@@ -190,9 +201,9 @@ def _host(record: Record, guest: str, moment_s: float) -> str | None:
     return last.node if last else None
 
 
-def _sure(what: str, at_s: float) -> Moment:
+def _exact_moment(what: str, at_s: float) -> Moment:
     return Moment(what, at_s, at_s, at_s)
 
 
-def _within(what: str, since_s: float, seen_s: float, uncertainty_s: float) -> Moment:
+def _uncertain_moment(what: str, since_s: float, seen_s: float, uncertainty_s: float) -> Moment:
     return Moment(what, since_s - uncertainty_s, seen_s, seen_s + uncertainty_s)

@@ -24,17 +24,17 @@ class Report(NamedTuple):
 
 def logged(record: Record, resource: str, action: str) -> Iterator[Report]:
     """Yield each time that the action has succeeded in the test, by the node's own journal."""
-    for line, of, done, is_ok in results(record):
-        if (of, done) == (resource, action) and is_ok and line.at_s >= record.settled_s:
+    for line, name, done, is_ok in results(record):
+        if (name, done) == (resource, action) and is_ok and line.at_s >= record.settled_s:
             yield Report(line.at_s, line.node)
 
 
 def begun(record: Record, resource: str) -> Iterator[Report]:
     """Yield each start that a node has begun in the test, unless it then logs a failure."""
-    failed = [line for line, *what in results(record) if what == [resource, "start", False]]
-    for line, of in starts(record):
+    failed = [line for line, *outcome in results(record) if outcome == [resource, "start", False]]
+    for line, name in starts(record):
         fails = any(end.node == line.node and end.at_s >= line.at_s for end in failed)
-        if of == resource and line.at_s >= record.settled_s and not fails:
+        if name == resource and line.at_s >= record.settled_s and not fails:
             yield Report(line.at_s, line.node)
 
 
@@ -45,12 +45,14 @@ def viewed(record: Record, resource: str, action: Action) -> Iterator[Report]:
 
 
 def holders(view: Pacemaker, resource: str, action: Action) -> list[str]:
-    """Return those nodes for one view.
+    """Return the nodes on which `view` shows `resource` in the role that `action` brings about.
 
     Pacemaker only guesses about a node that is lost, and about a resource that has failed or that
     it does not manage.
     """
-    own = (one for one in view.resources if one.name.partition(":")[0] == resource)
-    known = (one for one in own if one.role in ROLES[action] and one.managed and not one.failed)
-    nodes = {node for one in known if not one.pending for node in one.nodes}
+    nodes: set[str] = set()
+    for instance in view.resources:
+        has_role = instance.name.partition(":")[0] == resource and instance.role in ROLES[action]
+        if has_role and instance.managed and not instance.failed and not instance.pending:
+            nodes.update(instance.nodes)
     return sorted(node for node in nodes if node in view.members and view.members[node].well)

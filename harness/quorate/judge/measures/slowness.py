@@ -58,7 +58,9 @@ def needed(record: Record, begin_s: float, end_s: float) -> float:
         if begin_s <= load.at_s <= end_s and load.calculation_ms:
             took_ms[load.node].append(load.calculation_ms)
     least = LEAST_PRESENT * max(map(len, took_ms.values()), default=0)
-    measured_ms = min((_usual(own) for own in took_ms.values() if len(own) >= least), default=0.0)
+    measured_ms = min(
+        (_usual(of_node) for of_node in took_ms.values() if len(of_node) >= least), default=0.0
+    )
     reference_ms = record.opened.calculation_ms
     return measured_ms / reference_ms if measured_ms and reference_ms else 1.0
 

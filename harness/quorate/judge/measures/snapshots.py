@@ -39,33 +39,46 @@ def agents_see(record: Record, guest: str) -> bool:
 def surveyed(record: Record, holds: Callable[[NodeSurvey], bool]) -> list[Streak]:
     """Return where and when the nodes' own answers show a fact."""
     surveys = (survey for survey in record.of(NodeSurvey) if survey.status.boot)
-    return _streaks((e.at_s, Life(e.node, e.status.boot), holds(e)) for e in surveys)
+    return _streaks(
+        (survey.at_s, Life(survey.node, survey.status.boot), holds(survey)) for survey in surveys
+    )
 
 
 def placements(record: Record, guest: str) -> list[Streak]:
     """Return where and when a guest ran: a VM by its process, any other according to Pacemaker."""
     if record.topology.guests[guest].kind == "vm":
         return surveyed(record, lambda survey: guest in survey.status.guests)
-    return _streaks(_viewed(record, record.topology.guests[guest].resource))
+    return _streaks(_sightings_in_views(record, record.topology.guests[guest].resource))
 
 
-def _viewed(record: Record, resource: str) -> Iterator[Sighting]:
-    """Pacemaker lists a resource on a lost node until that is fenced, but knows nothing of it."""
+def _sightings_in_views(record: Record, resource: str) -> Iterator[Sighting]:
+    """Yield for each view and node whether Pacemaker has `resource` there.
+
+    Pacemaker lists a resource on a lost node until that is fenced, but knows nothing of it.
+    """
     for event in views(record):
-        instances = [found for found in event.view.resources if found.name == resource]
-        if len(instances) > 1 or any(found.busy or found.failed for found in instances):
+        instances = [instance for instance in event.view.resources if instance.name == resource]
+        if len(instances) > 1 or any(instance.busy or instance.failed for instance in instances):
             continue
         for node, member in event.view.members.items():
             lives = [life for first_s, life in lives_of(record, node) if first_s <= event.at_s]
             if lives and not member.unclean:
-                yield event.at_s, lives[-1], any(node in found.nodes for found in instances)
+                yield event.at_s, lives[-1], any(node in instance.nodes for instance in instances)
 
 
 def _streaks(sightings: Iterator[Sighting]) -> list[Streak]:
+    """Return the consecutive `sightings` of each boot in which the fact held, oldest first."""
+    by_node: dict[str, list[Sighting]] = {}
+    for at_s, life, holds in sightings:
+        by_node.setdefault(life.node, []).append((at_s, life, holds))
     streaks: list[Streak] = []
-    for _, of_node in groupby(sorted(sightings, key=lambda s: s[1].node), lambda s: s[1].node):
-        runs = [(key, [s[0] for s in run]) for key, run in groupby(of_node, lambda s: s[1:])]
-        ends_s = [*(seen_s[0] for _, seen_s in runs[1:]), None]
-        for ((life, holds), seen_s), gone_s in zip(runs, ends_s, strict=True):
-            streaks += [Streak(life, seen_s, gone_s)] if holds else []
+    for node in sorted(by_node):
+        runs = [
+            (life, holds, [at_s for at_s, _, _ in run])
+            for (life, holds), run in groupby(by_node[node], lambda sighting: sighting[1:])
+        ]
+        ends_s = [*(seen_s[0] for _, _, seen_s in runs[1:]), None]
+        for (life, holds, seen_s), gone_s in zip(runs, ends_s, strict=True):
+            if holds:
+                streaks.append(Streak(life, seen_s, gone_s))
     return sorted(streaks, key=lambda streak: streak.seen_s[0])

@@ -66,7 +66,7 @@ class GuestProcess:
         return self.life.node
 
     def alive_at(self, moment_s: float) -> bool:
-        """Return whether it had started and was not known to be gone."""
+        """Return whether the process had started at `moment_s`, and was not known to be gone."""
         ended_s = float("inf") if self.ended_s is None else self.ended_s
         return self.started_s <= moment_s < ended_s
 
@@ -83,8 +83,12 @@ def running(record: Record, guest: str) -> list[Span]:
     """Return the spans of each process of the guest, in which it may have run the guest."""
     if signs := _signs_of(record, guest):
         return _with_signs(record, guest, signs)
-    found = (span for own in _existing(record, guest) for span in _executing(record, guest, own))
-    return sorted(found, key=lambda span: span.first_s)
+    spans = (
+        span
+        for of_process in _spans_by_process(record, guest)
+        for span in _executing(record, guest, of_process)
+    )
+    return sorted(spans, key=lambda span: span.first_s)
 
 
 def parts_running(record: Record, guest: str) -> dict[str, list[Span]]:
@@ -104,7 +108,7 @@ def _signs_of(record: Record, guest: str) -> tuple[str, ...]:
 @once
 def _with_signs(record: Record, guest: str, signs: tuple[str, ...]) -> list[Span]:
     """Return the spans in which a node had one of the signs, up to its last sample with one."""
-    found: list[Span] = []
+    spans: list[Span] = []
     wanted = {(guest, sign) for sign in signs}
     for life, samples in samples_by_boot(record).items():
         runs = groupby(samples, key=lambda sample: not wanted.isdisjoint(sample.signs))
@@ -112,38 +116,48 @@ def _with_signs(record: Record, guest: str, signs: tuple[str, ...]) -> list[Span
             signals = [Signal(sample.at_s, holds=True) for sample in run]
             if run[-1] is not samples[-1]:
                 signals.append(Signal(run[-1].at_s, holds=False))
-            found += _spans(record, life, signals, what=str(number))
-    return sorted(found, key=lambda span: span.first_s)
+            spans += _spans(record, life, signals, what=str(number))
+    return sorted(spans, key=lambda span: span.first_s)
 
 
 @once
 def waiting(record: Record, guest: str) -> list[Span]:
     """Return the spans in which a QEMU process of the guest was paused by a live migration."""
-    found = []
-    for spans in _existing(record, guest):
+    paused = []
+    for spans in _spans_by_process(record, guest):
         whole = replace(spans[0], last_s=spans[-1].last_s)
         from_s, until_s = executing(record, guest, whole.life, Stretch(whole.first_s, whole.last_s))
-        found += [replace(whole, last_s=min(from_s, whole.last_s)), replace(whole, first_s=until_s)]
-    return [span for span in found if span.first_s < span.last_s]
+        paused += [
+            replace(whole, last_s=min(from_s, whole.last_s)),
+            replace(whole, first_s=until_s),
+        ]
+    return [span for span in paused if span.first_s < span.last_s]
 
 
 @once
-def _existing(record: Record, guest: str) -> list[list[Span]]:
+def _spans_by_process(record: Record, guest: str) -> list[list[Span]]:
     """Return for each QEMU process of the guest its spans, from its start to its end."""
-    found = []
+    by_process = []
     for life, samples in samples_by_boot(record).items():
-        starts = {q.pid: q.began_s for sample in samples for q in sample.runs if q.guest == guest}
+        starts = {
+            qemu.pid: qemu.began_s
+            for sample in samples
+            for qemu in sample.runs
+            if qemu.guest == guest
+        }
         for pid, started_s in starts.items():
             signals = [
-                Signal(sample.at_s, any((q.guest, q.pid) == (guest, pid) for q in sample.runs))
+                Signal(
+                    sample.at_s, any((qemu.guest, qemu.pid) == (guest, pid) for qemu in sample.runs)
+                )
                 for sample in samples
             ]
             spans = [*_spans(record, life, signals, what=str(pid))]
             # None if the process was first seen after the report of the power loss.
             if spans:
                 spans[0] = replace(spans[0], first_s=min(started_s, spans[0].first_s))
-                found.append(spans)
-    return found
+                by_process.append(spans)
+    return by_process
 
 
 @once
@@ -154,12 +168,14 @@ def processes(record: Record, guest: str) -> list[GuestProcess]:
     spans: dict[tuple[Life, str], list[Span]] = {}
     for span in running(record, guest):
         spans.setdefault((span.life, span.what), []).append(span)
-    found = [
-        GuestProcess(life, pid, own[0].first_s, own, _ended_s(record, guest, own[-1]))
-        for (life, pid), own in spans.items()
+    runs = [
+        GuestProcess(
+            life, pid, of_process[0].first_s, of_process, _ended_s(record, guest, of_process[-1])
+        )
+        for (life, pid), of_process in spans.items()
     ]
-    found.sort(key=lambda process: process.started_s)
-    return [_ended_unseen(record, process, found) for process in found]
+    runs.sort(key=lambda process: process.started_s)
+    return [_ended_unseen(record, process, runs) for process in runs]
 
 
 @once
@@ -172,24 +188,27 @@ def primary(record: Record, guest: str) -> list[Span]:
     for sample in record.of(NodeSample):
         signals.setdefault(life_of(sample), []).append(Signal(sample.at_s, guest in sample.primary))
     for change in record.of(ReplicaChange):
-        writes = (
-            storage_of(record.topology).writers(change).get(OWN) if change.guest == guest else None
-        )
+        if change.guest != guest:
+            continue
+        writes = storage_of(record.topology).writers(change).get(OWN)
         if writes is not None:
             signals.setdefault(life_of(change), []).append(Signal(change.at_s, writes))
-    found = [
+    spans = [
         span for life, of_life in signals.items() for span in _spans(record, life, sorted(of_life))
     ]
-    return sorted(found, key=lambda span: span.first_s)
+    return sorted(spans, key=lambda span: span.first_s)
 
 
-def surely_overlap(one: Span, other: Span, uncertainty_s: float) -> float | None:
+def surely_overlap(first: Span, second: Span, uncertainty_s: float) -> float | None:
     """Return when two spans began to overlap, or None if they need not overlap.
 
     The clocks of both nodes together may be wrong by `uncertainty_s`.
     """
-    first_s, last_s = max(one.first_s, other.first_s), min(one.last_s, other.last_s)
-    if one.last_s - other.first_s < uncertainty_s or other.last_s - one.first_s < uncertainty_s:
+    first_s, last_s = max(first.first_s, second.first_s), min(first.last_s, second.last_s)
+    if (
+        first.last_s - second.first_s < uncertainty_s
+        or second.last_s - first.first_s < uncertainty_s
+    ):
         return None
     return first_s if first_s <= last_s else None
 
@@ -252,7 +271,11 @@ def _spans(
 
 def _silence_s(record: Record, life: Life, since_s: float, until_s: float) -> float:
     """Return for how long an agent was silent before a power loss, or before a suspension."""
-    halts = (e.at_s for e in record.of(PowerChange) if (e.node, e.change) == (life.node, SUSPENDED))
+    halts = (
+        change.at_s
+        for change in record.of(PowerChange)
+        if (change.node, change.change) == (life.node, SUSPENDED)
+    )
     return next((at_s for at_s in halts if since_s <= at_s <= until_s), until_s) - since_s
 
 
@@ -262,7 +285,7 @@ def _ended_s(record: Record, guest: str, last: Span) -> float | None:
         return last.last_s
     process = (guest, last.what)
     for sample in samples_by_boot(record).get(last.life, ()):
-        there = process in {(q.guest, str(q.pid)) for q in sample.runs}
+        there = process in {(qemu.guest, str(qemu.pid)) for qemu in sample.runs}
         if sample.at_s >= last.last_s and not (there or guest in dict(sample.signs)):
             return sample.at_s
     return None
@@ -275,7 +298,11 @@ def _ended_unseen(
     if process.ended_s is not None:
         return process
     last_s = process.spans[-1].last_s
-    ends = [o.started_s for o in others if o.node != process.node and o.started_s > last_s]
+    ends = [
+        other.started_s
+        for other in others
+        if other.node != process.node and other.started_s > last_s
+    ]
     lives = lives_of(record, process.node)
     ends += [at_s for at_s, life in lives if life != process.life and at_s > last_s]
     if (lost_s := power_loss_s(record, process.node, last_s)) is not None:

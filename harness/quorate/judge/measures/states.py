@@ -44,8 +44,8 @@ def lasting(seen: Iterable[Seen]) -> Iterator[Finding]:
     moments = [*seen]
     for finding in moments[-1][1] if moments else ():
         from_s = until_s = None
-        for at_s, found in reversed(moments):
-            if finding not in found:
+        for at_s, findings in reversed(moments):
+            if finding not in findings:
                 from_s = at_s
                 break
             until_s = at_s

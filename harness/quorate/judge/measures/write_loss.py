@@ -63,15 +63,17 @@ def losses(record: Record, store: str) -> Losses:
     if not reads:
         return Losses()
     whole = [*_without_beginnings(record, store, reads[-1].found)]
-    found = tuple(_finished(whole, _interrupted(record, store)))
+    entries = tuple(_without_unfinished(whole, _entries_in_power_cuts(record, store)))
     terms = terms_of(record, store)
     if not terms.keeps_order:  # entries of earlier trials may be anywhere
-        found = tuple(sorted(found, key=lambda text: not _is_earlier(record, store, text)))
-    before = _of_earlier_trials(record, store, found)
+        entries = tuple(sorted(entries, key=lambda text: not _is_earlier(record, store, text)))
+    before = _count_earlier_entries(record, store, entries)
     if terms.may_duplicate:  # only the first copy of an entry has a place in the order
-        found = (*found[:before], *dict.fromkeys(found[before:]))
-    seen = _compared(record.opened.run, store, writes_to(record, store), found, before)
-    return seen if terms.keeps_order else seen.model_copy(update={"reordered": ()})
+        entries = (*entries[:before], *dict.fromkeys(entries[before:]))
+    compared = _compare_with_sent(
+        record.opened.run, store, writes_to(record, store), entries, before
+    )
+    return compared if terms.keeps_order else compared.model_copy(update={"reordered": ()})
 
 
 def stores_read(record: Record) -> list[str]:
@@ -105,8 +107,10 @@ def rate_hz(record: Record, store: str, moment_s: float) -> float:
 def unrecorded_writes(record: Record, store: str) -> list[int]:
     """Return genuine writes that the store holds and the record lacks: it is incomplete then."""
     sent = {write.number for write in writes_to(record, store)}
-    found = [text for event in record.of(StoreRead) if event.store == store for text in event.found]
-    numbers = [_number(record.opened.run, store, text) for text in found]
+    entries = [
+        text for event in record.of(StoreRead) if event.store == store for text in event.found
+    ]
+    numbers = [_number(record.opened.run, store, text) for text in entries]
     return [number for number in numbers if number is not None and number not in sent]
 
 
@@ -133,29 +137,29 @@ def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[f
     ]
 
 
-def _without_beginnings(record: Record, store: str, found: Sequence[str]) -> Iterator[str]:
+def _without_beginnings(record: Record, store: str, lines: Sequence[str]) -> Iterator[str]:
     """Yield the lines of a file without the beginnings of writes that a stop of the VM cut off.
 
     A writer that is killed stops at the end of a page. The next entry follows in the same line.
     """
-    changes = (one for one in record.of(DomainChange) if one.guest == guest_of(store))
-    stops_s = [one.at_s for one in changes if one.detail.startswith("Stopped")]
+    changes = (change for change in record.of(DomainChange) if change.guest == guest_of(store))
+    stops_s = [change.at_s for change in changes if change.detail.startswith("Stopped")]
     meant: dict[str, str] = {}
     unanswered: list[Write] = []
     for write in writes_to(record, store):
-        own = entry(record.opened.run, store, write.number)
+        whole = entry(record.opened.run, store, write.number)
         if write.acknowledged_s is None:
             unanswered.append(write)
             continue
         for cut in unanswered:
             if any(cut.at_s < stop_s < write.at_s for stop_s in stops_s):
                 text = entry(record.opened.run, store, cut.number)
-                meant |= {text[:end] + own: own for end in range(1, len(text) + 1)}
+                meant |= {text[:end] + whole: whole for end in range(1, len(text) + 1)}
         unanswered = []
-    return (meant.get(text, text) for text in found)
+    return (meant.get(text, text) for text in lines)
 
 
-def _interrupted(record: Record, store: str) -> set[str]:
+def _entries_in_power_cuts(record: Record, store: str) -> set[str]:
     """Return the entries that were sent before their VM lost power, and never acknowledged."""
     cuts = (event for event in record.of(PowerChange) if event.change in POWER_LOST)
     cuts_s = [cut.at_s for cut in cuts if guest_of(store) in _guests_before(record, cut)]
@@ -168,26 +172,30 @@ def _interrupted(record: Record, store: str) -> set[str]:
 
 def _guests_before(record: Record, cut: PowerChange) -> frozenset[str]:
     """Return the guests in the last sample of a node before it lost power."""
-    samples = [e for e in record.of(NodeSample) if e.node == cut.node and e.at_s < cut.at_s]
+    samples = [
+        sample
+        for sample in record.of(NodeSample)
+        if sample.node == cut.node and sample.at_s < cut.at_s
+    ]
     return samples[-1].guests if samples else frozenset()
 
 
-def _finished(found: Sequence[str], unanswered: set[str]) -> Iterator[str]:
+def _without_unfinished(entries: Sequence[str], unanswered: set[str]) -> Iterator[str]:
     """Yield what a store holds, without the writes that a power cut left unfinished.
 
     A file system may store the new size of a file before its data. An entry that was never
     acknowledged then ends in zeros. In a file of lines they also cover the line's end, and the next
     entry follows in the same line.
     """
-    left = unanswered - {*found}
-    for text in found:
+    left = unanswered - {*entries}
+    for text in entries:
         parts = re.fullmatch(r"(([^\0]*)\0+)([^\0]*)", text)
         if not parts:
             yield text
             continue
         zeroed, begin, following = parts.groups()
         lengths = {len(zeroed) - 1} if following else {len(zeroed) - 1, len(zeroed)}
-        unfinished = {one for one in left if one.startswith(begin) and len(one) in lengths}
+        unfinished = {sent for sent in left if sent.startswith(begin) and len(sent) in lengths}
         if not unfinished:
             yield text
             continue
@@ -196,11 +204,12 @@ def _finished(found: Sequence[str], unanswered: set[str]) -> Iterator[str]:
             yield following
 
 
-def _compared(
-    run: str, store: str, sent: Sequence[Write], found: Sequence[str], before: int
+def _compare_with_sent(
+    run: str, store: str, sent: Sequence[Write], entries: Sequence[str], before: int
 ) -> Losses:
+    """Return how the `entries` of a store differ from what was `sent`, after the first `before`."""
     known = {entry(run, store, write.number): write.number for write in sent}
-    numbers = [known[text] for text in found if text in known]
+    numbers = [known[text] for text in entries if text in known]
     there = Counter(numbers)
     acknowledged = [write for write in sent if write.acknowledged_s is not None]
     promised = {write.number for write in acknowledged}
@@ -209,12 +218,16 @@ def _compared(
         lost=tuple(write.number for write in acknowledged if not there[write.number]),
         duplicated=tuple(number for number, times in sorted(there.items()) if times > 1),
         reordered=tuple(later for earlier, later in pairwise(in_order) if later < earlier),
-        torn=tuple(t for t in found[before:] if t not in known and _number(run, store, t) is None),
+        torn=tuple(
+            text
+            for text in entries[before:]
+            if text not in known and _number(run, store, text) is None
+        ),
         stale=tuple(_stale((write for write in acknowledged if there[write.number]), before)),
     )
 
 
-def _of_earlier_trials(record: Record, store: str, found: Sequence[str]) -> int:
+def _count_earlier_entries(record: Record, store: str, entries: Sequence[str]) -> int:
     """Return how many whole entries the store had from other trials when this one began.
 
     Without a checkpoint, a store keeps them. A record that does not state how its test began
@@ -222,7 +235,7 @@ def _of_earlier_trials(record: Record, store: str, found: Sequence[str]) -> int:
     """
     is_earlier = partial(_is_earlier, record, store)
     used = any((write.held or 0) > write.number for write in record.of(Write))
-    return len([*takewhile(is_earlier, found)]) if used or not record.opened.restored else 0
+    return len([*takewhile(is_earlier, entries)]) if used or not record.opened.restored else 0
 
 
 def _is_earlier(record: Record, store: str, text: str) -> bool:
@@ -260,10 +273,12 @@ def redundant_again(record: Record, guest: str) -> timedelta | None:
     good at the beginning, because a trial begins with a settled cluster. Returns None if no fault
     was lifted, or if no data node was observed at the beginning.
     """
-    samples = [e for e in record.of(NodeSample) if e.at_s <= record.settled_s]
+    samples = [event for event in record.of(NodeSample) if event.at_s <= record.settled_s]
     if not record.lifts_s or not samples:
         return None
-    if not any(e.guest == guest for e in record.of(ReplicaChange)) and record.of(PowerChange):
+    if not any(event.guest == guest for event in record.of(ReplicaChange)) and record.of(
+        PowerChange
+    ):
         return None
     disk = record.topology.disks.get(guest)
     lives = (life_of(sample) for sample in samples if not disk or sample.node in disk.nodes)
