@@ -10,8 +10,10 @@ import ssl
 import struct
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
+from datetime import timedelta
 from functools import partial
 
+from quorate import deadlines
 from quorate.services import mysql_probe
 from quorate.services.connection import ENDED, WRONG, unchecked_tls
 
@@ -24,6 +26,9 @@ NOT_READY = re.compile(rb"-(LOADING|MASTERDOWN|BUSY|MISCONF|DENIED) ")
 """Redis loads data, has lost its master, runs a script, cannot save, or is in protected mode."""
 UNSPOKEN = (ENDED, WRONG, "ConnectionResetError")
 """The problems of a server that may speak another protocol."""
+GREETING_WAIT = timedelta(milliseconds=100)
+"""For so long a server that does not greet must keep the connection. Each probe of such a server
+takes this time, so a longer one would measure its outages less exactly."""
 Handshake = Callable[[asyncio.StreamReader, asyncio.StreamWriter], Awaitable[str]]
 
 
@@ -60,10 +65,15 @@ async def _connected(_reader: asyncio.StreamReader, _writer: asyncio.StreamWrite
 
 
 async def _any_server(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
-    """Hang up, and wait until the server greets or hangs up too.
+    """Require that the server greets, or else that it waits for this client and then hangs up.
 
-    The kernel completes a connection also for a server that hangs. Only a process ends it.
+    The kernel completes a connection also for a server that hangs: only a process ends it. A proxy
+    without its backend ends it too, but does not wait until the client has hung up.
     """
+    with suppress(TimeoutError):
+        async with deadlines.timeout(GREETING_WAIT):
+            greeting = await reader.read(1)
+        return "" if greeting else ENDED
     with suppress(ConnectionError):
         writer.write_eof()
         await reader.read(1)

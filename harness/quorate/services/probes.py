@@ -132,6 +132,8 @@ def _with_hint(service: Probed, problem: str) -> str:
         return f"{problem}; if it runs, but greets late or not in plain {service.protocol}, {ONLY}"
     if service.url.scheme == "tcp" and problem == "TimeoutError":
         return f"{problem}; if it runs, but keeps an empty connection open, {ONLY}"
+    if service.url.scheme == "tcp" and problem in handshakes.UNSPOKEN:
+        return f"{problem}; if it runs, but hangs up on this machine at once, {ONLY}"
     return problem
 
 

@@ -53,10 +53,15 @@ def ssh(nodes):
     shell.close()
 
 
+class Greeter(BaseRequestHandler):
+    def handle(self):
+        self.request.sendall(b"ready\n")
+
+
 @pytest.fixture
 def allowing():
     """The keys of an inventory with one service and all faults."""
-    with TCPServer(("127.0.0.1", 0), BaseRequestHandler) as server:
+    with TCPServer(("127.0.0.1", 0), Greeter) as server:
         Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         probe = f"tcp://localhost:{server.server_address[1]}"
         yield {"services": {"web": {"probe": probe}}, "allow": [*FAULTS]}

@@ -12,7 +12,7 @@ import pytest
 from quorate import RefusedError
 from quorate.plan.elements import Guest
 from quorate.plan.probed import USUAL_PORTS, Probed
-from quorate.services import probes
+from quorate.services import handshakes, probes
 
 GUEST = Guest(address="127.0.0.1").named("it")
 
@@ -70,9 +70,24 @@ async def resets(_, writer):
     writer.transport.abort()
 
 
-@pytest.mark.parametrize("server", [greets(0), waits_for_a_request, resets])
+async def resets_in_turn(reader, writer):
+    await reader.read()
+    await resets(reader, writer)
+
+
+@pytest.mark.parametrize("server", [greets(0), greets(0.2), waits_for_a_request, resets_in_turn])
 def test_a_server_of_any_protocol_is_up(ask, server):
     assert ask("", server) == [True] * 3
+
+
+@pytest.mark.parametrize("protocol", sorted({*handshakes.HANDSHAKES} - {"connect"}))
+@pytest.mark.parametrize("proxy", [greets(0, line=b""), resets], ids=["closes", "resets"])
+def test_a_proxy_that_only_hangs_up_is_down(ask, protocol, proxy):
+    assert ask(protocol, proxy) == [False] * 3
+
+
+def test_a_proxy_that_first_tries_its_backend_is_down(ask):
+    assert ask("", greets(0.02, line=b"")) == [False] * 3
 
 
 @pytest.mark.usefixtures("_impatient")
@@ -109,7 +124,3 @@ def tls(request, tmp_path):
 @pytest.mark.parametrize(("line", "up"), [(b"+PONG\r\n", True), (b"-LOADING data\r\n", False)])
 def test_redis_is_asked_through_its_tls(ask, tls, line, up):
     assert ask("redis", greets(0, line=line), tls=tls) == [up] * 3
-
-
-def test_a_proxy_without_its_redis_is_down(ask):
-    assert ask("redis", greets(0, line=b"")) == [False] * 3
