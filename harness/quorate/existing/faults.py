@@ -104,7 +104,10 @@ class Move(Allowable, operations.Move):
 
     ALLOWED_AS = "move"
     LEAVES, IN_CIB = "the constraint of the move", True
-    READY = "! cibadmin --query --scope constraints | grep -Eq 'id=\"cli-(prefer|ban)-'"
+    READY = (
+        "constraints=$(cibadmin --query --scope constraints) && "
+        """! echo "$constraints" | grep -Eq 'id="cli-(prefer|ban)-'"""
+    )
     UNREADY = "an earlier move has left a constraint; remove it with `crm_resource --clear`"
 
     @property

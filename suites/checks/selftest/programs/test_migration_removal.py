@@ -66,18 +66,18 @@ def start(cib=CHAIN, change="true"):
     subprocess.run(["sh", "-ec", f"{change}; {act}"], check=True, capture_output=True)
 
 
-def paste(heading, vm):
+def paste(heading, vm, variables=""):
     """Return the status and the errors of a block. The shell must outlive it."""
-    typed = f"OLD=old VM={vm}\n{manual.steps()[heading]}echo status $?\n"
+    typed = f"OLD=old VM={vm} {variables}\n{manual.steps()[heading]}echo status $?\n"
     shell = ["bash", "--norc", "--noediting", "-i", "+o", "history"]
     options = {"capture_output": True, "text": True, "start_new_session": True}
     done = subprocess.run(shell, input=typed, check=True, **options)
     return int(re.findall(r"status (\d+)", done.stdout)[0]), done.stderr
 
 
-def refusal(heading, vm):
+def refusal(heading, vm, variables=""):
     before = FILE.read_bytes()
-    status, errors = paste(heading, vm)
+    status, errors = paste(heading, vm, variables)
     assert status != 0
     assert FILE.read_bytes() == before
     return errors
@@ -142,11 +142,30 @@ def test_without_an_answer_nothing_is_removed():
     assert "cannot tell what runs where without web" in refusal(REMOVE, "web")
 
 
-def test_a_new_vm_is_handed_over():
+@pytest.mark.parametrize("old_host_answers", [True, False])
+def test_a_new_vm_is_handed_over(old_host_answers):
     start()
     Path("mail-cib.xml").write_text(NEW)
-    assert paste(HAND_OVER, "mail")[0] == 0
+    if old_host_answers:
+        Path("old-vms").write_text("dns\nmail2\n")
+    assert paste(HAND_OVER, "mail", "" if old_host_answers else "IS_OFF=mail")[0] == 0
     assert "web mail web-with-db db-with-fs mail-with-fs" in ids()
+
+
+@pytest.mark.parametrize("variables", ["", "IS_OFF=db"], ids=["unset", "of the last VM"])
+def test_no_vm_is_handed_over_while_its_old_host_cannot_be_asked(variables):
+    start()
+    Path("mail-cib.xml").write_text(NEW)
+    Path("ssh").write_text("#!/bin/sh\necho 'Permission denied (publickey).' >&2; exit 255")
+    errors = refusal(HAND_OVER, "mail", variables)
+    assert "Permission denied (publickey).\nmail may still run on old" in errors
+
+
+def test_nobody_can_vouch_for_a_vm_that_is_seen_running():
+    start()
+    Path("mail-cib.xml").write_text(NEW)
+    Path("old-vms").write_text("mail\n")
+    assert "It still runs on old" in refusal(HAND_OVER, "mail", "IS_OFF=mail")
 
 
 @pytest.mark.parametrize(

@@ -93,10 +93,12 @@ def new_alpha(three):
             three.write(node, f"/etc/{path}", "")
         three.write(node, "/etc/default/sbd", "SBD_DEVICE=/run/sbd SBD_WATCHDOG_DEV=/run/dog")
         three.write(node, "files", FILES.format(volume))
-        three.program(node, "blockdev", f'[ "$2" = /dev/vg/{volume} ] && echo {size}')
+        three.write(node, f"/run/vg/{volume}", "")
+        three.prints(node, "blockdev", f"{size}\n")
         three.prints(node, "ps", SBD)
         three.prints(node, "systemctl", "active")
-    volumes = {"sh-ll-dev": "echo /dev/vg/web /dev/vg/shop", "dump-xml": "cat ~/files"}
+    # The nodes share /dev, so each has its volumes in /run.
+    volumes = {"sh-ll-dev": "echo /run/vg/web /run/vg/shop", "dump-xml": "cat ~/files"}
     three.answers("", "drbdadm", volumes)
     three.prints("alpha", "blockdev", "4096")
     three.program("alpha", CHECK, f'[ "$1" = --wait ] || exec $PAPER/bin/{CHECK} "$@"')
@@ -122,6 +124,29 @@ def test_a_new_node_gets_each_volume_sbd_and_the_quorum_device(new_alpha):
         "vgchange --deltag quorate-new vg",
         "systemctl enable --now corosync pacemaker",
     ]
+
+
+@pytest.mark.parametrize(
+    ("node", "program", "script", "next_change"),
+    [
+        ("bravo", "blockdev", "echo it is broken >&2; exit 1", "lvcreate"),
+        ("bravo", "systemctl", "echo it is broken >&2; exit 1", "systemctl disable"),
+    ],
+)
+def test_a_replacement_stops_if_a_peer_cannot_tell(new_alpha, node, program, script, next_change):
+    new_alpha.write("charlie", "/run/vg/web", "")
+    new_alpha.program(node, program, script)
+    status, output = paste(new_alpha, "Replace a node", PEERS="bravo charlie")
+    assert (status, output.splitlines()[-1]) == (1, "it is broken")
+    assert not any(next_change in line or "--now" in line for line in new_alpha.changes)
+
+
+@pytest.mark.parametrize("can_disable", [True, False])
+def test_a_unit_that_the_peer_does_not_run_must_be_disabled(new_alpha, can_disable):
+    new_alpha.prints("bravo", "systemctl", "inactive")
+    new_alpha.answers("alpha", "systemctl", {} if can_disable else {"disable": "exit 1"})
+    status = paste(new_alpha, "Replace a node", PEERS="bravo charlie").status
+    assert (status == 0, "alpha: systemctl disable sbd" in new_alpha.changes) == (can_disable,) * 2
 
 
 @pytest.mark.parametrize(
