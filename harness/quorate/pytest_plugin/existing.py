@@ -24,7 +24,7 @@ from quorate.plan.plan import Acceleration, GuestPlan
 from quorate.progress import reporter
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.settings import PLAN, plan_of, settings
-from quorate.pytest_plugin.stash import RUN, tolerated_as
+from quorate.pytest_plugin.stash import RUN
 from quorate.record.timeline import Timeline
 from quorate.runs.run_folder import milestones
 from quorate.services import probes
@@ -106,9 +106,12 @@ def pytest_runtest_makereport(
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     """In a run that injects faults, the first test that fails or is invalid is the last one."""
     report, fixtures = (yield), getattr(item, "funcargs", None) or {}
-    if report.failed and _given_name(item.config) and not _is_dry(item.config):
+    # pytest turns the report of a limit or an accepted risk into an xfail only after this hook.
+    is_tolerated = call.excinfo is not None and call.excinfo.errisinstance(pytest.xfail.Exception)
+    if report.failed and not is_tolerated and _given_name(item.config) and not _is_dry(item.config):
         item.session.shouldfail = "the first failure ends the run on an existing cluster"
-    if (report.passed or tolerated_as(report)) and call.when == "call" and "inject" in fixtures:
+    # A tolerated test has broken its promise too: it needs the clean-up, and covers no node.
+    if report.passed and call.when == "call" and "inject" in fixtures:
         item.config.stash[GUARD].passed(fixtures["cluster"])
     if item.config.get_verbosity() <= 0:  # the terminal has shown them
         report.sections = [part for part in report.sections if "Captured log" not in part[0]]

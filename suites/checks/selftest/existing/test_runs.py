@@ -70,6 +70,35 @@ def test_an_invalid_test_ends_the_run_too_and_is_not_repeated(run, monkeypatch):
     assert (result.parseoutcomes(), result.ret) == ({"errors": 1}, 10)
 
 
+@pytest.mark.parametrize(
+    ("ending", "is_clean"),
+    [
+        ("pass", True),
+        ("pytest.xfail('ACCEPTED: by us')", False),
+        ("pytest.xfail('LIMIT: x')", False),
+    ],
+    ids=["pass", "accepted", "limit"],
+)
+def test_only_a_kept_promise_spares_the_clean_up_and_covers_its_node(
+    run, pytester, monkeypatch, ending, is_clean
+):
+    noted = []
+    monkeypatch.setattr(existing.Guard, "passed", lambda _, cluster: noted.append(cluster))
+    suite = pytester.makepyfile(f"""
+        import pytest
+
+        @pytest.fixture
+        def cluster(own_cluster): return "the cluster"
+
+        @pytest.fixture
+        def inject(): ...
+
+        def test_fault(cluster, inject): {ending}
+    """)
+    assert run(suite, NAMED).ret == 0
+    assert noted == (["the cluster"] if is_clean else [])
+
+
 def test_an_inventory_without_services_is_read_and_gets_no_fault(run, nodes):
     result = run("smoke", "-k", "online or hits_its_node", NAMED, services={}, allow=[])
     assert result.parseoutcomes().keys() == {"passed", "skipped", "deselected"}
