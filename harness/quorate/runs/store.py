@@ -79,7 +79,7 @@ def read_verdict(test: Path) -> Judgement:
         NoVerdict: there is none, or it is damaged.
     """
     if (test / CORRECTED).exists():
-        return _read(test / CORRECTED)
+        return _read_corrected(test)
     judged = _as_run(test)
     is_stale = judged.format < 10 and (
         judged.differing or WITH_GAPS.search(_file_of_run(test).read_bytes())
@@ -88,6 +88,16 @@ def read_verdict(test: Path) -> Judgement:
         return judged
     _announce_correction(test.parent)
     return correct(test, always=True) or judged
+
+
+def _read_corrected(test: Path) -> Judgement:
+    """Return the corrected verdict. If its file is damaged, the record gives it again."""
+    try:
+        return _read(test / CORRECTED)
+    except NoVerdict as damage:
+        if judged := correct(test):
+            return judged
+        raise NoVerdict(f"{CORRECTED}: {damage}; the record cannot be judged anew") from None
 
 
 @cache

@@ -1,6 +1,7 @@
 """A stored verdict gives way to that of its record. Version 0.8.0 has judged the doctored night."""
 
 import json
+import re
 import shutil
 from datetime import UTC, datetime
 
@@ -132,6 +133,21 @@ def test_no_page_passes_a_record_that_fails(tmp_path, quorate, record, command):
         fails,
     )
     assert [one.verdict for one in stored(tmp_path).values()] == ["fail" if fails else "pass"]
+
+
+@pytest.mark.parametrize("damage", [b"", b'{"verdict": "pa', b"\0" * 9], ids=str)
+def test_a_damaged_correction_is_made_anew_from_the_record(tmp_path, damage):
+    folder = store(tmp_path, down(), judge(honest()))
+    (folder / CORRECTED).write_bytes(damage)
+    assert [judged.verdict for judged in stored(tmp_path).values()] == ["fail"]
+    assert json.loads((folder / CORRECTED).read_text())["verdict"] == "fail"
+
+
+def test_a_damaged_correction_without_its_record_is_named_and_no_pass(tmp_path, quorate):
+    folder = store(tmp_path, down(), judge(honest()))
+    (folder / CORRECTED).write_text("")
+    (folder / TIMELINE).unlink()
+    assert re.search(f"INVALID.*{CORRECTED}", quorate("report", tmp_path).out, re.DOTALL)
 
 
 def cut_off(run, *more):
