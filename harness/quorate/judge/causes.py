@@ -34,7 +34,7 @@ def causes(record: Record) -> Iterator[Finding]:
     yield from _failed_fencings(record)
     yield from _split_brains(record)
     if views := record.of(ClusterView):
-        yield from _troubles_in_view(views[-1], lost)
+        yield from _troubles_in_view(views[-1], lost, record.opened.data_nodes)
     for constraint in _constraints(record):  # the handler is right to ban a lost node
         if not (constraint.subject.startswith(CONSTRAINTS) and lost & {*record.opened.data_nodes}):
             yield constraint
@@ -99,7 +99,9 @@ def _split_brains(record: Record) -> Iterator[Finding]:
         yield Finding(rule="cause.split_brain", subject=guest)
 
 
-def _troubles_in_view(last: ClusterView, lost: set[str]) -> Iterator[Finding]:
+def _troubles_in_view(
+    last: ClusterView, lost: set[str], data_nodes: Sequence[str]
+) -> Iterator[Finding]:
     """Yield what is out of order in Pacemaker's last view. The `lost` nodes may be absent."""
     view = last.view
     if view.maintenance:
@@ -107,7 +109,7 @@ def _troubles_in_view(last: ClusterView, lost: set[str]) -> Iterator[Finding]:
     for name, member in view.members.items():
         words = {
             "no member in good standing": not member.well and name not in lost,
-            "in standby": member.standby,
+            "in standby": member.standby and name in data_nodes,  # an arbitrator may rest for good
         }
         words |= {"in maintenance": member.maintenance and not member.standby}
         yield from (_state(name, [word]) for word, holds in words.items() if holds)

@@ -37,8 +37,6 @@ NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
 ACRONYMS = re.compile(
     r"(?i)\b(cib|dc|dns|drbd|ftp|http|kvm|lan|lvm|nfs|oom|qemu|raid|smtp|vm)\b|\bcpu(?=s?\b)"
 )
-DEAD_END = re.compile(r"it has become impossible: (?!STONITH is off|[^;]*no fault intended it)")
-"""In the error of a wait. After the two other reasons, a guest may still come back."""
 TITLES = {
     "guest is moved by a person": "guest is moved by the administrator",
     "when a person stops pacemaker": "when the administrator stops pacemaker",
@@ -127,12 +125,6 @@ class Entry:
     def remedy(self) -> str:
         """What to do if it is invalid."""
         return remedy_of(self.judged)
-
-    @property
-    def stays_down(self) -> bool:
-        """Whether the test ended because Pacemaker could do nothing more."""
-        reasons = (str(finding.facts.get("reason")) for finding in self.judged.broken)
-        return any(map(DEAD_END.search, reasons))
 
     @property
     def worst_of_others(self) -> Longest | None:

@@ -31,10 +31,10 @@ from quorate.storage.catalogue import promoted
 STOPPED: dict[Step, str] = {
     "detection": "the cluster did not react to the failure on {node}",
     "fencing": "the failure of {node} was detected, but it was not fenced",
-    "stop": "{guest} could not be stopped on {node}",
+    "stop": "{guest} was not stopped on {node}",
     "promotion": "{node} was not promoted",
     "start": "{node} was promoted, but {guest} did not start there",
-    "answer": "{guest} was started on {node}, but does not answer",
+    "answer": "{guest} was started on {node}, but did not answer",
 }
 HINTS: dict[Step, str] = {
     "detection": "Check Corosync's token, and the interval and timeout of the monitor of {guest}.",
@@ -45,7 +45,7 @@ HINTS: dict[Step, str] = {
     "answer": "Check the start of {guest} itself, and the network between its clients and {node}.",
 }
 """Where to look, if the evidence shows no cause."""
-FETCH = "the logs of the service, the storage or the BMC; the nodes' journals show no cause"
+FETCH = "the logs of the service, the storage or the BMC; no cause was found in the nodes' journals"
 
 
 def statement_of(test: Path, judged: Judgement) -> Statement | None:
@@ -70,6 +70,8 @@ def state(
     sentences = _effect_sentences(judged, record, diagnosis)
     for node in diagnosis.without_pacemaker:
         sentences.append(f"Pacemaker on {node} stopped, and stayed down.")
+    if diagnosis.wait_given_up:
+        sentences.append(f"The test stopped waiting, because {diagnosis.wait_given_up}.")
     return _statement(judged, diagnosis, sentences)
 
 
@@ -128,8 +130,6 @@ def _cause_sentence(judged: Judgement, diagnosis: Diagnosis) -> str:
         return f"{known.why} ({known.name})."
     if chain:
         return chain.sentence
-    if isinstance(noted, Unmet):
-        return f"{noted.impossible}."
     return f"{told(judged, noted).rstrip('.')}." if noted else ""
 
 
@@ -188,7 +188,7 @@ def _unended_sentences(judged: Judgement) -> Iterator[str]:
         if finding.is_of("unended.reads"):
             yield f"{finding.subject} did not come back within {length_s:.0f} s."
         else:
-            yield f"{guest} took no writes for {length_s:.0f} s, and that outage never ended."
+            yield f"{guest} took no writes for {length_s:.0f} s, until the test ended."
 
 
 def _outage_sentences(judged: Judgement, lead: Finding) -> Iterator[str]:

@@ -88,14 +88,14 @@ def performed(under: Performance) -> Iterator[str]:
 
 
 def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
-    """Yield what explains a verdict: broken promises, doubts, known causes, what is open.
+    """Yield what explains a verdict: broken promises, doubts, what else was seen or is open.
 
     A summary shows `most` findings of each rule, and counts the others.
     """
     grounds: dict[str, Sequence[Finding]] = {
         "broken": judged.broken,
         "doubt": judged.doubts,
-        "cause": judged.causes,
+        "also seen": judged.causes,
     }
     for title, all_found in grounds.items():
         found = _distinct(judged, all_found)

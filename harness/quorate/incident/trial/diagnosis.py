@@ -71,8 +71,10 @@ class Diagnosis:
     cause: Chain = field(default_factory=Chain)
     """What the evidence shows, without the faults themselves."""
     known: Known | None = None
-    noted: Finding | Unmet | None = None
-    """Instead of a cause: what a snapshot shows about the subject, or a wait that was given up."""
+    noted: Finding | None = None
+    """Instead of a chain: a failed action or a split brain of the subject, from a snapshot."""
+    wait_given_up: str = ""
+    """Without any cause: why the test ended a wait early. That may be a mere broken limit."""
     needs_evidence: bool = False
     """Whether a cause is missing, so that somebody has to fetch more evidence."""
     other_breaches: tuple[Breach, ...] = ()
@@ -141,7 +143,8 @@ def _by_evidence(judged: Judgement, record: Record, test: Path, evidence: Eviden
     cause = overriding or _without_leading_failback(inside(record, judged, lead, cause), lead)
     faults = faults_behind(record, lead)
     cause = beyond_faults(cause, faults, evidence)
-    noted = None if cause or isinstance(effect, Stay) else _noted(judged, record, lead)
+    is_unexplained = not cause and not isinstance(effect, Stay)
+    noted = _noted(judged, record, lead) if is_unexplained else None
     assertion_is_reason = lead.is_of("expected") and not unmet
     logs_add_nothing = assertion_is_reason or overriding or cause.is_of_setting
     return Diagnosis(
@@ -152,6 +155,7 @@ def _by_evidence(judged: Judgement, record: Record, test: Path, evidence: Eviden
         faults=tuple(faults),
         cause=cause,
         noted=noted,
+        wait_given_up=_why_wait_ended(judged, record) if is_unexplained and not noted else "",
         needs_evidence=not (cause or noted or assertion_is_reason),
         new_before=() if logs_add_nothing else tuple(inquiry.new_before(cause, lead)),
         differences=tuple(
@@ -188,8 +192,8 @@ def _without_leading_failback(cause: Chain, lead: Finding) -> Chain:
     return cause
 
 
-def _noted(judged: Judgement, record: Record, lead: Finding) -> Finding | Unmet | None:
-    """Return what a snapshot says about the subject of `lead`, or a wait that was given up."""
+def _noted(judged: Judgement, record: Record, lead: Finding) -> Finding | None:
+    """Return a failed action or a split brain of the subject of `lead`, as a snapshot has it."""
     if guest := record.topology.guests.get(guest_of(lead.subject)):
         prefixes = (guest.name, *(f"{resource}_" for resource in guest.resources))
     else:
@@ -199,11 +203,16 @@ def _noted(judged: Judgement, record: Record, lead: Finding) -> Finding | Unmet 
             is_harm = finding.is_of("cause.split_brain", "cause.failure")
             if is_harm and finding.subject.startswith(prefixes):
                 return finding
+    return None
+
+
+def _why_wait_ended(judged: Judgement, record: Record) -> str:
+    """Return why the test has given up a wait before its timeout, or ""."""
     for finding in judged.broken:
         unmet = unmet_of(record, finding)
         if unmet and unmet.impossible:
-            return unmet
-    return None
+            return unmet.impossible
+    return ""
 
 
 def _failing(judged: Judgement) -> list[Breach]:
@@ -242,5 +251,5 @@ def _with_known_cause(diagnosis: Diagnosis, judged: Judgement, known: Known | No
     )
     diagnosis = replace(diagnosis, known=known, other_breaches=others)
     if known and not known.continues_chain:
-        return replace(diagnosis, needs_evidence=False, new_before=())
+        return replace(diagnosis, needs_evidence=False, wait_given_up="", new_before=())
     return diagnosis

@@ -26,10 +26,12 @@ from quorate.incident.trial.drbd_causes import (
 )
 from quorate.incident.trial.libvirt_causes import destroyed_by_agent, started_by_libvirt
 from quorate.incident.trial.recorded_evidence import RECORD
+from quorate.incident.trial.unmet import unmet_of
 from quorate.judge.measures.defaults import stayed_slow
 from quorate.judge.measures.spans import running
 from quorate.judge.recovery import Recovery
 from quorate.record.effects import effects_of
+from quorate.record.events import ClusterView
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
 from quorate.site.forecast.what_if import needed_by
@@ -103,7 +105,7 @@ class Mistakes:
     def _in_promise(self, broken: Finding) -> Iterator[Chain]:
         """Yield the mistakes that break a test's own promise about the cluster, or a guest."""
         record = self.record
-        if "is in maintenance" in promise_text(broken):
+        if _was_unmanaged_from_the_start(record):
             yield self.mistake("not-managed")
         hit = {node for f in record.faults if f.form.get("kind") == LOST_PING for node in f.victims}
         needy = {f.form.get("guest") for f in record.faults if f.form.get("kind") == "memory_need"}
@@ -117,7 +119,7 @@ class Mistakes:
                 yield self.mistake("ping-not-dampened")
             if has_moved and name in needy:
                 yield self.mistake("utilization-ignored")
-            if "shut down in order" in promise_text(broken):
+            if unmet_of(record, broken) is None and not _is_harmed_by_fault(record, name):
                 yield destroyed_by_agent(record, self.evidence, name)
             yield failed_handler(record, self.evidence, name)
 
@@ -229,6 +231,25 @@ class Mistakes:
             fix = f"Read the lines before it in console-{node}-{guest}.log."
             return configured(f'the kernel of {guest} panicked: "{found[1]}"', RECORD, fix)
         return Chain()
+
+
+def _was_unmanaged_from_the_start(record: Record) -> bool:
+    """Return whether maintenance mode or an unmanaged resource is none of the test's doing."""
+    views = record.of(ClusterView)
+    if not views:  # the test has failed before its observers began
+        return not record.faults
+    view = views[0].view
+    return (
+        view.maintenance
+        or any(member.maintenance for member in view.members.values())
+        or not all(resource.managed for resource in view.resources)
+    )
+
+
+def _is_harmed_by_fault(record: Record, guest: str) -> bool:
+    """Return whether a fault was aimed at `guest` itself, so that it cannot shut down."""
+    forms = (fault.form for fault in record.faults)
+    return any(form.get("guest") == guest and form.get("kind") != "move" for form in forms)
 
 
 def promise_text(broken: Finding) -> str:

@@ -1,7 +1,7 @@
 """What a failed test has waited for, and what its own faults have put into the CIB."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from quorate.errors import Unmet
@@ -53,13 +53,13 @@ def stays(record: Record) -> Iterator[Stay]:
 
 
 def injected(record: Record, site: Site) -> list[Element]:
-    """Return the settings that the test's faults have made. None of them is a cause."""
-    found: list[Element] = []
+    """Return the settings that are no cause: those of the faults, and an arbitrator's standby."""
+    data_nodes = {node.name for node in record.topology.data_nodes}
+    found = _standby_settings(site, {*record.topology.nodes} - data_nodes)
     for fault in record.faults:
         match fault.form.get("kind"):
             case "standby":
-                nodes = (e for e in site.cib.find("nodes/node") if e.get("uname") in fault.victims)
-                found += (pair for e in nodes for pair in e.findall("*/nvpair[@name='standby']"))
+                found += _standby_settings(site, fault.victims)
             case "move":
                 ours = site.cib.find("constraints/rsc_location[@score='INFINITY']")
                 ours = [e for e in ours if e.get("node") == fault.form.get("destination")]
@@ -67,6 +67,16 @@ def injected(record: Record, site: Site) -> list[Element]:
             case "maintenance":
                 found += site.cib.find("crm_config/*/nvpair[@name='maintenance-mode']")
     return found
+
+
+def _standby_settings(site: Site, nodes: Collection[str]) -> list[Element]:
+    """Return the attribute `standby` of each of `nodes` that has one."""
+    return [
+        pair
+        for node in site.cib.find("nodes/node")
+        if node.get("uname") in nodes
+        for pair in node.findall("*/nvpair[@name='standby']")
+    ]
 
 
 def _in_place(record: Record) -> Iterator[FaultInjecting]:

@@ -189,6 +189,11 @@ def test_a_member_that_is_not_in_order_is_named(member, words):
     assert shown(members=members) == [f"bravo {word}" for word in words]
 
 
+def test_the_standby_of_an_arbitrator_is_in_order():
+    members = {"alpha": IN_ORDER, "bravo": IN_ORDER, "arbiter": replace(IN_ORDER, standby=True)}
+    assert shown(members=members) == []
+
+
 WEB = started("web", "alpha")
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 from lxml import html
 from quorate.errors import Unmet
+from quorate.incident.trial.unmet import injected
 from quorate.judge.judgement import Verdict
 from quorate.judge.recovery import is_dead_end, recovery
 from quorate.judge.verdict import judge
@@ -24,6 +25,8 @@ from quorate.report.failure import state
 from quorate.report.page import write_report
 from quorate.report.verdicts import reasons
 from quorate.runs.store import write_verdict
+from quorate.site.read.files import find
+from quorate.site.site import Site
 
 from suites.checks.selftest.broken_runs import unpacked
 from suites.checks.selftest.doctored import (
@@ -107,9 +110,9 @@ def test_the_page_tells_a_cause_once_for_all_tests_that_have_it(broken, tmp_path
 
 def test_without_evidence_the_step_is_still_known(broken, tmp_path):
     found = state(*broken["promotion"][:2], tmp_path)
-    assert (found.step, found.cause) == (
-        "promotion",
-        "Pacemaker's scheduler can place web nowhere.",
+    assert (found.step, found.cause) == ("promotion", "")
+    assert found.what.endswith(
+        "The test stopped waiting, because Pacemaker's scheduler can place web nowhere."
     )
 
 
@@ -125,7 +128,7 @@ def test_a_loss_that_nobody_logs_was_not_detected(broken):
 @pytest.mark.parametrize(
     ("until_s", "words"),
     [
-        (999, "web was started on bravo, but does not answer."),
+        (999, "web was started on bravo, but did not answer."),
         (65, "(limit 45 s). The answer took 44.8 s."),
     ],
 )
@@ -238,15 +241,45 @@ def test_a_move_that_is_not_made_has_the_score_that_keeps_the_service(tmp_path, 
     assert "cli-prefer" not in found.cause
 
 
-@pytest.mark.parametrize("is_on", [True, False])
-def test_a_cluster_in_maintenance_mode_gets_one_command(tmp_path, is_on):
-    folder, missing = unpacked("start", tmp_path), "nothing is in maintenance, unmanaged or blocked"
+@pytest.mark.parametrize(
+    ("is_on", "since_start"), [(True, True), (True, False), (False, True)], ids=str
+)
+def test_a_cluster_in_maintenance_mode_gets_one_command(tmp_path, is_on, since_start):
+    folder = unpacked("start", tmp_path)
     pair = f'<nvpair id="m" name="maintenance-mode" value="{str(is_on).lower()}"/>'
     for file in folder.glob("*-cib.txt"):
         file.write_text(re.sub("(<cluster_property_set[^>]*>)", rf"\1{pair}", file.read_text()))
-    judged = with_finding(honest(), rule="expected", facts={"reason": f"did not hold: {missing}"})
-    commands = re.findall("`(crm_[^`]*)`", state(judged, honest(), folder).fix)
-    assert ["maintenance-mode" in command for command in commands] == [True] * is_on
+    first = honest().of(ClusterView)[0]
+    view = replace(first.view, maintenance=since_start)
+    earlier = first.model_copy(update={"at_s": first.at_s - 0.001, "view": view})
+    record = Record([*honest().events, earlier])
+    judged = with_finding(honest(), rule="expected", facts={"reason": "did not hold: any words"})
+    commands = re.findall("`(crm_[^`]*)`", state(judged, record, folder).fix)
+    assert ["maintenance-mode" in command for command in commands] == [True] * (
+        is_on and since_start
+    )
+
+
+def test_a_broken_limit_that_ends_a_wait_is_not_given_as_its_own_cause(tmp_path):
+    why = "web is down for longer than its limit of 34 s"
+    unmet = Unmet("web answers", (), 88.0, why)
+    failure = Failure(at_s=at(88), reason="any words", blame="cluster", unmet=unmet)
+    record = Record([*changed(unanswered("web", 0, 999)).events, failure])
+    found = state(judge(record), record, tmp_path)
+    assert found.what.endswith(f"The test stopped waiting, because {why}.")
+    assert (found.cause, bool(found.fetch)) == ("", True)
+
+
+def test_the_standby_of_an_arbitrator_is_no_cause(tmp_path):
+    standby = '<instance_attributes id="{0}"><nvpair id="{0}-rests" name="standby" value="on"/>'
+    nodes = "".join(
+        f'<node id="{number}" uname="{name}">{standby.format(name)}</instance_attributes></node>'
+        for number, name in enumerate(["bravo", "arbiter"], start=1)
+    )
+    cib = f"<cib><configuration><nodes>{nodes}</nodes><resources/></configuration></cib>"
+    (tmp_path / "cib.xml").write_text(cib)
+    site = Site(find(tmp_path / "cib.xml"))
+    assert [pair.get("id") for pair in injected(honest(), site)] == ["arbiter-rests"]
 
 
 def test_what_the_nodes_have_shown_is_the_cause(tmp_path):

@@ -67,19 +67,17 @@ def test_an_invalid_test_leads_with_reason_and_remedy(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("reason", "words"),
-    [
-        ("no fence device covers alpha", "It stays down"),
-        ("bravo was fenced, no fault intended it", "Still down when the test ended"),
-    ],
+    "reason", ["no fence device covers alpha", "web is down for longer than its limit of 34 s"]
 )
-def test_an_outage_without_an_end_says_whether_one_can_come(tmp_path, reason, words):
+def test_of_an_outage_without_an_end_the_page_tells_no_future(tmp_path, reason):
     web = passed().reads["web"]
     outages = tuple(outage.model_copy(update={"over": False}) for outage in web.outages)
     ended = Finding(rule="expected", facts={"reason": f"it has become impossible: {reason}"})
     reads = {"web": web.model_copy(update={"outages": outages})}
     store(tmp_path, verdict=Verdict.FAIL, broken=(ended,), reads=reads, writes={})
-    assert words in text(page_of(tmp_path))
+    words = text(page_of(tmp_path))
+    assert "Still down when the test ended" in words
+    assert "stays down" not in words
 
 
 def failed(run, name, *breaches, **said):
@@ -97,7 +95,8 @@ def test_the_punch_list_has_one_row_for_each_cause_with_its_one_fix(tmp_path):
     for name in ("web", "shop"):
         failed(tmp_path, name, what=f"{name} was down.", cause=f"{name} waited", fix="Type `a`.")
     known = Breach(finding=LATE, verdict=Verdict.FAIL, cause="slow", why="it is slow", fix="Do b.")
-    failed(tmp_path, "other", known, known, what="It hung.", cause="it is slow", fix="Do b.")
+    said = {"what": "It hung.", "cause": "it is slow", "fix": "Do b.", "known_cause": "slow"}
+    failed(tmp_path, "other", known, known, **said)
     failed(tmp_path, "both", known, what="It is unclear.")
     store(tmp_path, **tolerated(LATE, cause="race"))
     page = page_of(tmp_path)

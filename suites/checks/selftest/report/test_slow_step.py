@@ -82,7 +82,7 @@ def test_writes_that_stay_held_are_an_outage_that_never_ended(tmp_path, script, 
     (folder / "bravo-fence-peer.txt").write_text(script)
     record = with_handler(changed(unacknowledged("shop", 1, 999)), "shop", 3, None, BACK)
     found = state(judge(record), record, folder)
-    assert re.match(r"shop took no writes for \d+ s, and that outage never ended", found.what)
+    assert re.match(r"shop took no writes for \d+ s, until the test ended", found.what)
     assert "fence-peer handler of shop on bravo had not ended after" in found.cause
     assert ("rules wrapper-outdated" in found.fix) == is_blamed
 

@@ -35,8 +35,8 @@ def test_the_grounds_of_a_verdict_stand_under_it():
         "  broken: I1: a",
         "  broken: I5: b",
         "  doubt: c",
-        "  cause: d",
-        "  cause: e",
+        "  also seen: d",
+        "  also seen: e",
     ]
 
 
