@@ -8,7 +8,7 @@ from quorate.gate.concerns import Concern
 from quorate.gate.settings import Setting
 from quorate.gate.topics import use_of
 from quorate.plan.plan import Plan
-from quorate.site.fixes.fix import Edit, Fix
+from quorate.site.edits.fix import Edit, Fix
 
 STEPS = "suites/operations/test_fixes.py::test_written_steps_run_while_clients_write"
 TESTS = {

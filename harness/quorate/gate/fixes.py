@@ -16,9 +16,9 @@ from quorate.plan.twin import CIB, COROSYNC, DRBD
 from quorate.programs.quorate_edit import cib, texts
 from quorate.programs.quorate_edit.cli import compared
 from quorate.programs.quorate_edit.edit import IN_CIB, Stop
+from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes import folder
 from quorate.site.fixes.copy import Copy
-from quorate.site.fixes.fix import Edit, Fix
 from quorate.site.fixes.steps import steps_of
 from quorate.site.read.reports import FIXES
 from quorate.site.site import Site

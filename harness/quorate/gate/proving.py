@@ -20,7 +20,7 @@ from quorate.runs.repeats import plain_name
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.runs.statement import read_statement
 from quorate.runs.test_file import folder_name
-from quorate.site.fixes.fix import Fix
+from quorate.site.edits.fix import Fix
 from quorate.text import named
 
 STEPS_S = 120

@@ -10,7 +10,8 @@ from quorate.site.fixes.catalogue import fix_for
 from quorate.site.fixes.words import advice
 from quorate.site.remedy import filled
 from quorate.site.rules.catalogue import RULES
-from quorate.site.rules.rule import Hit, Rule
+from quorate.site.rules.hit import Hit
+from quorate.site.rules.rule import Rule
 from quorate.site.site import Site
 
 

@@ -9,10 +9,10 @@ from quorate.programs.quorate_edit.edit import Stop
 from quorate.report.site_words import overview
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import Difference
+from quorate.site.edits.fix import Fix
 from quorate.site.fixes import folder
 from quorate.site.fixes.copy import Copy
 from quorate.site.fixes.copy_files import replacements
-from quorate.site.fixes.fix import Fix
 
 
 def plain(checked: Checked, difference: Difference | None = None) -> dict[str, object]:

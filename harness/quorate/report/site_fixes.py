@@ -9,10 +9,10 @@ from quorate.files import write_text
 from quorate.report import site_words
 from quorate.report.site_check import wrapped
 from quorate.site.check.fixing import Fixed
+from quorate.site.edits.fix import Fix
 from quorate.site.fixes import copy_files, folder as files
 from quorate.site.fixes.catalogue import UNKNOWN
 from quorate.site.fixes.commands import tool_of
-from quorate.site.fixes.fix import Fix
 from quorate.site.fixes.steps import Block, Step, steps_of
 from quorate.site.fixes.words import listed
 from quorate.site.read.reports import FIXES

@@ -14,8 +14,8 @@ from quorate.site import remedy, tools, versions
 from quorate.site.check import accepted, subjects
 from quorate.site.coverage import pasted_text, unanswered_probes
 from quorate.site.coverage.not_in_files import not_in_files
+from quorate.site.edits.fix import Fix
 from quorate.site.fixes.catalogue import fix_for, joined
-from quorate.site.fixes.fix import Fix
 from quorate.site.fixes.words import advice
 from quorate.site.forecast.forecast import Forecast, forecasts, is_possible
 from quorate.site.forecast.simulation import State, present
@@ -23,7 +23,8 @@ from quorate.site.read.files import AUTOMATION, FOREIGN, Files, find
 from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Place
 from quorate.site.read.walk import ARCHIVE
 from quorate.site.rules.catalogue import RULES, SEVERITIES, rules_for
-from quorate.site.rules.rule import Hit, Rule
+from quorate.site.rules.hit import Hit
+from quorate.site.rules.rule import Rule
 from quorate.site.secrets import Secrets
 from quorate.site.site import Site
 from quorate.text import named
@@ -221,7 +222,7 @@ def _judged(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
         yield rule, sure
     if unsure := by_weight.get("unsure"):
         lesser = replace(rule, severity="warning") if rule.severity == "error" else rule
-        yield lesser, [hit._replace(unless=hit.unless or pasted_text.UNSURE) for hit in unsure]
+        yield lesser, [replace(hit, unless=hit.unless or pasted_text.UNSURE) for hit in unsure]
         for hit in unsure if rule.is_unread else ():
             checked.note_failure(f"{hit.place}: {hit.text}; {pasted_text.WAY_OUT}")
 

@@ -8,9 +8,9 @@ from quorate.errors import InputError
 from quorate.programs.quorate_edit.edit import Stop
 from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference, compare
+from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes.catalogue import RECIPES, precautions
 from quorate.site.fixes.copy import Copy
-from quorate.site.fixes.fix import Edit, Fix
 from quorate.site.rules.catalogue import SEVERITIES, rule_named
 from quorate.text import named
 

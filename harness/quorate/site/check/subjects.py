@@ -3,7 +3,7 @@
 import re
 
 from quorate.site.once import once
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 WHOLE = "cluster"
@@ -12,6 +12,8 @@ WHOLE = "cluster"
 
 def subject(site: Site, hit: Hit) -> str:
     """Return the first resource and the first node that a finding names: `mail,west`."""
+    if hit.subject.resource or hit.subject.node:
+        return ",".join(filter(None, hit.subject[:2]))
     words = [word.rstrip(".") for word in re.findall(r"[\w.-]+", hit.text)]
     nodes = [word for word in words if word in site.nodes]
     if not nodes and hit.place.file != site.cib.file:  # the CIB may come from any node

@@ -18,7 +18,8 @@ from quorate.site.fixes import (
 from quorate.site.fixes.fix import ByHand, Edit, Fix, Recipe, merged
 from quorate.site.read.source import Place
 from quorate.site.rules.catalogue import RULES
-from quorate.site.rules.rule import Hit, Rule
+from quorate.site.rules.hit import Hit
+from quorate.site.rules.rule import Rule
 from quorate.site.secrets import MASK, masked
 from quorate.site.site import Site
 
@@ -60,11 +61,13 @@ def joined(site: Site, rule: Rule, fixes: Sequence[Fix]) -> Fix:
 
 
 def _of_place(site: Site, rule: Rule, hit: Hit, hide: Callable[[str], str]) -> Fix:
-    if rule.name not in RECIPES:
+    recipe = RECIPES.get(rule.name)
+    if rule.fix:
+        recipe = Recipe((), *rule.fix, lambda *_: iter(()))
+    if not recipe:
         return Fix(rule.name)
-    recipe = RECIPES[rule.name]
     try:
-        made = [*recipe.make(site, hit)]
+        made = [*(hit.edits() if hit.edits else recipe.make(site, hit))]
     except (ByHand, Stop) as error:
         return Fix(rule.name, by_hand=hide(str(error)))
     edits = [one for one in made if isinstance(one, Edit)]
@@ -81,6 +84,6 @@ def _of_place(site: Site, rule: Rule, hit: Hit, hide: Callable[[str], str]) -> F
 def precautions(site: Site) -> Iterator[Fix]:
     """Yield a choice for each setting of the nodes that a rule asks for, and no file shows."""
     for rule, nodes in node_settings.unknown(site).items() if site.cib.whole else ():
-        hits = [Hit(Place(site.files.name), node, {"NODE": node}) for node in nodes]
+        hits = [Hit(Place(site.files.name), node, names={"NODE": node}) for node in nodes]
         fix = fix_for(site, RULES[rule], hits)
         yield replace(fix, price=f"{fix.price} {UNKNOWN}".strip())

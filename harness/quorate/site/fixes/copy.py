@@ -15,9 +15,9 @@ from lxml import etree
 from quorate.programs.quorate_edit import texts
 from quorate.programs.quorate_edit.edit import IN_CIB, Stop
 from quorate.site import node_settings
+from quorate.site.edits.fix import Edit
 from quorate.site.fixes.commands import command, tool_of
 from quorate.site.fixes.crmsh_copy import in_crmsh
-from quorate.site.fixes.fix import Edit
 from quorate.site.fixes.xml_copy import in_xml
 from quorate.site.names import node_named
 from quorate.site.read.files import Files

@@ -7,8 +7,8 @@ from lxml import etree
 
 from quorate.programs.quorate_edit import cib
 from quorate.programs.quorate_edit.edit import Stop
+from quorate.site.edits.fix import Edit
 from quorate.site.fixes.commands import statement
-from quorate.site.fixes.fix import Edit
 from quorate.site.read.crm_text import Statement, statements
 
 WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'\\])+""")

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from quorate import programs
 from quorate.errors import InputError, LabError
-from quorate.site.fixes.fix import Edit, Fix
+from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes.steps import Step, source_of
 from quorate.site.read.reports import FIXES, OF_FIXES
 

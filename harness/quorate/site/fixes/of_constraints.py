@@ -4,7 +4,7 @@ from quorate.site import versions
 from quorate.site.fixes.fix import ByHand, Edit, Edits, recipe
 from quorate.site.fixes.settings import constraint, name, without
 from quorate.site.names import nearest, node_named
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 LOCATION = ("rsc", "rsc-pattern", "role", "score", "resource-discovery")

@@ -4,7 +4,7 @@ from quorate.site.drbd import replication
 from quorate.site.fixes.fix import ByHand, Edits, recipe
 from quorate.site.fixes.of_handlers import SCRIPTS
 from quorate.site.fixes.settings import drbd_option, drbds_of
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 

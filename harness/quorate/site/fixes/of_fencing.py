@@ -3,7 +3,7 @@
 from quorate.site.drbd import replication
 from quorate.site.fixes.fix import ByHand, Edits, Price, recipe
 from quorate.site.fixes.settings import constraint, meta, name, option, value, without
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 

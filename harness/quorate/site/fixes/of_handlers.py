@@ -9,7 +9,7 @@ from quorate.site.drbd import broken_handlers, installed_wrappers, replication
 from quorate.site.fixes.fix import ByHand, Edit, Edits, Price, recipe
 from quorate.site.fixes.settings import drbd_option, drbds_of, hosts_of, name, operation
 from quorate.site.read.drbd import Drbd
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 lazy from quorate.site.drbd.fence_peer import wrapper
 

@@ -6,7 +6,7 @@ from quorate.site.fixes.fix import ByHand, Edit, Edits, recipe
 from quorate.site.fixes.settings import corosync_key, name, option
 from quorate.site.pacemaker import sbd
 from quorate.site.read.cib import Value
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 

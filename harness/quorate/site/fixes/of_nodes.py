@@ -7,7 +7,7 @@ from quorate.site import node_settings
 from quorate.site.fixes.fix import Edit, Edits, recipe
 from quorate.site.fixes.settings import name, option
 from quorate.site.read.source import Place
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 DROP_IN = "/etc/systemd/system/{}.service.d/quorate-{}.conf"

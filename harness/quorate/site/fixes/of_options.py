@@ -9,8 +9,8 @@ from quorate.site.fixes.fix import ByHand, Edit, Edits, recipe
 from quorate.site.fixes.settings import value
 from quorate.site.names import nearest
 from quorate.site.pacemaker import locations
+from quorate.site.rules.hit import Hit
 from quorate.site.rules.options import CHOICES
-from quorate.site.rules.rule import Hit
 from quorate.site.site import Site
 
 OF_SETS = {"meta_attributes": "meta", "instance_attributes": "param"}

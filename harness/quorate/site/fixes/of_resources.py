@@ -4,8 +4,8 @@ from quorate.site import versions
 from quorate.site.fixes.fix import ByHand, Edits, recipe
 from quorate.site.fixes.settings import meta, name, operation, option, value
 from quorate.site.read.cib import PROMOTED, Resource
+from quorate.site.rules.hit import Hit
 from quorate.site.rules.operations import LEAST_S
-from quorate.site.rules.rule import Hit
 from quorate.site.site import MEMORY, Site
 
 ADVISED_S = {

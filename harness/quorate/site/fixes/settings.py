@@ -9,13 +9,13 @@ from lxml import etree
 
 from quorate.programs.quorate_edit import cib
 from quorate.site.drbd import replication
-from quorate.site.fixes.fix import ByHand, Edit
+from quorate.site.edits.fix import ByHand, Edit
 from quorate.site.once import once
 from quorate.site.read.cib import Value
 from quorate.site.read.drbd import Drbd
 from quorate.site.read.source import Place
 from quorate.site.read.xml import FROM_FILE, Element
-from quorate.site.rules.rule import Hit
+from quorate.site.rules.hit import Hit
 from quorate.site.site import Site
 
 MADE_UP_ID = re.compile(r"op-\d+")

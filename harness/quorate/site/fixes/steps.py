@@ -15,9 +15,9 @@ from quorate.programs.quorate_edit.cli import compared
 from quorate.programs.quorate_edit.drbd import is_for_kernel
 from quorate.programs.quorate_edit.edit import IN_CIB, ON_NODES, Edit, digest
 from quorate.programs.quorate_edit.folder import UNDO
+from quorate.site.edits.fix import Fix
 from quorate.site.fixes import scripts
 from quorate.site.fixes.commands import Tool, command
-from quorate.site.fixes.fix import Fix
 
 TITLES = {
     "node": "Files and settings of the nodes",

@@ -5,8 +5,8 @@ import shlex
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes.commands import Tool, command, tool_of
-from quorate.site.fixes.fix import Edit, Fix
 from quorate.site.fixes.steps import in_order
 from quorate.site.site import Site
 from quorate.text import named

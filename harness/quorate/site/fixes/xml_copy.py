@@ -6,8 +6,8 @@ from lxml import etree
 
 from quorate.programs.quorate_edit import cib
 from quorate.programs.quorate_edit.edit import Stop
+from quorate.site.edits.fix import Edit
 from quorate.site.fixes.commands import operation_of
-from quorate.site.fixes.fix import Edit
 from quorate.site.read.xml import Element
 
 

@@ -1,11 +1,19 @@
 """Mistakes in the rings and timeouts of Corosync. See corosync.conf(5)."""
 
 import re
+from functools import partial
 from itertools import combinations
 
+from quorate.site.edits.fix import Edits, FixLabel
+from quorate.site.edits.node_files import corosync_key
 from quorate.site.names import node_named
 from quorate.site.read.corosync import addresses, name_of
-from quorate.site.rules.rule import Hits, meant, rule, shared
+from quorate.site.read.sections import Directive
+from quorate.site.rules import proofs
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
+from quorate.site.rules.shared_values import Use, clashes
+from quorate.site.rules.spelling import nearly, question
 from quorate.site.site import Site
 
 KEYS = {
@@ -26,6 +34,10 @@ KEYS = {
         expected_votes_tracking device""",
 }
 """The keys of each section, in Corosync 1 to 3."""
+LONGER_TOKEN = FixLabel(
+    "Keep a node that pauses for up to 3 s", "A lost node is noticed after 6.6 s."
+)
+USUAL_CONSENSUS = FixLabel("Let Corosync calculate `consensus` from the token")
 
 
 @rule("warning")
@@ -36,10 +48,12 @@ def corosync_key_misspelt(site: Site) -> Hits:
 
     Write it as in `man corosync.conf`. The name of a section has no colon.
     """
-    for within, entry in site.corosync.file.walk():
-        known = KEYS.get(within.replace(":", ""), "").split()
-        if entry.name not in known and (question := meant(entry.name, known)):
-            yield entry.place, f"`{entry.name}{' {' * entry.is_section}`{question}"
+    for section, entry in site.corosync.file.walk():
+        known = KEYS.get(section.replace(":", ""), "").split()
+        if entry.name not in known and (meant := nearly(entry.name, known)):
+            written = f"{entry.name} {{" if entry.is_section else entry.name
+            text = f"`{written}`{question(meant)}"
+            yield Hit(entry.place, text, Subject(part=entry.name), meant=meant)
 
 
 @rule("warning")
@@ -51,7 +65,7 @@ def one_ring(site: Site) -> Hits:
     Give each node a `ring1_addr` on another network.
     """
     if site.corosync.totem and site.corosync.rings == 1:
-        yield site.corosync.totem.place, "1 ring"
+        yield Hit(site.corosync.totem.place, "1 ring")
 
 
 @rule("warning")
@@ -63,10 +77,11 @@ def rings_on_one_network(site: Site) -> Hits:
     Put each `ring1_addr` on a network, a card and a switch of its own.
     """
     for node in site.corosync.nodes:
-        numeric = (one for one in addresses(node) if re.fullmatch(r"[\d.]+", one.value))
-        for one, other in combinations(numeric, 2):
-            if one.value.rpartition(".")[0] == other.value.rpartition(".")[0]:
-                yield other.place, f"{one.value} and {other.value}"
+        numeric = (ring for ring in addresses(node) if re.fullmatch(r"[\d.]+", ring.value))
+        for first, second in combinations(numeric, 2):
+            if first.value.rpartition(".")[0] == second.value.rpartition(".")[0]:
+                text = f"{first.value} and {second.value}"
+                yield Hit(second.place, text, Subject(part=second.value))
 
 
 @rule("error")
@@ -78,7 +93,9 @@ def ring_address_missing(site: Site) -> Hits:
     Give each node an address on each ring: `ring1_addr: ADDRESS`.
     """
     most = max((len(addresses(node)) for node in site.corosync.nodes), default=0)
-    yield from ((n.place, name_of(n)) for n in site.corosync.nodes if len(addresses(n)) < most)
+    for node in site.corosync.nodes:
+        if len(addresses(node)) < most:
+            yield Hit(node.place, name_of(node), Subject(node=name_of(node)))
 
 
 @rule("error")
@@ -91,16 +108,17 @@ def nodes_share_address(site: Site) -> Hits:
     Give each node its own `nodeid` and `ring0_addr`, and its own line in /etc/hosts.
     """
     for source in site.files.of("hosts"):
-        yield from shared(
-            (found[1], node, place)
-            for place, found in source.matches(r"([\da-f]*[.:][\da-f.:]+)\s+(.+)")
-            for node in filter(None, (node_named(name, site.nodes) for name in found[2].split()))
-        )
-    yield from shared(
-        (str(entry), node["name"].value or f"node {number}", entry.place)
-        for number, node in enumerate(site.corosync.nodes, start=1)
-        for entry in (*addresses(node), node["nodeid"])
-    )
+        uses = []
+        for place, line in source.matches(r"([\da-f]*[.:][\da-f.:]+)\s+(.+)"):
+            nodes = (node_named(name, site.nodes) for name in line[2].split())
+            uses += [Use(line[1], node, place, node=node) for node in nodes if node]
+        yield from clashes(uses)
+    uses = []
+    for number, section in enumerate(site.corosync.nodes, start=1):
+        name = section["name"].value
+        for entry in (*addresses(section), section["nodeid"]):
+            uses.append(Use(str(entry), name or f"node {number}", entry.place, node=name))
+    yield from clashes(uses)
 
 
 @rule("error")
@@ -112,15 +130,23 @@ def ring_on_loopback(site: Site) -> Hits:
 
     Write the node's real address in corosync.conf: `ring0_addr: ADDRESS`.
     """
-    lines = (m[1] for hosts in site.files.of("hosts") for _, m in hosts.matches(r"127\S+\s+(.+)"))
-    local = {"localhost", *(name for line in lines for name in line.split())}
-    rings = [entry for node in site.corosync.nodes for entry in addresses(node)]
-    for entry in rings or [one["bindnetaddr"] for one in site.corosync.totem.all("interface")]:
-        if entry.value.startswith("127.") or entry.value in local:
-            yield entry.place, str(entry)
+    local_names = {"localhost"}
+    for hosts in site.files.of("hosts"):
+        for _, line in hosts.matches(r"127\S+\s+(.+)"):
+            local_names.update(line[1].split())
+    for entry in ring_entries(site):
+        if entry.value.startswith("127.") or entry.value in local_names:
+            node = entry.value if entry.value in site.nodes else ""
+            yield Hit(entry.place, str(entry), Subject(node=node, part=entry.name))
 
 
-@rule("warning", "A shorter token")
+def ring_entries(site: Site) -> list[Directive]:
+    """Return the addresses of the nodes in corosync.conf, or else those of the networks."""
+    of_nodes = [entry for node in site.corosync.nodes for entry in addresses(node)]
+    return of_nodes or [ring["bindnetaddr"] for ring in site.corosync.totem.all("interface")]
+
+
+@rule("warning", "A shorter token", fix=LONGER_TOKEN, proved_by=proofs.SHORT_FREEZE)
 def token_short(site: Site) -> Hits:
     """The token is a second or shorter.
 
@@ -129,11 +155,21 @@ def token_short(site: Site) -> Hits:
 
     Remove `consensus` if it is there, and set `token: 3000`.
     """
-    if site.corosync.token_ms <= 1000:
-        yield site.corosync.totem["token"].place, f"{site.corosync.token_ms} ms"
+    token_ms = site.corosync.token_ms
+    if token_ms <= 1000:
+        place = site.corosync.totem["token"].place
+        yield Hit(
+            place, f"{token_ms} ms", state=f"{token_ms}ms", edits=partial(_longer_token, site)
+        )
 
 
-@rule("warning")
+def _longer_token(site: Site) -> Edits:
+    if site.corosync.totem["consensus"]:
+        yield from corosync_key(site, "totem", "consensus", "")
+    yield from corosync_key(site, "totem", "token", 3000)
+
+
+@rule("warning", fix=USUAL_CONSENSUS)
 def consensus_short(site: Site) -> Hits:
     """`consensus` is less than 1.2 times the token.
 
@@ -141,9 +177,15 @@ def consensus_short(site: Site) -> Hits:
 
     Remove `consensus`: Corosync calculates it.
     """
-    entry, token_ms = site.corosync.totem["consensus"], site.corosync.token_ms
-    if entry and site.corosync.totem["token"] and 5 * entry.number(0) < 6 * token_ms:
-        yield entry.place, f"{entry}, with a token of {token_ms} ms"
+    consensus = site.corosync.totem["consensus"]
+    token_ms = site.corosync.token_ms
+    if consensus and site.corosync.totem["token"] and 5 * consensus.number(0) < 6 * token_ms:
+        yield Hit(
+            consensus.place,
+            f"{consensus}, with a token of {token_ms} ms",
+            state=f"{consensus.number(0)}ms",
+            edits=partial(corosync_key, site, "totem", "consensus", ""),
+        )
 
 
 @rule("note")
@@ -160,4 +202,4 @@ def rings_without_key(site: Site) -> Hits:
     """
     entry = site.corosync.totem["crypto_hash"] or site.corosync.totem["secauth"]
     if entry.value in ("none", "off"):
-        yield entry.place, str(entry)
+        yield Hit(entry.place, str(entry))

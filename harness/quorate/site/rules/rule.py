@@ -10,8 +10,10 @@ from difflib import get_close_matches
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
+from quorate.site.edits.fix import FixLabel
 from quorate.site.read.source import Place, Remark
 from quorate.site.remedy import Names
+from quorate.site.rules import hit as form
 from quorate.site.site import Site
 
 Severity = Literal["error", "warning", "note", "upgrade"]
@@ -44,7 +46,7 @@ class Hit(NamedTuple):
     """What the files do not show, and may put it right. It is then at most a warning."""
 
 
-Hits = Iterator[tuple[Place, str] | tuple[Place, str, Names] | Hit]
+Hits = Iterator[tuple[Place, str] | tuple[Place, str, Names] | Hit | form.Hit]
 Find = Callable[[Site], Hits]
 InUse = Callable[[Site], Severity]
 
@@ -66,6 +68,12 @@ class Rule:
     stops: Stops = "faults"
     explains: tuple[Reason, ...] = ()
     about: About = "cluster"
+    fix: FixLabel | None = None
+    """The title and the price of the fix, if a hit can have edits."""
+    proved_by: str = ""
+    """A pattern of `proofs.py`. Without one, a fix gets the test of its settings' topic."""
+    is_race: bool = False
+    """Whether the harm comes only in some runs of that test."""
 
     @property
     def is_unread(self) -> bool:
@@ -76,10 +84,17 @@ class Rule:
         """Return the rule with the severity that it has for a site."""
         return replace(self, severity=self.in_use(site)) if self.in_use else self
 
-    def hits(self, site: Site) -> list[Hit]:
-        """Return each place of the mistake once."""
-        found = {(hit[0], hit[1]): Hit(*hit) for hit in reversed([*self.find(site)])}
-        return [found[key] for key in sorted(found)]
+    def hits(self, site: Site) -> list[form.Hit]:
+        """Return each place of the mistake in `site` once."""
+        alike: dict[tuple[Place, str], list[form.Hit]] = {}
+        for hit in self.find(site):
+            if not isinstance(hit, form.Hit):
+                old = Hit(*hit)
+                hit = form.Hit(  # noqa: PLW2901
+                    old.place, old.text, names=old.names, causes=old.causes, unless=old.unless
+                )
+            alike.setdefault((hit.place, hit.text), []).append(hit)
+        return [form.as_one(alike[key]) for key in sorted(alike)]
 
     def remarks(self, site: Site) -> tuple[Remark, ...]:
         """Return the places and the texts of `hits`."""
@@ -94,14 +109,31 @@ def rule(
     stops: Stops = "faults",
     explains: Iterable[Reason] = (),
     about: About = "cluster",
+    fix: FixLabel | None = None,
+    proved_by: str = "",
+    is_race: bool = False,
 ) -> Callable[[Find], Rule]:
     """Make a rule of a function. By default an error stops each fault on an existing cluster."""
 
     def make(find: Find) -> Rule:
         title, what, instead = (" ".join(p.split()) for p in (find.__doc__ or "").split("\n\n"))
         name = find.__name__.replace("_", "-")
-        plain = Rule(name, severity, title, what, instead, manual, find, in_use)
-        return replace(plain, stops=stops, explains=(*explains,), about=about)
+        return Rule(
+            name,
+            severity,
+            title,
+            what,
+            instead,
+            manual,
+            find,
+            in_use,
+            stops,
+            tuple(explains),
+            about,
+            fix,
+            proved_by,
+            is_race,
+        )
 
     return make
 

@@ -94,7 +94,7 @@ def at_risk(site: Site, answer: Answer, *kinds: str) -> Iterator[Part]:
             yield part
 
 
-def _nodes(site: Site, guest: Resource) -> list[str]:
+def possible_nodes(site: Site, guest: Resource) -> list[str]:
     """Return the nodes from which no constraint is known to keep a VM. A standby ends one day."""
     ends = (End(guest.id), *site.constraints.firm_colocations.leaders(guest.id))
     try:
@@ -108,7 +108,7 @@ def _nodes(site: Site, guest: Resource) -> list[str]:
 
 
 def _may_move(site: Site, guest: Resource) -> bool:
-    return not guest.is_clone and (len(_nodes(site, guest)) > 1 or not site.nodes)
+    return not guest.is_clone and (len(possible_nodes(site, guest)) > 1 or not site.nodes)
 
 
 def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
@@ -138,7 +138,7 @@ def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]
 
 def _is_taken(site: Site, guest: Resource, need: GuestNeed) -> bool:
     """Return whether a VM that can meet `guest` on a node may hold `need` there."""
-    apart, nodes = site.constraints.apart.get(guest.id, {}), {*_nodes(site, guest)}
+    apart, nodes = site.constraints.apart.get(guest.id, {}), {*possible_nodes(site, guest)}
     neighbours = [
         (root, claims)
         for other, (root, claims, places) in _claims(site).items()
@@ -155,7 +155,7 @@ def _claims(site: Site) -> dict[Resource, tuple[Element, list[GuestNeed], set[st
     for guest in site.cib.of_type("VirtualDomain"):
         if own := site.definition_of(guest):
             claims = [need for need in needs_of_guest(own.root) if need.kind == "exclusive"]
-            found[guest] = own.root, claims, {*_nodes(site, guest)}
+            found[guest] = own.root, claims, {*possible_nodes(site, guest)}
     return found
 
 
@@ -181,9 +181,11 @@ def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
 def _is_shared(site: Site, guest: Resource, path: str) -> bool:
     """Return whether each node has a path on a shared file system, or a disk with one serial."""
     seen = [
-        site.running[node].paths.get(path) for node in _nodes(site, guest) if node in site.running
+        site.running[node].paths.get(path)
+        for node in possible_nodes(site, guest)
+        if node in site.running
     ]
-    if not seen or len(seen) < len(_nodes(site, guest)):
+    if not seen or len(seen) < len(possible_nodes(site, guest)):
         return False
     return all(
         one
@@ -195,13 +197,13 @@ def _is_shared(site: Site, guest: Resource, path: str) -> bool:
 
 def _is_missing(site: Site, guest: Resource, need: GuestNeed) -> bool:
     lacks = unmet_requirements.every(site)
-    own = (lack for node in _nodes(site, guest) for lack in lacks.get((guest, node), ()))
+    own = (lack for node in possible_nodes(site, guest) for lack in lacks.get((guest, node), ()))
     return any(lack.name == need.name for lack in own) if need.probe else False
 
 
 def _is_seen_everywhere(site: Site, guest: Resource, need: GuestNeed) -> bool:
     """Return whether each node that may run the VM was asked, and has the part."""
-    nodes = _nodes(site, guest)
+    nodes = possible_nodes(site, guest)
     if not nodes or any(node not in site.running for node in nodes):
         return False
     seen = [site.running[node] for node in nodes]

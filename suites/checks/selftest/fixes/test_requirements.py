@@ -3,7 +3,7 @@
 import pytest
 from quorate.programs.quorate_edit.edit import Edit
 from quorate.site import tools
-from quorate.site.fixes.fix import Fix
+from quorate.site.edits.fix import Fix
 from quorate.site.read.files import find
 from quorate.site.site import Site
 
