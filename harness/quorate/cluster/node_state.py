@@ -60,7 +60,7 @@ VERSIONS = r"""
 echo "== versions"
 {
 echo "linux $(uname -r)"
-read -r _ drbd _ < /proc/drbd && echo "drbd $drbd"
+sed -nE '1s/.*(version|core): ([^ ]+).*/drbd \2/p' /proc/drbd
 dpkg-query --show --showformat='${Package} ${Version}\n' corosync pacemaker resource-agents \
     fence-agents-common fence-virt drbd-utils lvm2 libvirt-daemon qemu-system-x86 systemd
 ! type rpm > /dev/null || rpm --query --queryformat '%{NAME} %{VERSION}-%{RELEASE}\n' corosync \

@@ -23,7 +23,8 @@ from quorate.target.target import Target
 
 SLOWED = "/run/quorate.resync-$volume"
 STOP = "virsh --quiet --connect qemu:///system destroy $domain; drbdadm secondary $volume"
-IS_9 = "grep -qs '^version: 9' /proc/drbd"
+IS_9 = "grep -Eqs '^version: (9|.* core: 9)' /proc/drbd"
+"""As it is built for Linux itself, DRBD 9 says `version: 8.4.11`, and `core: 9` behind that."""
 PART = f"""drbdadm disconnect $volume && if {IS_9}; then
   drbdadm net-options --fencing=dont-care $volume && drbdadm resource-options --quorum=off $volume
 else drbdadm disk-options --fencing=dont-care $volume; fi"""

@@ -30,7 +30,10 @@ COMMANDS = {
     "kernel": "dmesg",
     # The newest lines of all boots: those of a fenced node are in an earlier boot.
     "journal": "journalctl --no-pager -o short-precise -n 4000",
-    "drbd": "cat /proc/drbd; ! grep -qs '^version: 9' /proc/drbd || drbdsetup status --verbose",
+    "drbd": (
+        "cat /proc/drbd; ! grep -Eqs '^version: (9|.* core: 9)' /proc/drbd || "
+        "drbdsetup status --verbose"
+    ),
     "drbd-conf": "drbdadm dump 2>/dev/null | grep -v shared-secret",
     "fence-peer": f"! grep -qs {quote(WRAPPER_MARK)} {WRAPPER} || cat {WRAPPER}",
     "corosync-conf": "grep -v '^[[:space:]]*key:' /etc/corosync/corosync.conf",

@@ -31,6 +31,7 @@ of processor time a second.
 
 import _socket
 import os
+import re
 import resource
 import select
 import sys
@@ -230,7 +231,7 @@ class Roles:
 
     def sample(self, table: str) -> str:
         """Return their minor numbers. /proc/drbd is a second witness, but empty with DRBD 9."""
-        if not table.startswith("version: 9"):
+        if not re.match(r"version: (9|.* core: 9)", table):
             return primaries(table)
         return ",".join(m for m, n in self._resources.items() if self._roles.get(n) == "Primary")
 

@@ -1,20 +1,25 @@
 """The result of `quorate check --fixes`: for the terminal, and as the page of steps."""
 
+import re
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from quorate.errors import one_line
 from quorate.files import write_text
+from quorate.programs.quorate_edit.edit import IN_CIB
 from quorate.report import site_words
 from quorate.report.site_check import wrapped
 from quorate.site.check.fixing import Fixed
 from quorate.site.edits.fix import Fix
 from quorate.site.fixes import copy_files, folder as files
 from quorate.site.fixes.catalogue import UNKNOWN
-from quorate.site.fixes.commands import tool_of
+from quorate.site.fixes.commands import fence_devices_of, tool_of
 from quorate.site.fixes.steps import Block, Step, steps_of
+from quorate.site.fixes.withheld import why_withheld
 from quorate.site.fixes.words import listed
+from quorate.site.forecast.simulation import Moment, present
 from quorate.site.read.reports import FIXES
 from quorate.site.rules.catalogue import RULES
 
@@ -24,13 +29,16 @@ Quorate has changed nothing on the cluster. To prove the fixes on its twin first
     {gate}
 
 Copy this folder to each node, and work in it as root in bash. Never copy the other files of
-`{new}` to a node: their passwords may be masked.
+{new} to a node: their passwords may be masked.
 
 Paste each block whole, with its parentheses, on the nodes that it names, one after the other. A
-block ends at its first failure. Then stop on all nodes: mend the cause and paste it again, or undo.
-Each `quorate-edit` compares the old value, changes it, and checks
-the new one. If it finds the new value, it does nothing, so you can repeat a block. Any third value
-stops it. This only compares, and shows how far a node has come:
+block ends at its first failure. **Then stop on all nodes:** mend the cause and paste that block
+again, or take the steps back.
+
+Each `quorate-edit` compares the old value, changes it, and checks the new one. If it finds the new
+value, it does nothing, so you can repeat a block. Any third value stops it. A comment that begins
+with "Then:" says what Pacemaker does after a line. This only compares, and shows how far a node
+has come:
 
     ./quorate-edit status
 
@@ -46,12 +54,12 @@ Fetch the cluster again. The findings above must be gone.
 ## Undo
 
 Take the steps back in this order. An undo also works after half of its step."""
+NOT_ASKED = "What Pacemaker stops or moves is not known: that needs all of `cibadmin -Q`"
 
 
 def write_folder(fixed: Fixed, paths: Sequence[Path], new: Path, into: Path) -> None:
     """Write the edited copy of `paths` and the folder of its fixes. `into` will be named `new`."""
-    site, folder = fixed.before.site, into / FIXES
-    steps = steps_of(fixed.fixes, site.nodes or ["any node"], tool_of(site))
+    folder, steps = into / FIXES, written_steps(fixed)
     copy_files.write_copy(fixed.copy, paths, into)
     files.write_steps(files.Written(fixed.fixes, fixed.left, files.digest_of(into)), steps, folder)
     patch = "".join(copy_files.diff(fixed.copy, copy_files.root_of(paths), fixed.before.secrets))
@@ -59,74 +67,137 @@ def write_folder(fixed: Fixed, paths: Sequence[Path], new: Path, into: Path) -> 
     write_text(folder / files.PAGE, "\n\n".join(_page(fixed, steps, paths, new)) + "\n")
 
 
+def written_steps(fixed: Fixed) -> list[Step]:
+    """Return the steps of `fixed`, with what Pacemaker does after each line."""
+    site = fixed.before.site
+    cluster = present(site).began if fixed.route else Moment()
+    absent = {*cluster.offline, *cluster.unclean}
+    reactions = {
+        edit: [*map(one_line, site_words.actions(actions))]
+        for edit, actions in (fixed.route.actions if fixed.route else {}).items()
+    }
+    return steps_of(
+        fixed.fixes,
+        sorted(site.nodes, key=lambda node: node in absent) or ["any node"],
+        tool_of(site),
+        fence_devices=fence_devices_of(site),
+        reactions=reactions,
+        waits=not cluster.unclean,  # its fencing may need the next line
+    )
+
+
 def text(fixed: Fixed, paths: Sequence[Path], new: Path) -> Iterator[str]:
     """Yield the lines for a terminal."""
     done = f"{site_words.fixes(len(fixed.fixes))} in {new}"
     yield f"{site_words.name(fixed.before)}: {done if fixed.fixes else 'no fix was written'}"
-    for title, lines in _lists(fixed):
+    for title, lines in _sections(fixed, written_steps(fixed)):
         yield from ("", title, *wrapped(lines, 2))
     if fixed.fixes:
-        yield from (
-            "",
-            f"The steps for the running cluster, with their undo: {new / FIXES / files.PAGE}",
-        )
-        yield f"Prove them on a twin first: {_gate(paths, new)}"
+        yield ""
+        yield f"The steps for the running cluster, with their undo: {new / FIXES / files.PAGE}"
+        yield f"Prove them on a twin first: {_gate_command(paths, new)}"
 
 
-def _lists(fixed: Fixed) -> Iterator[tuple[str, list[str]]]:
-    left, actions = fixed.left, fixed.difference.actions if fixed.difference else None
-    went = dict.fromkeys(f.rule.name for f in (fixed.difference.gone if fixed.difference else ()))
-    gone = [name for name in went if not any(name == one.rule for one in (*fixed.fixes, *left))]
-    choices = [one for one in left if one.edits]
-    lists = {
-        "Fixed": _by_title(fixed.fixes) + [f"With them goes {listed(gone)}."] * bool(gone),
-        "Also set, since the files do not show it": _by_title(fixed.fixes, are_shown=False),
-        "When it is applied": [] if actions is None else [*site_words.actions(actions)],
-        "Your choice: add --choose RULE, or --choose all": _by_title(choices),
-        "Your choice too, since the files do not show it; `quorate collect` would": _by_title(
+def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]]:
+    """Return the title and the lines of each section that has any."""
+    left = fixed.left
+    choices = [fix for fix in left if fix.edits]
+    sections = {
+        "Fixed": [*_lines_by_title(fixed.fixes), *_fixed_on_the_way(fixed, left)],
+        "Also set, since the files do not show it": _lines_by_title(fixed.fixes, are_shown=False),
+        "When it is applied": _effects(fixed, steps),
+        "Your choice: add --choose RULE, or --choose all": _lines_by_title(choices),
+        "Your choice too, since the files do not show it; `quorate collect` would": _lines_by_title(
             choices, are_shown=False
         ),
-        "By hand": [_by_hand(fixed, one) for one in left if not (one.edits or one.follows)],
+        "By hand": [_by_hand(fixed, fix) for fix in left if not (fix.edits or fix.follows)],
     }
-    return ((title, lines) for title, lines in lists.items() if lines)
+    return [(title, lines) for title, lines in sections.items() if lines]
 
 
-def _by_title(fixes: Sequence[Fix], *, are_shown: bool = True) -> list[str]:
-    """Return one line for the fixes that do the same: for findings, or else for precautions."""
-    alike: dict[str, list[Fix]] = {}
-    for fix in (one for one in fixes if one.price.endswith(UNKNOWN) != are_shown):
-        alike.setdefault(fix.title, []).append(replace(fix, price=fix.price.removesuffix(UNKNOWN)))
-    return [
-        f"{title} [{', '.join(one.rule for one in own)}]. {max(one.price for one in own)}".strip()
-        for title, own in alike.items()
-    ]
+def _fixed_on_the_way(fixed: Fixed, left: Sequence[Fix]) -> list[str]:
+    """Return a line with the findings that go without a fix of their own, if there are any."""
+    mentioned = {fix.rule for fix in (*fixed.fixes, *left)}
+    gone = fixed.difference.gone if fixed.difference else []
+    rules = dict.fromkeys(finding.rule.name for finding in gone)
+    others = [rule for rule in rules if rule not in mentioned]
+    return [f"With them goes {listed(others)}."] if others else []
+
+
+def _effects(fixed: Fixed, steps: Sequence[Step]) -> list[str]:
+    """Return all that `steps` stop, move, reload or restart, also between two of their lines."""
+    edits = [edit for fix in fixed.fixes for edit in fix.edits]
+    lines = []
+    if fixed.route and fixed.difference:
+        on_the_way = [a for edit in fixed.route.edits for a in fixed.route.actions.get(edit, ())]
+        actions = [*dict.fromkeys(on_the_way or fixed.difference.actions or ())]
+        if actions or not any(edit.is_for_sbd for edit in edits):
+            lines += site_words.actions(actions)
+    elif any(edit.kind in IN_CIB for edit in edits):
+        lines.append(NOT_ASKED)
+    lines += dict.fromkeys(block.effect for step in steps for block in step.run if block.effect)
+    return lines
+
+
+def _lines_by_title(fixes: Sequence[Fix], *, are_shown: bool = True) -> list[str]:
+    """Return one line for the `fixes` that do the same: for findings, or else for precautions."""
+    by_title: dict[str, list[Fix]] = {}
+    for fix in fixes:
+        if fix.price.endswith(UNKNOWN) != are_shown:
+            price = fix.price.removesuffix(UNKNOWN)
+            by_title.setdefault(fix.title, []).append(replace(fix, price=price))
+    lines = []
+    for title, alike in by_title.items():
+        rules = ", ".join(fix.rule for fix in alike)
+        lines.append(f"{title} [{rules}]. {max(fix.price for fix in alike)}".strip())
+    return lines
 
 
 def _by_hand(fixed: Fixed, fix: Fix) -> str:
-    finding = next((one for one in fixed.findings if one.rule.name == fix.rule), None)
+    finding = next((f for f in fixed.findings if f.rule.name == fix.rule), None)
     rule = finding.rule if finding else RULES[fix.rule]
-    why = f" No fix is written, because {fix.by_hand}." if fix.by_hand else ""
-    remedy = " ".join(finding.remedies) if finding and not finding.fix.edits else rule.instead
-    return f"{rule.severity}: {rule.title.rstrip('.')} [{rule.name}].{why} {remedy}"
+    reason = f" No fix is written, because {fix.by_hand}." if fix.by_hand else ""
+    remedy = rule.instead
+    if finding and (not finding.fix.edits or why_withheld(fixed.before.site, finding.fix.edits)):
+        remedy = " ".join(finding.remedies)
+    return f"{rule.severity}: {rule.title.rstrip('.')} [{rule.name}].{reason} {remedy}"
 
 
-def _gate(paths: Sequence[Path], new: Path) -> str:
+def _gate_command(paths: Sequence[Path], new: Path) -> str:
     against = (word for path in paths for word in ("--against", str(path)))
     return shlex.join(("quorate", "gate", str(new), *against))
 
 
 def _page(fixed: Fixed, steps: Sequence[Step], paths: Sequence[Path], new: Path) -> Iterator[str]:
-    yield f"# Fixes: {site_words.name(fixed.before)}"
-    for title, lines in _lists(fixed):
-        yield from (f"## {title}", "\n".join(f"- {line}" for line in lines))
-    yield from ("## Before you begin", HOW.format(gate=_gate(paths, new), new=new))
-    for number, step in enumerate(steps, start=1):
-        yield from (f"## Step {number}: {step.title}", *map(_block, step.run))
-    yield AFTERWARDS.format(hosts=shlex.join(f"root@{one}" for one in fixed.before.site.nodes))
-    for number, step in reversed([*enumerate(steps, start=1)]):
-        yield from (f"### Undo step {number}: {step.title}", *map(_block, step.undo))
+    """Yield the paragraphs of steps.md."""
+    yield f"# Fixes: {_as_text(site_words.name(fixed.before))}"
+    for title, lines in _sections(fixed, steps):
+        yield f"## {title}"
+        yield "\n".join(f"- {_as_text_with_code(line)}" for line in lines)
+    yield "## Before you begin"
+    yield HOW.format(gate=one_line(_gate_command(paths, new)), new=_as_text(str(new)))
+    numbered = [*enumerate(steps, start=1)]
+    for number, step in numbered:
+        yield f"## Step {number}: {step.title}"
+        yield from map(_block, step.run)
+    hosts = shlex.join(f"root@{node}" for node in fixed.before.site.nodes)
+    yield AFTERWARDS.format(hosts=one_line(hosts))
+    for number, step in reversed(numbered):
+        yield f"### Undo step {number}: {step.title}"
+        yield from map(_block, step.undo)
 
 
 def _block(block: Block) -> str:
-    where = listed(block.nodes) if not block.nodes[1:] else ", then on ".join(block.nodes)
-    return f"On {where}:\n\n```sh\n{block.script}\n```"
+    nodes = ", then on ".join(map(_as_text, block.nodes))
+    return f"{block.effect}\n\nOn {nodes}:\n\n```sh\n{block.script}\n```".lstrip()
+
+
+def _as_text(name: str) -> str:
+    """Return a user's `name` in one line, so that Markdown takes nothing in it for markup."""
+    return re.sub(r"[\\`*\[\]<>&]", r"\\\g<0>", one_line(name))
+
+
+def _as_text_with_code(line: str) -> str:
+    """Return `line` with its commands in backticks, but without HTML, links or line ends."""
+    code_or_markup = r"(?P<code>(?<!`)`[^`]+`(?!`))|[\\`<]|(?<=\])\("
+    return re.sub(code_or_markup, lambda match: match["code"] or f"\\{match[0]}", one_line(line))

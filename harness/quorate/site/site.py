@@ -1,6 +1,7 @@
 """A site: all that its files say, and how they fit together."""
 
 from collections.abc import Callable, Iterable
+from copy import copy
 from functools import cached_property
 from pathlib import PurePosixPath
 
@@ -24,10 +25,15 @@ MEMORY = ("hv_memory", "host_memory", "memory")
 class Site:
     """A user's cluster. Of several copies of a file the first counts, and of CIBs the newest."""
 
-    def __init__(self, files: Files, scores: Callable[[bytes], bytes] = tools.scores) -> None:
-        """`scores` returns the scheduler's report on a CIB, with its scores."""
+    def __init__(
+        self,
+        files: Files,
+        scores: Callable[[bytes], bytes] = tools.scores,
+        read: Configuration | None = None,
+    ) -> None:
+        """`scores` returns the scheduler's report on a CIB. `read` is what `files` say."""
         self.files, self.scores = files, scores
-        self.read = Configuration(files)
+        self.read = read or Configuration(files)
         self.unread, self.failed = self.read.unread, self.read.failed
         self.unchecked = self.read.unchecked
         """What could not be done, each with the way out."""
@@ -46,6 +52,12 @@ class Site:
         self._named = {one.name: one for one in reversed(self.definitions)}
         self.guests = [one for one in self.resources if one.is_guest]
         self.replicas = [one for one in self.cib.of_type("drbd") if one.standard == "ocf"]
+
+    def with_cib(self, root: xml.Element) -> Site:
+        """Return this site with `root` in place of its CIB."""
+        read = copy(self.read)
+        read.cibs = [Cib(root, self.cib.file, whole=self.cib.whole)]
+        return Site(self.files, self.scores, read)
 
     def lacks_drbd(self, node: str, name: str) -> bool:
         """Return whether another node's files have a DRBD resource, and this node's do not."""

@@ -1,5 +1,6 @@
 """The versions that a site runs, as far as its files show them."""
 
+from quorate.programs.quorate_edit.drbd import release_in
 from quorate.site.once import once
 from quorate.site.site import Site
 from quorate.survival.drbd_handler import version_in
@@ -30,10 +31,13 @@ def has_corosync_3(site: Site) -> bool:
 @once
 def drbd(site: Site) -> Version:
     """Return the oldest version of DRBD's module that is loaded on a node; () if unknown."""
-    loaded = [own.drbd_version.text for own in site.running.values()]
+    tables = [running.outputs.get("drbd-version") for running in site.running.values()]
+    loaded = [release_in(table.text) for table in tables if table]
     for source in site.files.states:
-        lines = source.matches(r"version: (\S+) \(api:|DRBD_KERNEL_VERSION=(\S+)")
-        loaded += [line[1] or line[2] for _, line in lines]
+        loaded += [release_in(line[0]) for _, line in source.matches(r"version: \S+ \(api:.*")]
+    # drbdadm repeats the first version in /proc/drbd, which may be 8.4.11 for DRBD 9.
+    for source in () if loaded else site.files.states:
+        loaded += [line[1] for _, line in source.matches(r"DRBD_KERNEL_VERSION=(\S+)")]
         codes = source.matches(r"DRBD_KERNEL_VERSION_CODE=0x([\da-fA-F]{6})\b")  # all that 8.4 has
         loaded += [".".join(map(str, bytes.fromhex(code[1]))) for _, code in codes]
     return min((version for version in map(parse, loaded) if version >= (8,)), default=())

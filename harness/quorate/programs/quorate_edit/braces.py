@@ -30,24 +30,26 @@ class Entry:
         return " ".join(word.strip('"') for word in self.words[1:]) or "yes"
 
     def sections(self, name: str) -> list[Entry]:
-        """Return the sections of a name that are directly in this one."""
-        return [one for one in self.entries if one.is_section and one.words[:1] == [name]]
+        """Return the sections called `name` that are directly in this one."""
+        return [entry for entry in self.entries if entry.is_section and entry.words[:1] == [name]]
 
     def options(self, name: str) -> Iterator[Entry]:
-        """Yield the options of a name, at any depth."""
-        for one in self.entries:
-            if one.is_section:
-                yield from one.options(name)
-            elif one.words[0].rstrip(":") == name:
-                yield one
+        """Yield the options called `name`, at any depth."""
+        for entry in self.entries:
+            if entry.is_section:
+                yield from entry.options(name)
+            elif entry.words[0].rstrip(":") == name:
+                yield entry
 
 
 def parse(file: str, text: str, tokens: re.Pattern[str]) -> Entry:
-    """Return a file as one section."""
+    """Return the `text` of `file` as one section. `tokens` is `DRBD` or `COROSYNC`."""
     top = section = Entry(file, 0, len(text), is_section=True)
     entry = None
-    for token in (one for one in tokens.finditer(text) if one[0][0] != "#"):
+    for token in tokens.finditer(text):
         word = token[0]
+        if word.startswith("#"):
+            continue
         if word not in ("{", "}", ";", "\n"):
             if not entry:
                 entry = Entry(file, token.start(), parent=section)
@@ -56,9 +58,11 @@ def parse(file: str, text: str, tokens: re.Pattern[str]) -> Entry:
             entry.end = token.end()
             continue
         if word == "}":
-            section.end, section = token.end(), section.parent or top
+            section.end = token.end()
+            section = section.parent or top
         elif entry and word == "{":
-            entry.is_section, section = True, entry
+            entry.is_section = True
+            section = entry
         elif entry and word == ";":
             entry.end = token.end()
         entry = None
@@ -72,34 +76,38 @@ def replaced(entry: Entry, line: str) -> Change:
 
 def added(text: str, section: Entry, line: str) -> Change:
     """Return the change that adds `line` at the end of `section`, indented as its neighbours."""
-    before = text[: section.end - 1]
-    indent = before[before.rfind("\n") + 1 :]
-    if indent.strip():
-        at = len(before.rstrip())
-        return section.file, at, at, f" {line}"
-    inner = re.search(r"\n([ \t]*)\S", before[section.start :])
-    deeper = inner[1] if inner else indent + ("\t" if "\t" in text else "    ")
-    at, newline = len(before) - len(indent), "\r\n" if "\r\n" in text else "\n"
-    return section.file, at, at, f"{deeper}{line}{newline}"
+    before_brace = text[: section.end - 1]
+    last_line = before_brace.rpartition("\n")[2]
+    if last_line.strip():
+        end = len(before_brace.rstrip())
+        return section.file, end, end, f" {line}"
+    if neighbour := re.search(r"\n([ \t]*)\S", before_brace[section.start :]):
+        indent = neighbour[1]
+    else:
+        indent = last_line + ("\t" if "\t" in text else "    ")
+    end = len(before_brace) - len(last_line)
+    newline = "\r\n" if "\r\n" in text else "\n"
+    return section.file, end, end, f"{indent}{line}{newline}"
 
 
 def removed(text: str, entry: Entry) -> Change:
     """Return the change that removes `entry`, and a section of one line that has nothing else."""
     section = entry.parent
-    if section and section.entries == [entry] and "\n" not in text[section.start : section.end]:
-        entry = section if len(section.words) == 1 else entry
-    start = len(text[: entry.start].rstrip(" \t"))
-    rest = re.match(r"[ \t]*\r?\n", text[entry.end :])
-    is_alone = text[start - 1 : start] in ("", "\n")
-    if is_alone and rest:
-        return entry.file, start, entry.end + rest.end(), ""
-    return entry.file, entry.start if is_alone else start, entry.end, ""
+    if section and section.entries == [entry] and len(section.words) == 1:
+        is_one_line = "\n" not in text[section.start : section.end]
+        entry = section if is_one_line else entry
+    start_of_space = len(text[: entry.start].rstrip(" \t"))
+    if start_of_space and text[start_of_space - 1] != "\n":
+        return entry.file, start_of_space, entry.end, ""
+    if rest_of_line := re.match(r"[ \t]*\r?\n", text[entry.end :]):
+        return entry.file, start_of_space, entry.end + rest_of_line.end(), ""
+    return entry.file, entry.start, entry.end, ""
 
 
 def changed(texts: dict[str, str], changes: list[Change]) -> dict[str, str]:
     """Return the new text of each file that `changes` concern."""
-    found: dict[str, str] = {}
+    edited: dict[str, str] = {}
     for file, start, end, piece in sorted({*changes}, reverse=True):
-        text = found.get(file, texts[file])
-        found[file] = text[:start] + piece + text[end:]
-    return found
+        text = edited.get(file, texts[file])
+        edited[file] = text[:start] + piece + text[end:]
+    return edited

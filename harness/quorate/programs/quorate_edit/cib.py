@@ -16,6 +16,7 @@ SETS = {
     "meta": "meta_attributes",
 }
 SECTIONS = {"property": "crm_config", "default": "rsc_defaults", "constraint": "constraints"}
+NODES: tuple[str, ...] = ("node",)
 RESOURCES = ("primitive", "group", "clone", "master", "bundle", "template")
 
 
@@ -27,17 +28,19 @@ def owner_in(root: Any, edit: Edit) -> Any:
     """
     if edit.kind in SECTIONS:
         return root.find(f".//{SECTIONS[edit.kind]}")
-    is_node = edit.kind in ("attribute", "utilization")
-    key, tags = ("uname", ("node",)) if is_node else ("id", RESOURCES)
-    for one in root.iterfind(f".//{'nodes' if is_node else 'resources'}//*"):
-        if one.tag in tags and one.get(key) == edit.owner:
-            return one
+    if edit.kind in ("attribute", "utilization"):
+        candidates, tags, key = ".//nodes//*", NODES, "uname"
+    else:
+        candidates, tags, key = ".//resources//*", RESOURCES, "id"
+    for element in root.iterfind(candidates):
+        if element.tag in tags and element.get(key) == edit.owner:
+            return element
     raise Stop(f"the CIB has no {edit.owner}")
 
 
 def plain_sets(owner: Any, edit: Edit) -> list[Any]:
     """Return the sets of values in `owner` that hold without a rule."""
-    return [one for one in owner.findall(SETS[edit.kind]) if one.find("rule") is None]
+    return [values for values in owner.findall(SETS[edit.kind]) if values.find("rule") is None]
 
 
 def elements(owner: Any, edit: Edit) -> list[Any]:
@@ -45,15 +48,15 @@ def elements(owner: Any, edit: Edit) -> list[Any]:
     if owner is None:
         return []
     if edit.kind == "constraint":
-        return [one for one in owner if one.get("id") == edit.name]
+        return [constraint for constraint in owner if constraint.get("id") == edit.name]
     if edit.kind == "op":
-        return [one for one in owner.findall("operations/op") if name_of(one) == edit.name]
-    pairs = (pair for one in plain_sets(owner, edit) for pair in one.findall("nvpair"))
+        return [op for op in owner.findall("operations/op") if name_of(op) == edit.name]
+    pairs = (pair for values in plain_sets(owner, edit) for pair in values.findall("nvpair"))
     return [pair for pair in pairs if pair.get("name") == edit.name]
 
 
 def name_of(op: Any) -> str:
-    """Return the name of an operation. Monitors differ in their interval."""
+    """Return the name of the operation `op`. Monitors differ in their interval."""
     interval = _interval(op)
     return str(op.get("name")) + ("" if interval == "0" else f"/{interval}")
 
@@ -63,16 +66,19 @@ def _interval(op: Any) -> str:
 
 
 def value_in(root: Any, edit: Edit) -> str:
-    """Return the value that a CIB has for `edit`."""
+    """Return the value that the CIB `root` has for `edit`."""
     return value_of(owner_in(root, edit), edit)
 
 
 def value_of(owner: Any, edit: Edit) -> str:
     """Return the value that `owner` has for `edit`. That of a constraint is only `present`."""
-    for one in elements(owner, edit):
-        if edit.kind == "op":
-            own = {**one.attrib, "interval": _interval(one)}
-            names = sorted(own.keys() - {"id", "name", "quorate-file"})
-            return " ".join(f"{name}={own[name]}" for name in names)
-        return "present" if edit.kind == "constraint" else str(one.get("value", ""))
-    return ""
+    stated = elements(owner, edit)
+    if not stated:
+        return ""
+    if edit.kind == "constraint":
+        return "present"
+    if edit.kind == "op":
+        values = {**stated[0].attrib, "interval": _interval(stated[0])}
+        names = sorted(values.keys() - {"id", "name", "quorate-file"})
+        return " ".join(f"{name}={values[name]}" for name in names)
+    return str(stated[0].get("value", ""))

@@ -24,19 +24,25 @@ def is_for_kernel(edit: Edit) -> bool:
     return edit.kind == "drbd" and edit.owner not in READ_FROM_FILES
 
 
-def major_version() -> int:
-    """Return the major version of the module that is loaded, or else of the installed one.
+def release_in(table: str) -> str:
+    """Return the release that `table`, the text of /proc/drbd, names; "" if it names none.
 
     DRBD 9 as it is built for Linux itself says `version: 8.4.11`, and names its release as `core:`.
     """
-    loaded = read_text(local_path("/proc/drbd")).partition("\n")[0]
-    if loaded:
-        versions = re.findall(r"\b(?:version|core): (\d+)\.", loaded)
-    else:
-        versions = re.findall(r" v(\d+)\.", output_of("modinfo", "--field", "description", "drbd"))
-    if not versions:
+    versions = re.findall(r"\b(?:version|core): (\d\S*)", table.partition("\n")[0])
+    return str(versions[-1]) if versions else ""
+
+
+def major_version() -> int:
+    """Return the major version of the module that is loaded, or else of the installed one."""
+    release = release_in(read_text(local_path("/proc/drbd")))
+    if not release:
+        description = output_of("modinfo", "--field", "description", "drbd")
+        release = description.rpartition(" v")[2]
+    major = release.partition(".")[0]
+    if not major.isdecimal():
         raise Stop("DRBD's version is not known; type `modprobe drbd`, and paste this block again")
-    return int(versions[-1])
+    return int(major)
 
 
 def read_files() -> texts.Texts:

@@ -19,14 +19,13 @@ Texts = dict[str, str]
 def values(texts: Texts, edit: Edit) -> set[str]:
     """Return the values that the option of `edit` has; for DRBD, those of all its resources."""
     if edit.kind == "drbd":
-        drbd = _Drbd(texts, edit)
-        each = (drbd.own(one) or drbd.shared for one in drbd.meant)
-        return {value for found in each for value in [one.value for one in found] or [""]}
+        return _DrbdSections(texts, edit).values()
     if edit.kind == "corosync":
-        return {one.value for one in _keys(texts, edit)[1]} or {""}
+        _, entries = _corosync_entries(texts, edit)
+        return {entry.value for entry in entries} or {""}
     if edit.kind == "vm":
-        return {found["value"] or "" for _, found in _attributes(texts, edit)}
-    lines = [found for text in texts.values() for found in _variables(text, edit)]
+        return {tag["value"] or "" for _, tag in _tags(texts, edit)}
+    lines = [line for text in texts.values() for line in _assignments(text, edit)]
     return {lines[-1]["value"].strip("\"'") if lines else ""}
 
 
@@ -36,110 +35,132 @@ def written(texts: Texts, edit: Edit) -> Texts:
     Raises:
         Stop: the files have no place for it.
     """
-    kinds = {"drbd": _of_drbd, "corosync": _of_corosync, "variable": _of_variable, "vm": _of_vm}
-    return braces.changed(texts, kinds[edit.kind](texts, edit))
+    by_kind = {
+        "drbd": _drbd_changes,
+        "corosync": _corosync_changes,
+        "variable": _variable_changes,
+        "vm": _vm_changes,
+    }
+    return braces.changed(texts, by_kind[edit.kind](texts, edit))
 
 
-class _Drbd:
+class _DrbdSections:
     """The sections of DRBD's files that an edit concerns."""
 
     def __init__(self, texts: Texts, edit: Edit) -> None:
         files = [braces.parse(name, text, braces.DRBD) for name, text in texts.items()]
-        self.name = edit.name
-        self.commons = [one for file in files for one in file.sections("common")]
-        self.shared = [one for common in self.commons for one in common.options(edit.name)]
-        self.all = [one for file in files for one in file.sections("resource")]
-        self.meant = [one for one in self.all if one.value in (edit.resources or [one.value])]
-        if missing := {*edit.resources} - {one.value for one in self.all}:
+        resources = [resource for file in files for resource in file.sections("resource")]
+        if missing := {*edit.resources} - {resource.value for resource in resources}:
             raise Stop(f"DRBD's files have no resource {min(missing)}")
-        if not self.meant:
+        if not resources:
             raise Stop("DRBD's files have no resource")
+        names = edit.resources or [resource.value for resource in resources]
+        self.option = edit.name
+        self.edited = [resource for resource in resources if resource.value in names]
+        self.others = [resource for resource in resources if resource.value not in names]
+        self.commons = [common for file in files for common in file.sections("common")]
+        self.in_common = [entry for common in self.commons for entry in self.stated_in(common)]
 
-    def own(self, resource: Entry) -> list[Entry]:
-        """Return where a resource states the option itself."""
-        return [*resource.options(self.name)]
+    def stated_in(self, section: Entry) -> list[Entry]:
+        """Return where `section` states the option itself."""
+        return [*section.options(self.option)]
+
+    def values(self) -> set[str]:
+        """Return the values that count for the edited resources."""
+        values = set()
+        for resource in self.edited:
+            entries = self.stated_in(resource) or self.in_common
+            values |= {entry.value for entry in entries} or {""}
+        return values
 
 
-def _of_drbd(texts: Texts, edit: Edit) -> list[Change]:
-    """An option goes into `common` only if no other resource would inherit it from there."""
-    drbd = _Drbd(texts, edit)
+def _drbd_changes(texts: Texts, edit: Edit) -> list[Change]:
+    """Return the changes for `edit`: in `common` only if no other resource inherits from there."""
+    drbd = _DrbdSections(texts, edit)
+    entries = [entry for resource in drbd.edited for entry in drbd.stated_in(resource)]
+    lacking = [resource for resource in drbd.edited if not drbd.stated_in(resource)]
+    if lacking and all(map(drbd.stated_in, drbd.others)):
+        entries += drbd.in_common
+        lacking = [] if drbd.in_common else drbd.commons or lacking
+    if not edit.new:
+        if lacking and drbd.in_common:
+            raise Stop(f"other resources have {edit.name} from `common` too")
+        return [braces.removed(texts[entry.file], entry) for entry in entries]
     is_word = re.fullmatch(r"[\w.-]+", edit.new)
     line = f"{edit.name} {edit.new};" if is_word else f'{edit.name} "{edit.new}";'
-    entries = [entry for one in drbd.meant for entry in drbd.own(one)]
-    heirs = [one for one in drbd.meant if not drbd.own(one)]
-    if heirs and all(drbd.own(one) for one in drbd.all if one not in drbd.meant):
-        entries += drbd.shared
-        heirs = [] if drbd.shared else drbd.commons or heirs
-    if edit.new:
-        changes = [braces.replaced(one, line) for one in entries if one.value != edit.new]
-        return changes + [_into(texts, one, edit.owner, line) for one in heirs]
-    if heirs and drbd.shared:
-        raise Stop(f"other resources have {edit.name} from `common` too")
-    return [braces.removed(texts[one.file], one) for one in entries]
+    changes = [braces.replaced(entry, line) for entry in entries if entry.value != edit.new]
+    return changes + [_added_to(texts, outer, edit.owner, line) for outer in lacking]
 
 
-def _into(texts: Texts, outer: Entry, section: str, line: str) -> Change:
-    text = texts[outer.file]
-    for inner in outer.sections(section):
-        return braces.added(text, inner, line)
-    return braces.added(text, outer, f"{section} {{ {line} }}")
+def _added_to(texts: Texts, outer: Entry, section: str, line: str) -> Change:
+    """Return the change that adds `line` to the `section` in `outer`, which may be new."""
+    if present := outer.sections(section):
+        return braces.added(texts[outer.file], present[0], line)
+    return braces.added(texts[outer.file], outer, f"{section} {{ {line} }}")
 
 
-def _keys(texts: Texts, edit: Edit) -> tuple[Entry, list[Entry]]:
-    """Return a section of corosync.conf, and its entries with the name of `edit`."""
-    found = [braces.parse(name, text, braces.COROSYNC) for name, text in texts.items()]
+def _corosync_entries(texts: Texts, edit: Edit) -> tuple[Entry, list[Entry]]:
+    """Return the section of corosync.conf that `edit` is for, and its entries of that name."""
+    sections = [braces.parse(name, text, braces.COROSYNC) for name, text in texts.items()]
     for name in edit.owner.split():
-        found = [inner for one in found for inner in one.sections(name)]
-    if not found:
+        sections = [inner for outer in sections for inner in outer.sections(name)]
+    if not sections:
         raise Stop(f"corosync.conf has no section {edit.owner}")
-    return found[0], [one for one in found[0].entries if one.words[0] == f"{edit.name}:"]
+    section = sections[0]
+    return section, [entry for entry in section.entries if entry.words[0] == f"{edit.name}:"]
 
 
-def _of_corosync(texts: Texts, edit: Edit) -> list[Change]:
-    section, entries = _keys(texts, edit)
+def _corosync_changes(texts: Texts, edit: Edit) -> list[Change]:
+    section, entries = _corosync_entries(texts, edit)
     text, line = texts[section.file], f"{edit.name}: {edit.new}"
     if not edit.new:
-        return [braces.removed(text, one) for one in entries]
-    return [braces.replaced(one, line) for one in entries] or [braces.added(text, section, line)]
+        return [braces.removed(text, entry) for entry in entries]
+    if not entries:
+        return [braces.added(text, section, line)]
+    return [braces.replaced(entry, line) for entry in entries]
 
 
-def _variables(text: str, edit: Edit) -> list[re.Match[str]]:
+def _assignments(text: str, edit: Edit) -> list[re.Match[str]]:
+    """Return the lines of `text` that set the variable of `edit`, with the group `value`."""
     value = r"""(?P<value>"[^"\n]*"|'[^'\n]*'|[^\s#}]*)"""
     pattern = rf"^[^#\n]*?\b{re.escape(edit.name)}[ \t]*=[ \t]*{value}.*\n?"
     return [*re.finditer(pattern, text, re.MULTILINE)]
 
 
-def _of_variable(texts: Texts, edit: Edit) -> list[Change]:
+def _variable_changes(texts: Texts, edit: Edit) -> list[Change]:
     if not texts:
         raise Stop(f"there is no {edit.owner}")
     [(file, text)] = texts.items()
-    value, lines = f'"{edit.new}"' if " " in edit.new else edit.new, _variables(text, edit)
+    lines = _assignments(text, edit)
     if not edit.new:
         return [(file, line.start(), line.end(), "") for line in lines]
+    value = f'"{edit.new}"' if " " in edit.new else edit.new
     if lines:
         return [(file, *lines[-1].span("value"), value)]
     newline = "" if text.endswith("\n") else "\n"
     return [(file, len(text), len(text), f"{newline}{edit.name}={value}\n")]
 
 
-def _attributes(texts: Texts, edit: Edit) -> list[tuple[str, re.Match[str]]]:
+def _tags(texts: Texts, edit: Edit) -> list[tuple[str, re.Match[str]]]:
     """Return each tag that `edit` is for, with the groups `pair` and `value` if it has them."""
-    tag, word, name = map(re.escape, re.split(r"\[|\]/", edit.name))
-    pair = rf"""(?P<pair>\s+{name}=(?P<quote>['"])(?P<value>.*?)(?P=quote))"""
-    pattern = rf"(?s)<!--.*?-->|<{tag}(?=\s)(?=[^<>]*\b{word}\b)(?:[^<>]*?{pair}|)"
-    tags = ((file, one) for file, text in texts.items() for one in re.finditer(pattern, text))
-    found = [(file, one) for file, one in tags if not one[0].startswith("<!--")]
-    if not found:
+    element, word, attribute = map(re.escape, re.split(r"\[|\]/", edit.name))
+    pair = rf"""(?P<pair>\s+{attribute}=(?P<quote>['"])(?P<value>.*?)(?P=quote))"""
+    comment_or_tag = rf"(?s)<!--.*?-->|<{element}(?=\s)(?=[^<>]*\b{word}\b)(?:[^<>]*?{pair}|)"
+    tags = []
+    for file, text in texts.items():
+        matches = re.finditer(comment_or_tag, text)
+        tags += [(file, match) for match in matches if not match[0].startswith("<!--")]
+    if not tags:
         raise Stop(f"{edit.owner} has no such tag")
-    return found
+    return tags
 
 
-def _of_vm(texts: Texts, edit: Edit) -> list[Change]:
+def _vm_changes(texts: Texts, edit: Edit) -> list[Change]:
+    attribute = edit.name.rpartition("/")[2]
     changes = []
-    for file, tag in _attributes(texts, edit):
-        if not tag["pair"]:
-            new = f" {edit.name.rpartition('/')[2]}='{edit.new}'"
-            changes += [(file, tag.end(), tag.end(), new)] if edit.new else []
-        else:
+    for file, tag in _tags(texts, edit):
+        if tag["pair"]:
             changes.append((file, *tag.span("value" if edit.new else "pair"), edit.new))
+        elif edit.new:
+            changes.append((file, tag.end(), tag.end(), f" {attribute}='{edit.new}'"))
     return changes

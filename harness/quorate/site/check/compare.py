@@ -12,6 +12,7 @@ from quorate.site.check.check import STDIN, BrokenRule, Checked, Spot, check, ch
 from quorate.site.coverage.not_in_files import NO_STATE
 from quorate.site.forecast import simulation, transition
 from quorate.site.forecast.forecast import Fate, Forecast, is_possible
+from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.read.configuration import Configuration
 from quorate.site.read.files import Files
 from quorate.site.read.source import PACEMAKER
@@ -56,10 +57,8 @@ class Difference:
     worse: list[Worse] = field(default_factory=list)
 
 
-def compare(
-    new_files: Files, old_files: Files, *, forecast: bool = True, with_actions: bool = False
-) -> Difference:
-    """Check two versions of a site. Without `forecast`, only `with_actions` says what would move.
+def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Difference:
+    """Check two versions of a site. Without `forecast`, nothing says what would move.
 
     Raises:
         InputError: as `check`.
@@ -83,9 +82,30 @@ def compare(
         worse = [*worse_forecasts(new.forecasts, old.forecasts)]
         new.unchecked[:0] = _unknown_room(worse)
         return Difference(replace(new, findings=added), old, unchanged, gone, actions, worse)
-    return Difference(
-        replace(new, findings=added), old, unchanged, gone, actions if with_actions else None
-    )
+    return Difference(replace(new, findings=added), old, unchanged, gone)
+
+
+def compare_copy(edited: Files, original: Checked) -> Difference:
+    """Return what some edits do to the `original`, without any forecast.
+
+    A copy with a state is checked as `check` would check it. After the scheduler's work, a node
+    that is lost now would be fenced, and so seem to be a new finding.
+    """
+    new_files, old_files = _without_loaded(edited, original.site.files)
+    old = original if old_files is original.site.files else check(old_files, forecast=False)
+    site = Site(new_files)
+    try:
+        actions, failure = _apply(site, old.site), None
+    except tools.Failed as error:
+        actions, failure = None, error
+    if has_state(site):
+        simulation.STARTS_FROM.pop(site, None)
+    new = check_site(site, forecast=False)
+    if failure:
+        new.note_failure(failure)
+    added, unchanged = _split(new, old)
+    gone, _ = _split(old, new)
+    return Difference(replace(new, findings=added), old, unchanged, gone, actions)
 
 
 def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
@@ -94,7 +114,7 @@ def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
         [one.text for one in (*files.sources, *files.states) if LOADED.search(one.name)]
         for files in (new, old)
     ]
-    if sorted(loaded[0]) != sorted(loaded[1]):
+    if not loaded[0] or sorted(loaded[0]) != sorted(loaded[1]):
         return new, old
 
     def rest(files: Files) -> Files:

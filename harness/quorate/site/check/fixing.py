@@ -6,15 +6,20 @@ from dataclasses import dataclass, field, replace
 
 from quorate.errors import InputError
 from quorate.programs.quorate_edit.edit import Stop
+from quorate.site import tools
 from quorate.site.check.check import BrokenRule, Checked
-from quorate.site.check.compare import Difference, compare
+from quorate.site.check.compare import Difference, compare_copy
 from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes.catalogue import RECIPES, precautions
 from quorate.site.fixes.copy import Copy
+from quorate.site.fixes.route import Route, first_guess, route_of
+from quorate.site.fixes.withheld import why_withheld
 from quorate.site.rules.catalogue import SEVERITIES, rule_named
 from quorate.text import named
 
 ALL = "all"
+MOST_ROUNDS = 12
+"""Two fixes that raise each other's timeouts would never end."""
 
 
 @dataclass
@@ -28,124 +33,173 @@ class Fixed:
     """From the site to its copy; None while there is no fix."""
     refused: dict[str, str] = field(default_factory=dict)
     """Why the fix of a rule was not right in the copy."""
+    route: Route | None = None
+    """What Pacemaker does after each line; None if the scheduler was not asked."""
 
     @classmethod
     def of(cls, checked: Checked) -> Fixed:
-        """Return a site without any fix."""
+        """Return the `checked` site without any fix."""
         return cls(checked, Copy(checked.site))
 
     @property
     def findings(self) -> list[BrokenRule]:
         """Those of the copy, but not the accepted ones."""
-        found = self.before.findings
-        if both := self.difference:
-            compared = {
-                one.rule.name for one in both.old.findings
-            }  # not what the nodes have loaded
-            found = [one for one in found if one.rule.name not in compared]
-            found += (*both.unchanged, *both.new.findings)
-        return [one for one in found if not one.accepted]
+        findings = self.before.findings
+        if self.difference:
+            # What the nodes have loaded may not have been compared. Its findings stay.
+            compared = {finding.rule.name for finding in self.difference.old.findings}
+            findings = [finding for finding in findings if finding.rule.name not in compared]
+            findings += (*self.difference.unchanged, *self.difference.new.findings)
+        return [finding for finding in findings if not finding.accepted]
 
     @property
     def left(self) -> list[Fix]:
         """The fix for each finding of the copy, and each precaution that was not taken."""
         site = self.difference.new.site if self.difference else self.before.site
-        own = {one.rule: one for one in (*(f.fix for f in self.findings), *precautions(site))}
-        return [
-            Fix(rule, by_hand=self.refused[rule]) if rule in self.refused else fix
-            for rule, fix in own.items()
-        ]
+        of_findings = [finding.fix for finding in self.findings]
+        by_rule = {fix.rule: fix for fix in (*of_findings, *precautions(site))}
+        left = []
+        for rule, fix in by_rule.items():
+            reason = self.refused.get(rule) or why_withheld(site, fix.edits)
+            left.append(Fix(rule, by_hand=reason) if reason else fix)
+        return left
 
 
 def fixed(checked: Checked, chosen: Collection[str] = ()) -> Fixed:
     """Return `checked` with each plain fix, and with those of the rules in `chosen`.
 
-    A fix may uncover another finding, so this goes on until no fix is left.
+    A fix may uncover another finding, or make a refused fix right. So this goes on until no fix is
+    left, and a second run on the result writes nothing.
 
     Raises:
         InputError: a part was not read, or a rule in `chosen` has no fix.
     """
-    for name in (name for name in chosen if name != ALL):
-        if rule_named(name, "--choose: ").name not in RECIPES:
+    for name in chosen:
+        if name != ALL and rule_named(name, "--choose: ").name not in RECIPES:
             raise InputError(f"--choose {name}: only you can fix that; see `quorate rules {name}`")
-    for line in checked.not_read:
-        raise InputError(f"--fixes needs all files to be read: {line}")
-    now, tried = Fixed.of(checked), set[str]()
-    while wanted := [one for one in now.left if one.rule not in tried and _is_wanted(one, chosen)]:
-        batch = _without_conflicts(wanted)
-        try:
-            now = with_fixes(now, batch)
-        except Stop:  # find out which of them it is
-            for fix in batch:
-                try:
-                    now = with_fixes(
-                        now, [one for one in now.left if one.rule == fix.rule and one.edits]
-                    )
-                except Stop as error:
-                    now.refused[fix.rule] = checked.secrets.hide(str(error))
-        tried |= {one.rule for one in batch}
-    return now
+    if checked.not_read:
+        raise InputError(f"--fixes needs all files to be read: {checked.not_read[0]}")
+    now = Fixed.of(checked)
+    fixes_at_last_try: list[Fix] = []
+    for _ in range(MOST_ROUNDS):
+        if wanted := [fix for fix in now.left if _is_wanted(fix, chosen)]:
+            now = _with_right_ones(now, _without_conflicts(wanted))
+        elif now.refused and now.fixes != fixes_at_last_try:
+            now, fixes_at_last_try = replace(now, refused={}), now.fixes
+        else:
+            break
+    return _with_route(now)
 
 
 def _is_wanted(fix: Fix, chosen: Collection[str]) -> bool:
-    return fix.kind == "plain" or (fix.kind == "choice" and bool({ALL, fix.rule} & {*chosen}))
+    is_chosen = ALL in chosen or fix.rule in chosen
+    return fix.kind == "plain" or (fix.kind == "choice" and is_chosen)
 
 
 def _without_conflicts(fixes: Sequence[Fix]) -> list[Fix]:
     """Return `fixes` but for those that give a setting of an earlier one another value."""
     taken: dict[tuple[str, str, str], set[Edit]] = {}
-    found = []
+    agreeing = []
     for fix in fixes:
-        own: dict[tuple[str, str, str], set[Edit]] = {}
+        by_setting: dict[tuple[str, str, str], set[Edit]] = {}
         for edit in fix.edits:
-            own.setdefault((edit.kind, edit.owner, edit.name), set()).add(edit)
-        if all(taken.get(setting, edits) == edits for setting, edits in own.items()):
-            taken |= own
-            found.append(fix)
-    return found
+            by_setting.setdefault((edit.kind, edit.owner, edit.name), set()).add(edit)
+        if all(taken.get(setting, edits) == edits for setting, edits in by_setting.items()):
+            taken |= by_setting
+            agreeing.append(fix)
+    return agreeing
+
+
+def _with_right_ones(now: Fixed, batch: Sequence[Fix]) -> Fixed:
+    """Return `now` with each fix of `batch` that proves right, and the reason for the others."""
+    try:
+        return with_fixes(now, batch)
+    except Stop as error:
+        if len(batch) == 1:
+            reason = now.before.secrets.hide(str(error))
+            return replace(now, refused=now.refused | {batch[0].rule: reason})
+    for rule in (fix.rule for fix in batch):
+        still_needed = [fix for fix in now.left if fix.rule == rule and fix.edits]
+        now = _with_right_ones(now, still_needed)
+    return now
 
 
 def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
-    """Return the site with `more` fixes.
+    """Return the site of `now` with `more` fixes.
 
     Raises:
         Stop: one cannot be made, leaves its finding, or does harm.
     """
     if not more:
         return now
-    fixes, copy = _chained([*now.fixes, *more]), Copy(now.before.site)
+    fixes = _chained([*now.fixes, *more])
+    if fixes == now.fixes:
+        raise Stop("the usual one leaves the finding here")
+    copy = Copy(now.before.site)
     for edit in dict.fromkeys(edit for fix in fixes for edit in fix.edits):
         copy.apply(edit)
-    difference = compare(copy.files(), now.before.site.files, forecast=False, with_actions=True)
+    difference = compare_copy(copy.files(), now.before)
+    if difference.new.not_read:
+        raise Stop(f"the edited copy cannot be read: {difference.new.not_read[0]}")
     then = replace(now, copy=copy, fixes=fixes, difference=difference)
-    for line in difference.new.not_read:
-        raise Stop(f"the edited copy cannot be read: {line}")
-    before, after = _counts(now.findings or difference.old.of(*SEVERITIES)), _counts(then.findings)
-    serious = {one.rule.name for one in then.findings if one.rule.severity in ("error", "warning")}
+
+    before = _places_by_rule(now.findings or difference.old.of(*SEVERITIES))
+    after = _places_by_rule(then.findings)
+    serious = {f.rule.name for f in then.findings if f.rule.severity in ("error", "warning")}
     if brought := sorted(serious & {*(after - before)}):
         raise Stop(f"it would bring {named(brought)}")
     if any(0 < before[fix.rule] <= after[fix.rule] for fix in more):
         raise Stop("the usual one leaves the finding here")
-    earlier = now.difference and now.difference.actions
-    disturbed = [one.resource for one in difference.actions or () if one not in (earlier or ())]
-    if disturbed and (more[1:] or more[0].kind == "plain"):
+
+    earlier = (now.difference.actions or []) if now.difference else []
+    disturbed = [action.resource for action in difference.actions or () if action not in earlier]
+    is_one_choice = len(more) == 1 and more[0].kind == "choice"
+    if disturbed and not is_one_choice:
         raise Stop(f"it would stop, start or move {named(disturbed)}")
     return then
 
 
-def _counts(findings: Sequence[BrokenRule]) -> Counter[str]:
-    return Counter(one.rule.name for one in findings for _ in one.remarks)
+def _places_by_rule(findings: Sequence[BrokenRule]) -> Counter[str]:
+    return Counter(finding.rule.name for finding in findings for _ in finding.remarks)
 
 
 def _chained(fixes: Sequence[Fix]) -> list[Fix]:
-    """Return `fixes` with one edit for a setting that changes twice, so that a step can repeat."""
-    whole: dict[tuple[object, ...], Edit] = {}
-    for edit in (edit for fix in fixes for edit in fix.edits):
-        first = whole.get(key := (*edit.setting, edit.old), edit)
-        whole[key] = whole[(*edit.setting, edit.new)] = replace(first, new=edit.new)
-    last = {(*edit.setting, edit.old): edit for edit in whole.values()}
-    final = {key: last[(*edit.setting, edit.old)] for key, edit in whole.items()}
-    return [
-        replace(fix, edits=(*dict.fromkeys(final[(*e.setting, e.old)] for e in fix.edits),))
-        for fix in fixes
-    ]
+    """Return `fixes` with one fix for each rule, and one edit for a setting that changes twice.
+
+    Only so can a step be repeated.
+    """
+    chains: list[list[Edit]] = []
+    by_last_value: dict[tuple[object, ...], list[Edit]] = {}
+    for edit in dict.fromkeys(edit for fix in fixes for edit in fix.edits):
+        chain = by_last_value.pop((*edit.setting, edit.old), [])
+        if not chain:
+            chains.append(chain)
+        chain.append(edit)
+        by_last_value[*edit.setting, edit.new] = chain
+    whole = {edit: replace(chain[0], new=chain[-1].new) for chain in chains for edit in chain}
+
+    by_rule: dict[str, Fix] = {}
+    for fix in fixes:
+        earlier = by_rule.get(fix.rule, replace(fix, edits=()))
+        edits = dict.fromkeys([*earlier.edits, *(whole[edit] for edit in fix.edits)])
+        changes = tuple(edit for edit in edits if edit.old != edit.new)
+        by_rule[fix.rule] = replace(earlier, edits=changes, price=earlier.price or fix.price)
+    return [fix for fix in by_rule.values() if fix.edits]
+
+
+def _with_route(done: Fixed) -> Fixed:
+    """Return `done` with the order of its edits, and with what Pacemaker does after each."""
+    route = None
+    if done.difference and done.difference.actions is not None:
+        acts = bool(done.difference.actions)
+        try:
+            route = route_of(done.before.site, done.fixes, acts_in_the_end=acts)
+        except (tools.Failed, Stop) as error:
+            done.before.note_failure(error)
+    order = (route or first_guess(done.fixes)).edits
+    positions = {edit: position for position, edit in enumerate(order)}
+    fixes = []
+    for fix in done.fixes:
+        edits = tuple(replace(edit, position=positions.get(edit, 0)) for edit in fix.edits)
+        fixes.append(replace(fix, edits=edits))
+    return replace(done, fixes=fixes, route=route)

@@ -6,14 +6,19 @@ from typing import NamedTuple
 from lxml import etree
 
 from quorate.programs.quorate_edit import cib
-from quorate.programs.quorate_edit.edit import Stop
-from quorate.site.edits.fix import Edit
+from quorate.programs.quorate_edit.edit import Edit, Stop
 from quorate.site.fixes.commands import statement
 from quorate.site.read.crm_text import Statement, statements
 
 WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'\\])+""")
-KEYWORDS = {"param": "params", "attribute": "attributes", "meta": "meta", "op": "op"}
-KEYWORDS |= {"utilization": "utilization"}
+KEYWORDS = {
+    "param": "params",
+    "attribute": "attributes",
+    "meta": "meta",
+    "op": "op",
+    "utilization": "utilization",
+}
+SECTIONS = {"property": "property", "default": "rsc_defaults"}
 NODE_KINDS = ("attribute", "utilization")
 
 
@@ -25,40 +30,50 @@ class _Part(NamedTuple):
 
 
 def in_crmsh(text: str, edit: Edit) -> str:
-    """Return the text of crmsh with `edit`.
+    """Return `text` with `edit`.
 
     Raises:
         Stop: it has no place for the edit.
     """
     if edit.kind == "constraint" and edit.new:
         return _appended(text, statement(etree.fromstring(edit.new), "crmsh") or f"xml {edit.new}")
-    section = {"property": "property", "default": "rsc_defaults"}.get(edit.kind, "")
-    owner = re.escape(edit.owner or edit.name)
-    head = section or rf"(node (\S+:|\$id=\S+) +|(?!delete|set|resource|modgroup)\w+ +){owner}:?"
-    own = [one for one in statements(text) if re.match(rf"{head}(\s|$)", one.text)]
-    own = [one for one in own if one.text.startswith("node") == (edit.kind in NODE_KINDS)]
-    own = [one for one in own if re.search(rf"\s{re.escape(edit.name)}=", one.text)] or own
-    if not own and section and edit.new:
-        return _appended(text, f"{section} {_pair(edit.name, edit.new)}")
-    if not own:
+    candidates = _statements_for(text, edit)
+    if not candidates and edit.kind in SECTIONS and edit.new:
+        return _appended(text, f"{SECTIONS[edit.kind]} {_pair(edit.name, edit.new)}")
+    if not candidates:
         raise Stop(f"it has no {edit.owner or edit.name}")
-    start, end = _span(text, own[-1 if section else 0])
-    return text[:start] + _changed(text[start:end], edit) + text[end:]
+    start, end = _span(text, candidates[-1] if edit.kind in SECTIONS else candidates[0])
+    return text[:start] + _edited_statement(text[start:end], edit) + text[end:]
+
+
+def _statements_for(text: str, edit: Edit) -> list[Statement]:
+    """Return the statements about the owner of `edit`; only those with its setting, if any has."""
+    owner = re.escape(edit.owner or edit.name)
+    definition = rf"(node (\S+:|\$id=\S+) +|(?!delete|set|resource|modgroup)\w+ +){owner}:?"
+    head = re.compile(rf"{SECTIONS.get(edit.kind, definition)}(\s|$)")
+    is_for_node = edit.kind in NODE_KINDS
+    of_owner = [
+        stated
+        for stated in statements(text)
+        if head.match(stated.text) and stated.text.startswith("node") == is_for_node
+    ]
+    setting = re.compile(rf"\s{re.escape(edit.name)}=")
+    return [stated for stated in of_owner if setting.search(stated.text)] or of_owner
 
 
 def _appended(text: str, line: str) -> str:
-    """A script keeps its `commit` last, and a script for a shell its prefix."""
+    """Return `text` with `line` before its `commit`, and with `crm configure` in a shell script."""
     last = statements(text)[-1]
-    at = _span(text, last)[0] if last.text.startswith("commit") else len(text)
-    prefix = "".join(re.findall(r"^crm configure ", text, re.MULTILINE)[:1])
-    return f"{text[:at].rstrip()}\n{prefix}{line}\n{text[at:]}"
+    end = _span(text, last)[0] if last.text.startswith("commit") else len(text)
+    prefix = "crm configure " if re.search(r"(?m)^crm configure ", text) else ""
+    return f"{text[:end].rstrip()}\n{prefix}{line}\n{text[end:]}"
 
 
-def _span(text: str, own: Statement) -> tuple[int, int]:
-    lines = text.split("\n")
-    start, end = (
-        sum(len(one) + 1 for one in lines[:n]) for n in (min(own.lines) - 1, max(own.lines))
-    )
+def _span(text: str, stated: Statement) -> tuple[int, int]:
+    """Return where the lines of a statement begin and end in `text`."""
+    lengths = [len(line) + 1 for line in text.split("\n")]
+    start = sum(lengths[: min(stated.lines) - 1])
+    end = sum(lengths[: max(stated.lines)])
     return start, min(end, len(text))
 
 
@@ -66,51 +81,67 @@ def _pair(name: str, value: str) -> str:
     return f"{name}={value}" if re.fullmatch(r"[\w.:/+-]+", value) else f'{name}="{value}"'
 
 
-def _changed(text: str, edit: Edit) -> str:
-    """Return one statement with `edit`."""
+def _edited_statement(text: str, edit: Edit) -> str:
     if edit.kind == "constraint":
         return ""
     if edit.kind != "op":
-        return _with(text, edit, edit.name, edit.new)
+        return _with_value(text, edit, edit.name, edit.new)
     if not edit.old:
         return f"{text.rstrip()} \\\n    op {edit.name.partition('/')[0]} {edit.new}\n"
     for pair in sorted({*edit.new.split()} - {*edit.old.split()}):
-        text = _with(text, edit, *pair.split("="))
+        text = _with_value(text, edit, *pair.split("="))
     return text
 
 
-def _parts(text: str, edit: Edit) -> list[_Part]:
-    """Return the parts of a statement that may have the setting of `edit`."""
+def _parts_for(text: str, edit: Edit) -> list[_Part]:
+    """Return the parts of the statement `text` that may have the setting of `edit`."""
+    without_comments = re.sub(r"(?m)(^|\s)#.*", lambda comment: " " * len(comment[0]), text)
     parts = [_Part("params" if edit.kind == "param" else "", [])]
-    for word in WORD.finditer(re.sub(r"(?m)(^|\s)#.*", lambda one: " " * len(one[0]), text)):
+    for word in WORD.finditer(without_comments):
         if word[0] in KEYWORDS.values():
             parts.append(_Part(word[0], []))
         parts[-1].words.append(word)
-    own = [one for one in parts if one.keyword == KEYWORDS.get(edit.kind, "")]
-    return [one for one in own if edit.kind != "op" or _name_of(one) == edit.name]
+    parts = [part for part in parts if part.keyword == KEYWORDS.get(edit.kind, "")]
+    return [part for part in parts if edit.kind != "op" or _operation_name(part) == edit.name]
 
 
-def _name_of(op: _Part) -> str:
-    pairs = dict(word[0].replace('"', "").partition("=")[::2] for word in op.words)
-    return cib.name_of(pairs | {"name": op.words[1][0]})
+def _operation_name(operation: _Part) -> str:
+    pairs = (word[0].replace('"', "").partition("=") for word in operation.words)
+    values = {name: value for name, _, value in pairs}
+    return cib.name_of(values | {"name": operation.words[1][0]})
 
 
-def _with(text: str, edit: Edit, name: str, value: str) -> str:
-    parts, pair = _parts(text, edit), _pair(name, value) if value else ""
+def _with_value(text: str, edit: Edit, name: str, value: str) -> str:
+    """Return the statement `text` with `name` set to `value`, in the part that `edit` is for."""
+    parts = _parts_for(text, edit)
     for part in parts:
-        for word in (one for one in part.words if one[0].startswith(f"{name}=")):
-            if value:
-                return text[: word.start()] + pair + text[word.end() :]
-            is_last = sum("=" in one[0] for one in part.words) == 1
-            if is_last and not part.keyword:
-                return ""
-            first = part.words[0] if is_last and part.words[0][0] == part.keyword else word
-            return text[: first.start()].rstrip(" \t\r\n\\") + text[word.end() :]
+        for word in part.words:
+            if not word[0].startswith(f"{name}="):
+                continue
+            if not value:
+                return _without_word(text, part, word)
+            return text[: word.start()] + _pair(name, value) + text[word.end() :]
+    pair = _pair(name, value) if value else ""
     if parts:
-        at = parts[-1].words[-1].end()
-        is_in_lines = not parts[-1].keyword and "\\\n" in text
-        indent = "".join(re.findall(r"\n([ \t]+)", text)[-1:]) or "    "
-        return text[:at] + (f" \\\n{indent}" if is_in_lines else " ") + pair + text[at:]
-    first_op = re.search(r"[\s\\]+op\s", text)
-    at = first_op.start() if first_op else len(text.rstrip())
-    return f"{text[:at]} \\\n    {KEYWORDS[edit.kind]} {pair}{text[at:]}"
+        end = parts[-1].words[-1].end()
+        return text[:end] + _separator(text, parts[-1]) + pair + text[end:]
+    first_operation = re.search(r"[\s\\]+op\s", text)
+    end = first_operation.start() if first_operation else len(text.rstrip())
+    return f"{text[:end]} \\\n    {KEYWORDS[edit.kind]} {pair}{text[end:]}"
+
+
+def _without_word(text: str, part: _Part, word: re.Match[str]) -> str:
+    """Return the statement `text` without `word`. A part that would be empty goes too."""
+    is_only_value = sum("=" in other[0] for other in part.words) == 1
+    if is_only_value and not part.keyword:
+        return ""
+    first = part.words[0] if is_only_value and part.words[0][0] == part.keyword else word
+    return text[: first.start()].rstrip(" \t\r\n\\") + text[word.end() :]
+
+
+def _separator(text: str, part: _Part) -> str:
+    """Return what stands before a new value of `part`. Properties may have a line each."""
+    if part.keyword or "\\\n" not in text:
+        return " "
+    indents = re.findall(r"\n([ \t]+)", text)
+    return " \\\n" + (indents[-1] if indents else "    ")

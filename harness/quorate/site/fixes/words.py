@@ -5,52 +5,63 @@ import shlex
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from quorate.programs.quorate_edit.drbd import is_for_kernel
 from quorate.site.edits.fix import Edit, Fix
-from quorate.site.fixes.commands import Tool, command, tool_of
+from quorate.site.fixes.commands import command, command_for
+from quorate.site.fixes.scripts import is_drop_in
 from quorate.site.fixes.steps import in_order
+from quorate.site.fixes.withheld import why_withheld
 from quorate.site.site import Site
 from quorate.text import named
 
 MOST = 8
-"""Edits that an advice spells out."""
-AFTERWARDS = {
-    "drbd": "When all have it, type `drbdadm adjust all` on each one that is not in standby.",
-    "corosync": "When all have it, type `corosync-cfgtool -R` on one node.",
-}
+"""Edits that an advice spells out, if `--fixes` writes the others."""
 
 
 def advice(site: Site, fix: Fix) -> str:
     """Return the sentences that make the edits of `fix`, and its price; "" if it has no edit."""
-    edits, tool, sentences = in_order(fix.edits), tool_of(site), list[str]()
-    for kind, group in groupby(edits[:MOST], lambda edit: "" if command(edit) else edit.kind):
-        own = [*group]
-        sentences += _sentences(site, own) if kind else _commands(own, tool)
-    if edits[MOST:]:
+    edits = in_order(fix.edits)
+    if not edits:
+        return ""
+    is_shortened = len(edits) > MOST and not why_withheld(site, edits)
+    shown = edits[:MOST] if is_shortened else edits
+    sentences: list[str] = []
+    for kind, alike in groupby(shown, lambda edit: "typed" if command(edit) else edit.kind):
+        word = _to_type if kind == "typed" else _to_write
+        sentences += word(site, [*alike])
+    if is_shortened:
         sentences.append(f"`quorate check --fixes` has {len(edits) - MOST} more.")
-    return " ".join([*sentences, fix.price]).strip() if edits else ""
+    return " ".join([*sentences, fix.price]).strip()
 
 
 def listed(words: Sequence[str]) -> str:
-    """Return some words with commas, and "and" before the last."""
-    return " and ".join(filter(None, (", ".join(words[:-1]), *words[-1:])))
+    """Return `words` with commas, and "and" before the last."""
+    if len(words) < 2:
+        return "".join(words)
+    return f"{', '.join(words[:-1])} and {words[-1]}"
 
 
-def _commands(edits: list[Edit], tool: Tool) -> Iterator[str]:
-    for nodes, own in groupby(edits, lambda edit: edit.nodes):
-        typed = listed([f"`{shlex.join(command(edit, tool))}`" for edit in own])
-        yield f"On {listed(nodes)}, type {typed}." if nodes else f"Type {typed}."
+def _to_type(site: Site, edits: list[Edit]) -> Iterator[str]:
+    for nodes, their_edits in groupby(edits, lambda edit: edit.nodes):
+        commands = listed([f"`{shlex.join(command_for(site, edit))}`" for edit in their_edits])
+        yield f"On {listed(nodes)}, type {commands}." if nodes else f"Type {commands}."
 
 
-def _sentences(site: Site, edits: list[Edit]) -> Iterator[str]:
-    for nodes, own in groupby(edits, lambda edit: edit.nodes):
-        yield f"On {listed(nodes) or 'each node'}, {listed([_phrase(site, one) for one in own])}."
-    if edits[0].kind in AFTERWARDS:
-        yield AFTERWARDS[edits[0].kind]
-    elif any(".service.d/" in edit.name for edit in edits):
+def _to_write(site: Site, edits: list[Edit]) -> Iterator[str]:
+    """Yield the sentences for `edits` of one kind, and for what lets them take effect."""
+    for nodes, their_edits in groupby(edits, lambda edit: edit.nodes):
+        phrases = [_phrase(site, edit) for edit in their_edits]
+        yield f"On {listed(nodes) or 'each node'}, {listed(phrases)}."
+    if any(map(is_for_kernel, edits)):
+        yield "When all have it, type `drbdadm adjust all` on each one that is not in standby."
+        yield "That also loads any other edit of those files."
+    elif edits[0].kind == "corosync":
+        yield "When all have it, type `corosync-cfgtool -R` on one node."
+    elif any(map(is_drop_in, edits)):
         yield "Then type `systemctl daemon-reload` there."
         if any("OOMScoreAdjust" in edit.new for edit in edits):
             yield "It counts from the next start of the service."
-    elif edits[0].owner.endswith("/sbd"):
+    elif edits[0].is_for_sbd:
         yield "Then restart Corosync there, in standby, and never on two nodes at once."
 
 
@@ -62,27 +73,35 @@ def _phrase(site: Site, edit: Edit) -> str:
     if edit.kind == "file":
         return f"write {listed([f'`{line}`' for line in edit.new.splitlines()])} into {edit.name}"
     if edit.kind == "vm":
-        tag, _, name = re.split(r"\[|\]/", edit.name)
-        return f"write `{name}='{edit.new}'` in <{tag}> of {edit.owner}"
-    text = edit.new or edit.old
-    quoted = f'"{text}"' if " " in text or "/" in text else text
-    line, where = {
-        "drbd": (f"{edit.name} {quoted};", f"`{edit.owner}` of {_in_drbd(site, edit)}"),
-        "corosync": (f"{edit.name}: {text}", f"`{edit.owner}` of /etc/corosync/corosync.conf"),
-        "variable": (f"{edit.name}={quoted}", edit.owner),
-    }[edit.kind]
-    return f"write `{line}` in {where}" if edit.new else f"remove `{line}` from {where}"
-
-
-def _in_drbd(site: Site, edit: Edit) -> str:
-    """Return the sections that get an option, and their file if it is only one."""
-    own = [one for one in site.drbds if one.name in edit.resources] or site.drbds
-    shared = [one.common for one in own if one.common]
-    stated = (entry for one in own for _, entry in one.section.walk() if entry.name == edit.name)
-    if shared and not edit.resources and not any(stated):
-        which, places = "`common`", [one.place for one in shared]
+        tag, _, attribute = re.split(r"\[|\]/", edit.name)
+        return f"write `{attribute}='{edit.new}'` in <{tag}> of {edit.owner}"
+    value = edit.new or edit.old
+    quoted = f'"{value}"' if " " in value or "/" in value else value
+    if edit.kind == "drbd":
+        line, place = f"{edit.name} {quoted};", f"`{edit.owner}` of {_place_in_drbd(site, edit)}"
+    elif edit.kind == "corosync":
+        line, place = f"{edit.name}: {value}", f"`{edit.owner}` of /etc/corosync/corosync.conf"
     else:
-        names = f"resource{'s' * bool(own[1:])} {named([one.name for one in own])}"
-        which, places = f"DRBD's {names}", [one.place for one in own]
-    files = {re.sub(r"^.*?(?=/etc/)|^(?!.*/etc/).*/", "", place.file) for place in places}
-    return f"{which} in {files.pop()}" if len(files) == 1 else which
+        line, place = f"{edit.name}={quoted}", edit.owner
+    return f"write `{line}` in {place}" if edit.new else f"remove `{line}` from {place}"
+
+
+def _place_in_drbd(site: Site, edit: Edit) -> str:
+    """Return the sections that get the option of `edit`, and their file if it is only one."""
+    resources = [drbd for drbd in site.drbds if drbd.name in edit.resources] or site.drbds
+    commons = [drbd.common for drbd in resources if drbd.common]
+    entries = (entry for drbd in resources for _, entry in drbd.section.walk())
+    if commons and not edit.resources and not any(e for e in entries if e.name == edit.name):
+        sections, places = "`common`", [common.place for common in commons]
+    else:
+        noun = "resources" if len(resources) > 1 else "resource"
+        sections = f"DRBD's {noun} {named([drbd.name for drbd in resources])}"
+        places = [drbd.place for drbd in resources]
+    files = {_path_on_node(place.file) for place in places}
+    return f"{sections} in {files.pop()}" if len(files) == 1 else sections
+
+
+def _path_on_node(file: str) -> str:
+    """Return the path of `file` from /etc on, or else only its name."""
+    _, etc, below = file.partition("/etc/")
+    return etc + below if etc else file.rpartition("/")[2]

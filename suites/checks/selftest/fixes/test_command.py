@@ -85,6 +85,7 @@ def test_the_page_of_steps_can_be_pasted_and_stops_at_a_third_value(cluster, quo
     drbd = cluster / "drbd.res"
     drbd.write_text(drbd.read_text().replace("protocol C;", "protocol C; ko-count 5;"))
     node.shell("drbdadm start-all")
+    node.put("usr/local/sbin/fence-peer", "#!/bin/sh\n").chmod(0o755)
     done = node.shell(re.search(r"(?s)```sh\n([^`]*ko-count[^`]*)```", steps)[1])
     assert (done.returncode, "is neither unset nor 3" in done.stderr) == (1, True)
     assert "ko-count 5;" in drbd.read_text()

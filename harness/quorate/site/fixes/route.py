@@ -1,0 +1,188 @@
+"""The order of the edits of the CIB, and what Pacemaker does after each of them.
+
+Pacemaker acts after each line, so its scheduler is asked about each state on the way.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+
+from lxml import etree
+
+from quorate.programs.quorate_edit.edit import IN_CIB, Edit
+from quorate.site.edits.fix import Fix
+from quorate.site.fixes.xml_copy import in_xml
+from quorate.site.forecast import transition
+from quorate.site.forecast.simulation import State, present
+from quorate.site.forecast.transition import Action
+from quorate.site.read.cib import score
+from quorate.site.site import Site
+
+TIMERS = (
+    "stonith-max-attempts",
+    "stonith-timeout",
+    "shutdown-escalation",
+    "priority-fencing-delay",
+)
+"""Properties that say how long to wait or to try, and place nothing."""
+CALMING = {("allow-migrate", "false"), ("interleave", "true")}
+"""Meta attributes that only say how a resource moves or restarts, if it must."""
+
+
+@dataclass(frozen=True)
+class Route:
+    """The way from a cluster's CIB to the fixed one, and back in the opposite order."""
+
+    edits: Sequence[Edit]
+    actions: dict[Edit, list[Action]] = field(default_factory=dict)
+    """What Pacemaker does after an edit, or after the undo of one; only where it acts."""
+
+
+def first_guess(fixes: Sequence[Fix]) -> Route:
+    """Return an order without the scheduler: first the edits that keep resources where they are."""
+    edits = dict.fromkeys(edit for fix in fixes for edit in fix.edits if edit.kind in IN_CIB)
+    return Route(sorted(edits, key=lambda edit: not (_is_timer(edit) or _holds_in_place(edit))))
+
+
+def route_of(site: Site, fixes: Sequence[Fix], *, acts_in_the_end: bool) -> Route:
+    """Return the order of the edits of `fixes` that disturbs `site` the least.
+
+    `acts_in_the_end` is whether Pacemaker would do anything if it got all edits at once.
+
+    Raises:
+        tools.Failed: the scheduler gives no result.
+    """
+    guess = first_guess(fixes)
+    timers = [edit for edit in guess.edits if _is_timer(edit)]
+    holding = [edit for edit in guess.edits if _holds_in_place(edit)]
+    waiting = [edit for edit in guess.edits if not (_is_timer(edit) or _holds_in_place(edit))]
+    if not (waiting or acts_in_the_end):
+        return guess
+
+    stage = _Stage(site, site, present(site))
+    needed = stage.after([*holding, *waiting]).actions
+    held = stage.after(holding)
+    if held.actions:
+        holding, waiting = [], [*holding, *waiting]
+    else:
+        stage = held
+    asked, actions = [], {}
+    while waiting:
+        edit, stage = _calmest(stage, _ready(waiting, fixes), needed)
+        waiting.remove(edit)
+        asked.append(edit)
+        if stage.actions:
+            actions[edit] = stage.actions
+    if actions:  # else the way back leads through the same states, in which nothing happens
+        actions |= dict(_undone(stage, asked, holding))
+    return Route([*timers, *holding, *asked], actions)
+
+
+def _is_timer(edit: Edit) -> bool:
+    """Return whether `edit` only changes how long or how often Pacemaker waits for something."""
+    if edit.kind == "op":
+        changed = {*edit.old.split()} ^ {*edit.new.split()}
+        return all(pair.startswith(("timeout=", "interval=", "role=")) for pair in changed)
+    return edit.kind == "property" and edit.name in TIMERS
+
+
+def _holds_in_place(edit: Edit) -> bool:
+    """Return whether `edit` can undo no other one's effect, so that one answer covers many."""
+    if edit.kind == "constraint":
+        return edit.new.startswith("<rsc_order ")
+    if edit.kind not in ("meta", "default"):
+        return False
+    if edit.name == "resource-stickiness":
+        return score(edit.new) > score(edit.old)
+    return (edit.name, edit.new) in CALMING
+
+
+@dataclass(frozen=True)
+class _Stage:
+    """A cluster after some lines, when Pacemaker has done its work."""
+
+    site: Site
+    acted_on: Site
+    """The configuration for which Pacemaker has last acted. A maintenance puts restarts off."""
+    state: State
+    actions: list[Action] = field(default_factory=list)
+    """What the last lines have caused."""
+
+    def after(self, edits: Sequence[Edit]) -> _Stage:
+        """Return the stage that follows if Pacemaker gets `edits` at once."""
+        if not edits:
+            return replace(self, actions=[])
+        text = etree.tostring(self.site.cib.root, encoding="unicode")
+        for edit in edits:
+            text = in_xml(text, edit)
+        site = self.site.with_cib(etree.fromstring(text))
+        state = transition.applied(site, self.acted_on, self.state)
+        actions = [*transition.actions(site, self.acted_on, self.state, state)]
+        actions += _of_unpromoted_copies(site, self.state, state, actions)
+        if not actions:
+            return _Stage(site, self.acted_on, self.state)
+        return _Stage(site, site, _without_digests(state), actions)
+
+
+def _of_unpromoted_copies(
+    site: Site, before: State, after: State, known: Sequence[Action]
+) -> list[Action]:
+    """Return the starts and stops of promotable clones that the `known` actions do not tell."""
+    told = {(action.resource, action.what) for action in known}
+    actions = []
+    for name in (resource.id for resource in site.resources if resource.is_promotable):
+        old, new = tuple(before.active.get(name, ())), tuple(after.active.get(name, ()))
+        if {*new} - {*old}:
+            actions.append(Action(name, "starts", old, new))
+        if {*old} - {*new} and (name, "stops") not in told:
+            actions.append(Action(name, "stops", old, new))
+    return actions
+
+
+def _without_digests(state: State) -> State:
+    """Return `state` so that the next change of a parameter counts as a restart."""
+    root = etree.fromstring(state.cib)
+    etree.strip_attributes(root, "op-digest")
+    return replace(state, cib=etree.tostring(root))
+
+
+def _ready(waiting: Sequence[Edit], fixes: Sequence[Fix]) -> list[Edit]:
+    """Return those of `waiting` that may be next. A fix adds a constraint before it deletes one."""
+
+    def shape(edit: Edit) -> tuple[str, str, bool]:
+        return edit.kind, "" if edit.kind == "constraint" else edit.name, bool(edit.new)
+
+    blocked, unmade = set(), set(waiting)
+    for fix in fixes:
+        left = [edit for edit in fix.edits if edit in unmade]
+        for number, edit in enumerate(left):
+            if shape(edit) != shape(left[0]):
+                blocked.update(left[number:])
+                break
+    return [edit for edit in waiting if edit not in blocked] or [waiting[0]]
+
+
+def _calmest(stage: _Stage, edits: Sequence[Edit], needed: Sequence[Action]) -> tuple[Edit, _Stage]:
+    """Return the first of `edits` that causes only `needed` actions, or else the fewest others."""
+    tried = []
+    for edit in edits:
+        following = stage.after([edit])
+        needless = sum(action not in needed for action in following.actions)
+        if not needless:
+            return edit, following
+        tried.append((needless, edit, following))
+    _, edit, following = min(tried, key=lambda attempt: attempt[0])
+    return edit, following
+
+
+def _undone(
+    stage: _Stage, asked: Sequence[Edit], holding: Sequence[Edit]
+) -> Iterator[tuple[Edit, list[Action]]]:
+    """Yield each undo after which Pacemaker acts. `holding` were made before `asked`."""
+    for edits in (asked, holding):
+        undoing = [edit.undo for edit in reversed(edits)]
+        if edits is holding and not stage.after(undoing).actions:
+            return
+        for edit in undoing:
+            stage = stage.after([edit])
+            if stage.actions:
+                yield edit, stage.actions
