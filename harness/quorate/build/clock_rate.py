@@ -30,10 +30,10 @@ def _slowness(lab: Lab) -> float:
     if known := speed.known_slowness(lab.state):
         return known
     with lab.state.measuring():
-        return speed.known_slowness(lab.state) or _measured(lab)
+        return speed.known_slowness(lab.state) or _measure_slowness(lab)
 
 
-def _measured(lab: Lab) -> float:
+def _measure_slowness(lab: Lab) -> float:
     try:
         slowness = speed.measure_slowness(lab.node_image)
     except LabError as error:

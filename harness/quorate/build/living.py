@@ -59,7 +59,7 @@ def living_cluster(
         if baseline.restores:
             _restore_or_build(lab, keep=keep)
         else:
-            with reporter.counting(_steps(lab)):
+            with reporter.counting(_count_steps(lab)):
                 _build(lab, keep=keep)
 
     def make() -> None:
@@ -86,15 +86,15 @@ def living_cluster(
 def _restore_or_build(lab: Lab, *, keep: bool) -> None:
     """Restore the lab's checkpoint, or another lab's. If none fits, build a cluster and save it."""
     lab.checkpoint = Checkpoint(lab.state.checkpoint, lab.state.disks)  # it may be a derived one
-    if not _resumed(lab, keep=keep):
+    if not _try_restore(lab, keep=keep):
         with lab.state.building(lab.digest(_digest())):
-            if not _taken_over(lab, keep=keep):
-                with reporter.counting(_steps(lab) + 1):
+            if not _try_take_over(lab, keep=keep):
+                with reporter.counting(_count_steps(lab) + 1):
                     _build(lab, keep=keep)
                     _save(lab)
 
 
-def _resumed(lab: Lab, *, keep: bool) -> bool:
+def _try_restore(lab: Lab, *, keep: bool) -> bool:
     """Restore the cluster from a valid checkpoint. Return False if there is none or it fails.
 
     This waits only until the guests serve. A test that needs a settled cluster waits for that in
@@ -118,15 +118,15 @@ def _resumed(lab: Lab, *, keep: bool) -> bool:
     return True
 
 
-def _taken_over(lab: Lab, *, keep: bool) -> bool:
+def _try_take_over(lab: Lab, *, keep: bool) -> bool:
     """Restore a copy of another lab's checkpoint. Return False if there is none that fits."""
     if not lab.take_over(_digest()):
         return False
     lab.down()  # its fence device has a key of its own
-    return _resumed(lab, keep=keep)
+    return _try_restore(lab, keep=keep)
 
 
-def _steps(lab: Lab) -> int:
+def _count_steps(lab: Lab) -> int:
     """Return the number of steps of a build. Replicas and an image are one more each."""
     more = bool(replicated(lab.topology)) + bool(lab.plan.own_vm)
     return len(lab.plan.stack) + OTHER_STEPS + more
@@ -180,7 +180,7 @@ def _save(lab: Lab) -> None:
         Unrestorable: it cannot be saved, or the guests do not serve when it is restored.
     """
     lab.shell.each(lab.plan.data_nodes, AgentControl(lab).start)
-    with _unharmed(lab) if lab.accel is Acceleration.KVM else nullcontext():
+    with _checking_nodes_survive(lab) if lab.accel is Acceleration.KVM else nullcontext():
         lab.save(_digest())
     try:
         verify_serving(lab, lab.timings.restored_patience)
@@ -189,7 +189,7 @@ def _save(lab: Lab) -> None:
 
 
 @contextmanager
-def _unharmed(lab: Lab) -> Iterator[None]:
+def _checking_nodes_survive(lab: Lab) -> Iterator[None]:
     """Check that clocks and kernels survive a save and restore. Under KVM that depends on the CPU.
 
     Raises:
@@ -214,11 +214,14 @@ def _digest() -> str:
 
 
 def _all_equal(lab: Lab) -> Callable[[Mapping[str, int | None]], bool]:
-    """The user's own VM may make its replicas differ; see `judge/invariants/copies.py`."""
-    own = lab.plan.own_vm and lab.plan.own_vm.volume
+    """Return a test of whether the compared copies of each volume are equal.
+
+    The user's own VM may make its replicas differ; see `judge/invariants/copies.py`.
+    """
+    own_volume = lab.plan.own_vm and lab.plan.own_vm.volume
     return lambda differ: (
         {*differ} == {*lab.plan.volumes}
-        and all(offset is None for name, offset in differ.items() if name != own)
+        and all(offset is None for name, offset in differ.items() if name != own_volume)
     )
 
 
@@ -233,7 +236,7 @@ def _change(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bool) -> 
     stack, changes = load_stack(lab.plan.stack), [with_versions(lab, change) for change in changes]
 
     def apply(lab: Lab, before: Plan) -> None:
-        build(lab, [one for one in stack if one.is_changed(before, lab.plan)])
+        build(lab, [component for component in stack if component.is_changed(before, lab.plan)])
         if versions := [version for change in changes for version in change.upgrade]:
             upgrade(lab, versions)
 

@@ -25,13 +25,14 @@ def install_from(
     without Pacemaker. Debian's initrd is not built, because the nodes have their own.
     `anew` also installs a version that the node has.
     """
+    reinstall = "--reinstall " if anew else ""
     lab.shell.put(node, "/etc/apt/sources.list", f"deb [trusted=yes] {url} ./\n")
     lab.shell.put(node, "/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101\n", mode=0o755)
     lab.shell.check(
         node,
         "export DEBIAN_FRONTEND=noninteractive INITRD=No; apt-get update -q && "
         "apt-get install -q -y -o Dpkg::Options::=--force-confold --no-install-recommends "
-        f"--allow-downgrades {'--reinstall ' * anew}{' '.join(packages)}; "
+        f"--allow-downgrades {reinstall}{' '.join(packages)}; "
         "code=$?; rm /usr/sbin/policy-rc.d; "
         "systemctl disable -q libvirt-guests drbd; exit $code",
         deadline=INSTALL_DEADLINE,

@@ -56,11 +56,13 @@ def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
         InputError: it does not. The message names the files with its screen and its console.
     """
     Cluster(lab, Timeline()).wait_until(settled(lab.plan), within=lab.timings.rejoin_patience)
-    said, within = [""], timedelta(seconds=2 * vm.restart_s + 30)
+    within = timedelta(seconds=2 * vm.restart_s + 30)
+    problem = ""
 
     def answers() -> bool:
-        said[0] = problem_of(vm) or silent_services(lab.plan, [vm])
-        return not said[0]
+        nonlocal problem
+        problem = problem_of(vm) or silent_services(lab.plan, [vm])
+        return not problem
 
     try:
         wait_until(f"{vm} has booted and answers", answers, within=within, every=AGAIN)
@@ -73,7 +75,7 @@ def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
         if lab.accel is Acceleration.TCG and not own_hardware.emulates_x86_64_v2():
             causes.append(own_hardware.NO_X86_64_V2)
         raise InputError(
-            f"guests.{vm}: no answer at {vm.address} within {within.seconds} s ({said[0]}); see "
+            f"guests.{vm}: no answer at {vm.address} within {within.seconds} s ({problem}); see "
             f"{' and '.join(map(str, seen[1]))}, and {'; '.join(causes)}"
         ) from None
 

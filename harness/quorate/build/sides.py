@@ -72,7 +72,7 @@ def sides_of(changes: Sequence[Change], read: ReadPlan) -> Sides:
     is_built = bool(twin) or _has_other_machines(unchanged, changed)
     for change, (name, overlay) in zip(changes, overlays.items(), strict=True):
         if not change.acts and read({name: overlay}, change.twin) == unchanged:
-            raise InputError(f"{change.name}: changes nothing: {_already(change)}")
+            raise InputError(f"{change.name}: changes nothing: {_why_no_effect(change)}")
         for key in (key for key in _keys(change.plan) if not _is_among(key, living)):
             if unchanged.twin and not _is_among(key, OF_MACHINES):
                 way_out = "edit a copy of them, and type `quorate gate COPY --against FILES`"
@@ -82,7 +82,7 @@ def sides_of(changes: Sequence[Change], read: ReadPlan) -> Sides:
     return Sides(changes, unchanged, changed, is_built)
 
 
-def _already(change: Change) -> str:
+def _why_no_effect(change: Change) -> str:
     """Return why a change has no effect, with the way out."""
     match [key.split(".") for key in _keys(change.plan)]:
         case [["guests" | "nodes" as kind, name, "memory_mib"]]:

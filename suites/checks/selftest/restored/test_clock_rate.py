@@ -19,8 +19,8 @@ def lab(living_cluster, monkeypatch):
     lab = living_cluster
     monkeypatch.setattr(lab_time, "_source", lab_time.Steady(1.0))  # restores it
     monkeypatch.setattr(milestones, "facts", {})
-    monkeypatch.setattr(module, "_resumed", lambda *_, **__: True)
-    monkeypatch.setattr(module, "_taken_over", lambda *_, **__: False)
+    monkeypatch.setattr(module, "_try_restore", lambda *_, **__: True)
+    monkeypatch.setattr(module, "_try_take_over", lambda *_, **__: False)
     monkeypatch.setattr(module, "_save", lambda _: lab.note("save"))
     return lab
 
@@ -107,7 +107,7 @@ def failing_kvm(lab, monkeypatch):
             raise Timeout("not in 300 s: web answers")
 
     lab.accel = Acceleration.KVM
-    monkeypatch.setattr(module, "_resumed", lambda *_, **__: False)
+    monkeypatch.setattr(module, "_try_restore", lambda *_, **__: False)
     monkeypatch.setattr(module, "_build", build)
     speed.remember_slowness(lab.state, 1.6)
     return lab

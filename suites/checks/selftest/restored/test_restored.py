@@ -47,20 +47,20 @@ def test_a_broken_lab_skips_all_further_tests_with_the_cause(living_cluster, req
 
 def test_a_lab_that_is_down_is_resumed(living_cluster, verified):
     verified(None)
-    assert module._resumed(living_cluster, keep=True)
+    assert module._try_restore(living_cluster, keep=True)
     assert living_cluster.done == ["resume, keep True", "serving"]
 
 
 def test_a_lab_that_is_up_is_restored(living_cluster, verified):
     verified(None)
     living_cluster.capsule.up = True
-    assert module._resumed(living_cluster, keep=False)
+    assert module._try_restore(living_cluster, keep=False)
     assert living_cluster.done == ["attach", "restore", "serving"]
 
 
 def test_a_checkpoint_of_another_making_is_not_used(living_cluster):
     living_cluster.checkpoint.valid = False
-    assert not module._resumed(living_cluster, keep=False)
+    assert not module._try_restore(living_cluster, keep=False)
     assert living_cluster.done == []
 
 
@@ -77,7 +77,7 @@ def test_a_checkpoint_of_another_making_is_not_used(living_cluster):
 )
 def test_a_checkpoint_that_comes_back_ill_is_not_trusted(living_cluster, verified, caplog, trouble):
     verified(trouble)
-    assert not module._resumed(living_cluster, keep=False)
+    assert not module._try_restore(living_cluster, keep=False)
     assert f"the checkpoint cannot be restored, building anew: {trouble}" in caplog.text
 
 

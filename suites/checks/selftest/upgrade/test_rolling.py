@@ -78,7 +78,7 @@ def test_each_node_is_upgraded_in_standby_and_the_guests_return(lab, done):
 def test_the_arbitrator_is_the_controller_again(lab, done, monkeypatch):
     """Pacemaker is restarted on each data node that is it, in standby."""
     plan, dcs = lab.plan, ["arbiter"] * 3 + ["alpha", "alpha", "bravo", "bravo"]
-    monkeypatch.setattr(upgrade, "_dc", lambda _: plan.nodes[dcs.pop(0)])
+    monkeypatch.setattr(upgrade, "_wait_for_dc", lambda _: plan.nodes[dcs.pop(0)])
     lab.shell.answer("^systemctl restart pacemaker$")
     upgrade.upgrade(lab, ["lvm2=2.03"])
     restarted = [node for node, command in lab.shell.asked if "restart pacemaker" in command]
