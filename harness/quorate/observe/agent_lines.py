@@ -31,7 +31,7 @@ SAMPLE = re.compile(
 SERVED = re.compile(r"(?P<guest>[^\s/,]+)/(?P<pid>\d+):(?P<ran_s>\d+\.\d+)\+(?P<waited_s>\d+\.\d+)")
 DOMAIN = re.compile(r"event '(?P<event>[^']+)' for domain '(?P<guest>[^']+)'(?:: (?P<detail>.*))?")
 """A line of `virsh event`: `event 'lifecycle' for domain 'web': Stopped Destroyed`."""
-STREAMS = {**{one.name: one.name for one in STORAGES.values()}, "domain": "libvirt"}
+STREAMS = {**{storage.name: storage.name for storage in STORAGES.values()}, "domain": "libvirt"}
 """The program behind each of the agent's streams."""
 
 
@@ -45,8 +45,8 @@ class Line(NamedTuple):
 
 def parse(text: str) -> Line | None:
     """Split a line into its parts. Return None if it was cut short."""
-    found = LINE.fullmatch(text.strip())
-    return Line(found["boot"], float(found["at"]), found["fact"]) if found else None
+    match = LINE.fullmatch(text.strip())
+    return Line(match["boot"], float(match["at"]), match["fact"]) if match else None
 
 
 def events(
@@ -78,8 +78,9 @@ def events(
             yield _node_load(sample, life, at_s)
     elif kind == storage.name and storage.read_change:
         if changed := storage.read_change(text, life, at_s):
-            own = [name for name, disk in topology.disks.items() if disk.name == changed.guest]
-            yield from [changed.model_copy(update={"guest": name}) for name in own] or [changed]
+            guests = [name for name, disk in topology.disks.items() if disk.name == changed.guest]
+            for name in guests or [changed.guest]:
+                yield changed.model_copy(update={"guest": name})
     elif kind == "domain" and (change := DOMAIN.fullmatch(text)):
         yield DomainChange(
             at_s=at_s,
@@ -101,8 +102,8 @@ def signs_of(topology: Topology) -> list[tuple[str, str]]:
 
 
 def _signs(numbers: str, topology: Topology) -> tuple[tuple[str, str], ...]:
-    found = numbers.split(",")
-    return tuple(pair for number, pair in enumerate(signs_of(topology)) if str(number) in found)
+    reported = numbers.split(",")
+    return tuple(pair for number, pair in enumerate(signs_of(topology)) if str(number) in reported)
 
 
 def _loads(served: str, names: Mapping[str, str], life: Life, at_s: float) -> Iterator[GuestLoad]:
@@ -134,10 +135,11 @@ def _processes(
     runs: str, names: Mapping[str, str], monotonic: Callable[[float], float]
 ) -> tuple[Qemu, ...]:
     """Parse `web/1234@1795386596.47,...`. The same guest may be listed twice."""
-    found = (re.split("[/@]", process) for process in runs.split(",") if process)
-    processes = (
-        Qemu(guest=names.get(g, g), pid=int(p), began_s=monotonic(float(b))) for g, p, b in found
-    )
+    processes = []
+    for text in filter(None, runs.split(",")):
+        domain, pid, began = re.split("[/@]", text)
+        guest = names.get(domain, domain)
+        processes.append(Qemu(guest=guest, pid=int(pid), began_s=monotonic(float(began))))
     return tuple(sorted(processes, key=lambda process: (process.guest, process.pid)))
 
 

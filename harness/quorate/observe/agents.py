@@ -35,7 +35,7 @@ class Transport(Protocol):
         """Prepare for a test."""
 
     def attend(self, node: Node) -> None:
-        """See to it that the node's agent runs. It is called again a second after it has ended."""
+        """Keep the agent of `node` running. A second after this returns, it is called again."""
 
     def close(self) -> None:
         """Release what the test needed."""

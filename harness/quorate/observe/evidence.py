@@ -90,8 +90,8 @@ class Evidence:
                 text = answer.stdout + answer.stderr
                 self._write(folder / f"{node}-{name}.txt", text.encode())
             domains = self._target.shell.run(node, DOMAINS).stdout
-            for found in re.finditer(r"(?s)<domain .*?<name>([\w.-]+)<.*?</domain>", domains):
-                self._write(folder / f"domain-{found[1]}.xml", found[0].encode())
+            for domain in re.finditer(r"(?s)<domain .*?<name>([\w.-]+)<.*?</domain>", domains):
+                self._write(folder / f"domain-{domain[1]}.xml", domain[0].encode())
         except Unreachable as error:
             log.warning("evidence: %s", error)
 

@@ -98,7 +98,7 @@ class FinalState(Observer):
             with ThreadPoolExecutor(1, thread_name_prefix=self.name) as beside:
                 copies = beside.submit(self._compare_copies)
                 sentence = "every node is as it was at the beginning"
-                self._note("end", _last_answer(sentence, self._ask_all, self._as_before))
+                self._note("end", _last_answer(sentence, self._ask_all, self._is_as_before))
                 copies.result()
         except (LabError, OSError) as error:
             reason = f"the final state cannot be seen: {first_line(error)}"
@@ -132,13 +132,15 @@ class FinalState(Observer):
     def _note_blind(self, part: str, reason: str) -> None:
         self._timeline.note(Blind(observer=self.name, part=part, reason=reason))
 
-    def _as_before(self, answers: Mapping[str, Answer]) -> bool:
+    def _is_as_before(self, answers: Mapping[str, Answer]) -> bool:
         """Return whether every node answers, all CIBs are equal, and nothing is new."""
         states, before = _states(answers), _states(self._beginning)
         return (
             states.keys() == answers.keys()
-            and all(one.elements == other.elements for one, other in pairwise(states.values()))
-            and all(_unchanged(before[node], states[node]) for node in before)
+            and all(
+                first.elements == second.elements for first, second in pairwise(states.values())
+            )
+            and all(_is_restored(before[node], states[node]) for node in before)
         )
 
     def _compare_copies(self) -> None:
@@ -153,9 +155,12 @@ class FinalState(Observer):
                 self._note_blind(guest, differ.reason)
             return
         differ = {name: differ[v.name] for name, v in topology.disks.items() if v.name in differ}
-        own = (g for g in differ if topology.guests[g].image and differ[g] is not None)
-        missed = {guest: self._missed_pages(guest) for guest in own}
-        one_sided = {guest: found for guest in missed if (found := _one_sided(missed[guest]))}
+        missed = {
+            guest: self._missed_pages(guest)
+            for guest, offset in differ.items()
+            if topology.guests[guest].image and offset is not None
+        }
+        one_sided = {guest: pages for guest in missed if (pages := _one_sided(missed[guest]))}
         harmless = tuple(guest for guest in missed if not missed[guest])
         self._timeline.note(CopiesCompared(differ=differ, one_sided=one_sided, harmless=harmless))
         for guest in topology.disks.keys() - differ.keys():
@@ -193,10 +198,15 @@ def _states(answers: Mapping[str, Answer]) -> dict[str, NodeState]:
     return {node: answer for node, answer in answers.items() if isinstance(answer, NodeState)}
 
 
-def _unchanged(before: NodeState, after: NodeState) -> bool:
-    """A fail count is noted, but not waited for: in a settled cluster, it stays for minutes."""
+def _is_restored(before: NodeState, after: NodeState) -> bool:
+    """Return whether a node has its configuration of `before`, and no new trace of a fault.
+
+    A fail count is noted, but not waited for: in a settled cluster, it stays for minutes.
+    """
     same = (before.elements, before.files) == (after.elements, after.files)
-    return same and all(one.startswith(FAIL_COUNT) for one in {*after.traces} - {*before.traces})
+    return same and all(
+        trace.startswith(FAIL_COUNT) for trace in {*after.traces} - {*before.traces}
+    )
 
 
 def _none_differs(offsets: Mapping[str, int | None] | Unknown) -> bool:
@@ -206,7 +216,7 @@ def _none_differs(offsets: Mapping[str, int | None] | Unknown) -> bool:
 
 
 def _one_sided(missed: set[tuple[int, str]]) -> OneSided | None:
-    """Return those of the `missed` pages that a known node lacks."""
+    """Return a summary of the `missed` pages that a known node lacks."""
     if not (known := sorted(page for page in missed if page[1])):
         return None
     return OneSided(pages=len(known), first=known[0][0], unchanged_on=known[0][1])

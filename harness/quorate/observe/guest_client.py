@@ -167,10 +167,10 @@ class NoClient:
 
     def require(self, *objectives: Objective, from_now: bool = False) -> None:
         """Pass on to the neighbour all but the limits for a guest that no fault hits."""
-        for one in objectives:
-            spared = getattr(one, "name", "").endswith((".bystander", "unaffected"))
+        for objective in objectives:
+            spared = getattr(objective, "name", "").endswith((".bystander", "unaffected"))
             if self._neighbour and not spared:
-                self._neighbour.require(one, from_now=from_now)
+                self._neighbour.require(objective, from_now=from_now)
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
         """Wait for the neighbour, if there is one."""

@@ -77,7 +77,7 @@ def _text(value: Any, clean: Callable[[bytes], bytes]) -> str:
     """Return a field's value: text, the text of a list of bytes, or the first of several values."""
     if isinstance(value, str):
         return value
-    if all(isinstance(one, int) for one in value):
+    if all(isinstance(part, int) for part in value):
         return clean(bytes(value)).decode(errors="replace")
     return _text(value[0], clean)
 

@@ -73,10 +73,10 @@ class Journals(Observer):
 
     def start(self) -> None:
         """Mark the beginning. A node that cannot be reached is a gap."""
-        self._each(self._begin)
+        self._on_each_node(self._begin)
 
     def before_erasing(self, node: Node) -> None:
-        """Read its journal now. Of the machine in its place, `collect` reads the last boot."""
+        """Read the journal of `node` now. Of its replacement, `collect` reads the last boot."""
         self._read(node)
         self._begun.pop(node.name, None)
 
@@ -85,9 +85,9 @@ class Journals(Observer):
 
         A test that fails because a node was fenced ends while that node boots, so wait for it.
         """
-        self._each(self._read_after_boot)
+        self._on_each_node(self._read_after_boot)
 
-    def _each(self, act: Callable[[Node], None]) -> None:
+    def _on_each_node(self, act: Callable[[Node], None]) -> None:
         def reach(node: Node) -> None:
             try:
                 if self._target.is_off(node):
@@ -148,12 +148,12 @@ class Journals(Observer):
         boot, *lines = self._clean(answer.encode()).decode(errors="replace").strip().split("\n")
         present = self._note_clock(node, measure(self._target.shell, node))
         lives: dict[str, list[JournalEntry]] = {
-            one: [] for one in (begun.boot if begun else boot, boot)
+            boot_id: [] for boot_id in (begun.boot if begun else boot, boot)
         }
         entries, complete = self._entries(node, lines)
         for entry in entries:
             lives.setdefault(entry.boot, []).append(entry)
-        for life in (Life(node.name, one) for one in lives):
+        for life in (Life(node.name, boot_id) for boot_id in lives):
             noted = self._note_lines(life, when_sent(lives[life.boot]), self._clock(life, present))
             since_s = self._since_s(life, noted)
             if complete and since_s is not None:
@@ -206,10 +206,12 @@ class Journals(Observer):
 
     def _clock(self, life: Life, present: Clock) -> Clock:
         """Return the best measured clock of a boot, or the present boot's if there is none."""
-        readings = [one for one in self._timeline.of(ClockReading) if life_of(one) == life]
+        readings = [
+            reading for reading in self._timeline.of(ClockReading) if life_of(reading) == life
+        ]
         if not readings:
             readings = [self._timeline.note(present.reading(life, "journals"))]
-        return clock_of(min(readings, key=lambda one: one.uncertainty_s))
+        return clock_of(min(readings, key=lambda reading: reading.uncertainty_s))
 
     def _note_clock(self, node: Node, measured: Measured) -> Clock:
         self._timeline.note(measured.clock.reading(Life(node.name, measured.boot), "journals"))

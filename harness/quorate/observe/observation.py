@@ -78,11 +78,11 @@ class Observation:
             absent if Capability.HOST in target.capabilities else [*absent, COPIES]
         )
         self._reads = cast(ReadProbe, offered[READS.name])
-        self._power = [one for name, one in offered.items() if name == POWER_LOG.name]
-        self._observers = [one for one in offered.values() if one not in self._power]
+        self._power = [observer for name, observer in offered.items() if name == POWER_LOG.name]
+        self._observers = [observer for observer in offered.values() if observer not in self._power]
         clients = {scope.name for scope in OBSERVERS if scope.access}
-        self._of_guests = [one for one in self._observers if one.name in clients]
-        self._of_nodes = [one for one in self._observers if one.name not in clients]
+        self._of_guests = [observer for observer in self._observers if observer.name in clients]
+        self._of_nodes = [observer for observer in self._observers if observer.name not in clients]
         guests = () if WRITES.name in self.unoffered else target.topology.guests.values()
         self._stores = tuple(store.name for guest in guests for store in stores_of(guest))
 
@@ -99,7 +99,7 @@ class Observation:
     @property
     def watching(self) -> dict[str, Watching]:
         """The limits of each observer."""
-        return {one.name: one.watching for one in (*self._observers, *self._power)}
+        return {observer.name: observer.watching for observer in (*self._observers, *self._power)}
 
     def opened(self, test: str, *, fail_on_new_lines: bool, risks: Sequence[Risk] = ()) -> Opened:
         """Return the first event of a record: what is observed, and how."""
@@ -176,13 +176,18 @@ class Observation:
         names = {*(self.clients if guests is None else guests)}
         for client in (client for name, client in self.clients.items() if name in names):
             client.wait_until_answered()
-        stores = {one for one in self._stores if guests is None or one.partition(".")[0] in names}
+        stores = {
+            store for store in self._stores if guests is None or store.partition(".")[0] in names
+        }
         served = "each store acknowledges a write"
         wait_until(
-            served, lambda: stores <= self._written(since_s), within=within, every=PROBE_PERIOD
+            served,
+            lambda: stores <= self._stores_written_since(since_s),
+            within=within,
+            every=PROBE_PERIOD,
         )
 
-    def _written(self, since_s: float) -> set[str]:
+    def _stores_written_since(self, since_s: float) -> set[str]:
         if gone := self._target.gone:
             raise Invalid(gone)
         return {w.store for w in self._timeline.of(Write) if w.at_s >= since_s and w.acknowledged_s}
@@ -194,7 +199,9 @@ class Observation:
             self._timeline.note(ObservationEnds())
             hurries = signals.received() and Capability.HOST in self._target.capabilities
             stops = [observer.stop for observer in self._observers]
-            self._guarded(lambda: _side_by_side(stops, within_s=STOPPING_S if hurries else None))
+            self._call_noting_errors(
+                lambda: _side_by_side(stops, within_s=STOPPING_S if hurries else None)
+            )
             gc.set_threshold(*USUAL_GC)
 
     def read(self) -> None:
@@ -205,20 +212,20 @@ class Observation:
         0.3 s late, so that a clock seemed to have been set.
         """
         self.stop()
-        last = [one for one in self._observers if one.name == FINAL_STATE.name]
-        others = [one for one in self._observers if one not in last]
-        self._guarded(lambda: _side_by_side(one.collect for one in others))
-        for one in (*last, *self._power):
-            self._guarded(one.collect)
+        last = [observer for observer in self._observers if observer.name == FINAL_STATE.name]
+        others = [observer for observer in self._observers if observer not in last]
+        self._call_noting_errors(lambda: _side_by_side(observer.collect for observer in others))
+        for observer in (*last, *self._power):
+            self._call_noting_errors(observer.collect)
         self.close()
 
     def close(self) -> None:
         """Stop all observers without reading what they hold. May be called again."""
         self.stop()
         for power in self._power:
-            self._guarded(power.stop)
+            self._call_noting_errors(power.stop)
 
-    def _guarded(self, act: Callable[[], None]) -> None:
+    def _call_noting_errors(self, act: Callable[[], None]) -> None:
         """Call `act`. Note its error as the lab's failure, so that the verdict is still stored."""
         try:
             act()
@@ -242,7 +249,8 @@ def _side_by_side(acts: Iterable[Callable[[], None]], *, within_s: float | None 
             errors[number] = error
 
     threads = [
-        Thread(target=call, args=one, name="observers", daemon=True) for one in enumerate(acts)
+        Thread(target=call, args=(number, act), name="observers", daemon=True)
+        for number, act in enumerate(acts)
     ]
     for thread in threads:
         thread.start()

@@ -73,7 +73,7 @@ def save_screen(target: Target, vm: GuestPlan) -> tuple[Node, list[Path]] | None
     for node in (node for node in target.topology.nodes_of(vm) if not target.is_off(node)):
         with suppress(LabError):
             shot = target.shell.check(node, SCREEN.format(shlex.quote(vm.domain)))
-            screen, console = (target.host.private / one for one in ("screen.png", "console.txt"))
+            screen, console = (target.host.private / name for name in ("screen.png", "console.txt"))
             screen.write_bytes(base64.b64decode(shot))
             console.write_bytes(target.host.console_of(node, vm).read_bytes())
             return node, [screen, console]
@@ -85,6 +85,6 @@ def _log_of(vm: GuestPlan) -> tuple[str, str]:
     if not vm.login:
         return "", " With `login`, Quorate reads its failed units."
     with suppress(LabError):
-        if (found := run_in(vm, FAILED)).ok:
-            return found.stdout, ""
+        if (answer := run_in(vm, FAILED)).ok:
+            return answer.stdout, ""
     return "", " Its failed units were not read, because SSH or sudo failed."

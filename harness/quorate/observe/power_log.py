@@ -26,7 +26,7 @@ class PowerLog(Observer):
         self._reset_s: dict[str, float] = {}
 
     def start(self) -> None:
-        """See `Observer.start`. It subscribes before it asks, so that no change is missed."""
+        """See `Observer.start`. Subscribing comes before asking, so that no change is missed."""
         self._subscription = self._target.power.subscribe(self._note_change)
         for node in self._target.topology.machines:
             self._note_state(node)

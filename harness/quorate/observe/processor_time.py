@@ -82,12 +82,12 @@ class QemuTime:
 
     @property
     def ready(self) -> bool:
-        """Whether it has virtual processors. They start a moment after the process."""
+        """Whether the machine has virtual CPUs. They start a moment after the process."""
         return bool(self._threads)
 
     @property
     def waited_s(self) -> float:
-        """Time for which its virtual processors waited, on average."""
+        """Time for which the virtual CPUs waited, on average."""
         return fmean(wait.waited_s for _, _, wait in self._threads)
 
     def take_longest_stall_s(self) -> float:
@@ -113,7 +113,7 @@ class QemuTime:
         return True
 
     def close(self) -> None:
-        """Let go of its files."""
+        """Close the files in /proc."""
         self._files.close()
 
 
@@ -146,7 +146,7 @@ class Strangers:
         self._used_s: dict[int, float] = {}
 
     def busiest(self, lab: Collection[int]) -> str:
-        """Return its name, or "" if this is the first reading or no process took any time.
+        """Return the busiest stranger's name; "" at the first reading, or if none took time.
 
         `lab` has the ids of the lab's processes. A process that ended before the reading is missed.
         """

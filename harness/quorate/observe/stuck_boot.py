@@ -63,8 +63,12 @@ def boot_state(start: DomainChange, output: str) -> BootState | None:
 
 
 def _unanswered_starts(timeline: Timeline) -> Iterator[DomainChange]:
-    changes = (one for one in timeline.of(DomainChange) if one.detail.startswith(("Start", "Stop")))
+    changes = (
+        change
+        for change in timeline.of(DomainChange)
+        if change.detail.startswith(("Start", "Stop"))
+    )
     answered_s = {read.guest: read.at_s for read in timeline.of(Read) if read.answered_s}
-    for last in {(one.guest, one.node): one for one in changes}.values():
+    for last in {(change.guest, change.node): change for change in changes}.values():
         if last.detail == "Started Booted" and answered_s.get(last.guest, 0.0) < last.at_s:
             yield last

@@ -90,7 +90,9 @@ class WriteWorkload(Observer):
             self._prepared = True
             self._burst.begin()
             self._wake()
-            patience = max((one.terms().patience for one in self._services.values()), default=1)
+            patience = max(
+                (service.terms().patience for service in self._services.values()), default=1
+            )
             self._await_writes(IN_A_ROW, within_last=RECENT * patience)
             self._burst.fault_comes()
 
@@ -110,16 +112,17 @@ class WriteWorkload(Observer):
     def _content(self, store: Writer) -> StoreRead | StoreUnread | Blind:
         """Read a store. One with a queue gets the time to deliver what it has acknowledged."""
         service = self._services.get(store.name)
-        own = (w for w in self._timeline.of(Write) if w.store == store.name and not w.problem)
-        owed = {entry(self._run, store.name, write.number) for write in own}
+        accepted = (w for w in self._timeline.of(Write) if w.store == store.name and not w.problem)
+        owed = {entry(self._run, store.name, write.number) for write in accepted}
         end_s = lab_time.now_s() + (service.delivery.total_seconds() if service else 0.0)
         is_down = sum(not write.acknowledged_s for write in self._latest[store.name]) == IN_A_ROW
         within_s = LAST_CHANCE_S if is_down else inf
         with closing(store):
             while True:
-                is_last, found = lab_time.now_s() >= end_s, _found(store, self._run, within_s)
-                if is_last or not isinstance(found, StoreRead) or owed <= {*found.found}:
-                    return found
+                is_last = lab_time.now_s() >= end_s
+                content = _read_store(store, self._run, within_s)
+                if is_last or not isinstance(content, StoreRead) or owed <= {*content.found}:
+                    return content
                 lab_time.sleep(RETRY.total_seconds())
 
     def _wake(self) -> None:
@@ -206,7 +209,7 @@ def _push(store: Writer, run: str, number: int) -> Write:
     )
 
 
-def _found(store: Writer, run: str, within_s: float = inf) -> StoreRead | StoreUnread | Blind:
+def _read_store(store: Writer, run: str, within_s: float = inf) -> StoreRead | StoreUnread | Blind:
     """Read a store. Return its content, or why it is not known and whose failure that is.
 
     Of the user's own VM, only the entries of this run are taken: the others may be secret.
@@ -216,8 +219,10 @@ def _found(store: Writer, run: str, within_s: float = inf) -> StoreRead | StoreU
         if lab_time.now_s() > end_s:
             break
         try:
-            found = (e for e in store.read_all() if not store.guest.image or str(e).startswith(run))
-            return StoreRead(store=store.name, found=tuple(found))
+            entries = (
+                e for e in store.read_all() if not store.guest.image or str(e).startswith(run)
+            )
+            return StoreRead(store=store.name, found=tuple(entries))
         except RefusedError as error:
             problem = str(error)
         except LabError as error:

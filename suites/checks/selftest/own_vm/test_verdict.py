@@ -6,7 +6,7 @@ import pytest
 from quorate.build.living import _all_equal
 from quorate.judge import limits
 from quorate.judge.verdict import judge
-from quorate.observe.write_workload import _found
+from quorate.observe.write_workload import _read_store
 from quorate.plan.load import load
 from quorate.record.events import ConsoleLine, CopiesCompared, IcmpSample, Opened, StoreRead, Write
 from quorate.record.timeline import Record
@@ -96,7 +96,7 @@ def test_what_the_user_wrote_holds_also_if_it_equals_the_shipped_limit(tmp_path)
 def test_nothing_that_it_holds_or_says_gets_on_record(planned, lab):
     vm = planned().own_vm
     store = SimpleNamespace(name="shop.redis", guest=vm, read_all=lambda: ["secret", "3f2a 1"])
-    assert _found(store, "3f2a").found == ("3f2a 1",)
+    assert _read_store(store, "3f2a").found == ("3f2a 1",)
     said = ("answered 'secret'", "error 1130: secret", "TimeoutError")
     assert [str(refused(vm, one)) for one in said] == ["a wrong answer", "error 1130", said[2]]
     lab.host.console_of(lab.plan.data_nodes[0], vm).write_text("secret")
