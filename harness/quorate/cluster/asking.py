@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from datetime import timedelta
+from functools import partial
 
 from quorate.plan.elements import Node, Role
 from quorate.plan.topology import Topology
@@ -37,8 +38,9 @@ def some_member(target: Target, victims: Collection[str] = (), *, but: Node | No
     If none answers, it is the first choice: a command then fails there, with its own message.
     """
     members = by_preference(target.topology, victims)
-    for avoided in [names for of, names in _avoided.values() if of is target]:
-        members.sort(key=lambda node: node.name in avoided)
+    for avoiding_target, avoided in [*_avoided.values()]:
+        if avoiding_target is target:
+            members.sort(key=partial(_is_among, avoided))
     if but:
         members.sort(key=lambda node: node.name == but.name)
     for node in members:
@@ -49,6 +51,10 @@ def some_member(target: Target, victims: Collection[str] = (), *, but: Node | No
             ):
                 return node
     return members[0]
+
+
+def _is_among(names: Collection[str], node: Node) -> bool:
+    return node.name in names
 
 
 def by_preference(topology: Topology, victims: Collection[str]) -> list[Node]:

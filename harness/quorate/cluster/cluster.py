@@ -117,9 +117,9 @@ class Cluster(Expectations):
     def arbitrator(self) -> Node:
         """The member that runs no guest. Without one, the test is skipped."""
         self.needs("arbitrator")
-        found = self.topology.arbitrator
-        assert found
-        return found
+        node = self.topology.arbitrator
+        assert node
+        return node
 
     @property
     def nodes(self) -> tuple[Node, ...]:
@@ -215,15 +215,19 @@ class Cluster(Expectations):
         Example:
             assert cluster.ends_of(guest) == ["Stopped Shutdown"]
         """
-        return [one.detail for one in self.events_of(guest) if one.detail.startswith("Stopped ")]
+        return [
+            event.detail for event in self.events_of(guest) if event.detail.startswith("Stopped ")
+        ]
 
     def events_of(self, guest: Guest) -> list[DomainChange]:
         """Return what `virsh event` has said about the guest: each has `event` and `detail`."""
-        return [one for one in self.timeline.of(DomainChange) if one.guest == guest.name]
+        return [event for event in self.timeline.of(DomainChange) if event.guest == guest.name]
 
     def boots_of(self, guest: Guest) -> set[str]:
         """Return the boot ids with which the guest has answered in this test."""
-        return {one.boot for one in self.timeline.of(Read) if one.guest == guest.name and one.boot}
+        return {
+            read.boot for read in self.timeline.of(Read) if read.guest == guest.name and read.boot
+        }
 
     def watchdog_fired(self, node: Node) -> bool:
         """Return whether the hypervisor has seen the node's watchdog fire in this test."""

@@ -76,7 +76,7 @@ def every(sentence: str, parts: Iterable[Condition]) -> Condition:
         every("both guests are on bravo", [runs_on(guest, bravo) for guest in guests])
     """
     chosen = tuple(parts)
-    awaits = tuple(one for part in chosen for one in part.awaits)
+    awaits = tuple(awaited for part in chosen for awaited in part.awaits)
     fences = tuple(node for part in chosen for node in part.fences)
     return Condition(
         sentence,

@@ -65,7 +65,8 @@ def not_rebooted(before: ClusterStatus) -> Condition:
     """
     boots = {name: status.boot for name, status in before.reachable.items()}
     return Condition(
-        "no node boots anew", lambda s: {n: one.boot for n, one in s.reachable.items()} == boots
+        "no node boots anew",
+        lambda s: {n: survey.boot for n, survey in s.reachable.items()} == boots,
     )
 
 
@@ -119,7 +120,7 @@ def online(nodes: Iterable[Node]) -> Condition:
         members = status.view.members
         return all(n in status.reachable and n in members and members[n].well for n in names)
 
-    sentence = f"{', '.join(names)} {'are' if names[1:] else 'is'} online"
+    sentence = f"{', '.join(names)} {'are' if len(names) > 1 else 'is'} online"
     return Condition(sentence, holds, joins=tuple(names))
 
 
@@ -184,17 +185,17 @@ def outdated(guest: Guest) -> Condition:
 
     def holds(status: ClusterStatus) -> bool:
         sides = _replicas(status, guest.name, guest.disk)
-        return any(one.writable and drbd.knows_peer_is_old(one) for one in sides)
+        return any(side.writable and drbd.knows_peer_is_old(side) for side in sides)
 
     return Condition(f"the secondary of {guest} is outdated", holds)
 
 
 def up_to_date(guest: Guest) -> Condition:
     """Both replicas are connected and up to date. One is primary, or both with two primaries."""
-    return _healthy(guest.name, guest.disk)
+    return _replicas_are_healthy(guest.name, guest.disk)
 
 
-def _healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
+def _replicas_are_healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
     storage, least = storage_of(volume), volume.primaries if used else 0
 
     def holds(status: ClusterStatus) -> bool:
@@ -204,9 +205,8 @@ def _healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
 
     if storage.replicates:
         return Condition(f"the replicas of {name} are up to date", holds)
-    return Condition(
-        f"{'all' if volume.nodes[2:] else 'both'} data nodes reach the disk of {name}", holds
-    )
+    how_many = "all" if len(volume.nodes) > 2 else "both"
+    return Condition(f"{how_many} data nodes reach the disk of {name}", holds)
 
 
 def idle() -> Condition:
@@ -222,7 +222,7 @@ def no_guest_stops(plan: Plan | Topology) -> Condition:
     ids = {guest.resource for guest in plan.guests.values()}
 
     def holds(status: ClusterStatus) -> bool:
-        guests = (one for one in status.view.resources if one.name in ids)
+        guests = (resource for resource in status.view.resources if resource.name in ids)
         return all(guest.role != "Stopping" for guest in guests)
 
     return Condition("no guest is being stopped", holds)
@@ -270,7 +270,10 @@ def settled(plan: Plan | Topology) -> Condition:
             online(topology.nodes.values()),
             idle(),
             under_control(),
-            *(_healthy(name, disk, used=name in topology.guests) for name, disk in disks.items()),
+            *(
+                _replicas_are_healthy(name, disk, used=name in topology.guests)
+                for name, disk in disks.items()
+            ),
             *(placed(guest) for guest in guests),
         ],
     )
@@ -278,9 +281,9 @@ def settled(plan: Plan | Topology) -> Condition:
 
 
 def _replicas(status: ClusterStatus, name: str, volume: Volume) -> list[Replica]:
-    """Return the replicas of the guest that are seen."""
+    """Return the replicas of `volume` on the nodes that answer. `name` is that of its guest."""
     seen = (survey for node, survey in status.reachable.items() if node in volume.nodes)
-    return [one.replicas[name] for one in seen if name in one.replicas]
+    return [report.replicas[name] for report in seen if name in report.replicas]
 
 
 def _guests(status: ClusterStatus, node: Node) -> tuple[str, ...]:

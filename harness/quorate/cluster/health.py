@@ -5,7 +5,7 @@ The self-tests have a table of bad states, which they also give to `quorate-safe
 
 from collections.abc import Iterator, Mapping
 
-from quorate.record.status import Membership, Pacemaker, Replica
+from quorate.record.status import Member, Membership, Pacemaker, Replica
 from quorate.storage import drbd
 
 
@@ -18,12 +18,17 @@ def members(node: str, view: Pacemaker) -> Iterator[str]:
     active = sum(not member.standby for member in view.members.values())
     for name, member in view.members.items():
         if not member.well:
-            state = "unclean" if member.unclean else "joining" if member.pending else "offline"
-            yield f"{name} is {state}"
+            yield f"{name} is {_why_not_well(member)}"
         elif member.shutdown:
             yield f"{name} is shutting down"
         elif member.maintenance or (member.standby and active < 2):
             yield f"{name} is in {'maintenance' if member.maintenance else 'standby'}"
+
+
+def _why_not_well(member: Member) -> str:
+    if member.unclean:
+        return "unclean"
+    return "joining" if member.pending else "offline"
 
 
 def votes(node: str, membership: Membership) -> Iterator[str]:

@@ -64,54 +64,77 @@ class Outlook:
         """Whether the reason is that nothing moves any more."""
 
     def impossible(self, status: ClusterStatus) -> str | None:
-        """Return the reason, or None. Call it with each snapshot of the wait."""
+        """Return why the wait cannot succeed, or None. Call it with each snapshot of the wait."""
         if fenced := _unintended_fencing(self._timeline, status):
             return fenced
         if not self._urgent and (late := overdue(self._timeline, self._topology, lambda: status)):
             return late
-        if not self._urgent and (out := self._stays_out(status)):
-            return out
-        awaits, view = self._condition.awaits, status.view
-        missing = [one for one in awaits if not _runs(self._guest(one), one, view)]
-        if unfenced := self._unfenced(status, moved=bool(awaits) and not missing):
+        if not self._urgent and (absent := self._why_node_stays_out(status)):
+            return absent
+        awaits = self._condition.awaits
+        missing = [
+            awaited
+            for awaited in awaits
+            if not _has_started(self._guest(awaited), awaited, status.view)
+        ]
+        has_moved = bool(awaits) and not missing
+        if unfenced := self._why_final_without_stonith(status, moved=has_moved):
             return unfenced
+        return self._why_stuck(status, missing)
+
+    def _why_stuck(self, status: ClusterStatus, missing: list[Awaited]) -> str | None:
+        """Return why a cluster in which nothing moves will stay so. `missing` has not started."""
+        view = status.view
         if self._urgent and not view.dc:
             view = standstill.view_without_quorum(self._target, status)
         lost = standstill.lost_control(status, view, self._topology) if self._urgent else None
         if missing and not lost and self._is_all_off(status):
             lost = standstill.NO_POWER
-        is_stuck = missing or (not self._urgent and (self._refused(view) or self._blocked(view)))
-        rests = bool(is_stuck) and self._at_rest(status)
-        if not (lost or rests or (self._urgent and self._is_left_alone(status, view))):
+        rests = self._is_held_back(view, missing) and self._is_at_rest(status)
+        stands_still = lost or rests or (self._urgent and self._is_left_alone(status, view))
+        if not stands_still:
             self._last = None
             return None
         if (lost or status) != self._last:
-            self._last, self._quiet_since_s, self._asked = lost or status, lab_time.now_s(), False
+            self._last = lost or status
+            self._quiet_since_s = lab_time.now_s()
+            self._asked = False
         if rests:
-            barred = (*(self._barred(one, view) for one in missing), *self._blocked(view))
-            if reason := next(filter(None, barred), None) or self._nowhere(status):
+            obstacles = [self._why_barred_everywhere(awaited, view) for awaited in missing]
+            obstacles += self._lasting_blocks(view)
+            if reason := next(filter(None, obstacles), None) or self._why_guest_starts_nowhere(
+                status
+            ):
                 return reason
-        reason = self._out_of_control(lost, view) if lost else self._idle(view)
+        reason = self._out_of_control(lost, view) if lost else self._why_idle_for_good(view)
         self.stands_still = bool(reason)
         return reason
+
+    def _is_held_back(self, view: Pacemaker, missing: list[Awaited]) -> bool:
+        """Return whether a missing start, a failed fencing or a block holds up the wait."""
+        if missing:
+            return True
+        if self._urgent:
+            return False
+        return bool(self._nodes_with_failed_fencing(view) or self._lasting_blocks(view))
 
     @property
     def _quiet_s(self) -> float:
         return lab_time.now_s() - self._quiet_since_s
 
-    def _unfenced(self, status: ClusterStatus, *, moved: bool) -> str | None:
+    def _why_final_without_stonith(self, status: ClusterStatus, *, moved: bool) -> str | None:
         """Return why a cluster without STONITH has shown all that it will do."""
         if self._topology.fencing.enabled:
             return None
-        cold = (one.name for one in self._topology.guests.values() if not one.live)
-        reasons = [f"{name} runs twice" for name in cold if status.running(name)[1:]]
+        not_live = (guest.name for guest in self._topology.guests.values() if not guest.live)
+        reasons = [f"{name} runs twice" for name in not_live if len(status.running(name)) > 1]
         reasons += [NO_DEVICE.format(node=node) for node in self._condition.fences if moved]
         now_s = lab_time.now_s()
         self._taken_over_s = min(self._taken_over_s, now_s) if reasons else inf
         is_due = now_s - self._taken_over_s >= SERVES_S
         return f"STONITH is off, so {reasons[0]}" if is_due else None
 
-    def _stays_out(self, status: ClusterStatus) -> str | None:
+    def _why_node_stays_out(self, status: ClusterStatus) -> str | None:
         """Return which node will not join. An unclean one may yet be fenced, and boot.
 
         Pacemaker calls a node online and pending if only its Corosync runs.
@@ -128,16 +151,16 @@ class Outlook:
             self._down = {name: why for name, why in answers if why}
         return next(filter(None, map(self._down.get, self._condition.joins)), None)
 
-    def _refused(self, view: Pacemaker) -> list[str]:
+    def _nodes_with_failed_fencing(self, view: Pacemaker) -> list[str]:
         """Return the unclean nodes whose fencing is awaited, and has failed."""
         unclean = (
             n for n in self._condition.fences if n in view.members and view.members[n].unclean
         )
         return [name for name in unclean if view.times_fenced(name, "failed")]
 
-    def _blocked(self, view: Pacemaker) -> list[str]:
+    def _lasting_blocks(self, view: Pacemaker) -> list[str]:
         """Return which resources stay blocked, if the condition allows none."""
-        return self._lasting(_blocks, view) if self._condition.needs_control else []
+        return self._lasting_facts(_blocks, view) if self._condition.needs_control else []
 
     def _guest(self, awaited: Awaited) -> Guest:
         return self._topology.guests[awaited.guest]
@@ -146,7 +169,7 @@ class Outlook:
         """Return whether no node is left that could switch another one on."""
         return not status.reachable and all(map(self._target.is_off, self._topology.nodes.values()))
 
-    def _at_rest(self, status: ClusterStatus) -> bool:
+    def _is_at_rest(self, status: ClusterStatus) -> bool:
         """Return whether nothing is under way that could still change the cluster."""
         members = status.view.members
         return (
@@ -172,8 +195,8 @@ class Outlook:
         goes_on = may_boot or standstill.is_copying(status, self._topology)
         return bool(view.failures) or not goes_on
 
-    def _barred(self, awaited: Awaited, view: Pacemaker) -> str | None:
-        """Return what keeps it from each of its nodes, if something does until the end."""
+    def _why_barred_everywhere(self, awaited: Awaited, view: Pacemaker) -> str | None:
+        """Return what keeps a guest from each awaited node until the wait ends, or None."""
         reasons = [self._obstacle(awaited, node, view) for node in awaited.nodes]
         return ", ".join(filter(None, reasons)) if all(reasons) else None
 
@@ -183,9 +206,9 @@ class Outlook:
         if node in view.members and view.members[node].standby:
             return f"{node} is in standby"
         known = partial(_obstacles, self._guest(awaited), node)
-        return next(iter(self._lasting(known, view)), None)
+        return next(iter(self._lasting_facts(known, view)), None)
 
-    def _nowhere(self, status: ClusterStatus) -> str | None:
+    def _why_guest_starts_nowhere(self, status: ClusterStatus) -> str | None:
         """Return why the configuration lets a guest start nowhere, if no timer changes that."""
         if self._asked or self._quiet_s < ASK_AFTER_S:
             return None
@@ -205,10 +228,10 @@ class Outlook:
         elif not self._forgets(view):
             active = {resource.name for resource in view.resources if resource.nodes}
             awaited = map(self._guest, self._condition.awaits)
-            for guest in (one for one in awaited if one.resource not in active):
-                both = sum(node in status.reachable for node in guest.nodes) > 1
+            for guest in (candidate for candidate in awaited if candidate.resource not in active):
+                both_answer = sum(node in status.reachable for node in guest.nodes) > 1
                 if not may_start(
-                    cib(), guest, partial(scheduler.schedule, target), may_resync=both
+                    cib(), guest, partial(scheduler.schedule, target), may_resync=both_answer
                 ):
                     yield NOWHERE.format(guest=guest)
 
@@ -225,7 +248,7 @@ class Outlook:
         election_s = timers.membership_s + timers.dc_deadtime_s if elects else 0
         return lost if self._quiet_s >= QUIET_S + election_s else None
 
-    def _idle(self, view: Pacemaker) -> str | None:
+    def _why_idle_for_good(self, view: Pacemaker) -> str | None:
         """Return that Pacemaker does nothing, if no monitor and no timeout can change that."""
         patience_s, quiet_s = self._patience_s(view), self._quiet_s
         if quiet_s < patience_s - QUIET_S:
@@ -246,13 +269,15 @@ class Outlook:
         is_final = self._topology.resources and not self._forgets(view)
         return standstill.notice_s(self._topology) if is_final else inf
 
-    def _lasting(self, facts: Facts, view: Pacemaker) -> list[str]:
+    def _lasting_facts(self, facts: Facts, view: Pacemaker) -> list[str]:
         """Return the consequences of failures that last until the wait ends.
 
         Pacemaker forgets a failure after its resource's `failure-timeout`. The failure is younger
         than the last view before the first one that shows it.
         """
-        return [text for text, of in facts(view).items() if self._lasts(text, of, facts)]
+        return [
+            text for text, resource in facts(view).items() if self._lasts(text, resource, facts)
+        ]
 
     def _lasts(self, fact: str, resource: str, facts: Facts) -> bool:
         if (timers := self._topology.resources.get(resource)) is None:
@@ -266,7 +291,7 @@ class Outlook:
 
     def _forgets(self, view: Pacemaker) -> bool:
         """Return whether Pacemaker may forget a failure before the wait ends."""
-        return len(self._lasting(_failures, view)) < len(_failures(view))
+        return len(self._lasting_facts(_failures, view)) < len(_failures(view))
 
 
 def _unintended_fencing(timeline: Timeline, status: ClusterStatus) -> str | None:
@@ -283,11 +308,11 @@ def _unintended_fencing(timeline: Timeline, status: ClusterStatus) -> str | None
     fenced = {f.target for f in status.view.fencings if f.status == "success"}
     if not (unintended := sorted(fenced - intended)):
         return None
-    were = "were" if unintended[1:] else "was"
+    were = "were" if len(unintended) > 1 else "was"
     return f"{' and '.join(unintended)} {were} fenced, no fault intended it"
 
 
-def _runs(guest: Guest, awaited: Awaited, view: Pacemaker) -> bool:
+def _has_started(guest: Guest, awaited: Awaited, view: Pacemaker) -> bool:
     """Return whether Pacemaker has done what is awaited."""
     started = (r for r in view.resources if r.name == guest.resource and r.role == "Started")
     return any(node in awaited.nodes for resource in started for node in resource.nodes)
@@ -303,9 +328,13 @@ def _obstacles(guest: Guest, node: str, view: Pacemaker) -> dict[str, str]:
 
 
 def _blocks(view: Pacemaker) -> dict[str, str]:
-    return {f"{one.name} is blocked": one.name for one in view.resources if one.blocked}
+    return {
+        f"{resource.name} is blocked": resource.name
+        for resource in view.resources
+        if resource.blocked
+    }
 
 
 def _failures(view: Pacemaker) -> dict[str, str]:
-    """Each begins with Pacemaker's key of the operation, for example `web_start_0`."""
-    return {one: one.partition(" ")[0].rsplit("_", 2)[0] for one in view.failures}
+    """Return the resource of each failure, whose text begins with a key such as `web_start_0`."""
+    return {failure: failure.partition(" ")[0].rsplit("_", 2)[0] for failure in view.failures}

@@ -45,29 +45,38 @@ def overdue(
 def _outages(timeline: Timeline) -> Iterator[tuple[OutageObjective, float]]:
     """Yield each limit that is in force, with the time for which a client has asked in vain."""
     limits: dict[tuple[str, str], OutageObjective]
-    limits = {(one.guest, one.service): one for one in timeline.of(OutageObjective)}
-    answers_s = {read.guest: read.answered_s for read in timeline.of(Read) if read.answered_s}
+    limits = {(limit.guest, limit.service): limit for limit in timeline.of(OutageObjective)}
+    for guest, service, from_s, until_s in _since_last_success(timeline):
+        if limit := limits.get((guest, service)):
+            counts_from_s = limit.at_s if limit.from_now else 0
+            yield limit, until_s - max(from_s, counts_from_s)
+
+
+def _since_last_success(timeline: Timeline) -> Iterator[tuple[str, str, float, float]]:
+    """Yield each guest and service, with the times of its last success and its last request."""
+    answered_s = {read.guest: read.answered_s for read in timeline.of(Read) if read.answered_s}
+    for guest, at_s in answered_s.items():
+        yield guest, "reads", at_s, lab_time.now_s()
     writes = timeline.of(Write)
-    stored_s = {one.store: one.acknowledged_s for one in writes if one.acknowledged_s}
-    asked_s = {one.store: one.at_s for one in writes}
-    for guest_and_service, from_s, until_s in (
-        *(((guest, "reads"), at_s, lab_time.now_s()) for guest, at_s in answers_s.items()),
-        *(((guest_of(store), "writes"), at_s, asked_s[store]) for store, at_s in stored_s.items()),
-    ):
-        if limit := limits.get(guest_and_service):
-            yield limit, until_s - max(from_s, limit.at_s if limit.from_now else 0)
+    stored_s = {write.store: write.acknowledged_s for write in writes if write.acknowledged_s}
+    asked_s = {write.store: write.at_s for write in writes}
+    for store, at_s in stored_s.items():
+        yield guest_of(store), "writes", at_s, asked_s[store]
 
 
 def _causes(guest: Guest, status: ClusterStatus) -> Iterator[str]:
-    """Yield the failures that keep it down now. One that Pacemaker is making up for does not."""
+    """Yield the failures that keep `guest` down, unless Pacemaker is making up for them."""
     view = status.view
     if status.reachable and not view.members:
         yield "no node's Pacemaker reports a quorum"
     for node, member in view.members.items():
         if member.unclean and view.times_fenced(node, "failed"):
             yield f"the fencing of {node} has failed"
-    own = [one for one in view.resources if one.name in guest.resources]
-    runs = any(one.name == guest.resource and one.role == "Started" for one in own)
-    if not runs and not any(one.pending for one in own):
-        keys = tuple(f"{name}_" for name in guest.resources)
-        yield from (f"an action has failed: {one}" for one in view.failures if one.startswith(keys))
+    resources = [resource for resource in view.resources if resource.name in guest.resources]
+    started = {resource.name for resource in resources if resource.role == "Started"}
+    if guest.resource in started or any(resource.pending for resource in resources):
+        return
+    keys = tuple(f"{name}_" for name in guest.resources)
+    for failure in view.failures:
+        if failure.startswith(keys):
+            yield f"an action has failed: {failure}"

@@ -32,7 +32,7 @@ SET_FLOOR = "drbdsetup disk-options {minor} --c-min-rate={kib}k"
 def sped_up(cluster: Cluster) -> Iterator[None]:
     """Speed up a twin's slow resyncs in the waits of the body, unless the user limits them."""
     resyncs, before = _Resyncs(cluster), cluster.on_snapshot
-    is_promised = any(one.stated for one in cluster.timeline.of(RedundancyObjective))
+    is_promised = any(objective.stated for objective in cluster.timeline.of(RedundancyObjective))
     if cluster.target.plan.twin and not is_promised:
         cluster.on_snapshot = resyncs.look
     try:
@@ -52,29 +52,37 @@ class _Resyncs:
 
     def look(self, status: ClusterStatus) -> None:
         """Measure each slow resync on its target, and raise the rate of one that is proved."""
-        disks = self._topology.disks.items()
-        slow = {name: v for name, v in disks if self._floor_kib(v) and v not in self._raised}
+        slow = {
+            name: volume
+            for name, volume in self._topology.disks.items()
+            if self._floor_kib(volume) and volume not in self._raised
+        }
         for node, survey in status.reachable.items():
-            targets = (n for n, one in survey.replicas.items() if one.connection == "SyncTarget")
-            if volumes := {slow[name].minor: slow[name] for name in targets if name in slow}:
-                answer = self._run(self._topology.nodes[node], PROGRESS)
-                now_s = lab_time.now_s()
-                for minor, left_kib in LEFT.findall(answer or ""):
-                    if volume := volumes.get(int(minor)):
-                        self._measure(volume, now_s, int(left_kib))
+            volume_by_minor = {
+                slow[name].minor: slow[name]
+                for name, replica in survey.replicas.items()
+                if replica.connection == "SyncTarget" and name in slow
+            }
+            if not volume_by_minor:
+                continue
+            answer = self._run(self._topology.nodes[node], PROGRESS)
+            now_s = lab_time.now_s()
+            for minor, left_kib in LEFT.findall(answer or ""):
+                if volume := volume_by_minor.get(int(minor)):
+                    self._raise_if_throttled(volume, now_s, int(left_kib))
 
     def restore(self) -> None:
         """Set the rates of the files again."""
         for volume in self._raised:
-            self._set(volume, self._floor_kib(volume))
+            self._set_floor(volume, self._floor_kib(volume))
 
-    def _measure(self, volume: Volume, now_s: float, left_kib: int) -> None:
+    def _raise_if_throttled(self, volume: Volume, now_s: float, left_kib: int) -> None:
         seen, floor_kib = self._seen.setdefault(volume.name, []), self._floor_kib(volume)
         rates = [(kib - left_kib) / (now_s - s) for s, kib in seen if now_s - s >= EVIDENCE_S]
         seen.append((now_s, left_kib))
         if rates and keeps_floor(rates[-1], floor_kib) and left_kib > floor_kib * EVIDENCE_S:
             self._raised.append(volume)
-            if self._set(volume, RAISED_KIB):
+            if self._set_floor(volume, RAISED_KIB):
                 self._cluster.timeline.note(
                     ResyncSpedUp(
                         at_s=now_s, volume=volume.name, seen_kib=rates[-1], left_kib=left_kib
@@ -84,7 +92,7 @@ class _Resyncs:
     def _floor_kib(self, volume: Volume) -> int:
         return slow_floor_kib(self._topology, volume.name)
 
-    def _set(self, volume: Volume, kib: int) -> bool:
+    def _set_floor(self, volume: Volume, kib: int) -> bool:
         """Both sides throttle, each by its own setting. Return whether one has taken the rate."""
         command = SET_FLOOR.format(minor=volume.minor, kib=kib)
         answers = [self._run(node, command) for node in self._topology.nodes_of(volume)]

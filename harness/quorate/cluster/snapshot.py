@@ -90,11 +90,17 @@ def take_snapshot(target: Target, timeline: Timeline, *, membership: bool = Fals
     return ClusterStatus(surveys, view)
 
 
-def _with_resources(own: NodeStatus, node: str, view: Pacemaker, topology: Topology) -> NodeStatus:
+def _with_resources(
+    survey: NodeStatus, node: str, view: Pacemaker, topology: Topology
+) -> NodeStatus:
     """Add the guests that are no VMs: only Pacemaker knows where they run."""
-    here = {one.name for one in view.resources if node in one.nodes and one.role != "Starting"}
+    here = {
+        resource.name
+        for resource in view.resources
+        if node in resource.nodes and resource.role != "Starting"
+    }
     more = (g.name for g in topology.guests.values() if g.kind != "vm" and g.resource in here)
-    return replace(own, guests=(*own.guests, *more))
+    return replace(survey, guests=(*survey.guests, *more))
 
 
 def _ask(target: Target, timeline: Timeline, query: str, first: Node, node: Node) -> _Answer:
@@ -128,7 +134,7 @@ def _view_of(target: Target, timeline: Timeline, node: Node) -> Pacemaker | None
     view = parse_pacemaker(answer.stdout)
     if not (view.quorate or (view.dc and target.topology.ignores_quorum)):
         return None
-    new = tuple(one for one in view.fencings if one not in target.earlier_fencings)
+    new = tuple(fencing for fencing in view.fencings if fencing not in target.earlier_fencings)
     view = replace(view, fencings=new)
     return timeline.note(ClusterView(node=node.name, view=view)).view
 
@@ -170,29 +176,29 @@ def parse_pacemaker(text: str) -> Pacemaker:
     options = tree.find("summary/cluster_options")
     return Pacemaker(
         dc=None if dc is None else dc.get("name"),
-        quorate=dc is not None and _true(dc, "with_quorum"),
+        quorate=dc is not None and _is_true(dc, "with_quorum"),
         members={str(n.get("name")): _member(n) for n in tree.findall("nodes/node")},
         resources=tuple(_resource(r) for r in tree.iterfind("resources//resource")),
         fencings=tuple(_fencing(f) for f in tree.iterfind("fence_history/fence_event")),
         failures=tuple(_failure(f) for f in tree.iterfind("failures/failure")),
         bans=tuple(str(ban.get("id")) for ban in tree.iterfind("bans/ban")),
-        maintenance=options is not None and _true(options, "maintenance-mode"),
+        maintenance=options is not None and _is_true(options, "maintenance-mode"),
         barred=(*_failed_too_often(tree), *_failed_for_good(tree)),
     )
 
 
-def _true(element: etree._Element, name: str) -> bool:
+def _is_true(element: etree._Element, name: str) -> bool:
     return element.get(name) == "true"
 
 
 def _member(node: etree._Element) -> Member:
     return Member(
-        online=_true(node, "online"),
-        unclean=_true(node, "unclean"),
-        pending=_true(node, "pending"),
-        standby=_true(node, "standby") or _true(node, "standby_onfail"),
-        maintenance=_true(node, "maintenance"),
-        shutdown=_true(node, "shutdown"),
+        online=_is_true(node, "online"),
+        unclean=_is_true(node, "unclean"),
+        pending=_is_true(node, "pending"),
+        standby=_is_true(node, "standby") or _is_true(node, "standby_onfail"),
+        maintenance=_is_true(node, "maintenance"),
+        shutdown=_is_true(node, "shutdown"),
     )
 
 
@@ -201,10 +207,10 @@ def _resource(resource: etree._Element) -> Resource:
         name=str(resource.get("id")),
         role=str(resource.get("role")),
         nodes=tuple(str(node.get("name")) for node in resource.findall("node")),
-        failed=_true(resource, "failed"),
-        managed=_true(resource, "managed"),
+        failed=_is_true(resource, "failed"),
+        managed=_is_true(resource, "managed"),
         pending=str(resource.get("pending", "")),
-        blocked=_true(resource, "blocked"),
+        blocked=_is_true(resource, "blocked"),
     )
 
 
@@ -233,7 +239,9 @@ def _failed_for_good(tree: etree._Element) -> Iterator[Barred]:
     everywhere = [str(node.get("name")) for node in tree.iterfind("nodes/node")]
     for failure in tree.iterfind("failures/failure"):
         code, node = failure.get("exitcode"), str(failure.get("node"))
-        nodes = everywhere if code == FATAL else [node] if code in HARD else []
+        if code != FATAL and code not in HARD:
+            continue
+        nodes = everywhere if code == FATAL else [node]
         resource = str(failure.get("op_key")).rsplit("_", 2)[0]
         yield from (Barred(resource, name, _failure(failure)) for name in nodes)
 

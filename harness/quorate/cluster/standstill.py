@@ -73,9 +73,17 @@ def notice_s(topology: Topology) -> float:
     its result is dampened. Corosync and the storage drop a peer. They all run side by side.
     """
     timers = topology.timers
-    watched = (one for one in topology.resources.values() if one.kind not in ("ping", "fence"))
+    watched = (
+        resource
+        for resource in topology.resources.values()
+        if resource.kind not in ("ping", "fence")
+    )
     longest_s = max(
-        *(monitor.interval_s + monitor.timeout_s for one in watched for monitor in one.monitors),
+        *(
+            monitor.interval_s + monitor.timeout_s
+            for resource in watched
+            for monitor in resource.monitors
+        ),
         timers.lan_loss_s,
         timers.self_reset_s + timers.membership_s,
         timers.stalled_peer_s,
@@ -86,8 +94,15 @@ def notice_s(topology: Topology) -> float:
 
 def scoring_s(topology: Topology) -> float:
     """Return the time until the monitors have given each instance its score for a promotion."""
-    monitors = (m for one in topology.resources.values() if one.promotable for m in one.monitors)
-    return topology.timers.transition_delay_s + max((m.interval_s for m in monitors), default=0)
+    monitors = (
+        monitor
+        for resource in topology.resources.values()
+        if resource.promotable
+        for monitor in resource.monitors
+    )
+    return topology.timers.transition_delay_s + max(
+        (monitor.interval_s for monitor in monitors), default=0
+    )
 
 
 def lost_control(status: ClusterStatus, view: Pacemaker, topology: Topology) -> str | None:
@@ -99,7 +114,9 @@ def lost_control(status: ClusterStatus, view: Pacemaker, topology: Topology) -> 
     for fencing in status.view.fencings:  # Pacemaker may try again for ever
         member, devices = view.members.get(fencing.target), topology.fencing.devices.items()
         if fencing.status == "failed" and member and member.unclean:
-            named = " and ".join(name for name, one in devices if fencing.target in one.targets)
+            named = " and ".join(
+                name for name, device in devices if fencing.target in device.targets
+            )
             return f"the fencing of {fencing.target} fails with {named or 'its watchdog'}"
     return None
 
@@ -110,7 +127,7 @@ def signs_of_trouble(view: Pacemaker, before: Pacemaker) -> Iterator[str]:
         yield f"{view.dc} has no quorum"
     yield from (f"failed: {failure}" for failure in view.failures)
     yield from (f"{name} is unclean" for name, node in view.members.items() if node.unclean)
-    yield from (f"{each.name} is blocked" for each in view.resources if each.blocked)
-    running = {each.name for each in view.resources if each.nodes}
-    ran = (each.name for each in before.resources if each.nodes)
+    yield from (f"{resource.name} is blocked" for resource in view.resources if resource.blocked)
+    running = {resource.name for resource in view.resources if resource.nodes}
+    ran = (resource.name for resource in before.resources if resource.nodes)
     yield from (f"{name} is stopped" for name in ran if name not in running)

@@ -39,7 +39,7 @@ class ClusterStatus:
         seen = f"DC {view.dc}, online {online or 'nobody'}, busy {busy or 'nothing'}"
         failed = f", failed: {' / '.join(view.failures)}" if view.failures else ""
         first = f"{seen}{_out_of_control(view)}{failed}"
-        return "; ".join([first, *(_own_report(n, s) for n, s in self.nodes.items())])
+        return "; ".join([first, *(_describe_node(n, s) for n, s in self.nodes.items())])
 
 
 def changes(before: ClusterStatus, after: ClusterStatus) -> list[str]:
@@ -54,15 +54,15 @@ def changes(before: ClusterStatus, after: ClusterStatus) -> list[str]:
 
 
 def _facts(status: ClusterStatus) -> Iterator[str]:
-    for name, own in status.reachable.items():
+    for name, survey in status.reachable.items():
         yield f"{name} answers"
-        yield from (f"{guest} runs on {name}" for guest in own.guests)
-        writable = (guest for guest, one in own.replicas.items() if one.writable)
+        yield from (f"{guest} runs on {name}" for guest in survey.guests)
+        writable = (guest for guest, replica in survey.replicas.items() if replica.writable)
         yield from (f"{guest} is primary on {name}" for guest in writable)
-    yield from _reported(status.view)
+    yield from _facts_of_pacemaker(status.view)
 
 
-def _reported(view: Pacemaker) -> Iterator[str]:
+def _facts_of_pacemaker(view: Pacemaker) -> Iterator[str]:
     yield from (f"{name} is a member" for name, member in view.members.items() if member.well)
     yield from (f"{name} is unclean" for name, member in view.members.items() if member.unclean)
     for fencing in view.fencings:
@@ -82,7 +82,7 @@ def _out_of_control(view: Pacemaker) -> str:
     return "".join(f", {fact}: {','.join(names)}" for fact, names in facts.items() if names)
 
 
-def _own_report(name: str, status: NodeStatus | None) -> str:
+def _describe_node(name: str, status: NodeStatus | None) -> str:
     if status is None:
         return f"{name}: no answer"
     sides = sorted(status.replicas.items())

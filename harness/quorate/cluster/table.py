@@ -15,10 +15,10 @@ _STATUS = TypeAdapter(ClusterStatus)
 def nodes_table(status: ClusterStatus, power: dict[str, bool]) -> Table:
     """Return a table of the nodes: power, state in Pacemaker, DC, and boot id."""
     table = _table("node", "power", "Pacemaker", "DC", "boot")
-    for name, own in status.nodes.items():
+    for name, survey in status.nodes.items():
         switch = "on" if power[name] else "off"
-        standing, dc = _standing(status.view.members.get(name)), _yes(status.view.dc == name)
-        table.add_row(name, switch, standing, dc, own.boot[:8] if own else "no answer")
+        standing, dc = _member_state(status.view.members.get(name)), _yes(status.view.dc == name)
+        table.add_row(name, switch, standing, dc, survey.boot[:8] if survey else "no answer")
     return table
 
 
@@ -31,7 +31,7 @@ def guests_table(plan: Plan, status: ClusterStatus, serving: dict[str, bool]) ->
     for guest in plan.guests:
         hosts = ", ".join(status.running(guest)) or "nowhere"
         sides = (
-            _side(status, node, guest) if node in plan.guests[guest].nodes else ""
+            _replica_state(status, node, guest) if node in plan.guests[guest].nodes else ""
             for node in data_nodes
         )
         table.add_row(guest, hosts, *sides, _yes(serving[guest]))
@@ -71,7 +71,7 @@ def _table(*titles: str) -> Table:
     return Table(*titles, box=None, pad_edge=False)
 
 
-def _standing(member: Member | None) -> str:
+def _member_state(member: Member | None) -> str:
     """Return a node's state in Pacemaker, with each flag that is set."""
     if member is None:
         return "unknown"
@@ -81,7 +81,7 @@ def _standing(member: Member | None) -> str:
     )
 
 
-def _side(status: ClusterStatus, node: str, guest: str) -> str:
+def _replica_state(status: ClusterStatus, node: str, guest: str) -> str:
     """Return the state of a replica. Its connection is shown only if it is not `Connected`."""
     if node not in status.reachable:
         return "no answer"
