@@ -63,7 +63,7 @@ class Outcome:
         hosts = {guest: node for guest in topology.guests for node in before.running(guest)}
         expected = consequences(topology, hosts, fault, self._in_place)
         if limits:
-            stated = self._class(expected.impact.limits) if limits is True else limits
+            stated = self._limits_of_class(expected.impact.limits) if limits is True else limits
             self._require(expected, stated, from_now=from_now)
         for name in () if expected.quorate else _to_fence(expected, before):
             why = "nobody can confirm its loss without quorum"
@@ -76,7 +76,7 @@ class Outcome:
         finally:
             self._in_place.remove(fault)
 
-    def _class(self, name: str) -> FaultObjectives:
+    def _limits_of_class(self, name: str) -> FaultObjectives:
         objectives = self._objectives
         if not name:
             return FaultObjectives(objectives.unaffected, objectives.unaffected)
@@ -91,28 +91,41 @@ class Outcome:
                 self._clients[name].require(parts[fate.part])
 
     def _wait(self, expected: Consequences, before: ClusterStatus) -> None:
-        """Unless a guest has to move, only time shows that the cluster does nothing wrong."""
-        cluster, nodes = self._cluster, self._cluster.topology.nodes
-        hit = {name: f.nodes for name, f in expected.guests.items() if f.part == "hit" and f.nodes}
-        placed = [runs_on(cluster.topology.guests[g], *(nodes[n] for n in hit[g])) for g in hit]
-        calm, *down = self._lasting(expected, before)
-        due = [*self._fencings(expected, before), *placed]
+        """Wait for the fencings and moves that must follow a fault, until their guests answer.
+
+        Unless a guest has to move, only time shows that the cluster does nothing wrong.
+        """
+        cluster, topology = self._cluster, self._cluster.topology
+        refuges = {
+            guest: fate.nodes
+            for guest, fate in expected.guests.items()
+            if fate.part == "hit" and fate.nodes
+        }
+        nobody_else_fenced, *stay_down = self._lasting(expected, before)
+        due = self._fencings(expected, before)
+        for guest, names in refuges.items():
+            due.append(runs_on(topology.guests[guest], *(topology.nodes[name] for name in names)))
         if expected.impact.member in ("stays", "leaves"):
-            due.append(calm)
+            due.append(nobody_else_fenced)
         if due:
             cluster.wait_until(reduce(and_, due))
-        if down or all({*before.running(guest)} & {*hit[guest]} for guest in hit):
-            cluster.holds(reduce(and_, down, calm))
-        for guest in hit:
+        none_must_move = all({*before.running(guest)} & {*refuges[guest]} for guest in refuges)
+        if stay_down or none_must_move:
+            cluster.holds(reduce(and_, stay_down, nobody_else_fenced))
+        for guest in refuges:
             cluster.wait_until_answered(self._clients[guest])
 
     def _fencings(self, expected: Consequences, before: ClusterStatus) -> list[Condition]:
-        each = [
+        fencings = [
             fenced(self._cluster.topology.nodes[name], times=1 + before.view.times_fenced(name))
             for name in _to_fence(expected, before)
             if expected.quorate
         ]
-        return [reduce(or_, each)] if each and expected.impact.member == "one is fenced" else each
+        return (
+            [reduce(or_, fencings)]
+            if fencings and expected.impact.member == "one is fenced"
+            else fencings
+        )
 
     def _lasting(self, expected: Consequences, before: ClusterStatus) -> Iterator[Condition]:
         """Yield that no other node is fenced, and that no guest starts which must stay down."""
@@ -127,6 +140,6 @@ class Outcome:
 
 
 def _to_fence(expected: Consequences, before: ClusterStatus) -> list[str]:
-    """A quorum device is no member, so nobody fences it."""
+    """Return the nodes that must be fenced. A quorum device is no member, so nobody fences it."""
     is_fenced = expected.impact.member in ("fenced", "one is fenced")
     return [name for name in expected.impact.nodes if is_fenced and name in before.nodes]

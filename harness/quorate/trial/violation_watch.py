@@ -29,7 +29,7 @@ class ViolationWatch:
         self._numbers = numbers
         self._period = period
         self._ended = threading.Event()
-        self._found: Finding | None = None
+        self._finding: Finding | None = None
         self._thread = threading.Thread(target=self._watch, name="violation watch", daemon=True)
 
     def start(self) -> None:
@@ -48,18 +48,18 @@ class ViolationWatch:
         main = threading.main_thread().ident
         assert main is not None
         while not self._ended.wait(self._period.total_seconds()):
-            self._found = self._violation()
-            if self._found:
+            self._finding = self._violation()
+            if self._finding:
                 signal.pthread_kill(main, signal.SIGUSR1)
                 return
 
     def _violation(self) -> Finding | None:
         record = self._timeline.record()
-        found = (one for one in violations(record) if one.is_of(*self._numbers))
+        findings = (finding for finding in violations(record) if finding.is_of(*self._numbers))
         fault_s = record.faults[0].at_s if record.faults else record.settled_s
-        return next((counted_from(fault_s, one) for one in found), None)
+        return next((counted_from(fault_s, finding) for finding in findings), None)
 
     def _end_test(self) -> None:
-        if self._found and not self._ended.is_set():
+        if self._finding and not self._ended.is_set():
             self._ended.set()
-            raise ClusterError(f"ended early: {sentence(self._found)}")
+            raise ClusterError(f"ended early: {sentence(self._finding)}")
