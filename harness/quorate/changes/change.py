@@ -79,12 +79,12 @@ class Change(StrictModel):
 
     @property
     def name(self) -> str:
-        """The name of its file, without the suffix."""
+        """The name of the change's file, without the suffix."""
         return self._name
 
     @property
     def acts(self) -> bool:
-        """Whether it upgrades packages, or runs a script on some nodes."""
+        """Whether the change upgrades packages, or runs a script on some nodes."""
         return any(getattr(self, name) for name in ("upgrade", "sources", *SCRIPTS))
 
     def overlay(self, unchanged: Plan) -> dict[str, Any]:
@@ -120,7 +120,7 @@ def load_change(name: str) -> Change:
     if "/" not in name and file.suffix not in (".yml", ".yaml"):
         if "=" in name:
             return _setting(name)
-        known = {one.stem: one for one in BROKEN.glob("*.yml")}
+        known = {broken.stem: broken for broken in BROKEN.glob("*.yml")}
         if name not in known:
             names = ", ".join(sorted(known))
             raise InputError(

@@ -42,22 +42,22 @@ def derive(
     before, base = lab.plan, lab.checkpoint.identity or ""
     lab.use(plan)
 
-    def change() -> None:
-        with reporter.step(f"applying: {', '.join(one.title for one in changes)}"):
+    def apply_and_settle() -> None:
+        with reporter.step(f"applying: {', '.join(change.title for change in changes)}"):
             apply(lab, before)
-            for one in changes:
-                _run_scripts(lab, one)
+            for change in changes:
+                _run_scripts(lab, change)
             settle(lab)
 
     if not saves:
-        change()
+        apply_and_settle()
         return
-    derived = Checkpoint(lab.state.derived / _digest(changes, base), lab.state.disks)
+    derived = Checkpoint(lab.state.derived / _folder_name(changes, base), lab.state.disks)
     if not derived.valid_for(base):
         prune(lab.state.derived, keep=MAX_DERIVED - 1)
-        change()
+        apply_and_settle()
         lab.save_as(derived, base, step="saving the derived checkpoint")
-    log.info("checkpoint: derived by %s", ", ".join(one.name for one in changes))
+    log.info("checkpoint: derived by %s", ", ".join(change.name for change in changes))
     lab.checkpoint = derived
     lab.restore()
 
@@ -74,12 +74,12 @@ def _run_scripts(lab: Lab, change: Change) -> None:
             lab.shell.each(nodes, run)
 
 
-def _digest(changes: Sequence[Change], base: str) -> str:
+def _folder_name(changes: Sequence[Change], base: str) -> str:
     """Return the name of a derived checkpoint: the changes, and a digest of their content.
 
     QEMU and the kernel refuse some names that a user's file may have.
     """
-    parts = (one.model_dump_json() + digest_of_sources(one.sources) for one in changes)
+    parts = (change.model_dump_json() + digest_of_sources(change.sources) for change in changes)
     content = "".join(parts) + base
     digest = hashlib.sha256(content.encode()).hexdigest()[:12]
     names = "-".join(change.name for change in changes)
