@@ -41,21 +41,28 @@ class RatePolicy:
         self._busy += (bool(wanted) - self._busy) / MEMORY
         self._wanted += (min(wanted, self.cpus) - self._wanted) / MEMORY
         self._got += (got - self._got) / MEMORY
-        rise = 1.0 if wanted else RISE
-        factor = 0.0 if self._streak >= BURST else FALL if self._busy > FULL else rise
-        self.rate = min(1.0, max(working_rate * self.share, self.rate * factor))
+        wished_rate = self.rate * self._factor(has_work=bool(wanted))
+        self.rate = min(1.0, max(working_rate * self.share, wished_rate))
         return self.rate
+
+    def _factor(self, *, has_work: bool) -> float:
+        """Return by how much the rate changes in this tick. A burst drops it to the lowest."""
+        if self._streak >= BURST:
+            return 0.0
+        if self._busy > FULL:
+            return FALL
+        return 1.0 if has_work else RISE
 
     @property
     def share(self) -> float:
         """The share of the working rate that makes up for other programs."""
-        return max(LEAST_SHARE, self._left)
+        return max(LEAST_SHARE, self._share_left_by_others)
 
     @property
     def missed(self) -> float:
         """The share of the CPU time that the lowest rate does not make up for."""
-        return 1 - self._left / self.share
+        return 1 - self._share_left_by_others / self.share
 
     @property
-    def _left(self) -> float:
+    def _share_left_by_others(self) -> float:
         return min(1.0, (self._got + NOISE) / (ENOUGH * self._wanted + NOISE))
