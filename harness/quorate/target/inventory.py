@@ -99,7 +99,10 @@ def load_inventory(file: Path) -> Inventory:
         addresses=dict(content.nodes),
         user=content.user or ("root" if content.key else ""),
         ssh_config=files.get("ssh_config"),
-        services={name: _beside(file, one) for name, one in content.services.items()},
+        services={
+            name: _with_absolute_password_file(file, service)
+            for name, service in content.services.items()
+        },
         allow=tuple(content.allow),
         restart_s=content.restart_s,
         revert_after_s=content.revert_after_s,
@@ -124,11 +127,13 @@ def other_nodes(hosts: Mapping[str, str], nodes: list[str]) -> Iterator[str]:
             yield f"nodes.{cut(name)}: {wrong}; write an address for each of {', '.join(nodes)}"
 
 
-def _beside(file: Path, service: Probed) -> Probed:
+def _with_absolute_password_file(file: Path, service: Probed) -> Probed:
     """Make the path of a service's password absolute. `probes.mistakes` checks that file."""
-    found = service.password_file and _existing(file.parent, service.password_file)
-    path = str(found or file.absolute().parent / service.password_file)
-    return service.model_copy(update={"password_file": path}) if service.password_file else service
+    if not service.password_file:
+        return service
+    existing = _existing(file.parent, service.password_file)
+    path = existing or file.absolute().parent / service.password_file
+    return service.model_copy(update={"password_file": str(path)})
 
 
 def _existing(folder: Path, name: str) -> Path | None:

@@ -193,7 +193,7 @@ class Job(Protocol):
 
     @property
     def pid(self) -> int:
-        """Its process id on this machine, and its group's."""
+        """The process id on this machine, which is also that of the process group."""
 
     def wait(self) -> int:
         """Wait for the end of the process and return its exit status."""
@@ -218,11 +218,11 @@ class Target(Protocol):
 
     @property
     def capabilities(self) -> frozenset[Capability]:
-        """The capabilities that it offers besides a shell."""
+        """What the target offers besides a shell."""
 
     @property
     def accel(self) -> Acceleration:
-        """Acceleration of its nodes."""
+        """Whether the nodes run under KVM or are emulated."""
 
     @property
     def timings(self) -> Timings:

@@ -209,7 +209,7 @@ class UserSsh(BaseShell):
         if not shutil.which("ssh"):
             raise LabError("ssh is not installed; type: sudo apt-get install openssh-client")
         shared = ["ssh", "-T", "-S", f"{self._sockets}/{uuid.uuid4().hex[:8]}"]
-        options = [f"-o{one}" for one in (*OPTIONS, *_timeouts())]
+        options = [f"-o{option}" for option in (*OPTIONS, *_timeouts())]
         if self._inventory.key:  # sshd hangs up after six keys of an agent
             options.append("-oIdentitiesOnly=yes")
         master = Session([*shared, "-M", *options, *self.login(node)[1:], LOGIN])
@@ -218,9 +218,9 @@ class UserSsh(BaseShell):
             if master.line(CONNECT_DEADLINE) != "0":
                 self._without_root.add(node)
         except TimeoutError, EOFError:
-            said = master.close()
-            advice = (text for sign, text in ADVICE.items() if sign in said)
-            why = next(advice, f"does not answer ({_last_line(said)})")
+            complaint = master.close()
+            advice = (text for sign, text in ADVICE.items() if sign in complaint)
+            why = next(advice, f"does not answer ({_last_line(complaint)})")
             raise Unreachable(f"{node}: {why}; try `{shlex.join(self.login(node))}`") from None
         shell = f"sudo -n {BASH}" if node in self._without_root else BASH
         # Without its master, ssh would connect by itself.
