@@ -41,7 +41,7 @@ OF_THE_LAB = re.compile(r"kvm|qemu|libvirt|out of memory", re.IGNORECASE)
 def bug_report(state: State, findings: Iterable[Requirement], run_log: Path) -> str:
     """Return the text of the report. What cannot be read is named, with the reason."""
     sections = {
-        "doctor": [f"{one.verdict} {one.what}: {one.detail}" for one in findings],
+        "doctor": [f"{finding.verdict} {finding.what}: {finding.detail}" for finding in findings],
         "machine": [*_machine()],
         "versions": [*_versions()],
         "kernel log": [*filter(OF_THE_LAB.search, _output("dmesg"))][-LINES:],
@@ -70,7 +70,7 @@ def _machine() -> Iterator[str]:
 def _versions() -> Iterator[str]:
     yield f"Python {platform.python_version()}"
     for name in DISTRIBUTIONS:
-        yield from (f"{name} {one.version}" for one in metadata.distributions(name=name))
+        yield from (f"{name} {package.version}" for package in metadata.distributions(name=name))
     listed = re.findall(r"^[^#\s]+ (\S+)$", HOST_PACKAGES.read_text(), re.MULTILINE)
     installed = _output("dpkg-query", "--show", "--showformat=${Package} ${Version}\n")
     yield from (line for line in installed if line.partition(" ")[0] in (*listed, "apparmor"))

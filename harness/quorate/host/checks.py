@@ -53,8 +53,8 @@ def packages(listed: str) -> Requirement:
     """Check the host packages. `listed` has the form of packages.txt."""
     lines = [line.split() for line in listed.splitlines()]
     needed = [words for words in lines if len(words) == 2 and not words[0].startswith("#")]
-    own = () if users_plugin() is None else (PLUGIN,)
-    missing = [name for proof, name in needed if name not in own and not _present(proof)]
+    users_own = () if users_plugin() is None else (PLUGIN,)
+    missing = [name for proof, name in needed if name not in users_own and not _present(proof)]
     if not missing:
         return Requirement("host packages", Verdict.OK, f"all {len(needed)} are there")
     other_way = _vagrant_without_apt() if {"vagrant", PLUGIN} & {*missing} else ""

@@ -58,14 +58,16 @@ def programs(state: State) -> list[Requirement]:
             Requirement("host packages", Verdict.NOTE, detail),
             Requirement("Python modules", Verdict.NOTE, "none needed: the tree has its own"),
         ]
-    found = checks.packages(HOST_PACKAGES.read_text())
+    packages = checks.packages(HOST_PACKAGES.read_text())
     if place is Where.INSIDE:
-        is_whole = found.verdict is Verdict.OK
+        is_whole = packages.verdict is Verdict.OK
         detail = (
-            found.detail if is_whole else f"{found.detail.partition(';')[0]}; type `make ready`"
+            packages.detail
+            if is_whole
+            else f"{packages.detail.partition(';')[0]}; type `make ready`"
         )
-        found = replace(found, detail=f"in the Debian tree: {detail}")
-    return [found, checks.modules(MODULES)]
+        packages = replace(packages, detail=f"in the Debian tree: {detail}")
+    return [packages, checks.modules(MODULES)]
 
 
 def disk_space(state: State) -> Requirement:

@@ -76,7 +76,7 @@ def in_words(slowness: float, plan: Plan) -> str:
 
 def _usual_ms(console: str) -> float:
     """Return the time that a quarter of the calculations did not exceed, as the judge does."""
-    took_ms = [float(found) for found in re.findall(r"calculation=(\d+\.\d{3})", console)]
+    took_ms = [float(number) for number in re.findall(r"calculation=(\d+\.\d{3})", console)]
     took_ms = [*filter(None, took_ms)]
     if len(took_ms) < 4:
         last = (console.strip().splitlines() or ["no output"])[-1]

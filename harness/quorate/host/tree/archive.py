@@ -29,7 +29,11 @@ class DebianPackage(NamedTuple):
     def needs(self) -> list[list[str]]:
         """For each dependency, the names of the packages that meet it."""
         listed = ",".join(self.fields.get(key, "") for key in ("Pre-Depends", "Depends"))
-        return [re.findall(r"(?:^|\|) *([\w.+-]+)", one) for one in listed.split(",") if one]
+        return [
+            re.findall(r"(?:^|\|) *([\w.+-]+)", dependency)
+            for dependency in listed.split(",")
+            if dependency
+        ]
 
     @property
     def file_name(self) -> str:
@@ -63,7 +67,7 @@ def package_list(cache: Path) -> dict[str, DebianPackage]:
     listed = re.search(rf"(?m)^ ([0-9a-f]{{64}}) +(\d+) {re.escape(INDEX)}$", text)
     if not listed or f"Codename: {RELEASE}" not in text.splitlines():
         raise TreeError(f"{mirror()}/{path}/InRelease is not that of Debian 13; {OTHER_WAY}")
-    index = _verified(f"{path}/{INDEX}", listed[1], int(listed[2]), cache / "Packages.xz")
+    index = _fetch_verified(f"{path}/{INDEX}", listed[1], int(listed[2]), cache / "Packages.xz")
     stanzas = lzma.decompress(index.read_bytes()).decode().strip().split("\n\n")
     keys = "Package|Version|Architecture|Essential|Pre-Depends|Depends|Filename|Size|SHA256"
     field = re.compile(rf"(?m)^({keys}): (.*)")
@@ -89,11 +93,11 @@ def fetch(packages: list[DebianPackage], cache: Path) -> list[Path]:
     for number, package in enumerate(packages, start=1):
         meter.show(f"fetching Debian's installer: package {number} of {len(packages)}")
         path, digest, size = (package.fields[key] for key in ("Filename", "SHA256", "Size"))
-        files.append(_verified(path, digest, int(size), cache / package.file_name))
+        files.append(_fetch_verified(path, digest, int(size), cache / package.file_name))
     return files
 
 
-def _verified(path: str, digest: str, size: int, file: Path) -> Path:
+def _fetch_verified(path: str, digest: str, size: int, file: Path) -> Path:
     if not file.exists() or hashlib.sha256(file.read_bytes()).hexdigest() != digest:
         content = _download(path, size)
         if hashlib.sha256(content).hexdigest() != digest:

@@ -42,19 +42,19 @@ def build(tree: Path) -> None:
     work.mkdir(mode=0o700, exist_ok=True)
     shutil.rmtree(installer, ignore_errors=True)
     listed = archive.package_list(cache)
-    essential = [name for name, one in listed.items() if "Essential" in one.fields]
+    essential = [name for name, package in listed.items() if "Essential" in package.fields]
     files = archive.fetch(archive.with_needs([*INSTALLER, *essential], listed), cache)
     meter = Meter()
     for number, file in enumerate(files, start=1):
         meter.show(f"unpacking Debian's installer: package {number} of {len(files)}")
         unpack(file, installer)
     _install(installer, cache, log)
-    made = installer / "new"
-    replace(inside(made, "/usr/sbin/policy-rc.d"), NO_SERVICES, 0o755)
-    replace(inside(made, "/etc/apt/apt.conf.d/90no-setuid"), AFTER_APT.encode())
-    inside(made, MARK).touch()
+    new_tree = installer / "new"
+    replace(inside(new_tree, "/usr/sbin/policy-rc.d"), NO_SERVICES, 0o755)
+    replace(inside(new_tree, "/etc/apt/apt.conf.d/90no-setuid"), AFTER_APT.encode())
+    inside(new_tree, MARK).touch()
     os.sync()  # dpkg did not wait for the disk
-    made.rename(tree)
+    new_tree.rename(tree)
     shutil.rmtree(work)
     say(f"the Debian tree is built ({time.monotonic() - began:.0f} s)")
 

@@ -43,7 +43,7 @@ def _change(command: str, venv: Path, lists: Sequence[str]) -> int:
         door.make(tree, venv)
     elif not (os.geteuid() and tree == known and inside(tree, MARK).exists()):
         with alone(tree):
-            install(tree, [Path(one) if "/" in one else HERE.parent / one for one in lists])
+            install(tree, [Path(name) if "/" in name else HERE.parent / name for name in lists])
         if known:
             door.connect(tree, venv)
     return 0

@@ -63,9 +63,9 @@ def arguments(command: Sequence[str]) -> Iterator[str]:
 
 def translated(word: str) -> str:
     """Return an argument, in which a path such as /etc/corosync leads to the machine's file."""
-    found = re.fullmatch(r"(--[\w-]+=)?(/(?!(?:usr/)?s?bin/).+)", word)
-    if found and (seen := as_seen(Path(found[2]))) != Path(found[2]):
-        return f"{found[1] or ''}{seen}"
+    match = re.fullmatch(r"(--[\w-]+=)?(/(?!(?:usr/)?s?bin/).+)", word)
+    if match and (seen := as_seen(Path(match[2]))) != Path(match[2]):
+        return f"{match[1] or ''}{seen}"
     return word
 
 

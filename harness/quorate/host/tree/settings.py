@@ -26,11 +26,13 @@ FOR_OTHER_PROGRAMS = re.compile(
 
 def environment() -> dict[str, str]:
     """Return the variables of a program in the tree."""
-    kept = {key: text for key, text in os.environ.items() if not FOR_OTHER_PROGRAMS.fullmatch(key)}
+    variables = {
+        key: text for key, text in os.environ.items() if not FOR_OTHER_PROGRAMS.fullmatch(key)
+    }
     for name in ("http_proxy", "https_proxy", "no_proxy"):  # apt reads only these
-        if name.upper() in kept:
-            kept.setdefault(name, kept[name.upper()])
-    return {**kept, "PATH": PATH, "LANG": "C.UTF-8", "SHELL": "/bin/bash"}
+        if name.upper() in variables:
+            variables.setdefault(name, variables[name.upper()])
+    return {**variables, "PATH": PATH, "LANG": "C.UTF-8", "SHELL": "/bin/bash"}
 
 
 def folders() -> Iterator[Path]:
