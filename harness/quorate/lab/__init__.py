@@ -1,4 +1,8 @@
-"""A lab: a target made of virtual machines on this machine."""
+"""A lab: a target made of virtual machines on this machine.
+
+In: a plan, and a folder (`state.py`). Out: machines in namespaces of their own (`capsule.py`),
+which can be saved and restored (`checkpoint.py`). Read `lab.py` first.
+"""
 
 import os
 

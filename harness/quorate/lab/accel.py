@@ -105,7 +105,7 @@ def _prove(state: State, node: Image, limit_s: float) -> str | None:
     try:
         with reporter.step("trying KVM"):
             console = run_probe(node, Acceleration.KVM, START_GUEST, limit_s=limit_s, console=file)
-        cause = found[0].strip() if (found := CAUSE.search(console)) else "it printed no error"
+        cause = match[0].strip() if (match := CAUSE.search(console)) else "it printed no error"
         has_started = WORKS in console.splitlines()
         reason = None if has_started else f"a node under KVM cannot start a guest: {cause}"
     except LabError as error:

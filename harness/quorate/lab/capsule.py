@@ -177,8 +177,8 @@ class Capsule:
         gone, and then finds none to wait for.
         """
         processes = psutil.Process(self._pid).children(recursive=True)
-        machines = [one for one in processes if one.name().startswith("qemu-system")]
-        daemons = [one for one in processes if one.name() == "libvirtd"]
+        machines = [process for process in processes if process.name().startswith("qemu-system")]
+        daemons = [process for process in processes if process.name() == "libvirtd"]
         try:
             for daemon in daemons:
                 daemon.suspend()

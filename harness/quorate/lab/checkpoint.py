@@ -62,7 +62,7 @@ class Checkpoint:
 
     @property
     def is_emulated(self) -> bool:
-        """Whether its machines ran without KVM."""
+        """Whether the saved machines ran without KVM."""
         return any(map(is_emulated, self._manifest()["domains"].values()))
 
     def valid_for(self, digest: str) -> bool:

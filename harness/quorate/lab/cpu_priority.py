@@ -68,7 +68,7 @@ def pass_to_new_sessions(known: set[int]) -> set[int]:
     libvirt starts each machine in a session of its own. One that began outside has the id 0 here.
     """
     members: dict[int, int] = {}
-    for pid in (int(one.name) for one in PROC.iterdir() if one.name.isdigit()):
+    for pid in (int(folder.name) for folder in PROC.iterdir() if folder.name.isdigit()):
         with suppress(ProcessLookupError):
             members[os.getsid(pid)] = pid
     for session in members.keys() - known - {0}:

@@ -68,9 +68,9 @@ class Hypervisor:
         try:
             self._libvirt.networkDefineXML(xml).create()
         except libvirt.libvirtError as error:
-            said = " ".join(str(error).split())
-            way_out = reject_rule.REMEDY if "iptables" in said else "type `quorate doctor`"
-            raise LabError(f"libvirt cannot make a network ({said}); {way_out}") from None
+            complaint = " ".join(str(error).split())
+            way_out = reject_rule.REMEDY if "iptables" in complaint else "type `quorate doctor`"
+            raise LabError(f"libvirt cannot make a network ({complaint}); {way_out}") from None
 
     def is_running(self, name: str) -> bool:
         """Return whether the machine has power. A paused machine has.

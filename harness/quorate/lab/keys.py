@@ -15,7 +15,7 @@ text, and reveals nothing."""
 
 
 def make_keys(folder: Path) -> None:
-    """Make those secrets that are missing: an SSH key pair, Corosync's key and the fence key."""
+    """Make each missing secret: an SSH key pair, Corosync's key and the fence key."""
     if not (folder / "ssh").exists():
         command = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "quorate", "-f"]
         run([*command, folder / "ssh"], hint="install openssh-client")

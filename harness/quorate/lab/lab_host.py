@@ -49,12 +49,12 @@ class LabHost:
 
     def neighbours(self) -> set[int]:
         """See `Host.neighbours`. They are the other labs of this lab's folder."""
-        found: set[int] = set()
+        pids: set[int] = set()
         for other in self.state.others:
             for root in filter(None, (other.user, Capsule(other).init)):
                 with suppress(psutil.Error):  # it ends
-                    found |= {root.pid, *(one.pid for one in root.children(recursive=True))}
-        return found
+                    pids |= {root.pid, *(child.pid for child in root.children(recursive=True))}
+        return pids
 
     def consoles(self) -> Mapping[str, Path]:
         """See `Host.consoles`."""
@@ -82,7 +82,7 @@ class LabHost:
         """See `Host.compare_copies`."""
         with self._replicas(sizes_mib) as volumes:
             return {
-                name: first_difference(*(one.now for one in replicas.values()), size=size)
+                name: first_difference(*(replica.now for replica in replicas.values()), size=size)
                 for name, (replicas, size) in volumes.items()
             }
 
@@ -100,7 +100,7 @@ class LabHost:
     def _replicas(
         self, sizes_mib: Mapping[str, int] | None, *, with_saved: bool = False
     ) -> Iterator[dict[str, tuple[dict[str, Replica], int]]]:
-        """Yield by volume its replicas by node, and its size in bytes.
+        """Yield for each volume the replicas by node, and the size in bytes.
 
         One that is too small on a node, or neither linear nor thin, is left out. The machines are
         paused only while their disks' files are copied. The regions lie in the copies.
@@ -116,16 +116,17 @@ class LabHost:
             saved = {n: regions_of(copies[n], saved=True) for n in now} if with_saved else now
             for name, volume in plan.volumes.items():
                 size = (sizes_mib or {}).get(name, volume.size_mib) << 20
-                found = {
-                    node: parse_volumes(tables[node], size=size)
-                    | (thin_volumes(tables[node], dumps[node]) if node in dumps else {})
-                    for node in volume.nodes
-                }
-                if all(name in offsets for offsets in found.values()):
-                    replicas = {
-                        node: Replica(*(of_volume(of[node], at[name], size) for of in (now, saved)))
-                        for node, at in found.items()
-                    }
+                replicas = {}
+                for node in volume.nodes:
+                    pieces = parse_volumes(tables[node], size=size)
+                    if node in dumps:
+                        pieces |= thin_volumes(tables[node], dumps[node])
+                    if name in pieces:
+                        replicas[node] = Replica(
+                            now=of_volume(now[node], pieces[name], size),
+                            saved=of_volume(saved[node], pieces[name], size),
+                        )
+                if len(replicas) == len(volume.nodes):
                     volumes[name] = replicas, size
             yield volumes
 
@@ -166,7 +167,7 @@ def parse_volumes(table: str, *, size: int) -> dict[str, Pieces]:
     for line in table.splitlines():
         match line.split():
             case [name, first, sectors, "linear" | "delay" | "flakey", _, offset, *_]:
-                volume = _volume(name)
+                volume = _volume_name(name)
                 if (begin := int(first) * SECTOR) in (0, ends.get(volume)):
                     pieces.setdefault(volume, {})[begin] = int(offset) * SECTOR
                     ends[volume] = begin + int(sectors) * SECTOR
@@ -177,16 +178,16 @@ def thin_volumes(table: str, dump: str) -> dict[str, Pieces]:
     """Return the pieces of each thin volume. The pool's data must be one linear piece."""
     lines = [line.split() for line in table.splitlines()]
     data = [int(words[5]) * SECTOR for words in lines if words[0].endswith("_tdata:")]
-    found: dict[str, Pieces] = {}
+    volumes: dict[str, Pieces] = {}
     for words in (words for words in lines if words[3:4] == ["thin"] and len(data) == 1):
-        pieces = found[_volume(words[0])] = {0: None}
+        pieces = volumes[_volume_name(words[0])] = {0: None}
         for begin, offset, length in thin.extents(dump, words[5]):
             pieces[begin] = data[0] + offset
             pieces.setdefault(begin + length, None)
-    return found
+    return volumes
 
 
-def _volume(device: str) -> str:
+def _volume_name(device: str) -> str:
     return device.rstrip(":").replace("--", "\0").rpartition("-")[2].replace("\0", "-")
 
 

@@ -17,8 +17,8 @@ NO_X86_64_V2 = (
 def emulates_x86_64_v2() -> bool:
     """Return whether this machine's QEMU emulates CMPXCHG16B with the right flags."""
     with suppress(OSError):
-        said = subprocess.run([QEMU, "--version"], capture_output=True, text=True, check=False)
-        if major := re.search(r"version (\d+)\.", said.stdout):
+        answer = subprocess.run([QEMU, "--version"], capture_output=True, text=True, check=False)
+        if major := re.search(r"version (\d+)\.", answer.stdout):
             return int(major[1]) >= 8
     return False
 

@@ -78,7 +78,7 @@ def check_files(state: State, plan: Plan) -> None:
     if vm.key and not _is_plain_key(vm.key):
         why = "is no private SSH key without a passphrase; make one with `ssh-keygen -N ''`"
         raise InputError(one_line(f"guests.{vm}.key: {vm.key} {why}"))
-    if os.path.isfile(_base(state, plan, vm)):  # noqa: PTH113  # only root may look
+    if os.path.isfile(_base_path(state, plan, vm)):  # noqa: PTH113  # only root may look
         return
     try:
         problem = next(_problems(vm), "") or _lack_of_room(state, plan, vm)
@@ -96,7 +96,10 @@ def _is_plain_key(file: str) -> bool:
 
 
 def _problems(vm: GuestPlan) -> Iterator[str]:
-    """Each check relies on those before it. qemu-img would open the files that a header names."""
+    """Yield what is wrong with the image of `vm`. Take only the first problem.
+
+    Each check relies on those before it. qemu-img would open the files that a header names.
+    """
     image = Path(vm.image)
     if not image.is_file():
         other = "is no regular file; copy the disk to one with `qemu-img convert`"
@@ -117,8 +120,8 @@ def _problems(vm: GuestPlan) -> Iterator[str]:
     if not shutil.which("qemu-img"):
         raise LabError("qemu-img is not installed; it is in the package qemu-utils")
     if vm.format == "qcow2":
-        yield from _of_qcow2(head, image)
-    yield from _of_partitions(vm, _first_sectors(vm))
+        yield from _problems_of_qcow2(head, image)
+    yield from _problems_of_partitions(vm, _first_sectors(vm))
 
 
 def _is_written(file: BinaryIO) -> bool:
@@ -134,7 +137,7 @@ def _first_sectors(vm: GuestPlan) -> bytes:
         return file.read_bytes().ljust(2 * LARGE_SECTOR, b"\0")
 
 
-def _of_partitions(vm: GuestPlan, start: bytes) -> Iterator[str]:
+def _problems_of_partitions(vm: GuestPlan, start: bytes) -> Iterator[str]:
     if start[SECTOR - 2 : SECTOR] != b"\x55\xaa":
         other = f", or if it has another format, {CONVERT}" if vm.format == "raw" else ""
         yield f"has no partition table; copy the whole disk from which the VM boots{other}"
@@ -152,7 +155,7 @@ def _of_partitions(vm: GuestPlan, start: bytes) -> Iterator[str]:
         yield "has no boot loader for a BIOS; write `firmware: uefi`"
 
 
-def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
+def _problems_of_qcow2(head: bytes, image: Path) -> Iterator[str]:
     if not head.startswith(QCOW2):
         yield f"is no qcow2 file; write `format: raw` if it is that, or else {CONVERT}"
     version, backing, encryption, features = struct.unpack_from(">4xIQ16xI36xQ", head)
@@ -169,16 +172,16 @@ def _of_qcow2(head: bytes, image: Path) -> Iterator[str]:
 
 
 def _lack_of_room(state: State, plan: Plan, vm: GuestPlan) -> str:
-    """The checkpoint needs room for the memory of all nodes."""
+    """Return how much disk space the image and the checkpoint lack, in words, or ""."""
     measure = ["qemu-img", "measure", "--output=json", "-O", "qcow2", "-f", vm.format, vm.image]
     needed_mib = (json.loads(run(measure, hint=SEE_LOG))["required"] >> 20) + Sizes(plan).lab_mib
-    folder = next(one for one in state.folder.absolute().parents if one.exists())
+    folder = next(parent for parent in state.folder.absolute().parents if parent.exists())
     free_mib = shutil.disk_usage(folder).free >> 20
     lack = f"needs {needed_mib} MiB in {folder}, which has {free_mib}"
     return f"{lack}; free some, or move the lab with --lab-dir" if free_mib < needed_mib else ""
 
 
-def _base(state: State, plan: Plan, vm: GuestPlan) -> Path:
+def _base_path(state: State, plan: Plan, vm: GuestPlan) -> Path:
     inputs = repr((vm.image, vm.format, vm.image_stamp, plan.data_disk_mib))
     return state.own_vm / f"{hashlib.sha256(inputs.encode()).hexdigest()[:12]}.qcow2"
 
@@ -191,7 +194,7 @@ def base_disk(state: State, plan: Plan, vm: GuestPlan) -> Path:
     Raises:
         LabError: it cannot be made, or the image changed meanwhile.
     """
-    base, part = _base(state, plan, vm), state.own_vm / "part"
+    base, part = _base_path(state, plan, vm), state.own_vm / "part"
     if base.is_file():
         return base
     shutil.rmtree(state.own_vm, ignore_errors=True)

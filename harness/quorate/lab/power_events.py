@@ -34,24 +34,28 @@ def subscribe(
     """
     boot = libvirt.VIR_DOMAIN_EVENT_STARTED, libvirt.VIR_DOMAIN_EVENT_STARTED_BOOTED
 
-    def changed(_: object, domain: libvirt.virDomain, event: int, detail: int, *__: object) -> None:
+    def on_lifecycle(
+        _: object, domain: libvirt.virDomain, event: int, detail: int, *__: object
+    ) -> None:
         if (event, detail) == boot:
             booted(domain.name())
         notify(domain.name(), CHANGES[event] if event < len(CHANGES) else str(event))
 
-    def reset(_: object, domain: libvirt.virDomain, *__: object) -> None:
+    def on_reset(_: object, domain: libvirt.virDomain, *__: object) -> None:
         notify(domain.name(), RESET)
         booted(domain.name())
 
-    def fired(_: object, domain: libvirt.virDomain, *__: object) -> None:
+    def on_watchdog(_: object, domain: libvirt.virDomain, *__: object) -> None:
         notify(domain.name(), WATCHDOG)
 
     callbacks = {
-        libvirt.VIR_DOMAIN_EVENT_ID_LIFECYCLE: changed,
-        libvirt.VIR_DOMAIN_EVENT_ID_REBOOT: reset,
-        libvirt.VIR_DOMAIN_EVENT_ID_WATCHDOG: fired,
+        libvirt.VIR_DOMAIN_EVENT_ID_LIFECYCLE: on_lifecycle,
+        libvirt.VIR_DOMAIN_EVENT_ID_REBOOT: on_reset,
+        libvirt.VIR_DOMAIN_EVENT_ID_WATCHDOG: on_watchdog,
     }
-    return [connection.domainEventRegisterAny(None, *one, None) for one in callbacks.items()]
+    return [
+        connection.domainEventRegisterAny(None, *callback, None) for callback in callbacks.items()
+    ]
 
 
 @cache

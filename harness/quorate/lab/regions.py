@@ -48,28 +48,32 @@ def regions_of(disk: Path, *, saved: bool = False) -> list[Region]:
     if saved:
         return regions_of(Path(chain[1]["filename"])) if chain[1:] else [Region(0)]
     return [
-        Region(one["start"], chain[one["depth"]]["filename"], one["offset"])
-        if one["data"] and not one["zero"]
-        else Region(one["start"])
-        for one in json.loads(run(["qemu-img", "map", *how], hint=SEE_LOG, logs=False))
+        Region(extent["start"], chain[extent["depth"]]["filename"], extent["offset"])
+        if extent["data"] and not extent["zero"]
+        else Region(extent["start"])
+        for extent in json.loads(run(["qemu-img", "map", *how], hint=SEE_LOG, logs=False))
     ]
 
 
 def of_volume(disk: Sequence[Region], pieces: Mapping[int, int | None], size: int) -> list[Region]:
     """Return the regions of a volume, given those of its disk."""
-    found = []
-    for begin, end in pairwise([*sorted(one for one in pieces if one < size), size]):
+    regions = []
+    beginnings = sorted(begin for begin in pieces if begin < size)
+    for begin, end in pairwise([*beginnings, size]):
         if (at := pieces[begin]) is None:
-            found.append(Region(begin))
+            regions.append(Region(begin))
         else:
-            inside = [_from(disk, at), *disk[_next(disk, at) : _next(disk, at + end - begin - 1)]]
-            found += (one._replace(begin=one.begin - at + begin) for one in inside)
-    return found
+            inside = [
+                _region_from(disk, at),
+                *disk[_index_after(disk, at) : _index_after(disk, at + end - begin - 1)],
+            ]
+            regions += (part._replace(begin=part.begin - at + begin) for part in inside)
+    return regions
 
 
-def first_difference(one: Sequence[Region], other: Sequence[Region], *, size: int) -> int | None:
+def first_difference(first: Sequence[Region], second: Sequence[Region], *, size: int) -> int | None:
     """Return the offset of the first block of 1 MiB in which two volumes differ, or None."""
-    return next((at - at % BLOCK for at, _, _ in _differences(one, other, size)), None)
+    return next((at - at % BLOCK for at, _, _ in _differences(first, second, size)), None)
 
 
 def missed_writes(replicas: Mapping[str, Replica], *, size: int) -> dict[int, str]:
@@ -79,19 +83,26 @@ def missed_writes(replicas: Mapping[str, Replica], *, size: int) -> dict[int, st
     missed after an earlier write, or changed in flight. Only in swap does that not matter.
     """
     missed, swap = {}, range(0)
-    one, other = replicas.values()
-    for begin, *both in _differences(one.now, other.now, size):
+    first, second = replicas.values()
+    for begin, *both in _differences(first.now, second.now, size):
         for at in range(begin, begin + len(both[0]), PAGE):
             mine, theirs = (data[at - begin : at - begin + PAGE] for data in both)
             if mine == theirs:
                 continue
             pages = zip(replicas.items(), (mine, theirs), strict=True)
-            old = [name for (name, of), page in pages if page == _bytes(of.saved, at, len(page))]
-            if len(old) == 1 and not _may_be_rewritten(replicas[old[0]], at, mine, theirs):
-                missed[at] = old[0]
-            elif len(old) < 2:
-                swap = swap if at in swap else _swap_before(one.now, at, since=swap.stop)
-                missed |= {} if at in swap else {at: ""}
+            unchanged_on = [
+                name
+                for (name, replica), page in pages
+                if page == _read_range(replica.saved, at, len(page))
+            ]
+            if len(unchanged_on) == 1 and not _may_be_rewritten(
+                replicas[unchanged_on[0]], at, mine, theirs
+            ):
+                missed[at] = unchanged_on[0]
+            elif len(unchanged_on) < 2:
+                swap = swap if at in swap else _swap_before(first.now, at, since=swap.stop)
+                if at not in swap:
+                    missed[at] = ""
     return missed
 
 
@@ -101,7 +112,7 @@ def _swap_before(volume: Sequence[Region], at: int, *, since: int) -> range:
     If none reaches `at`, return an empty range there, so that the next search ends at it.
     """
     for begin in range(at - at % BLOCK, max(since - 1, at - LARGEST_SWAP), -BLOCK):
-        last_page, signature = SWAP.unpack(_bytes(volume, begin, PAGE))
+        last_page, signature = SWAP.unpack(_read_range(volume, begin, PAGE))
         if signature == b"SWAPSPACE2" and at < begin + (last_page + 1) * PAGE:
             return range(begin, begin + (last_page + 1) * PAGE)
     return range(at, at)
@@ -109,35 +120,37 @@ def _swap_before(volume: Sequence[Region], at: int, *, since: int) -> range:
 
 def _may_be_rewritten(unchanged: Replica, at: int, page: bytes, other: bytes) -> bool:
     """Return whether a replica may have got the page with its old content, as zeros to swap."""
-    is_written_near = _from(unchanged.now, at) != _from(unchanged.saved, at)
+    is_written_near = _region_from(unchanged.now, at) != _region_from(unchanged.saved, at)
     return is_written_near and sum(map(ne, page, other, strict=False)) < FEW_BYTES
 
 
 def _differences(
-    one: Sequence[Region], other: Sequence[Region], size: int
+    first: Sequence[Region], second: Sequence[Region], size: int
 ) -> Iterator[tuple[int, bytes, bytes]]:
     """Yield the offset and both contents of each piece that differs. A piece has at most 1 MiB."""
-    for begin, end in pairwise(sorted({size, *(region.begin for region in (*one, *other))})):
-        if _from(one, begin) != _from(other, begin):
+    for begin, end in pairwise(sorted({size, *(region.begin for region in (*first, *second))})):
+        if _region_from(first, begin) != _region_from(second, begin):
             borders: list[int] = [begin, *range(begin - begin % BLOCK + BLOCK, end, BLOCK), end]
             for at, until in pairwise(borders):
-                mine, theirs = (_read(_from(of, at), until - at) for of in (one, other))
+                mine, theirs = (
+                    _read(_region_from(volume, at), until - at) for volume in (first, second)
+                )
                 if mine != theirs:
                     yield at, mine, theirs
 
 
-def _bytes(regions: Sequence[Region], at: int, length: int) -> bytes:
-    inside = regions[_next(regions, at) : _next(regions, at + length - 1)]
+def _read_range(regions: Sequence[Region], at: int, length: int) -> bytes:
+    inside = regions[_index_after(regions, at) : _index_after(regions, at + length - 1)]
     borders = pairwise([at, *(region.begin for region in inside), at + length])
-    return b"".join(_read(_from(regions, begin), end - begin) for begin, end in borders)
+    return b"".join(_read(_region_from(regions, begin), end - begin) for begin, end in borders)
 
 
-def _next(regions: Sequence[Region], at: int) -> int:
+def _index_after(regions: Sequence[Region], at: int) -> int:
     return bisect_right(regions, at, key=lambda region: region.begin)
 
 
-def _from(regions: Sequence[Region], at: int) -> Region:
-    begin, file, offset = regions[_next(regions, at) - 1]
+def _region_from(regions: Sequence[Region], at: int) -> Region:
+    begin, file, offset = regions[_index_after(regions, at) - 1]
     return Region(at, file, offset + at - begin) if file else Region(at)
 
 

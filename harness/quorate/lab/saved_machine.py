@@ -41,7 +41,7 @@ def save(connection: libvirt.virConnect, name: str, memory: Path) -> None:
     Raises:
         LabError: the machine cannot be saved.
     """
-    state = _state(memory)
+    state = _state_file(memory)
     try:
         _save(connection, name, state, ignore="off")
         memory.touch(mode=0o600)  # QEMU would let anyone read it
@@ -57,7 +57,7 @@ def save(connection: libvirt.virConnect, name: str, memory: Path) -> None:
 
 def files_of(memory: Path) -> tuple[Path, Path]:
     """Return the two files of a saved machine."""
-    return memory, Path(_state(memory))
+    return memory, Path(_state_file(memory))
 
 
 def restore(connection: libvirt.virConnect, memory: Path, here: Callable[[str], str] = str) -> None:
@@ -71,7 +71,7 @@ def restore(connection: libvirt.virConnect, memory: Path, here: Callable[[str], 
         OSError, LookupError, libvirt.libvirtError: the saved machine is damaged.
     """
     memory.stat()  # QEMU would make an empty file
-    state = _state(memory)
+    state = _state_file(memory)
     definition = without_backing(here(_definition(connection, state)))
     if uses_kvm(definition):
         connection.restoreFlags(state, definition, libvirt.VIR_DOMAIN_SAVE_PAUSED)
@@ -91,14 +91,14 @@ def with_memory(domain_xml: str, memory: Path, *, shared: bool) -> str:
     """
     tree = etree.fromstring(domain_xml.encode())
     arguments = tree.find(f"{QEMU}commandline")
-    found = MEMORY.search(" ".join(arg.get("value", "") for arg in tree.iter(f"{QEMU}arg")))
-    if arguments is None or found is None:
+    backend = MEMORY.search(" ".join(arg.get("value", "") for arg in tree.iter(f"{QEMU}arg")))
+    if arguments is None or backend is None:
         raise LookupError("its memory has no name")
     share = "on" if shared else "off"
-    file = f"memory-backend-file,{found[1]},share={share},mem-path={_escaped(memory)}"
+    file = f"memory-backend-file,{backend[1]},share={share},mem-path={_escape_for_qemu(memory)}"
     words = ["-object", file, "-machine", "memory-backend=memory"]
     if not shared:
-        monitor = f"pipe,id=restore,path={_escaped(_monitor(memory))}"
+        monitor = f"pipe,id=restore,path={_escape_for_qemu(_monitor(memory))}"
         words += ["-chardev", monitor, "-mon", "chardev=restore,mode=readline"]
     for argument in arguments.findall(f"{QEMU}arg"):
         arguments.remove(argument)
@@ -138,7 +138,7 @@ def _first_command(memory: Path, command: str) -> Iterator[None]:
         os.close(handle)
 
 
-def _state(memory: Path) -> str:
+def _state_file(memory: Path) -> str:
     return str(memory.with_suffix(".state"))
 
 
@@ -147,6 +147,6 @@ def _monitor(memory: Path) -> Path:
     return memory.with_suffix(".monitor")
 
 
-def _escaped(path: Path) -> str:
+def _escape_for_qemu(path: Path) -> str:
     """Return a path as the value of one of QEMU's options."""
     return str(path).replace(",", ",,")

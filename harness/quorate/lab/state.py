@@ -96,8 +96,8 @@ class State:
     @property
     def frozen_moments(self) -> list[str]:
         """Names of the frozen labs that can be thawed, the newest last."""
-        found = self.frozen.glob("*/*/manifest.json")
-        manifests = sorted(found, key=lambda file: file.stat().st_mtime)
+        files = self.frozen.glob("*/*/manifest.json")
+        manifests = sorted(files, key=lambda file: file.stat().st_mtime)
         return [str(file.parent.relative_to(self.frozen)) for file in manifests]
 
     @property

@@ -42,8 +42,8 @@ def reboots_with_nested_guests() -> bool:
 def qemu_build() -> str:
     """Return a text that changes with each upgrade of QEMU, without starting it."""
     if program := shutil.which(QEMU):
-        found = Path(program).stat()
-        return f"{found.st_size} {found.st_mtime:.0f}"
+        status = Path(program).stat()
+        return f"{status.st_size} {status.st_mtime:.0f}"
     return "none"
 
 

@@ -22,7 +22,7 @@ def _plugin_in(home: Path) -> object | None:
 
 
 def lend_plugin(home: Path) -> None:
-    """Make it known in a lab's VAGRANT_HOME, unless Vagrant and its plugin are Debian's.
+    """Link the user's vagrant-libvirt into a lab's VAGRANT_HOME, unless Debian's is there.
 
     The user's other plugins stay out: some of them edit this machine's /etc/hosts.
     """

@@ -78,14 +78,19 @@ def of_nodes(state: State, plan: Plan, *, bare: bool = False) -> Image:
         return Image(state.images / plan.node_image)
     boot, wanted = ["mdadm"] if plan.system_disks == 2 else [], Wanted.by(plan).digest
     inputs = (plan.release, *boot, wanted, str(bare), SOURCES)
-    name = f"{'bare-' * bare}node-image-{digest_of(RECIPES / 'node', (node, apt), *inputs)}"
+    kind = "bare-node-image" if bare else "node-image"
+    name = f"{kind}-{digest_of(RECIPES / 'node', (node, apt), *inputs)}"
     return Image([state.images / name, *versions_of(state, name)][-1])
 
 
 def versions_of(state: State, name: str) -> list[Path]:
     """Return an image and those with its updates, which are `NAME.1` and so on; the newest last."""
-    found = (one for one in state.images.glob(f"{name}*") if re.fullmatch(r"(\.\d+)?", one.suffix))
-    return sorted(found, key=_number)
+    folders = (
+        folder
+        for folder in state.images.glob(f"{name}*")
+        if re.fullmatch(r"(\.\d+)?", folder.suffix)
+    )
+    return sorted(folders, key=_number)
 
 
 def _number(folder: Path) -> int:
@@ -104,11 +109,15 @@ def for_nodes(state: State, plan: Plan, *, bare: bool = False, anew: bool = Fals
     stack, boot = wanted.stack, ["mdadm"] if plan.system_disks == 2 else []
 
     def build(work: Path) -> None:
-        hooks = [*wanted.hooks, *([debian.download_hook(stack, work / "repository")] * bare)]
+        hooks = [*wanted.hooks]
+        if bare:
+            hooks.append(debian.download_hook(stack, work / "repository"))
         more = [*boot, *wanted.kernels, *([] if bare else stack)]
         hooks += [f'chroot "$1" systemctl disable {DISABLED[n]}' for n in more if n in DISABLED]
-        with wanted.configured(work / "apt") as own:
-            rootfs = debian.unpack(plan.release, recipe, work, more=more, hooks=hooks, apt=own)
+        with wanted.configured(work / "apt") as apt_folder:
+            rootfs = debian.unpack(
+                plan.release, recipe, work, more=more, hooks=hooks, apt=apt_folder
+            )
         versions = apt.installed((rootfs / "var/lib/dpkg/status").read_text("utf-8"))
         (work / VERSIONS).write_text(json.dumps(versions, indent=1))
         shutil.copyfile(rootfs / "etc/apt" / SOURCES, work / SOURCES)

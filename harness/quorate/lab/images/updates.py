@@ -41,28 +41,28 @@ def renewed(state: State, plan: Plan) -> Image:
     if lacks_security(plan, current):
         reporter.say(f"warning: {NO_SECURITY}")
     with reporter.step("asking the package sources"):
-        offered = _offered(state, plan, current)
+        offered = _offered_versions(state, plan, current)
     refused = current.folder / REFUSED
     known = json.loads(refused.read_text()) if refused.exists() else {}
-    if _other(offered, current).items() <= known.items():
+    if _versions_unlike(offered, current).items() <= known.items():
         return current
     newer = image.for_nodes(state, plan, anew=True)
-    write_text(newer.folder / REFUSED, json.dumps(_other(offered, newer), indent=1))
+    write_text(newer.folder / REFUSED, json.dumps(_versions_unlike(offered, newer), indent=1))
     return newer
 
 
-def _other(offered: dict[str, str], built: Image) -> dict[str, str]:
+def _versions_unlike(offered: dict[str, str], built: Image) -> dict[str, str]:
     has = built.versions
     return {name: version for name, version in offered.items() if has.get(name, version) != version}
 
 
-def _offered(state: State, plan: Plan, built: Image) -> dict[str, str]:
+def _offered_versions(state: State, plan: Plan, built: Image) -> dict[str, str]:
     """Return the version that a build would choose for each package of an image."""
     folder, pinned = state.images / f"lists-{plan.release}", Wanted.by(plan).pinned
     options = refreshed(folder, built.sources.read_text(), "", pinned, plan.sources)
     shown = run(["apt-cache", *options, "show", "--no-all-versions", *built.versions], hint=LOG)
     stanzas = (dict(re.findall(r"(?m)^(Package|Version): (.*)", s)) for s in shown.split("\n\n"))
-    return {one["Package"]: one["Version"] for one in stanzas if len(one) == 2}
+    return {fields["Package"]: fields["Version"] for fields in stanzas if len(fields) == 2}
 
 
 def remove(state: State, names: Iterable[str], *, but: Collection[str]) -> None:
@@ -74,5 +74,6 @@ def remove(state: State, names: Iterable[str], *, but: Collection[str]) -> None:
     for manifest in state.root.glob(f"*/{state.checkpoint.name}/manifest.json"):
         used += re.findall(r"node-image-\w{12}(?:\.\d+)?", manifest.read_text())
     for name in {name.partition(".")[0] for name in names if name}:
-        for folder in (one for one in image.versions_of(state, name) if one.name not in used):
-            shutil.rmtree(folder)
+        for folder in image.versions_of(state, name):
+            if folder.name not in used:
+                shutil.rmtree(folder)

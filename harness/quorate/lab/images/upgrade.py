@@ -42,23 +42,23 @@ def download(
         LabError: an archive is out of reach, or apt cannot install the packages.
     """
     release = sources.splitlines()[0].split()[-2]
-    pinned = [one.partition("=")[2] for one in packages if "=" in one]
-    _forget(folder, own or {})
+    pinned = [package.partition("=")[2] for package in packages if "=" in package]
+    _drop_packages_of_folders(folder, own or {})
     options = refreshed(folder, _with_suites(sources, release, packages), status, pinned, own or {})
     apt = ["apt-get", "--yes", "--allow-downgrades", *options]
     names = [package.replace("/", f"/{release}-") for package in packages]
     install = [*apt, *action, "--no-install-recommends", *names]
-    found = INSTALLED.findall(run([*install, "--simulate"], hint=LOG))
-    if found:
+    chosen = INSTALLED.findall(run([*install, "--simulate"], hint=LOG))
+    if chosen:
         run([*install, "--download-only"], hint=LOG)
         debian.index(folder / "archives")
-    return [f"{name}={version}" for name, version in found]
+    return [f"{name}={version}" for name, version in chosen]
 
 
-def _forget(folder: Path, own: Sources) -> None:
+def _drop_packages_of_folders(folder: Path, sources: Sources) -> None:
     """Remove the kept packages that a folder has, or had last time. apt compares only the size."""
     listed = "".join(index.read_text("utf-8") for index in folder.glob("own/*/Packages"))
-    for name in {*in_folders(own), *re.findall(r"(?m)^Package: (.*)", listed)}:
+    for name in {*in_folders(sources), *re.findall(r"(?m)^Package: (.*)", listed)}:
         for file in folder.glob(f"archives/{name}_*.deb"):
             file.unlink()
 
@@ -79,10 +79,10 @@ def refreshed(
     (folder / debian.LAST_SOURCES).write_text(sources if own else "")
     # Without the option, apt would go on with old lists if an archive is out of reach.
     run(
-        ["apt-get", *_own_folder(folder), "update", "--error-on=any"],
+        ["apt-get", *_options_for_folder(folder), "update", "--error-on=any"],
         hint=f"{LOG}; are all sources within reach, and their keys right?",
     )
-    return _own_folder(folder)
+    return _options_for_folder(folder)
 
 
 def _with_suites(sources: str, release: str, packages: Sequence[str]) -> str:
@@ -93,7 +93,7 @@ def _with_suites(sources: str, release: str, packages: Sequence[str]) -> str:
     return "\n".join([sources, *more, ""])
 
 
-def _own_folder(folder: Path) -> list[str]:
+def _options_for_folder(folder: Path) -> list[str]:
     """Return the options with which apt leaves the packages of this machine alone."""
     return [
         *(f"--option=Dir::{name}={folder}" for name in ("Etc", "State", "Cache")),
@@ -123,13 +123,18 @@ def unpack_kernel(packages: Iterable[Path], initrd: Path, target: Path) -> bool:
     if kernel:
         shutil.copyfile(kernel, target / "vmlinuz")
         files = [file for pattern in DRIVERS for file in sorted(work.rglob(pattern))]
-        drivers = cpio({f"modules/{file.name.removesuffix('.xz')}": _read(file) for file in files})
+        drivers = cpio(
+            {
+                f"modules/{file.name.removesuffix('.xz')}": _decompressed_module(file)
+                for file in files
+            }
+        )
         (target / "initrd").write_bytes(initrd.read_bytes() + gzip.compress(drivers))
     shutil.rmtree(work)
     return kernel is not None
 
 
-def _read(module: Path) -> bytes:
+def _decompressed_module(module: Path) -> bytes:
     content = module.read_bytes()
     return lzma.decompress(content) if module.suffix == ".xz" else content
 

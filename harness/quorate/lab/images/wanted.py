@@ -35,14 +35,14 @@ class Wanted:
 
     @classmethod
     def by(cls, plan: Plan) -> Self:
-        """Return those of a plan. All nodes have one image, so an exact version holds for all.
+        """Return what `plan` wants. All nodes have one image, so an exact version holds for all.
 
         A module in a folder brings the kernel that it was built for, unless the plan names one.
         Otherwise, the kernel of the real nodes comes from a folder that has it.
         """
         packages: dict[str, str] = {}
-        for own in plan.packages.values():
-            packages |= own | apt.exact(packages)
+        for of_role in plan.packages.values():
+            packages |= of_role | apt.exact(packages)
         in_folders = apt.in_folders(plan.sources)
         if not any(name.startswith(KERNEL) for name in packages):
             needed = [*filter(BOOTS.match, apt.dependencies(packages, plan.sources))]
@@ -108,7 +108,8 @@ class Wanted:
         Raises:
             LabError: no source has it, or the plan names two kernels.
         """
-        if (kernels := [*filter(BOOTS.match, versions)])[1:]:
+        kernels = [*filter(BOOTS.match, versions)]
+        if len(kernels) > 1:
             raise LabError(f"packages: the nodes would have {' and '.join(kernels)}; name one")
         for name, version in apt.exact(self.packages).items():
             if versions.get(name, version) != version:
