@@ -3,6 +3,7 @@
 import codecs
 import difflib
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Self
 
@@ -76,3 +77,11 @@ def with_line_ends_of(original: str, edited: str) -> str:
     for old_start, new_start, count in matcher.get_matching_blocks():
         result[new_start : new_start + count] = old_lines[old_start : old_start + count]
     return "".join(result)
+
+
+def common_length(first: Sequence[str], second: Sequence[str]) -> int:
+    """Return how many characters or items `first` and `second` share at their beginning."""
+    for position, (left, right) in enumerate(zip(first, second, strict=False)):
+        if left != right:
+            return position
+    return min(len(first), len(second))

@@ -96,7 +96,7 @@ class Origin:
     def _collect(self) -> list[str]:
         """Half of today's files and half of the last ones would be a cluster that never ran."""
         last, new = self.files[0], self.files[0].with_name(f".{COLLECTED}")
-        _check_collected(last)
+        check_collected(last)
         shutil.rmtree(new, ignore_errors=True)
         with reporter.step("collecting the files of the nodes"):
             errors = save_visits(fetch(self.nodes, self.login, None), new)
@@ -115,7 +115,7 @@ class Origin:
         return files
 
 
-def _check_collected(collected: Path) -> None:
+def check_collected(collected: Path) -> None:
     """Refuse a folder `collected` that has a file of the user's, because each night replaces it."""
     contents = collected.with_name(COLLECTED_CONTENTS)
     foreign: Path | None

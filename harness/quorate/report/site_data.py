@@ -12,7 +12,8 @@ from quorate.site.check.compare import Difference
 from quorate.site.edits.fix import Fix
 from quorate.site.fixes import folder
 from quorate.site.fixes.copy import Copy
-from quorate.site.fixes.copy_files import replacements
+from quorate.site.fixes.copy_files import edited_text, replacements
+from quorate.site.fixes.masking import Masker
 
 
 def plain(checked: Checked, difference: Difference | None = None) -> dict[str, object]:
@@ -104,9 +105,13 @@ def _changes(checked: Checked, fix: Fix) -> Iterator[dict[str, object]]:
     except Stop:
         return
     pieces = {name: [*replacements(copy, name)] for name, new in copy.changed.items() if new}
-    texts = (text for name in pieces if copy.original(name) for *_, text in pieces[name])
-    if any(checked.secrets.hide(text) != text for text in texts):
-        return
+    masker = Masker(checked.site)
+    for name in filter(copy.original, pieces):
+        public = masker.mask(name, edited_text(copy, name))
+        if any(
+            text not in public or checked.secrets.hide(text) != text for *_, text in pieces[name]
+        ):
+            return
     for name, own in pieces.items():
         yield {
             "artifactLocation": _file(name),

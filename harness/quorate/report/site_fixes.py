@@ -7,7 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.errors import one_line
-from quorate.files import write_text
 from quorate.programs.quorate_edit.edit import IN_CIB
 from quorate.report import site_words
 from quorate.report.site_check import wrapped
@@ -16,6 +15,7 @@ from quorate.site.edits.fix import Fix
 from quorate.site.fixes import copy_files, folder as files
 from quorate.site.fixes.catalogue import UNKNOWN
 from quorate.site.fixes.commands import fence_devices_of, tool_of
+from quorate.site.fixes.diff import diff
 from quorate.site.fixes.steps import Block, Step, steps_of
 from quorate.site.fixes.withheld import why_withheld
 from quorate.site.fixes.words import listed
@@ -62,9 +62,11 @@ def write_folder(fixed: Fixed, paths: Sequence[Path], new: Path, into: Path) -> 
     folder, steps = into / FIXES, written_steps(fixed)
     copy_files.write_copy(fixed.copy, paths, into)
     files.write_steps(files.Written(fixed.fixes, fixed.left, files.digest_of(into)), steps, folder)
-    patch = "".join(copy_files.diff(fixed.copy, copy_files.root_of(paths), fixed.before.secrets))
+    patch = diff(fixed.copy, copy_files.root_of(paths), fixed.before.secrets)
     (folder / files.DIFF).write_bytes(patch.encode(errors="surrogateescape"))
-    write_text(folder / files.PAGE, "\n\n".join(_page(fixed, steps, paths, new)) + "\n")
+    page = "\n\n".join(_page(fixed, steps, paths, new)) + "\n"
+    # The name of a folder may be no text.
+    (folder / files.PAGE).write_bytes(page.encode(errors="replace"))
 
 
 def written_steps(fixed: Fixed) -> list[Step]:

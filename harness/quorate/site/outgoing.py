@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from quorate.site import harmless
-from quorate.site.secrets import MASK, Secrets, masked, masked_log, without_unknown
+from quorate.site.secrets import MASK, SHARED_SECRET, Secrets, masked, masked_log, without_unknown
 
 SECTION = re.compile(r"^\W*(?:totem|resource \S+|common|global)\s*\{", re.MULTILINE)
 ACCEPTS = r"(?!\s*(?i:quorate):)"
@@ -37,6 +37,25 @@ def configuration(text: str) -> str:
         return masked(without_unknown(QEMU_SECRET.sub(_blanked, FREE_TEXT.sub(_blanked, text))))
     text = COMMENT.sub(lambda found: found[1] or f"# {MASK}", text)
     return masked(HANDLER.sub(_without_arguments, text))
+
+
+def with_numbered_secrets(text: str, masked_text: str, numbered: list[str]) -> str:
+    """Return `masked_text` with a number after the mask of each shared secret of DRBD in `text`.
+
+    So a check still sees whether two nodes have the same one. `numbered` has the secrets of the
+    cluster's earlier files, and gets the new ones.
+    """
+    masks = []
+    for match in SHARED_SECRET.finditer(COMMENT.sub(r"\1", text)):
+        secret = match["secret"].strip('"')
+        if not secret or re.fullmatch(rf"{re.escape(MASK)}\d*", secret):
+            masks.append(secret)  # `drbdsetup show` has an empty one
+            continue
+        if secret not in numbered:
+            numbered.append(secret)
+        masks.append(f"{MASK}{numbered.index(secret) + 1}")
+    remaining = iter(masks)
+    return SHARED_SECRET.sub(lambda line: line[0].replace(MASK, next(remaining, MASK)), masked_text)
 
 
 def _blanked(found: re.Match[str]) -> str:

@@ -13,7 +13,7 @@ from quorate.site import harmless
 
 MASK = "****"
 SECRET = (
-    r"(?:pass(?!ive|through)|pwd|pw\b|secret|community|token|credential|psk|webhook"
+    r"(?:pass(?!ive|through)|pwd|pw\b|secret|community|token|credential|psk|webhook|_kg\b"
     r"|(?<!transition-)(?<!operation_)key(?![_-]?(?:file|path|map)))[\w-]{0,40}"
 )
 """The end of the name of a parameter whose value is a secret."""
@@ -61,7 +61,7 @@ ANYTHING = re.compile(
 """Pacemaker logs each change of the CIB, and sudo and cron each command. Any secret may follow."""
 PRIVATE_KEY = re.compile(r"(-----BEGIN [A-Z ]*PRIVATE KEY-----)((?:\s+[A-Za-z0-9+/=]{4,}(?!\S))+)")
 SUSPECT = re.compile(
-    r"pass|pw|secret|commu|token|cred|psk|hook|key|://| -[pu-]|bearer|basic|<|@value=|digest="
+    r"pass|pw|secret|commu|token|cred|psk|hook|key|_kg|://| -[pu-]|bearer|basic|<|@value=|digest="
     r"|command=|cmd|authoriz|(?<![\w+/])[a-z0-9+/]{60}"
 )
 HARMLESS = re.compile(

@@ -74,7 +74,7 @@ class Unpacked:
         self.unread: list[str] = []
         """Files that are damaged or of no use in their form, each with the way out."""
         self._copies = (scratch / str(number) for number in count())
-        self._walk = Walk(self._visit, self.unread, progress)
+        self._walk = Walk(self._visit, self.unread, progress, self._leave_out)
         self._seen: set[Path] = set()
         self._archive = ""
 
@@ -86,6 +86,9 @@ class Unpacked:
         """
         self._archive = f"{path}/" if alone and not path.is_dir() else ""
         self._walk.through(path)
+
+    def _leave_out(self, name: str, _reason: str) -> None:
+        self.others.append(OtherFile(name.removeprefix(self._archive)))
 
     def _visit(self, file: FoundFile) -> None:
         name = file.name.removeprefix(self._archive)

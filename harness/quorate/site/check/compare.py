@@ -10,6 +10,7 @@ from quorate.errors import InputError
 from quorate.site import tools
 from quorate.site.check.check import STDIN, BrokenRule, Checked, Spot, check, check_site, clusters
 from quorate.site.coverage.not_in_files import NO_STATE
+from quorate.site.fixes.unmasking import unmasked
 from quorate.site.forecast import simulation, transition
 from quorate.site.forecast.forecast import Fate, Forecast, is_possible
 from quorate.site.pacemaker.node_attributes import has_state
@@ -135,6 +136,7 @@ def both_sides(paths: Sequence[Path], against: Sequence[Path]) -> tuple[Files, F
     if STDIN in paths and STDIN in against:
         raise InputError("standard input can be only one side of --against; save the other one")
     new, old = one_cluster(paths), one_cluster(against)
+    new = unmasked(new, old, against)
     is_whole = any(path.is_dir() or ARCHIVE.search(path.name) for path in paths)
     return new if is_whole else completed(new, old), old
 

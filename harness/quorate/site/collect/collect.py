@@ -26,7 +26,7 @@ from quorate.site.fencing import status as fence_status
 from quorate.site.read.files import Files
 from quorate.site.read.reports import ASIDE
 from quorate.site.read.running import NO_ANSWER
-from quorate.site.secrets import MASK, SHARED_SECRET, Secrets, masked
+from quorate.site.secrets import Secrets, masked
 from quorate.site.site import Site
 from quorate.text import named
 
@@ -219,16 +219,9 @@ def _parts(output: str) -> list[tuple[str, str]]:
 
 
 def _masked(name: str, text: str, shared: list[str]) -> str:
-    """Number DRBD's secrets, so that a check still sees whether two nodes have the same one."""
-    code = outgoing.COMMENT.sub(r"\1", text)
     is_file = not name.startswith(("handlers/", "running/")) or name.startswith("running/guest-")
-    text_out = outgoing.configuration if is_file else masked
-    secrets = [found["secret"].strip('"') for found in SHARED_SECRET.finditer(code)]
-    shared += [one for one in dict.fromkeys(secrets) if one and one not in shared]
-    masks = (one and f"{MASK}{shared.index(one) + 1}" for one in secrets)  # `drbdsetup show` has ""
-    return SHARED_SECRET.sub(
-        lambda found: found[0].replace(MASK, next(masks, MASK)), text_out(text)
-    )
+    masked_text = outgoing.configuration(text) if is_file else masked(text)
+    return outgoing.with_numbered_secrets(text, masked_text, shared)
 
 
 def _numbered(digests: str, contents: list[str]) -> str:

@@ -1,22 +1,29 @@
-"""The edited copy on disk, and how it differs."""
+"""The edited copy on disk: the files that `check` reads, with masks for their secrets."""
 
 import difflib
+import json
 import os
 import shutil
+import stat
 from collections.abc import Iterator, Sequence
-from itertools import accumulate, takewhile
+from itertools import accumulate
 from pathlib import Path
 
+from quorate.risks.file import NAME as RISKS
+from quorate.saved_text import common_length, split_lines, with_line_ends_of
 from quorate.site.fixes.copy import Copy
-from quorate.site.read.reports import OF_FIXES
-from quorate.site.read.walk import ARCHIVE, FoundFile, Walk
-from quorate.site.secrets import Secrets, masked
+from quorate.site.fixes.masking import Masker
+from quorate.site.read.reports import LEFT_OUT
+from quorate.site.read.source import decode
+from quorate.site.read.walk import ARCHIVE, PACKED, FoundFile, Walk
 
 
 def root_of(paths: Sequence[Path]) -> Path:
     """Return the folder or archive that the copy of `paths` stands for."""
-    whole = (p if p.is_dir() or ARCHIVE.search(p.name) else p.parent for p in paths)
-    return Path(os.path.commonpath([os.path.abspath(one) for one in whole]))  # noqa: PTH100
+    folders = (
+        path if path.is_dir() or ARCHIVE.search(path.name) else path.parent for path in paths
+    )
+    return Path(os.path.commonpath([*map(os.path.abspath, folders)]))
 
 
 def inner(name: str, root: Path) -> str:
@@ -24,67 +31,84 @@ def inner(name: str, root: Path) -> str:
     return "/".join(part for part in Path(os.path.relpath(name, root)).parts if part != "..")
 
 
-def write_copy(copy: Copy, paths: Sequence[Path], folder: Path) -> None:
-    """Write all files of `paths`, with the edits. Of an archive, only those that `check` reads."""
-    root, files = root_of(paths), copy.site.files
-    known = {one.name for one in (*files.sources, *files.states)}
+def edited_text(copy: Copy, name: str) -> str:
+    """Return the changed file `name`, with the line ends that it had. A script needs its own."""
+    text = copy.changed[name] or ""
+    return text if text.startswith("#!") else with_line_ends_of(copy.original(name), text)
 
-    def place(name: str) -> Path:
-        (file := folder / inner(name, root)).parent.mkdir(parents=True, exist_ok=True)
-        return file
+
+def write_copy(copy: Copy, paths: Sequence[Path], folder: Path) -> None:
+    """Write the files that `check` has read in `paths` to `folder`, edited and masked.
+
+    The other files may be disk images or keys. Only their names are noted, in `LEFT_OUT`.
+    """
+    root, files, masker = root_of(paths), copy.site.files, Masker(copy.site)
+    originals, modes = _read_originals(copy, paths)
+    edited = {name: edited_text(copy, name) for name in copy.changed}
+    for name, text in (originals | edited).items():
+        if name in copy.changed and copy.changed[name] is None:
+            continue
+        usual_mode = 0o755 if text.startswith("#!") else 0o644
+        _write(folder / inner(name, root), masker.mask(name, text), modes.get(name, usual_mode))
+    for path in paths:
+        if (path / RISKS).is_file():
+            shutil.copyfile(path / RISKS, _with_folder(folder / inner(str(path / RISKS), root)))
+    skipped = (name for names in files.skipped.values() for name in names)
+    left_out = {
+        inner(name, root): name in files.digests
+        for name in skipped
+        if name not in originals and name not in edited
+    }
+    _with_folder(folder / LEFT_OUT).write_text(json.dumps(left_out, indent=1) + "\n")
+
+
+def _read_originals(copy: Copy, paths: Sequence[Path]) -> tuple[dict[str, str], dict[str, int]]:
+    """Return the text of each file that was read, as it was saved, and the modes of those files."""
+    sources = (*copy.site.files.sources, *copy.site.files.states)
+    posts = {source.name for source in sources if source.is_post}
+    texts = {source.name: source.text for source in sources}  # a pipe cannot be read again
+    modes = {}
 
     def visit(file: FoundFile) -> None:
-        if file.path and not file.is_special and not OF_FIXES.search(file.inner):
-            shutil.copy(file.path, place(file.name))
-        elif not file.path and file.name in known:
-            with file.open() as stream:
-                place(file.name).write_bytes(stream.read())
+        if file.name not in texts:
+            return
+        with walk.unpacked(file) as stream:
+            content = stream.read()
+        # No pattern finds a secret in UTF-16, or across the line breaks of a mail.
+        must_decode = b"\0" in content or file.name in posts
+        as_saved = content.decode(errors="surrogateescape")
+        texts[file.name] = decode(content, file.name) if must_decode else as_saved
+        if file.path:
+            modes[file.name] = stat.S_IMODE(file.path.stat().st_mode)
 
-    for path in (path for path in paths if path.is_dir() or path.is_file()):
-        Walk(visit, []).through(path)
-    for source in (one for one in files.sources if not place(one.name).exists()):  # from a pipe
-        place(source.name).write_text(source.text, "utf-8")
-    for name, text in copy.changed.items():
-        file = place(name)
-        mode = file.stat().st_mode if file.exists() else None
-        file.unlink(missing_ok=True)
-        if text is not None:
-            file.write_bytes(text.encode(errors="surrogateescape"))
-            file.chmod(mode or (0o755 if text.startswith("#!") else 0o644))
+    walk = Walk(visit, [])
+    for path in paths:
+        if path.is_dir() or path.is_file():
+            walk.through(path)
+    return texts, modes
 
 
-def diff(copy: Copy, root: Path, secrets: Secrets) -> Iterator[str]:
-    """Yield the patch of each changed file. It has fewer lines of context where one is secret."""
-    for name, text in sorted(copy.changed.items()):
-        old, new = (one.splitlines(keepends=True) for one in (copy.original(name), text or ""))
-        names = (f"{side}/{inner(name, root)}" for side in "ab")
-        before, after = (
-            n if own else "/dev/null" for n, own in zip(names, (old, new), strict=True)
-        )
-        for context in (3, 2, 1, 0) if text is not None else ():
-            lines = difflib.unified_diff(old, new, before, after, n=context)
-            patch = "".join(one if one[-1] == "\n" else f"{one}\n\\ No newline\n" for one in lines)
-            if (shown := secrets.hide(masked(patch)) if old else patch) == patch or not context:
-                yield shown
-                break
+def _write(file: Path, text: str, mode: int) -> None:
+    open_file = PACKED.get(file.suffix, open)
+    with open_file(_with_folder(file), "wb") as stream:
+        stream.write(text.encode(errors="surrogateescape"))
+    file.chmod(mode)
+
+
+def _with_folder(file: Path) -> Path:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    return file
 
 
 def replacements(copy: Copy, name: str) -> Iterator[tuple[int, int, str]]:
-    """Yield each changed piece of a file: its offset, its length, and the new text."""
-    old, new = (
-        one.splitlines(keepends=True) for one in (copy.original(name), copy.changed[name] or "")
-    )
+    """Yield each changed piece of the file `name`: its offset, its length, and the new text."""
+    old, new = split_lines(copy.original(name)), split_lines(edited_text(copy, name))
     offsets = [0, *accumulate(map(len, old))]
-    for what, first, end, new_first, new_end in difflib.SequenceMatcher(
-        None, old, new
-    ).get_opcodes():
-        if what != "equal":
-            before, after = "".join(old[first:end]), "".join(new[new_first:new_end])
-            head = _common(before, after)
-            tail = _common(before[head:][::-1], after[head:][::-1])
-            yield offsets[first] + head, len(before) - head - tail, after[head : len(after) - tail]
-
-
-def _common(one: str, other: str) -> int:
-    """Return how many characters two texts have in common at their beginning."""
-    return sum(1 for _ in takewhile(bool, map(str.__eq__, one, other, strict=False)))
+    changes = difflib.SequenceMatcher(None, old, new).get_opcodes()
+    for kind, old_start, old_end, new_start, new_end in changes:
+        if kind == "equal":
+            continue
+        before, after = "".join(old[old_start:old_end]), "".join(new[new_start:new_end])
+        head = common_length(before, after)
+        tail = common_length(before[head:][::-1], after[head:][::-1])
+        yield offsets[old_start] + head, len(before) - head - tail, after[head : len(after) - tail]

@@ -3,7 +3,6 @@
 import hashlib
 import json
 import os
-import shutil
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict
@@ -13,11 +12,16 @@ from typing import Any, NamedTuple
 
 from quorate import programs
 from quorate.errors import InputError, LabError
+from quorate.outputs import files_below, first_foreign_file, list_contents
 from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes.steps import Step, source_of
 from quorate.site.read.reports import FIXES, OF_FIXES
 
 PAGE, DATA, DIFF = "steps.md", "steps.json", "changes.diff"
+CONTENTS = "quorate-contents.json"
+"""Has the checksum of each file as it was written."""
+WRITING_S = 0.5
+"""Release 0.9.0 wrote the page within this time after the diff, and all other files before."""
 
 
 class Written(NamedTuple):
@@ -66,7 +70,9 @@ def digest_of(folder: Path) -> str:
     for file in sorted(folder.rglob("*")):
         name = str(file.relative_to(folder))
         if file.is_file() and not OF_FIXES.search(name):
-            digest.update(os.fsencode(name) + b"\0" + file.read_bytes())
+            digest.update(os.fsencode(name) + b"\0")
+            with file.open("rb") as stream:
+                hashlib.file_digest(stream, lambda: digest)
     return digest.hexdigest()
 
 
@@ -81,22 +87,47 @@ def renewed(new: Path, paths: Sequence[Path]) -> Iterator[Path]:
     for path in paths:
         if real.is_relative_to(path.resolve()) or path.resolve().is_relative_to(real):
             raise InputError(f"--fixes {new}: it overlaps with {path}; name a folder beside that")
-    if new.exists() and (not new.is_dir() or any(new.iterdir())):
-        written = read(new)
-        if not written or written.digest != digest_of(new):
-            way_out = "remove it, or name another folder"
-            raise InputError(f"--fixes {new}: it has files or edits of yours; {way_out}")
+    _check_replaceable(new)
     try:
         real.parent.mkdir(parents=True, exist_ok=True)
         with TemporaryDirectory(prefix=".quorate-", dir=real.parent) as beside:
-            (folder := Path(beside, "new")).mkdir(0o700)  # the copy has the passwords of the files
+            (folder := Path(beside, "new")).mkdir(0o700)  # it describes the whole cluster
             yield folder
+            if any(folder.iterdir()):
+                (folder / FIXES / CONTENTS).write_text(list_contents(folder))
+            _check_replaceable(new)  # a person may have used the time
             if real.exists():
                 real.rename(Path(beside, "old"))
             if any(folder.iterdir()):
                 folder.rename(real)
     except OSError as error:
         raise LabError(f"{new}: cannot be written ({error.strerror})") from None
+
+
+def _check_replaceable(new: Path) -> None:
+    if not new.exists() or (new.is_dir() and not any(new.iterdir())):
+        return
+    contents = new / FIXES / CONTENTS
+    foreign = first_foreign_file(new, contents) if contents.is_file() else new
+    if foreign == new and _is_unedited_without_contents(new):
+        return
+    if foreign:
+        example = "" if foreign == new else f", such as {foreign}"
+        way_out = "remove it, or name another folder"
+        raise InputError(f"--fixes {new}: it has files or edits of yours{example}; {way_out}")
+
+
+def _is_unedited_without_contents(new: Path) -> bool:
+    """Return whether `new` is as release 0.9.0 wrote it. Its digest leaves out the fixes."""
+    written, page, diff = read(new), new / FIXES / PAGE, new / FIXES / DIFF
+    if not (written and page.is_file() and diff.is_file()):
+        return False
+    written_s = min(page.stat().st_mtime, diff.stat().st_mtime) + WRITING_S
+    for _, file in files_below(new / FIXES):
+        if file.lstat().st_mtime > written_s and not file.match("__pycache__/*.pyc"):
+            return False
+    has_links = any(file.is_symlink() for _, file in files_below(new))
+    return not has_links and written.digest == digest_of(new)
 
 
 def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
@@ -111,12 +142,14 @@ def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
             for one in steps
         ],
     }
-    folder.mkdir(parents=True)
-    package = programs.FOLDER / "quorate_edit"
-    shutil.copytree(package, folder / package.name, ignore=shutil.ignore_patterns("__pycache__"))
+    package = folder / "quorate_edit"
+    package.mkdir(parents=True)
+    for module in (programs.FOLDER / package.name).glob("*.py"):
+        (package / module.name).write_bytes(module.read_bytes())
     (folder / DATA).write_text(json.dumps(data, indent=1) + "\n")
     scripts = "".join(block.script for one in steps for block in one.run)
-    shutil.copyfile(programs.FOLDER / "quorate-edit", folder / "quorate-edit").chmod(0o755)
+    (folder / "quorate-edit").write_bytes((programs.FOLDER / "quorate-edit").read_bytes())
+    (folder / "quorate-edit").chmod(0o755)
     if "./quorate-safe" in scripts:
         (folder / "quorate-safe").write_bytes(programs.quorate_safe())
         (folder / "quorate-safe").chmod(0o755)

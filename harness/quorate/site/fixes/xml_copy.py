@@ -6,8 +6,10 @@ from lxml import etree
 
 from quorate.programs.quorate_edit import cib
 from quorate.programs.quorate_edit.edit import Stop
+from quorate.saved_text import with_line_ends_of, with_line_feeds
 from quorate.site.edits.fix import Edit
 from quorate.site.fixes.commands import operation_of
+from quorate.site.fixes.xml_spelling import with_spelling_of
 from quorate.site.read.xml import Element
 
 
@@ -17,10 +19,25 @@ def in_xml(text: str, edit: Edit) -> str:
     Raises:
         Stop: it has no place for the edit.
     """
-    start, end = re.search(r"<\w", text), text.rfind(">") + 1
-    before, parser = text[: start.start() if start else 0], etree.XMLParser(resolve_entities=False)
-    root = etree.fromstring(f"<all>{text[len(before) : end]}</all>", parser)
-    found = cib.elements(owner := cib.owner_in(root, edit), edit)
+    plain = with_line_feeds(text)
+    first_tag = re.search(r"<\w", plain)
+    start, end = first_tag.start() if first_tag else 0, plain.rfind(">") + 1
+    elements = plain[start:end]
+    parser = etree.XMLParser(resolve_entities=False, strip_cdata=False)
+    root = etree.fromstring(f"<all>{elements}</all>".encode(errors="replace"), parser)
+    unedited = _serialise_children(root)
+    _edit_tree(root, edit)
+    edited = with_spelling_of(elements, unedited, _serialise_children(root))
+    return with_line_ends_of(text, plain[:start] + edited + plain[end:])
+
+
+def _serialise_children(root: Element) -> str:
+    return etree.tostring(root, encoding="unicode").removeprefix("<all>").removesuffix("</all>")
+
+
+def _edit_tree(root: Element, edit: Edit) -> None:
+    owner = cib.owner_in(root, edit)
+    found = cib.elements(owner, edit)
     if owner is None:
         if (configuration := root.find(".//configuration")) is None:
             raise Stop("the XML is only a part")
@@ -34,7 +51,6 @@ def in_xml(text: str, edit: Edit) -> str:
         _set_operation(owner, found, edit)
     else:
         _set_value(owner, found, edit)
-    return before + etree.tostring(root, encoding="unicode")[5:-6] + text[end:]
 
 
 def _set_operation(owner: Element, found: list[Element], edit: Edit) -> None:

@@ -1,6 +1,7 @@
 """The files of a cluster below a path: one file, a folder, or an archive."""
 
 import hashlib
+import json
 import os
 import re
 from dataclasses import dataclass, field
@@ -28,10 +29,14 @@ from quorate.site.read.walk import ARCHIVE, PACKED, FoundFile, Walk
 HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
 """Bytes: those that tell a file's kind, the limit for a file, and for all that are kept. The CIB of
 500 resources has 2 MiB."""
+LONG = 2**20
+"""Bytes of a file that is parsed only when all have been found, and are not too much."""
 OF_REPORT = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
 FOREIGN = "no part of a cluster's configuration"
 DOCUMENT = "a document with a configuration, which may not be in use; name the file to read it"
 STATUS = "a status, not the configuration; type `pcs cluster cib > cib.xml`"
+NOT_COPIED = "`--fixes` has not copied them"
+NO_FILE = "a pipe, a device, or a link that leads nowhere"
 AUTOMATION = "files of Ansible are not read; give the output of `cibadmin -Q` instead"
 
 
@@ -120,8 +125,8 @@ class Files:
         for why, names in other.skipped.items():
             self.skipped.setdefault(why, []).extend(names)
 
-    def read(self, name: str, stream: IO[bytes]) -> None:
-        """Keep a file if it is part of a cluster."""
+    def read(self, name: str, stream: IO[bytes], put_off: dict[str, bytes] | None = None) -> None:
+        """Keep a file if it is part of a cluster. A long one goes to `put_off`, for `read_long`."""
         head = stream.read(HEAD)
         text = decode(head, name)
         if why := _why_not_read(name, text, is_named=name == self.name):
@@ -135,10 +140,21 @@ class Files:
             self.pass_over(name, text)
         elif len(data := head + stream.read(LARGEST)) > LARGEST:
             self.damaged.append(f"{name}: more than {LARGEST >> 20} MiB; is it a log?")
+        elif put_off is not None and len(data) > LONG:
+            put_off[name] = data
+            self._size += len(data)
         else:
             self._keep(name, text if data == head else decode(data, name), data)
         if self._size > ALTOGETHER:
             raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
+
+    def read_long(self, put_off: dict[str, bytes], order: dict[str, int]) -> None:
+        """Keep the files that `read` has put off. `order` has the place of each among all."""
+        for name, data in put_off.items():
+            self._size -= len(data)
+            self._keep(name, decode(data, name), data)
+        self.sources.sort(key=lambda source: order[source.name])
+        self.states.sort(key=lambda source: order[source.name])
 
     def _keep(self, name: str, text: str, data: bytes) -> None:
         is_wrapper = text.startswith("#!") and kinds.WRAPPER.search(text)
@@ -250,37 +266,61 @@ def find(path: Path) -> Files:
         InputError: it is not there, or too large.
     """
     found = Files(str(path))
+    put_off: dict[str, bytes] = {}
+    order: dict[str, int] = {}
 
     def visit(file: FoundFile) -> None:
+        order[file.name] = len(order)
+        if file.inner == reports.LEFT_OUT and not file.is_special:
+            _note_not_copied(found, file)
         if reports.OF_FIXES.search(file.inner):
             return
         if Path(file.name) == path / RISKS:  # `clusters` reads it, with that of the project
             return
         if _is_wanted(file):
             with walk.unpacked(file) as stream:
-                found.read(file.name, stream)
+                found.read(file.name, stream, put_off)
         elif reports.DOCUMENT.search(file.inner) and not file.is_special:
             with walk.unpacked(file) as stream:
                 has_part = post.split(file.name, decode(stream.read(HEAD), file.name)).sources
             found.skip(file.name, DOCUMENT if has_part else FOREIGN)
         else:
-            found.skip(file.name)
+            found.skip(file.name, NO_FILE if file.is_special else FOREIGN)
 
-    walk = Walk(visit, found.damaged)
+    walk = Walk(visit, found.damaged, leave_out=found.skip)
     walk.through(path)
+    found.read_long(put_off, order)
     if path.is_dir() or ARCHIVE.search(path.name):
         found.drop_strays()
     found.finish()
     return found
 
 
+def _note_not_copied(found: Files, listing: FoundFile) -> None:
+    """Note the files that `--fixes` has left out of its copy. A rule may ask whether one exists."""
+    try:
+        with listing.open() as stream:
+            has_content = dict(json.load(stream))
+    except ValueError, TypeError:
+        found.damaged.append(f"{listing.name}: is damaged; type `quorate check --fixes` again")
+        return
+    for inner in has_content:
+        name = listing.name.removesuffix(reports.LEFT_OUT) + str(inner)
+        if not os.path.lexists(name):
+            found.skip(name, NOT_COPIED)
+            if has_content[inner]:
+                found.digests[name] = "unknown"
+
+
 def _is_wanted(file: FoundFile) -> bool:
-    """A broken link in place of a cluster's file is wanted, so that it is reported."""
+    """Return whether to read `file`. A broken link for a cluster's file or node is reported so."""
     if ASIDE.search(file.inner) and not (file.path and _is_only_packed(file.path)):
         return False
     if file.is_special:
         name = Path(file.name).name
-        return not os.path.exists(file.name) and bool(kinds.by_name(name, kinds.EXPECTED))  # noqa: PTH110
+        may_be_node = name == file.inner and "." not in name
+        is_missed = may_be_node or bool(kinds.by_name(name, kinds.EXPECTED))
+        return is_missed and not os.path.exists(file.name)  # noqa: PTH110
     return True
 
 

@@ -19,6 +19,8 @@ ROOT = re.compile(r"(.*?/|)(?:sos_commands/.*|collector|report\.summary|sysinfo\
 """Files that only sos, crm_report and `crm report` write."""
 FIXES = "fixes"
 """The folder that `--fixes` writes into its copy."""
+LEFT_OUT = f"{FIXES}/quorate-left-out.json"
+"""Names each file that `--fixes` has not copied, and says whether it has any content."""
 OF_FIXES = re.compile(rf"(^|/){FIXES}/(steps\.\w+|changes\.diff|quorate[-_].*|[^/]+\.new)$")
 KNOWN = re.compile(
     r"(^|/)(drbd\.d/[^/]+|(etc/libvirt/qemu|etc/guests|sos_commands/(virsh|drbd|corosync))/.+"

@@ -14,9 +14,10 @@ import tarfile
 import time
 import zipfile
 import zlib
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -29,6 +30,14 @@ MOST_BYTES, MOST_FILES, DEEPEST = 2**32, 200_000, 3
 ARCHIVE = re.compile(r"\.(tar(\.\w+)?|t[gbx]z2?|zip)$", re.IGNORECASE)
 PACKED: dict[str, Callable[..., Any]] = {".gz": gzip.open, ".bz2": bz2.open, ".xz": lzma.open}
 DAMAGE = (OSError, EOFError, RuntimeError, zlib.error, lzma.LZMAError, tarfile.TarError)
+HIDDEN = "a hidden folder; name it to read it"
+LINK_UPWARDS = "a link to a folder above the named one"
+LINK_IN_ARCHIVE = "a link in an archive; unpack that to read it"
+VERSION_CONTROL = (".git", ".hg", ".svn")
+KERNEL_LINK = re.compile(r"(^|/)(sys|proc|dev)/")
+"""A report has thousands of links there, which lead to each other."""
+MOST_ENTRIES = 32
+"""Links lead into one folder at most so often. Each node's folder may have one."""
 
 
 class FoundFile(NamedTuple):
@@ -55,11 +64,14 @@ class Walk:
     visit: Callable[[FoundFile], None]
     damaged: list[str]
     progress: Callable[[str], None] = lambda _: None
+    leave_out: Callable[[str, str], None] = lambda _name, _reason: None
+    """Is told of each folder and link that is not followed."""
     _bytes: int = 0
     _files: int = 0
+    _entries: Counter[Path] = field(default_factory=Counter)
 
     def through(self, path: Path) -> None:
-        """Visit a file, or those in a folder or an archive. Hidden folders are left out.
+        """Visit a file, or those in a folder or an archive. Links to folders are followed.
 
         Raises:
             InputError: the path is not there, or there is too much to unpack.
@@ -69,10 +81,34 @@ class Walk:
         if not path.is_dir():
             self._on_disk(path, "")
             return
-        for folder, below, names in os.walk(path, onerror=lambda e: self.damaged.append(str(e))):
-            below[:] = sorted(name for name in below if not name.startswith("."))
+        walked = os.walk(
+            path, onerror=lambda error: self.damaged.append(str(error)), followlinks=True
+        )
+        for folder, below, names in walked:
+            below[:] = [name for name in sorted(below) if self._may_enter(Path(folder, name), path)]
             for file in (Path(folder, name) for name in sorted(names)):
                 self._on_disk(file, str(file.relative_to(path)))
+
+    def _may_enter(self, folder: Path, top: Path) -> bool:
+        """Return whether to walk through `folder`, which is below `top`. If not, say why."""
+        if folder.name.startswith("."):
+            if folder.name not in VERSION_CONTROL:
+                self.leave_out(f"{folder}/", HIDDEN)
+            return False
+        if not folder.is_symlink():
+            return True
+        inner, target = folder.relative_to(top), folder.resolve()
+        is_loop = any(target == (top / above).resolve() for above in inner.parents)
+        if is_loop or (KERNEL_LINK.search(str(inner)) and target.is_relative_to(top.resolve())):
+            return False  # its files are read under their own names
+        if top.resolve().is_relative_to(target):
+            self.leave_out(f"{folder}/", LINK_UPWARDS)
+            return False
+        self._entries[target] += 1
+        if self._entries[target] > MOST_ENTRIES:
+            self.leave_out(f"{folder}/", f"more than {MOST_ENTRIES} links lead there")
+            return False
+        return True
 
     @contextmanager
     def unpacked(self, file: FoundFile) -> Iterator[IO[bytes]]:
@@ -126,6 +162,18 @@ class Walk:
                 if member.isfile():
                     opener = cast("Callable[[], IO[bytes]]", partial(archive.extractfile, member))
                     yield member.name, member.mtime, opener
+                elif member.issym() or member.islnk():
+                    self._note_link(name, member)
+
+    def _note_link(self, archive: str, link: tarfile.TarInfo) -> None:
+        """Name a link. One that stands for a folder outside of the `archive` may be a node's."""
+        inner = link.name.removeprefix("./")
+        leads_out = link.issym() and link.linkname.startswith(("/", "../"))
+        if leads_out and inner.count("/") <= 1 and not Path(inner).suffix:
+            way_out = "pack it with `tar --dereference`"
+            self.damaged.append(f"{archive}/{inner}: is only a link to {link.linkname}; {way_out}")
+        elif not KERNEL_LINK.search(inner):
+            self.leave_out(f"{archive}/{inner} (link)", LINK_IN_ARCHIVE)
 
     def _add(self, name: str, size: int, files: int = 0) -> None:
         self._bytes, self._files = self._bytes + size, self._files + files

@@ -10,6 +10,7 @@ import pytest
 from lxml import html
 from quorate.site.collect.collect import save_visits
 from quorate.site.fixes import folder
+from quorate.site.fixes.unmasking import unmasked
 from quorate.site.read.files import find
 from quorate.site.site import Site
 
@@ -42,6 +43,10 @@ def files_in(path):
     return {f.relative_to(path): f.read_bytes() for f in path.rglob("*") if f.is_file()}
 
 
+def texts_of(files):
+    return {Path(source.name).relative_to(files.name): source.text for source in files.sources}
+
+
 def test_it_writes_the_plain_fixes_and_lists_the_others(cluster, quorate):
     before = files_in(cluster)
     out = quorate("check", "cluster", "--fixes", "new").out
@@ -53,13 +58,13 @@ def test_it_writes_the_plain_fixes_and_lists_the_others(cluster, quorate):
     kinds = {one.rule: one.kind for one in written.left}
     assert (kinds["startup-fencing-off"], kinds["one-ring"]) == ("choice", "by hand")
     assert_is_excerpt(sample("fixes"), out)
-    shown = b"".join(files_in(Path("new/fixes")).values()).decode() + out
+    shown = b"".join(files_in(Path("new")).values()).decode() + out
     assert "hunter" not in shown
 
     shutil.copytree("cluster", "patched")
     subprocess.run(["patch", "-sp1", "-i", "../new/fixes/changes.diff"], cwd="patched", check=True)
-    copy = {name: text for name, text in files_in(Path("new")).items() if name.parts[0] != "fixes"}
-    assert files_in(Path("patched")) == copy
+    copy = unmasked(find(Path("new")), find(cluster), [cluster])
+    assert texts_of(copy) == texts_of(find(Path("patched")))
     assert not [name for name in find(Path("new")).digests if "fixes" in name]
 
 

@@ -18,10 +18,10 @@ from suites.checks.selftest.stored_runs import rounds
 
 
 @contextmanager
-def full_disk():
-    """No file can be larger than 10 bytes. Not a fixture: pytest may print into a file."""
+def full_disk(room=10):
+    """No file can be larger than `room` bytes. Not a fixture: pytest may print into a file."""
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
-    resource.setrlimit(resource.RLIMIT_FSIZE, (10, hard))
+    resource.setrlimit(resource.RLIMIT_FSIZE, (room, hard))
     try:
         yield
     finally:
