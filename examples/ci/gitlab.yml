@@ -23,7 +23,6 @@ variables:
   QUORATE_ACCEL: tcg
   # Quorate brings the lab's programs along, in a Debian tree.
   QUORATE_TREE: "yes"
-  ALLURE_HISTORY: reports/allure-history.jsonl
 
 night:
   image: python:3.15-trixie
@@ -37,17 +36,30 @@ night:
   before_script:
     - apt-get update
     - apt-get install --yes pipx gcc pkg-config libvirt-dev
-    - apt-get install --yes --no-install-recommends git gpgv openssh-client npm
+    - apt-get install --yes --no-install-recommends git gpgv openssh-client
     - PIPX_HOME=/opt/pipx PIPX_BIN_DIR=/usr/local/bin pipx install --python python3.15 "${QUORATE_SOURCE:?set this CI/CD variable}"
   script:
     - examples/ci/night
   after_script:
     # A cache of GitLab.com holds 5 GB. The next run builds the images that it needs.
     - mkdir -p .lab/images && [ "$(du -sm .lab/images | cut -f1)" -lt 4000 ] || rm -rf .lab/images/*
-    - test ! -d results/night/night-allure || examples/ci/allure results/night/night-allure
   artifacts:
     when: always
     expire_in: 30 days
     paths: [results]
     reports:
       junit: results/night/*/junit.xml
+
+allure:
+  image: node:26-trixie
+  needs: [night]
+  when: always # also after a red night
+  resource_group: allure
+  variables:
+    ALLURE_HISTORY: allure-history.jsonl
+  cache: {key: allure, paths: [allure-history.jsonl], when: always}
+  script:
+    - test ! -d results/night/night-allure || examples/ci/allure results/night/night-allure
+  artifacts:
+    expire_in: 30 days
+    paths: [results]

@@ -218,6 +218,13 @@ def test_gitlabs_recipe_accepts_a_run_by_an_input():
     assert recipe["variables"]["NIGHT_ACCEPT"] == "$[[ inputs.accept ]]"
 
 
+def test_gitlab_makes_the_allure_report_with_node_26_also_after_a_red_night():
+    _, recipe = yaml.safe_load_all(Path("examples/ci/gitlab.yml").read_text())
+    job = recipe["allure"]
+    assert (job["image"], job["needs"], job["when"]) == ("node:26-trixie", ["night"], "always")
+    assert job["cache"]["paths"] == [job["variables"]["ALLURE_HISTORY"]]
+
+
 def test_a_night_is_refused_outside_the_folder_of_the_project():
     done = typed("cd examples && ci/night")
     assert done.returncode == Exit.USAGE
