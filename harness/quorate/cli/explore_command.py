@@ -1,6 +1,5 @@
 """The command that looks for failures with random schedules of faults."""
 
-import random
 from typing import Annotated
 
 import typer
@@ -9,7 +8,8 @@ from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.project.launch import launch
-lazy from quorate.cli.exploring import FOR_SUITES, Exploration
+from quorate.runs.pytest_process import Ended
+lazy from quorate.exploration import FOR_SUITES, Exploration, new_seed
 lazy from quorate.pytest_plugin.options import OPTIONS
 
 _MINUTES = typer.Option(min=1, max=7 * 24 * 60, help="Begin no schedule after this time.")
@@ -32,14 +32,12 @@ def explore(
     for word in (word for word in context.args if word.startswith("-")):
         if word.partition("=")[0][2:].removeprefix("quorate-") not in OPTIONS.keys() - FOR_SUITES:
             raise InputError(f"{word}: {way_out}")
-    exploration = Exploration(launch(context.args))
+    try:
+        exploration = Exploration(launch(context.args), say=write)
+    except Ended as ended:
+        raise typer.Exit(ended.status) from None
     for test in exploration.config.option.file_or_dir:
         raise InputError(f"{test}: {way_out}")
     status, summary = exploration.run(new_seed() if seed is None else seed, 60 * minutes)
     write("\n".join(summary))
     raise typer.Exit(status)
-
-
-def new_seed() -> int:
-    """Return one that is easy to type."""
-    return random.randrange(100_000)

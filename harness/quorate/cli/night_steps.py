@@ -9,11 +9,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Self
 
-from quorate.cli.explore_command import new_seed
-from quorate.cli.exploring import Exploration
 from quorate.cli.output import write
 from quorate.compare.answer import open_rows
 from quorate.errors import Exit, InputError, LabError
+from quorate.exploration import Exploration, new_seed
 from quorate.gate.collecting import Collecting, take_down
 from quorate.judge.derived_limits import DEFAULT
 from quorate.night.answer import answer_night
@@ -69,7 +68,7 @@ def whole_night(
     start: Launch, request: Request, keep: int, proves: Sequence[str] | None, *, explore: bool
 ) -> int:
     """Run a night, and return its exit status. `proves` are the options for `--prove`."""
-    exploration, end_s = Exploration(start) if explore else None, request.hours.end_s
+    exploration, end_s = Exploration(start, write) if explore else None, request.hours.end_s
     with _alone(request.reports):
         night = begin_night(request, Origin.of(request))
         plan = plan_night(request, night, NightProject.of(start, request))

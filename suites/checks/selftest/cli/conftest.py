@@ -4,7 +4,7 @@ import os
 import sys
 
 import pytest
-from quorate.cli import exploring
+from quorate import exploration
 from quorate.night import running
 from quorate.runs import pytest_process
 
@@ -21,6 +21,6 @@ def collected(pytester, quorate, monkeypatch):
         sys.exit(run.ret)
 
     monkeypatch.setattr(os, "execv", lambda _, words: collect(words[3:]))
-    for module in (exploring, pytest_process, running):
+    for module in (exploration, pytest_process, running):
         monkeypatch.setattr(module, "run_module", lambda _, words, **__: collect(words))
     return lambda *words: (ids, quorate(*words))

@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from quorate.cli import exploring, night_commands, night_steps
+from quorate.cli import night_commands, night_steps
 from quorate.errors import Exit
+from quorate.exploration import Exploration
 from quorate.explore.store import Result
 from quorate.night import history, running
 from quorate.night.stored import read_run
@@ -131,7 +132,7 @@ def test_spare_time_goes_to_schedules(quorate, here, monkeypatch, verdict, statu
             raise Ended(Exit.OUT_OF_TIME)
         return results.pop()
 
-    monkeypatch.setattr(exploring.Exploration, "_test", one_schedule)
+    monkeypatch.setattr(Exploration, "_test", one_schedule)
     until = time.strftime("%H:%M", time.localtime(time.time() + 7200))
     done = quorate(*OWN, "-k", "[b]", f"--lab-dir={here}", "--explore", "--until", until)
     assert done.code == status

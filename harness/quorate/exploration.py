@@ -1,16 +1,15 @@
 """A search on the lab that pytest's options name. Each schedule is a run of pytest."""
 
 import hashlib
+import random
 import shlex
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
-import typer
 
-from quorate.cli.output import write
 from quorate.errors import Exit, LabError
 from quorate.explore.coverage import coverage
 from quorate.explore.search import Search
@@ -40,12 +39,16 @@ ONE_RUN = ("-o", "addopts=", "-p", "no:quorate.pytest_plugin.reruns", "--quorate
 class Exploration:
     """The cluster that the options and the project name, and the search on it."""
 
-    def __init__(self, start: Launch) -> None:
-        """Let pytest read the options, as for any test. It prints their mistakes."""
-        self._reports = start.reports
+    def __init__(self, start: Launch, say: Callable[[str], None]) -> None:
+        """Let pytest read the options, as for any test. `say` prints a text for the user.
+
+        Raises:
+            Ended: an option has a mistake, which pytest has printed.
+        """
+        self._reports, self._say = start.reports, say
         status = pytest.main([*start.arguments, *ONLY_OPTIONS, *UNNEEDED], plugins=[self])
         if not hasattr(self, "config"):
-            raise typer.Exit(status)
+            raise Ended(status)
         self._settings = settings(self.config)
         self._options = [*_lab_options(self.config)]
 
@@ -73,7 +76,7 @@ class Exploration:
         search = Search(
             store, lambda file: self._test(file, more, end_s), time.monotonic() + seconds
         )
-        write(f"Seed {seed}. Schedules are stored in {store.folder}")
+        self._say(f"Seed {seed}. Schedules are stored in {store.folder}")
         status = 0
         try:
             search.run(seed)
@@ -85,7 +88,7 @@ class Exploration:
             if not stays_up and capsule.running:
                 with self._settings.state.lock():
                     capsule.stop()
-        write("\n".join(["", *coverage(store.plan.topology, store.covered()), ""]))
+        self._say("\n".join(["", *coverage(store.plan.topology, store.covered()), ""]))
         return status or _status(search), [*self._summary(search, store, seed)]
 
     def _store(self) -> Store:
@@ -116,6 +119,11 @@ class Exploration:
         goes_on = any(entry.unfinished for entry in store.entries.values())
         more = " The same command finishes the last one." if goes_on else ""
         yield f"Schedules with seed {seed}: {counts}.{more}"
+
+
+def new_seed() -> int:
+    """Return a random seed that is easy to type."""
+    return random.randrange(100_000)
 
 
 def _lab_options(config: pytest.Config) -> Iterator[str]:
