@@ -97,7 +97,7 @@ def test_a_user_checks_and_explains_from_a_wheel(run):
     assert "this is the light installation" in line
 
 
-def test_a_user_checks_from_a_checkout_with_a_python_that_lacks_pip(run, root):
+def test_a_user_checks_from_a_checkout(run, root):
     """Given a user's checkout, when he types `make check`, then it installs all that it needs."""
     check = f"{TRUSTING}; cp -r . ~/own; cd ~/own; make check FILES=examples/cluster-with-mistakes"
     assert "needs Python 3.15 or newer" in run(f"PATH=/usr/bin:/bin; {check}", 2, as_user=True)
@@ -106,6 +106,9 @@ def test_a_user_checks_from_a_checkout_with_a_python_that_lacks_pip(run, root):
     hidden = ensurepip.rename(ensurepip.with_name("hidden"))
     said = run(f"PATH=/usr/bin:/bin; {check} PYTHON={NEWER}", 2, as_user=True)
     hidden.rename(ensurepip)
+    assert "this Python has no pip; install the package python3.15-venv" in said
+    shutil.rmtree(root / "home/ada/own")
+    said = run(f"PATH=/usr/bin:/bin; {check} PYTHON={NEWER}", 2, as_user=True)
     assert "[replication-asynchronous]" in said
     assert "type the same with sudo" in run("cd ~/own; make failover", 2, as_user=True)
 
