@@ -76,7 +76,6 @@ class Expectations:
         *,
         subject: str = "",
         most: float | None = None,
-        strict: bool = True,  # noqa: ARG002
         evidence: str = "",
         lengthens: Lengthened | None = None,
     ) -> None:
@@ -90,7 +89,7 @@ class Expectations:
         spaces. `subject` is a regular expression for the whole name of the guest, store or action,
         and may begin with the name of the objective. `evidence` is one for the journal lines that
         show the cause. `most` is the largest value. `why` is the fact of the stack behind it,
-        `remedy` what helps. `strict` has no effect.
+        `remedy` what helps.
 
         `lengthens` names the only time that the cause explains; the rest must meet the limit. That
         time begins with the first evidence. It ends with the `fault`, with the last evidence before

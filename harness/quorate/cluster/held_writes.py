@@ -15,14 +15,13 @@ NO_DEVICE = r"^pacemaker-fenced: .* 'reboot' targeting .*: Error occurred \(No f
 WHY = "a QEMU process whose writes DRBD holds cannot be killed, so its stop fails"
 
 
-def expect_failed_stop(cluster: Cluster, *nodes: Node, surely: bool = True) -> None:  # noqa: ARG001
+def expect_failed_stop(cluster: Cluster, *nodes: Node) -> None:
     """Declare that the stop of a guest may fail on these nodes, and that they are fenced for that.
 
     A primary that has lost its peer and the quorum holds its writes. QEMU then waits in the kernel
     and does not even die by SIGKILL ("Failed to terminate process", seen with libvirt 11.3). After
     two minutes, the kernels of the node and of the guest name each task that waits. These lines
     can come long after the revert: in emulation the stop times out after six minutes.
-    `surely` has no effect.
 
     Example:
         expect_failed_stop(cluster, peer)

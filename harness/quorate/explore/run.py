@@ -85,7 +85,7 @@ class ScheduleRun:
         for node in (node for node in cluster.nodes if node.name in lost):
             cluster.allow_fencing(node, why, when="quorum returns")
         if cluster.topology.storage == "drbd":
-            expect_failed_stop(cluster, *cluster.data_nodes, surely=False)
+            expect_failed_stop(cluster, *cluster.data_nodes)
 
     def _rest(self) -> None:
         """Wait for what must follow the pending steps. Only time shows that nothing else does."""

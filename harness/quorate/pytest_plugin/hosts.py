@@ -1,7 +1,5 @@
 """In a project of Quorate, testinfra's `host` is each node, unless the user names other hosts."""
 
-from __future__ import annotations
-
 import pytest
 
 TYPE_CHECKING = False

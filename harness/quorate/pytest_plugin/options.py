@@ -4,8 +4,6 @@ An option has a name that no other plugin has, as `--quorate-plan`, and a short 
 unless another plugin has that. Some can be set by an environment variable as well, see settings.py.
 """
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Mapping
 from ipaddress import ip_address
-from types import MappingProxyType
 from typing import NamedTuple
 
 QUERY = r"""ip -o address show
@@ -38,7 +37,7 @@ class Sockets(NamedTuple):
     devices: dict[str, str]
     """The network device of each address."""
     listeners: list[Listener]
-    networks: Mapping[str, str] = MappingProxyType({})
+    networks: Mapping[str, str] = frozendict()
     """Each address with the length of its prefix."""
     binds_any: bool = False
     """Whether a server may listen at an address that the node does not have."""

@@ -7,7 +7,6 @@ A word in capitals in the last one stands for a name, which the function yields 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from difflib import get_close_matches
-from types import MappingProxyType
 from typing import Literal, NamedTuple
 
 from quorate.site.edits.fix import FixLabel
@@ -39,7 +38,7 @@ class Hit(NamedTuple):
 
     place: Place
     text: str
-    names: Names = MappingProxyType({})
+    names: Names = frozendict()
     causes: tuple[str, ...] = ()
     """Kinds of reason. It is only a consequence of a broken rule that `explains` one of them."""
     unless: str = ""

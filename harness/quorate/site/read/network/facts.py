@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
-from types import MappingProxyType
 from typing import NamedTuple
 
 from quorate.site.read.running import ENABLED, Running
@@ -19,7 +18,7 @@ class Flaw(NamedTuple):
     """Why a boot does not do something."""
 
     text: str
-    fix: Names = MappingProxyType({})
+    fix: Names = frozendict()
     """The words of the remedy, if it is one command or one line."""
     is_sure: bool = True
 
