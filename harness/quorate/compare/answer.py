@@ -11,7 +11,7 @@ from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
 from quorate.risks.risk import Risk, why_not_accepted
 from quorate.runs.rows import BY_OPTION, Row, Standing
-from quorate.site.rules.rule import meant
+from quorate.site.rules.spelling import nearly, question
 from quorate.text import named
 
 ANSWERS = {
@@ -97,7 +97,7 @@ def unused(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
     """Yield each name of `--accept` that no row has, and each entry that no longer counts."""
     names = {name for row in rows for name in (row.name, row.group) if name}
     for name in (one.rule for one in risks if one.reason == BY_OPTION and one.rule not in names):
-        yield one_line(f"--accept {name}: no row has that name{meant(name, names)}")
+        yield one_line(f"--accept {name}: no row has that name{question(nearly(name, names))}")
     for name in dict.fromkeys(one for row in rows if row.is_open for one in (row.name, row.group)):
         if why := why_not_accepted(risks, name):
             yield f"[{name}] {why}"

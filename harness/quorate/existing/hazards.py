@@ -9,7 +9,7 @@ from quorate.programs.safe import Harm
 from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.fencing import levels as fencing
 from quorate.site.rules.fencing import fence_device_missing
-from quorate.site.rules.placement import memory_short
+from quorate.site.rules.memory import memory_short
 from quorate.site.rules.quorum import survivor_has_no_quorum
 from quorate.site.rules.rule import Stops
 from quorate.site.rules.vm_parts import disk_stays_behind, vm_part_unknown

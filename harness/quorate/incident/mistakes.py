@@ -6,6 +6,7 @@ from quorate.incident.advice import Advice, advice_of_rule
 from quorate.incident.chain import Chain, configured
 from quorate.incident.evidence import Evidence
 from quorate.site import tools
+from quorate.site.edits.fix import Fix
 from quorate.site.fixes.catalogue import fix_for
 from quorate.site.fixes.words import advice
 from quorate.site.remedy import filled
@@ -14,29 +15,34 @@ from quorate.site.rules.hit import Hit
 from quorate.site.rules.rule import Rule
 from quorate.site.site import Site
 
+FIRST_CAPITAL = re.compile(r"^(?!Corosync|Pacemaker)[A-Z](?![A-Z])")
+
 
 def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str, of: str = "") -> Chain:
-    """Return the first of some rules that is broken for one of some nodes or resources.
+    """Return the first of `rules` that is broken for one of the nodes or resources in `about`.
 
-    `of` is a pattern for the settings that count.
+    `of` is a pattern for the part and the state of the hits that count, as `protocol A`.
     """
-    names = "|".join(map(re.escape, filter(None, about)))
-    subject = re.compile(rf"(?<![\w-])({names})(?![\w-])" if about else "")
     for rule in (RULES[name] for name in rules.split()):
         try:
-            remarks = rule.hits(site) if site else []
+            hits = rule.hits(site) if site else []
         except tools.Failed as error:
             evidence.inputs.problems.add(evidence.inputs.hide(str(error)))
             continue
-        for remark in (r for r in remarks if subject.search(r.text) and re.search(of, r.text)):
-            title = re.sub(
-                r"^(?!Corosync|Pacemaker)[A-Z](?![A-Z])", lambda f: f[0].lower(), rule.title
-            )
-            text = f"{title.rstrip('.')} ({evidence.inputs.hide(remark.text, site)})"
-            fix = evidence.inputs.hide_known(_remedy(site, rule, remark, remarks), site)
-            cause = configured(text, remark.place, advice_of_rule(rule.name, fix))
-            return cause.with_effect(rule=rule.name)
+        for hit in hits:
+            if _concerns(hit, about) and re.search(of, f"{hit.subject.part} {hit.state}"):
+                title = re.sub(FIRST_CAPITAL, lambda letter: letter[0].lower(), rule.title)
+                text = f"{title.rstrip('.')} ({evidence.inputs.hide(hit.text, site)})"
+                fix = evidence.inputs.hide_known(_remedy(site, rule, hit, hits), site)
+                cause = configured(text, hit.place, advice_of_rule(rule.name, fix))
+                return cause.with_effect(rule=rule.name)
     return Chain()
+
+
+def _concerns(hit: Hit, names: tuple[str, ...]) -> bool:
+    """Return whether `hit` is about one of `names`. Without a name, each hit counts."""
+    wanted = set(names) - {""}
+    return not wanted or not wanted.isdisjoint((*hit.subject, *hit.related))
 
 
 def fix_of(evidence: Evidence, rule: str) -> Advice:
@@ -48,6 +54,7 @@ def fix_of(evidence: Evidence, rule: str) -> Advice:
 
 def _remedy(site: Site | None, rule: Rule, hit: Hit, hits: list[Hit]) -> str:
     """Return the fix as `check` prints it, or else the rule's remedy for `hit`."""
-    if site and fix_for(site, rule, [hit]).edits:
+    fix = fix_for(site, rule, [hit]) if site else Fix(rule.name)
+    if site and fix.edits:
         return advice(site, fix_for(site, rule, hits))
-    return filled(rule.instead, hit.names)
+    return fix.instead or filled(rule.instead, hit.names)

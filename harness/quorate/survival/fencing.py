@@ -51,6 +51,8 @@ class Defect(NamedTuple):
     ban: str = ""
     """The constraint that keeps the device from the other nodes."""
     wait_s: float = 0
+    switched: str = ""
+    """The other node that the device switches instead."""
 
 
 @dataclass
@@ -119,7 +121,7 @@ def fencing_of(
                 defects += (defect._replace(device=device.id) for defect in own)
             else:
                 defects.append(
-                    Defect("other", place, f"{device.id} in its level is not for {node}")
+                    Defect("other", place, f"{device.id} in its level is not for {node}", device.id)
                 )
         only_helps = all(one.type in (*HELPERS, "fence_watchdog") for one in level)
         if level and only_helps and not waits:
@@ -200,7 +202,9 @@ def misdirected(setup: FenceSetup[D], device: D, node: str) -> Iterator[Defect]:
 def _wrong_plug(setup: FenceSetup[D], device: D, node: str) -> Iterator[Defect]:
     own, mapped, place = plug(device, node), host_map(device), setup.place(device, "")
     if (other := node_named(own, setup.nodes)) not in ("", node):
-        yield Defect("swapped", place, f"{device.id} fences {other} instead of {node}")
+        yield Defect(
+            "swapped", place, f"{device.id} fences {other} instead of {node}", switched=other
+        )
     for other in {setup.owners[one] for one in outlets(device, node)} - {node}:
         what = "plug" if own else "address"
         yield Defect("swapped", place, f"{device.id}: {node} has the {what} of {other}")

@@ -63,7 +63,7 @@ def _swapped(evidence: Evidence, site: Site | None, target: str, node: str) -> C
     """
     devices = fencing.devices(site) if site else []
     listing = [device.id for device in devices if target.lower() in host_list(device)]
-    hits = f"{re.escape(node)} instead of {re.escape(target)}$"
+    hits = f"^{re.escape(target)} {re.escape(node)}$"
     found = mistake(evidence, site, SWAPPED, *listing, of=hits)
     return found or mistake(evidence, site, SWAPPED, node)
 

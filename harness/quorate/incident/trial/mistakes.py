@@ -51,11 +51,11 @@ DEFAULT_DROP_S = 6.6
 LOST_PING = "lost_ping_target"
 LOADED = {
     "split-brain-discards": "after-sb-",
-    "replication-asynchronous": "with protocol [AB]",
-    "drbd-does-not-fence": "with (fencing dont-care|quorum off)",
+    "replication-asynchronous": "^protocol [AB]",
+    "drbd-does-not-fence": "^(fencing dont-care|quorum off)",
     "flushes-off": "flushes no",
-    "slow-peer-holds-writes": "with (ko-count|timeout)",
-    "resync-slow": r"with (resync|c-\w+)-rate",
+    "slow-peer-holds-writes": "^(ko-count|timeout)",
+    "resync-slow": r"^(resync|c-\w+)-rate",
 }
 """The options with which a running DRBD makes the same mistake, though its files are right."""
 PREVENTS = {"fencing": "fencing quorum", "promotion": "promotion handler quorum"}

@@ -19,6 +19,7 @@ from quorate.site.fixes.catalogue import fix_for, joined
 from quorate.site.fixes.words import advice
 from quorate.site.forecast.forecast import Forecast, forecasts, is_possible
 from quorate.site.forecast.simulation import State, present
+from quorate.site.read.cib import RENAMED
 from quorate.site.read.files import AUTOMATION, FOREIGN, Files, find
 from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Place
 from quorate.site.read.walk import ARCHIVE
@@ -239,6 +240,8 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     )
     site, hide = checked.site, checked.secrets.hide
     fix = fix_for(site, rule, [hit], hide)
+    if fix.instead:
+        instead = particular = fix.instead
     if causes:
         instead = particular = f"Fix {' and '.join(causes)}, from which this follows."
         fix = Fix(rule.name, follows=(*causes,))
@@ -248,7 +251,9 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
 
 
 def _in_its_words(site: Site, text: str) -> str:
-    """Return a remedy whose commands have the roles that the site's Pacemaker knows."""
+    """Return a remedy whose commands have the roles and the options that the site uses."""
+    for option in RENAMED.values():
+        text = text.replace(f"-n {option} ", f"-n {site.options[option].name} ")
     for new, own in zip(("Promoted", "Unpromoted"), versions.roles(site), strict=True):
         text = re.sub(rf"(?:(?<=[:=])|(?<=with )){new}\b", own, text)
     return text

@@ -10,7 +10,7 @@ from quorate.site import tools
 from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference, compare_copy
 from quorate.site.edits.fix import Edit, Fix
-from quorate.site.fixes.catalogue import RECIPES, precautions
+from quorate.site.fixes.catalogue import precautions
 from quorate.site.fixes.copy import Copy
 from quorate.site.fixes.route import Route, first_guess, route_of
 from quorate.site.fixes.withheld import why_withheld
@@ -75,7 +75,7 @@ def fixed(checked: Checked, chosen: Collection[str] = ()) -> Fixed:
         InputError: a part was not read, or a rule in `chosen` has no fix.
     """
     for name in chosen:
-        if name != ALL and rule_named(name, "--choose: ").name not in RECIPES:
+        if name != ALL and not rule_named(name, "--choose: ").fix:
             raise InputError(f"--choose {name}: only you can fix that; see `quorate rules {name}`")
     if checked.not_read:
         raise InputError(f"--fixes needs all files to be read: {checked.not_read[0]}")

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from quorate.site.corosync import votes
 from quorate.site.drbd import replication
 from quorate.site.drift import bridges, mounts
+from quorate.site.drift.drift import Drift
 from quorate.site.fencing import status as fence_status
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations
-from quorate.site.read.source import Remark
 from quorate.site.site import Site
 from quorate.site.takeover import reachability, unmet_requirements, vm_parts
 from quorate.text import named
@@ -81,20 +81,27 @@ def _not_understood(site: Site, node: str) -> Iterator[str]:
         yield "corosync-quorumtool"
 
 
-def gaps(site: Site) -> Iterator[Remark]:
+def gaps(site: Site) -> Iterator[Drift]:
     """Yield the members that were not read, and the needs of resources that no output tells."""
     yield from (*mounts.unseen(site), *bridges.unseen(site))
     for barrier in (one for one in reachability.barriers(site) if not one.is_sure):
-        yield Remark(barrier.place, f"whether clients of {barrier.resource.id} pass {barrier.why}")
+        text = f"whether clients of {barrier.resource.id} pass {barrier.why}"
+        yield Drift(barrier.place, barrier.node, text, owner=barrier.resource.id, part=barrier.why)
     for answer in fence_status.answers(site).values():
         if answer.code in fence_status.TOO_SLOW:
             text = f"whether {answer.device} lets {answer.asker} fence {answer.target}"
             why = answer.said.replace("no message", "it has not answered in time")
-            yield Remark(answer.place, f"{text}: {why}")
+            yield Drift(
+                answer.place,
+                answer.asker,
+                f"{text}: {why}",
+                owner=answer.device,
+                part=answer.target,
+            )
     for node in site.nodes if site.running else ():
         if node not in site.running:
             place = site.cib.nodes.get(node, site.options).place
-            yield Remark(place, f"{node} {NOT_READ}")
+            yield Drift(place, node, f"{node} {NOT_READ}", part="not read")
             continue
         for resource in site.resources:
             unknown = [*unmet_requirements.unasked(site, resource, node)]
@@ -109,4 +116,4 @@ def gaps(site: Site) -> Iterator[Remark]:
                 unknown.append("what its definition names")
             if unknown and locations.may_be_chosen(site, resource, node):
                 text = f"whether {resource.id} finds {named(unknown)} on {node}"
-                yield Remark(resource.place, text)
+                yield Drift(resource.place, node, text, owner=resource.id, part="+".join(unknown))

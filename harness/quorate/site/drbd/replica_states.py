@@ -17,6 +17,13 @@ USUAL_SCORES = "0 10 1000 10000"
 """The default of adjust_master_score."""
 APART = """StandAlone Disconnecting Unconnected Timeout BrokenPipe NetworkFailure ProtocolError
     TearDown WFConnection WFReportParams Connecting"""
+NO_CURRENT_DATA = "no-current-data"
+MEANINGS = {
+    "peer-unknown": "does not know the state of a peer",
+    NO_CURRENT_DATA: "has no up-to-date data",
+    "data-unknown": "cannot tell whether its data is up to date",
+}
+"""What the agent says with a score, by the word for that condition."""
 
 
 class Degraded(NamedTuple):
@@ -29,7 +36,14 @@ class Degraded(NamedTuple):
     state: str
     is_unusable: bool
     """Whether it cannot be primary by itself. Otherwise it would serve what data it has."""
+    conditions: frozenset[str]
+    """All that any node shows of it, each in one word: `Inconsistent`, `StandAlone`."""
     is_primary: bool = False
+
+    @property
+    def is_as_in_resync(self) -> bool:
+        """Whether it shows nothing but what the target of a resync shows."""
+        return self.conditions <= {"Inconsistent", NO_CURRENT_DATA}
 
     @property
     def who(self) -> str:
@@ -55,7 +69,9 @@ def degraded(site: Site) -> dict[str, list[Degraded]]:
     found += [copy for copy in _by_scores(site) if copy.drbd not in covered]
     by_drbd: dict[str, dict[str, Degraded]] = {}
     for copy in sorted(found, key=lambda copy: ("connect" in copy.state, not copy.is_unusable)):
-        by_drbd.setdefault(copy.drbd, {}).setdefault(copy.who, copy)
+        of_drbd = by_drbd.setdefault(copy.drbd, {})
+        first = of_drbd.get(copy.who, copy)
+        of_drbd[copy.who] = first._replace(conditions=first.conditions | copy.conditions)
     return {name: [*copies.values()] for name, copies in by_drbd.items()}
 
 
@@ -119,14 +135,26 @@ def _by_status(site: Site, view: View, drbd: Drbd | None, node: str) -> Iterator
     fences = bool(drbd and drbd.fences)
     for host, side in sides:
         is_client = side.is_client or (drbd and hosts.get(host, host) in drbd.diskless)
+        lost_link = _lost_link(side.connection)
         if side.disk not in ("", GOOD, "DUnknown") and not is_client:
             writes = is_primary if side is view.local else side.role == "Primary"
-            yield Degraded(name, host, side.place, f"is {side.disk}", True, writes)
-        elif side.connection in APART.split():
+            conditions = lost_link | {side.disk}
+            yield Degraded(name, host, side.place, f"is {side.disk}", True, conditions, writes)
+        elif lost_link:
             # A secondary that has lost its only peer is itself the one that falls behind.
             behind = host if is_primary or len(view.peers) > 1 else node
             state = f"is not connected ({side.connection})"
-            yield Degraded(name, behind, side.place, state, is_primary and fences)
+            yield Degraded(name, behind, side.place, state, is_primary and fences, lost_link)
+
+
+def _lost_link(connection: str) -> frozenset[str]:
+    """Return the condition of a replica with this `connection`; none if it is connected.
+
+    The states of a replica that tries to connect follow each other within seconds.
+    """
+    if connection not in APART.split():
+        return frozenset()
+    return frozenset({"StandAlone" if connection == "StandAlone" else "Connecting"})
 
 
 def _by_scores(site: Site) -> Iterator[Degraded]:
@@ -139,8 +167,10 @@ def _by_scores(site: Site) -> Iterator[Degraded]:
         for node, value in scores.items():
             is_client = drbd and node_named(node, drbd.diskless)
             runs = (replica.id, node) in started and any(scores.values())
-            if (value or runs) and not is_client and (meaning := _meaning(replica, value)):
-                yield Degraded(name, node, value.place, f"{meaning[0]} ({value})", meaning[1])
+            if (value or runs) and not is_client and (condition := _condition(replica, value)):
+                state = f"{MEANINGS[condition]} ({value})"
+                is_unusable = condition == NO_CURRENT_DATA
+                yield Degraded(name, node, value.place, state, is_unusable, frozenset({condition}))
 
 
 def _score(site: Site, replica: Resource, node: str) -> Value:
@@ -150,16 +180,16 @@ def _score(site: Site, replica: Resource, node: str) -> Value:
     return next(filter(None, values), values[0])
 
 
-def _meaning(replica: Resource, value: Value) -> tuple[str, bool] | None:
-    """Return what the agent says with a score, and whether the replica is unusable then."""
+def _condition(replica: Resource, value: Value) -> str | None:
+    """Return the key of `MEANINGS` for a score of the agent, or None for a sound replica."""
     scores = [*map(score, (replica.params["adjust_master_score"].text or USUAL_SCORES).split())]
     removes = replica.params["remove_master_score_if_peer_primary"].on
     if len(scores) != 4 or value.number == scores[3] or (removes and not value):
         return None
     if value.number == scores[2]:
-        return "does not know the state of a peer", False
+        return "peer-unknown"
     if value.number in (0, scores[1]):
-        return "has no up-to-date data", True
+        return NO_CURRENT_DATA
     if value.number in (5, scores[0]):  # 5 is the default of older agents
-        return "cannot tell whether its data is up to date", False
+        return "data-unknown"
     return None

@@ -56,6 +56,17 @@ def links(site: Site, *drbds: Drbd) -> list[Options]:
     return [link for drbd in drbds or site.drbds for link in _links(site)[drbd]]
 
 
+def resources_with_links(site: Site) -> list[tuple[Drbd, Options]]:
+    """Return each connection between data hosts, after its resource."""
+    return [(drbd, link) for drbd in site.drbds for link in _links(site)[drbd]]
+
+
+def id_in_cib(site: Site, name: str) -> str:
+    """Return Pacemaker's id for the DRBD resource `name`, or else `name`."""
+    ids = {replica.params["drbd_resource"].text: replica.id for replica in site.replicas}
+    return ids.get(name, name)
+
+
 def is_version_9(site: Site, drbd: Drbd) -> bool:
     """Return whether a resource runs on DRBD 9: by the loaded module, or else by its syntax."""
     loaded = versions.drbd(site)

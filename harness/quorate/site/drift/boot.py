@@ -53,7 +53,15 @@ def drbd_module(site: Site) -> Iterator[Drift]:
             boots = "may boot" if kernels(own)[1:] else "boots"
             text = f"{node} {boots} {kernel.name} next, which has {has}"
             at_boot = f"{effect}: its kernel {kernel.name} has {has}"
-            yield Drift(kernel.place, node, text, {"KERNEL": kernel.name}, at_boot)
+            yield Drift(
+                kernel.place,
+                node,
+                text,
+                {"KERNEL": kernel.name},
+                at_boot,
+                part=kernel.name,
+                state=kernel.text,
+            )
 
 
 def _state(own: Running, unit: str) -> Value:
@@ -87,14 +95,22 @@ def not_enabled(site: Site) -> Iterator[Drift]:
             command = "unmask" if state.text.startswith("masked") else "enable"
             text = f"{unit} is {state.text} on {node}"
             names = {"COMMAND": Code(f"systemctl {command} {unit}")}
-            yield Drift(state.place, node, text, names, f"{effect}: {unit} is {state.text}")
+            yield Drift(
+                state.place,
+                node,
+                text,
+                names,
+                f"{effect}: {unit} is {state.text}",
+                part=unit,
+                state=state.text,
+            )
         for network in sorted(
             _networks(site, node) & own.networks("active") - own.networks("autostart")
         ):
             text = f"the libvirt network {network} has no autostart on {node}"
             names = {"COMMAND": Code(shlex.join(("virsh", "net-autostart", network)))}
             effect = f"VMs on the libvirt network {network} do not start: it has no autostart"
-            yield Drift(own.place("virsh-net-list"), node, text, names, effect)
+            yield Drift(own.place("virsh-net-list"), node, text, names, effect, part=network)
 
 
 def _missed_units(site: Site, node: str) -> Iterator[tuple[str, str]]:

@@ -15,7 +15,6 @@ from quorate.site.read.cib import Resource
 from quorate.site.read.network import networkd, profiles, programs
 from quorate.site.read.network.facts import OF_GUESTS, VIRTUAL, Facts, Flaw, Step
 from quorate.site.read.running import Running
-from quorate.site.read.source import Remark
 from quorate.site.site import Site
 from quorate.site.takeover import start_requirements
 
@@ -155,14 +154,15 @@ def lost(site: Site) -> Iterator[Drift]:
                 f"{name} on {node}: {flaw.text}",
                 {**names, **flaw.fix},
                 f"What needs {name} fails there: {flaw.text}",
+                part=name,
             )
 
 
-def unseen(site: Site) -> Iterator[Remark]:
+def unseen(site: Site) -> Iterator[Drift]:
     """Yield the interfaces of which it is not known whether they come back."""
     for resource, node, name, flaw in _flaws(site):
         if not flaw.is_sure:
             unread = start_requirements.networks_of(site)[node].of("unread")
             silent = "".join(f"; {SILENT.get(one, one)} gave no answer" for one in unread)
             text = f"whether {resource.id} finds {name} on {node} after a boot: {flaw.text}"
-            yield Remark(resource.place, text + silent)
+            yield Drift(resource.place, node, text + silent, owner=resource.id, part=name)

@@ -39,14 +39,21 @@ def _drift(node: str, key: str, written: Value, loaded: Value) -> Drift:
         node,
         f"{node} runs with {old}, and its file has {new}",
         at_boot=f"Corosync gets {new}{', and does not hear the others' if parts else ''}",
+        part=key,
+        state=f"{_shown_value(key, loaded)} for {_shown_value(key, written)}",
     )
 
 
 def _stated(key: str, value: Value) -> str:
-    is_plain = PLAIN.search(key) and re.fullmatch(r"[\w.:-]+", value.text)
     name = key.removeprefix("nodelist.")
-    text = value.text if is_plain else shown(key.rpartition(".")[2], value.text)
-    return f"{name}: {text}" if value else f"no {name}"
+    return f"{name}: {_shown_value(key, value)}" if value else f"no {name}"
+
+
+def _shown_value(key: str, value: Value) -> str:
+    if not value:
+        return "none"
+    is_plain = PLAIN.search(key) and re.fullmatch(r"[\w.:-]+", value.text)
+    return value.text if is_plain else shown(key.rpartition(".")[2], value.text)
 
 
 def _written(corosync: Corosync) -> Values:
@@ -80,4 +87,11 @@ def unknown_names(site: Site) -> Iterator[Drift]:
     for node, own in site.running.items():
         for place, line in own.lines("names", r"unknown (\S+)"):
             text = f"{node} does not find {line[1]}"
-            yield Drift(place, node, text, {"NAME": line[1]}, f"Corosync does not start: {text}")
+            yield Drift(
+                place,
+                node,
+                text,
+                {"NAME": line[1]},
+                f"Corosync does not start: {text}",
+                part=line[1],
+            )

@@ -49,13 +49,20 @@ def _drift(node: str, name: str, user: str, written: Directive, loaded: Directiv
         at_boot=f"DRBD {name} gets {new}{refused if AGREED.fullmatch(loaded.name) else ''}",
         caveat=f"Acknowledged writes may be lost: DRBD {name} runs with {old}" if loses else "",
         resource=user,
+        owner=name,
+        part=loaded.name,
+        state=" for ".join(_shown_value(loaded.name, entry.value) for entry in (loaded, written)),
     )
 
 
 def _stated(name: str, value: str) -> str:
+    return f"{name} {_shown_value(name, value)}" if value else f"no {name}"
+
+
+def _shown_value(name: str, value: str) -> str:
     is_plain = "secret" not in name and re.fullmatch(r"(ipv4 )?[\w./:-]*", value)
     is_numbered = re.fullmatch(rf"{re.escape(MASK)}\d+", value)
-    return f"{name} {value if is_plain or is_numbered else MASK}" if value else f"no {name}"
+    return (value or "default") if is_plain or is_numbered else MASK
 
 
 def _differences(
@@ -124,4 +131,6 @@ def unequal_blocks(site: Site) -> Iterator[Drift]:
                         {"NAME": view.resource},
                         caveat=f"The data may differ: DRBD {text}",
                         resource=users.get(view.resource, ""),
+                        owner=view.resource,
+                        value=side.unequal_kib,
                     )

@@ -26,6 +26,14 @@ class Drift:
     """Whether it matters only if the resource moves to this node."""
     fails: Literal["no", "maybe", "yes"] = "no"
     """Whether the caveat leaves clients without their service."""
+    owner: str = ""
+    """The resource, or the DRBD resource, that the text names."""
+    part: str = ""
+    """What differs: an option, a path, a unit."""
+    state: str = ""
+    """How it differs, if that can be in several ways."""
+    value: float | None = None
+    """By how much it differs."""
 
     def shows(self, lost: str, moves: Mapping[str, Collection[str]]) -> bool:
         """Return whether the caveat holds when a node is lost, and resources get other nodes."""

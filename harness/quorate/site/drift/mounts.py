@@ -3,7 +3,9 @@
 import re
 import shlex
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import PurePosixPath
+from typing import NamedTuple
 
 from quorate.site.drift.drift import Drift
 from quorate.site.names import node_named
@@ -12,11 +14,17 @@ from quorate.site.pacemaker import locations, storage_dependencies
 from quorate.site.read.cib import Resource
 from quorate.site.read.drbd import Drbd
 from quorate.site.read.fstab import TAG, Fstab, Mount, path_of
-from quorate.site.read.source import Remark
 from quorate.site.site import Site
 
 EMERGENCY = "It stops in emergency mode, and does not rejoin"
 BEHIND_ITS_BACK = "It may use the device without the cluster"
+
+
+class Owner(NamedTuple):
+    """The resource that a device is of, and how, in words."""
+
+    name: str
+    relation: str
 
 
 @once
@@ -58,11 +66,12 @@ def of_cluster(site: Site) -> Iterator[Drift]:
     """Yield the devices of DRBD and of the cluster's resources that a boot tries to mount."""
     for node, table, mount in _mounts(site):
         if owner := _owner(site, node, mount):
-            text = f"{node} mounts {_shown(mount.source)} at its boot, which {owner}"
+            text = f"{node} mounts {_shown(mount.source)} at its boot, which {owner.relation}"
             # No boot finds DRBD up, but it may find a shared disk.
             is_away = table.state(mount) != "there" or _is_on_drbd(table, table.names(mount))
             stops = is_away and mount.is_required and mount.type != "swap"
-            yield _drift(node, mount, text, EMERGENCY if stops else BEHIND_ITS_BACK)
+            drift = _drift(node, mount, text, EMERGENCY if stops else BEHIND_ITS_BACK)
+            yield replace(drift, owner=owner.name, state="required" if stops else "")
 
 
 def stop_a_boot(site: Site) -> bool:
@@ -70,17 +79,34 @@ def stop_a_boot(site: Site) -> bool:
     return any(mount.is_required and _owner(site, node, mount) for node, _, mount in _mounts(site))
 
 
-def unseen(site: Site) -> Iterator[Remark]:
+def unseen(site: Site) -> Iterator[Drift]:
     """Yield the lines of fstab of which it is not known whether a boot gets past them."""
     for node, table in _tables(site).items():
         for place, number in table.unparsed:
-            yield Remark(place, f"whether {node} boots with line {number} of /etc/fstab as it is")
+            yield Drift(
+                place,
+                node,
+                f"whether {node} boots with line {number} of /etc/fstab as it is",
+                part=f"fstab line {number}",
+            )
     for node, mount in _required(site, "unknown"):
-        yield Remark(mount.place, f"whether {node} finds {_shown(mount.source)} of its fstab")
+        yield Drift(
+            mount.place,
+            node,
+            f"whether {node} finds {_shown(mount.source)} of its fstab",
+            part=_shown(mount.source),
+        )
 
 
 def _drift(node: str, mount: Mount, text: str, effect: str) -> Drift:
-    return Drift(mount.place, node, text, {"SOURCE": mount.source}, f"{effect}: {text}")
+    return Drift(
+        mount.place,
+        node,
+        text,
+        {"SOURCE": mount.source},
+        f"{effect}: {text}",
+        part=_shown(mount.source),
+    )
 
 
 def _shown(name: str) -> str:
@@ -91,8 +117,8 @@ def _is_on_drbd(table: Fstab, paths: set[str]) -> bool:
     return any(path.startswith("/dev/drbd") for path in paths | table.below(paths))
 
 
-def _owner(site: Site, node: str, mount: Mount) -> str:
-    """Return how the device of a mount is the cluster's, or ""."""
+def _owner(site: Site, node: str, mount: Mount) -> Owner | None:
+    """Return how the device of `mount` is the cluster's, if it is."""
     tables = _tables(site)
     if tables[node].state(mount) == "missing" and TAG.fullmatch(mount.source):
         # Only the node that has the device now can tell what it is.
@@ -101,13 +127,13 @@ def _owner(site: Site, node: str, mount: Mount) -> str:
     # Where a resource never runs, as on an arbitrator, its paths mean something else.
     for one in _users(site, table, mount):
         if not locations.ban(site, one.id, node):
-            return f"belongs to {one.id}"
+            return Owner(one.id, f"belongs to {one.id}")
     for drbd in site.drbds:
         if _disks(drbd, node) & {
             other for name in names for other in storage_dependencies.names_of(name)
         }:
-            return f"is the disk below the DRBD resource {drbd.name}"
-    return "is on DRBD" if mount.is_required and _is_on_drbd(table, names) else ""
+            return Owner(drbd.name, f"is the disk below the DRBD resource {drbd.name}")
+    return Owner("", "is on DRBD") if mount.is_required and _is_on_drbd(table, names) else None
 
 
 def _users(site: Site, table: Fstab, mount: Mount) -> Iterator[Resource]:

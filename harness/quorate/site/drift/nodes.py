@@ -34,7 +34,15 @@ def other_versions(site: Site) -> Iterator[Drift]:
                 )
                 at_boot = _refusal(site, name, node, newest)
                 caveat = f"The versions differ: {text}"
-                yield Drift(value.place, node, text, at_boot=at_boot, caveat=caveat)
+                yield Drift(
+                    value.place,
+                    node,
+                    text,
+                    at_boot=at_boot,
+                    caveat=caveat,
+                    part=name,
+                    state=f"{value.text} for {each[newest][name].text}",
+                )
 
 
 def _refusal(site: Site, package: str, node: str, newer: str) -> str:
@@ -58,11 +66,19 @@ def stopped_daemons(site: Site) -> Iterator[Drift]:
             text = f"{daemon} does not run on {node}"
             names = {"DAEMON": "pacemaker", "SERVICE": None}
             yield Drift(
-                place, node, text, names, caveat=f"{node} takes nothing over: {text}", fails="maybe"
+                place,
+                node,
+                text,
+                names,
+                caveat=f"{node} takes nothing over: {text}",
+                fails="maybe",
+                part=daemon,
             )
         elif sbd.is_used(site) and own.is_stopped("sbd"):
             text, names = f"SBD does not run on {node}", {"DAEMON": None, "SERVICE": "sbd"}
-            yield Drift(place, node, text, names, caveat=f"{text}, so it would not reset itself")
+            yield Drift(
+                place, node, text, names, caveat=f"{text}, so it would not reset itself", part="SBD"
+            )
 
 
 def sbd_disks(site: Site) -> Iterator[Drift]:
@@ -74,7 +90,13 @@ def sbd_disks(site: Site) -> Iterator[Drift]:
                 is_lost = sbd.cannot_write(site, node)
                 at_boot = f"SBD may not start, nor Pacemaker then: {text}" if is_lost else ""
                 yield Drift(
-                    header.place, node, text, {"DISK": disk}, at_boot, f"SBD lacks a disk: {text}"
+                    header.place,
+                    node,
+                    text,
+                    {"DISK": disk},
+                    at_boot,
+                    f"SBD lacks a disk: {text}",
+                    part=quotable(disk),
                 )
 
 
@@ -92,11 +114,25 @@ def sbd_timeouts(site: Site) -> Iterator[Drift]:
                     f"{quotable(disk)} has a msgwait of {wait} s, for a watchdog of {longest_s} s"
                 )
                 yield Drift(
-                    place, node, text, names, caveat=f"It counts as fenced too early: {text}"
+                    place,
+                    node,
+                    text,
+                    names,
+                    caveat=f"It counts as fenced too early: {text}",
+                    part=quotable(disk),
+                    state="msgwait",
                 )
             elif any(header[name].text != first[name].text for name in ("watchdog", "msgwait")):
                 text = f"{quotable(disk)} has other timeouts than {quotable(next(iter(headers)))}"
-                yield Drift(place, node, text, names, f"SBD takes the timeouts of one disk: {text}")
+                yield Drift(
+                    place,
+                    node,
+                    text,
+                    names,
+                    f"SBD takes the timeouts of one disk: {text}",
+                    part=quotable(disk),
+                    state="unequal",
+                )
     yield from _sbd_files(site) if sbd.is_used(site) and fencing.is_on(site) else ()
 
 
@@ -110,7 +146,7 @@ def _sbd_files(site: Site) -> Iterator[Drift]:
         if (own_s := timeouts[node].seconds(5)) > (other_s := timeouts[other].seconds(5)):
             text = f"the watchdog takes {own_s:g} s on {node}, and {other_s:g} s on {other}"
             at_boot = f"The timeouts differ: {text}"
-            yield Drift(timeouts[node].place, node, text, {"DISK": None}, at_boot)
+            yield Drift(timeouts[node].place, node, text, {"DISK": None}, at_boot, part=other)
 
 
 def full_disks(site: Site) -> Iterator[Drift]:
@@ -127,4 +163,6 @@ def full_disks(site: Site) -> Iterator[Drift]:
                     {"FOLDER": line[3]},
                     caveat=f"Starts may fail: {text}",
                     fails="maybe",
+                    part=quotable(line[3]),
+                    value=int(line[2]),
                 )

@@ -30,6 +30,8 @@ def not_as_defined(site: Site) -> Iterator[Drift]:
                     {"GUEST": definition.name, "FILE": resource.params["config"].text},
                     caveat=f"{resource.id} starts {change}",
                     resource=resource.id,
+                    owner=resource.id,
+                    state="+".join((*lost, *new)),
                 )
 
 
@@ -63,7 +65,17 @@ def loose_bridges(site: Site) -> Iterator[Drift]:
                 )
                 caveat, names = f"Nobody reaches {guest.id}: {text}", {"BRIDGE": bridge}
                 yield Drift(
-                    place, node, text, names, "", caveat, guest.id, on_arrival=True, fails="yes"
+                    place,
+                    node,
+                    text,
+                    names,
+                    "",
+                    caveat,
+                    guest.id,
+                    on_arrival=True,
+                    fails="yes",
+                    part=quotable(bridge),
+                    state=state,
                 )
 
 
@@ -87,7 +99,7 @@ def other_contents(site: Site) -> Iterator[Drift]:
     """Yield the copies of Corosync's key, a server's configuration or an agent that differ."""
     for node, text, names in _copies(site, KEY, [*site.running]):
         at_boot = f"Corosync may not hear the others: {text}"
-        yield Drift(site.running[node].digests[KEY].place, node, text, names, at_boot)
+        yield Drift(site.running[node].digests[KEY].place, node, text, names, at_boot, part=KEY)
     for resource in site.resources:
         nodes = [node for node in site.running if locations.may_be_chosen(site, resource, node)]
         are_valid = all(server_starts.is_proved(site, resource, node) for node in nodes)
@@ -104,7 +116,14 @@ def other_contents(site: Site) -> Iterator[Drift]:
                     f"{resource.id} may fail: {text}",
                 )
                 yield Drift(
-                    place, node, text, names, caveat=caveat, resource=resource.id, fails="maybe"
+                    place,
+                    node,
+                    text,
+                    names,
+                    caveat=caveat,
+                    resource=resource.id,
+                    fails="maybe",
+                    part=quotable(path),
                 )
 
 

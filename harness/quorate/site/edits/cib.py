@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from quorate.programs.quorate_edit import cib
 from quorate.site import versions
-from quorate.site.edits.fix import ByHand, Edit, Harmful
+from quorate.site.edits.fix import ByHand, Edit, Edits, Harmful, Price
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 
@@ -106,3 +106,19 @@ def free_id(site: Site, wanted: str) -> str:
     while wanted in site.cib.by_id:
         wanted += "-1"
     return wanted
+
+
+def renamed_parameter(site: Site, resource: Resource, old: str, new: str) -> Iterator[Edit]:
+    """Yield the edits that give the value of the parameter `old` to `new`, unless that has one."""
+    if not resource.params[new]:
+        yield from cib_value(site, "param", resource.id, new, resource.params[old].text)
+    yield from cib_value(site, "param", resource.id, old, "")
+
+
+def fencing_timeout(site: Site, timeout_s: float, device: str = "", parameter: str = "") -> Edits:
+    """Yield the edit that gives a fencing `timeout_s`: in `parameter` of `device`, or for all."""
+    if parameter:
+        yield Price("The fence device restarts.")
+        yield from cib_value(site, "param", device, parameter, bounded(timeout_s))
+    else:
+        yield from cluster_option(site, "stonith-timeout", bounded(timeout_s))

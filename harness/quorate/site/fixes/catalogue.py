@@ -1,89 +1,79 @@
-"""The fix for the places of a broken rule. To add one, write a recipe in one of these modules."""
+"""The fix for some places of a broken rule."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate.programs.quorate_edit.edit import Stop
-from quorate.site import node_settings
-from quorate.site.fixes import (
-    of_constraints,
-    of_drbd,
-    of_fencing,
-    of_handlers,
-    of_membership,
-    of_nodes,
-    of_options,
-    of_resources,
-)
-from quorate.site.fixes.fix import ByHand, Edit, Fix, Recipe, merged
-from quorate.site.read.source import Place
+from quorate.site.edits.fix import ByHand, Edit, Fix, Harmful, Price, merged
+from quorate.site.rules import protection
 from quorate.site.rules.catalogue import RULES
 from quorate.site.rules.hit import Hit
 from quorate.site.rules.rule import Rule
 from quorate.site.secrets import MASK, masked
 from quorate.site.site import Site
 
-MODULES = (
-    of_constraints,
-    of_drbd,
-    of_fencing,
-    of_handlers,
-    of_membership,
-    of_nodes,
-    of_options,
-    of_resources,
-)
-RECIPES = {
-    rule: one
-    for module in MODULES
-    for one in vars(module).values()
-    if isinstance(one, Recipe)
-    for rule in one.rules
-}
 UNKNOWN = "The files do not show whether the nodes have this already; `quorate collect` reads it."
+IN_DOUBT = "The files leave a doubt whether it is needed."
 
 
 def fix_for(
     site: Site, rule: Rule, hits: Sequence[Hit], hide: Callable[[str], str] = masked
 ) -> Fix:
-    """Return the fix for some places of `rule`. An edit with a value that `hide` hides is none."""
-    return joined(site, rule, [_of_place(site, rule, hit, hide) for hit in hits])
+    """Return the fix for some `hits` of `rule`. An edit with a value that `hide` hides is none."""
+    return joined(site, rule, [_fix_of_hit(rule, hit, hide) for hit in hits])
 
 
 def joined(site: Site, rule: Rule, fixes: Sequence[Fix]) -> Fix:
-    """Return the fixes for several places of `rule` as one."""
-    edits = merged(site, (edit for one in fixes for edit in one.edits))
-    price = " ".join(dict.fromkeys(one.price for one in fixes if one.price))
-    why = "; ".join([*dict.fromkeys(one.by_hand for one in fixes if one.by_hand)][:3])
-    follows = dict.fromkeys(cause for one in fixes for cause in one.follows)
-    title = max((one.title for one in fixes), default="")
-    return Fix(rule.name, title, edits, price, why, (*follows,) * all(one.follows for one in fixes))
+    """Return the `fixes` for several places of `rule` as one."""
+    follows: tuple[str, ...] = ()
+    if all(fix.follows for fix in fixes):
+        follows = tuple(dict.fromkeys(cause for fix in fixes for cause in fix.follows))
+    return Fix(
+        rule.name,
+        title=max((fix.title for fix in fixes), default=""),
+        edits=merged(site, (edit for fix in fixes for edit in fix.edits)),
+        price=" ".join(_distinct(fix.price for fix in fixes)),
+        by_hand="; ".join(_distinct(fix.by_hand for fix in fixes)[:3]),
+        follows=follows,
+        instead=" ".join(_distinct(fix.instead for fix in fixes)),
+    )
 
 
-def _of_place(site: Site, rule: Rule, hit: Hit, hide: Callable[[str], str]) -> Fix:
-    recipe = RECIPES.get(rule.name)
-    if rule.fix:
-        recipe = Recipe((), *rule.fix, lambda *_: iter(()))
-    if not recipe:
+def _distinct(texts: Iterable[str]) -> list[str]:
+    return list(dict.fromkeys(filter(None, texts)))
+
+
+def _fix_of_hit(rule: Rule, hit: Hit, hide: Callable[[str], str]) -> Fix:
+    if not (rule.fix and hit.edits):
         return Fix(rule.name)
     try:
-        made = [*(hit.edits() if hit.edits else recipe.make(site, hit))]
+        edits_and_prices = list(hit.edits())
+    except Harmful as error:
+        return Fix(rule.name, by_hand=hide(str(error)), instead=error.instead)
     except (ByHand, Stop) as error:
         return Fix(rule.name, by_hand=hide(str(error)))
-    edits = [one for one in made if isinstance(one, Edit)]
+    edits = tuple(edit for edit in edits_and_prices if isinstance(edit, Edit))
     if not edits:
         return Fix(rule.name)
-    values = (text for one in edits if one.kind != "file" for text in (one.old, one.new))
-    if any(MASK in hide(text) or not text.isprintable() or "`" in text for text in values):
+    if any(_may_hold_secret(edit, hide) for edit in edits):
         return Fix(rule.name, by_hand="the value may hold a password")
-    prices = [recipe.price, *(one for one in made if isinstance(one, str))]
-    prices += ["The files leave a doubt whether it is needed."] if hit.unless else []
-    return Fix(rule.name, recipe.title, (*edits,), " ".join(dict.fromkeys(filter(None, prices))))
+    prices = [rule.fix.price, *(price for price in edits_and_prices if isinstance(price, Price))]
+    if hit.unless:
+        prices.append(IN_DOUBT)
+    return Fix(rule.name, rule.fix.title, edits, " ".join(_distinct(prices)))
+
+
+def _may_hold_secret(edit: Edit, hide: Callable[[str], str]) -> bool:
+    if edit.kind == "file":
+        return False
+    values = (edit.old, edit.new)
+    return any(MASK in hide(text) or not text.isprintable() or "`" in text for text in values)
 
 
 def precautions(site: Site) -> Iterator[Fix]:
     """Yield a choice for each setting of the nodes that a rule asks for, and no file shows."""
-    for rule, nodes in node_settings.unknown(site).items() if site.cib.whole else ():
-        hits = [Hit(Place(site.files.name), node, names={"NODE": node}) for node in nodes]
-        fix = fix_for(site, RULES[rule], hits)
+    if not site.cib.whole:
+        return
+    for rule_name, hit in protection.unseen_settings(site):
+        fix = fix_for(site, RULES[rule_name], [hit])
         yield replace(fix, price=f"{fix.price} {UNKNOWN}".strip())

@@ -53,11 +53,15 @@ class Options:
         """Return an option's first word. The rest may be a secret, if a semicolon is missing."""
         return self[name].value.partition(" ")[0]
 
+    def shown(self, name: str) -> str:
+        """Return the first word of the option `name`, unless it may be a secret."""
+        word = self.word(name)
+        return word if re.fullmatch(r"[-/.0-9A-Z_a-z]*", word) else "…"
+
     def stated(self, name: str) -> str:
         """Return an option in words, also if it is not there."""
         if self[name]:
-            word = self.word(name)
-            return f"{self.name}: {name} {word if re.fullmatch(r'[-/.0-9A-Z_a-z]*', word) else '…'}"
+            return f"{self.name}: {name} {self.shown(name)}"
         unless = "" if self.common else " (no `common` section was given)"
         return f"{self.name}: no {name}{unless}"
 

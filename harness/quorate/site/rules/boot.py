@@ -1,8 +1,9 @@
 """What breaks the next boot of a node: its fstab, and the files of its network. See `drift/`."""
 
 from quorate.site.drift import bridges, mounts
-from quorate.site.rules.rule import Hits, Severity, rule
-from quorate.site.rules.running import hits_of
+from quorate.site.rules.drifts import hits_of_drifts
+from quorate.site.rules.hit import Hits
+from quorate.site.rules.rule import Severity, rule
 from quorate.site.site import Site
 
 
@@ -16,7 +17,7 @@ def fstab_device_missing(site: Site) -> Hits:
     On NODE, correct or remove the line of SOURCE in /etc/fstab. If the node can do without the
     device, the option `nofail` keeps it out of emergency mode. `findmnt --verify` checks the file.
     """
-    yield from hits_of(mounts.missing_devices(site))
+    return hits_of_drifts(mounts.missing_devices(site))
 
 
 @rule("warning")
@@ -27,14 +28,14 @@ def fstab_swap_missing(site: Site) -> Hits:
 
     On NODE, correct or remove the line of SOURCE in /etc/fstab.
     """
-    yield from hits_of(mounts.missing_swap(site))
+    return hits_of_drifts(mounts.missing_swap(site))
 
 
-def _stops_a_boot(site: Site) -> Severity:
+def _severity_of_mounts(site: Site) -> Severity:
     return "error" if mounts.stop_a_boot(site) else "warning"
 
 
-@rule("error", in_use=_stops_a_boot)
+@rule("error", in_use=_severity_of_mounts)
 def fstab_mounts_cluster_device(site: Site) -> Hits:
     """A line of /etc/fstab mounts a device of DRBD or of the cluster at a boot.
 
@@ -43,7 +44,7 @@ def fstab_mounts_cluster_device(site: Site) -> Hits:
 
     On NODE, add the option `noauto` to the line of SOURCE in /etc/fstab, or remove the line.
     """
-    yield from hits_of(mounts.of_cluster(site))
+    return hits_of_drifts(mounts.of_cluster(site))
 
 
 @rule("error")
@@ -56,4 +57,4 @@ def bridge_lost_at_boot(site: Site) -> Hits:
     On NODE, write DEVICE with the ports that it has now in the network's files, so that it starts
     at a boot. On NODE, write `LINE` in FILE. On NODE, type `COMMAND`.
     """
-    yield from hits_of(bridges.lost(site))
+    return hits_of_drifts(bridges.lost(site))

@@ -5,16 +5,24 @@ from typing import get_args
 from quorate.errors import InputError
 from quorate.site.rules import (
     boot,
+    constraints,
+    copies,
     corosync,
     dependencies,
     drbd,
+    drbd_fencing,
+    fence_defects,
     fence_devices,
+    fence_races,
     fencing,
     files,
+    guests,
     handlers,
     lacking,
     likely_needs,
     loose_ends,
+    memory,
+    monitors,
     networks,
     nodes,
     operations,
@@ -22,6 +30,7 @@ from quorate.site.rules import (
     outages,
     parsers,
     placement,
+    primaries,
     protection,
     quorum,
     refusals,
@@ -29,17 +38,21 @@ from quorate.site.rules import (
     running,
     state,
     survivor,
+    timeouts,
     timers,
     upgrade,
+    upgrade_stack,
     values,
     vm_parts,
     watchdog,
 )
-from quorate.site.rules.rule import Rule, Severity, meant
+from quorate.site.rules.rule import Rule, Severity
+from quorate.site.rules.spelling import nearly, question
 from quorate.site.site import Site
 
 MODULES = (
     files,
+    copies,
     refusals,
     parsers,
     values,
@@ -51,39 +64,49 @@ MODULES = (
     boot,
     outages,
     fencing,
+    fence_defects,
+    fence_races,
     fence_devices,
     watchdog,
     quorum,
     dependencies,
+    constraints,
     likely_needs,
     loose_ends,
     replicas,
+    primaries,
+    drbd_fencing,
     drbd,
     handlers,
     corosync,
     timers,
     placement,
+    memory,
     networks,
+    monitors,
+    timeouts,
     operations,
     options,
+    guests,
     nodes,
     protection,
     upgrade,
+    upgrade_stack,
 )
 SEVERITIES: tuple[str, ...] = get_args(Severity)
 RULES = {
-    one.name: one
+    rule.name: rule
     for severity in SEVERITIES
     for module in MODULES
-    for one in vars(module).values()
-    if isinstance(one, Rule) and one.severity == severity
+    for rule in vars(module).values()
+    if isinstance(rule, Rule) and rule.severity == severity
 }
 
 
 def rules_for(site: Site) -> list[Rule]:
     """Return all rules, the worst first. One about an upgrade may hit the version in use."""
-    own = (one.on(site) for one in RULES.values())
-    return sorted(own, key=lambda one: SEVERITIES.index(one.severity))
+    in_use = (rule.on(site) for rule in RULES.values())
+    return sorted(in_use, key=lambda rule: SEVERITIES.index(rule.severity))
 
 
 def rule_named(name: str, where: str = "") -> Rule:
@@ -93,6 +116,6 @@ def rule_named(name: str, where: str = "") -> Rule:
         InputError: there is none of that name.
     """
     if name not in RULES:
-        way_out = meant(name, RULES) or "; `quorate rules` lists them"
+        way_out = question(nearly(name, RULES)) or "; `quorate rules` lists them"
         raise InputError(f"{where}no rule {name!r}{way_out}")
     return RULES[name]

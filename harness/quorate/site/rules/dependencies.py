@@ -1,19 +1,35 @@
-"""Mistakes in orders and colocations, above all between a guest and its storage."""
+"""Mistakes in the orders and colocations between a resource and its storage."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 
+from quorate.site.edits.constraints import (
+    added_constraint,
+    colocation,
+    deleted_constraint,
+    start_order,
+)
+from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.forecast import stop_order
 from quorate.site.pacemaker import locations, storage_dependencies
-from quorate.site.read.cib import (
-    Resource,
-)
-from quorate.site.read.constraints import End, Link, Links, references
+from quorate.site.read.cib import Resource
+from quorate.site.read.constraints import End, Link, Links
+from quorate.site.read.xml import Element
 from quorate.site.remedy import Names
-from quorate.site.rules.rule import Hit, Hits, meant, rule
+from quorate.site.rules import proofs
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
+START_AFTER = FixLabel("Start the resource after what it needs")
+START_AFTER_PROMOTION = FixLabel("Let the order name the start of the resource")
+STOP_BEFORE = FixLabel("Stop the resource before its storage")
+RUN_TOGETHER = FixLabel(
+    "Run the resource on the node of what it needs", "If they run apart now, one of them moves."
+)
 
-def _unmet(site: Site, links: Links) -> Iterator[tuple[Resource, Resource, Link | None]]:
+
+def _unmet_needs(site: Site, links: Links) -> Iterator[tuple[Resource, Resource, Link | None]]:
     """Yield each user that does not follow its storage, with the link that has the wrong role."""
     for user, disk in storage_dependencies.storage(site):
         wanted = End(disk.id, disk.is_promotable)
@@ -22,37 +38,44 @@ def _unmet(site: Site, links: Links) -> Iterator[tuple[Resource, Resource, Link 
             yield user, disk, leaders.get(End(disk.id))
 
 
-def _names(user: Resource, disk: Resource, relation: str) -> Names:
-    storage, clone = (None, disk.top) if disk.is_promotable else (disk.top, None)
-    own = user.follower_of(disk)
+def constraint_names(user: Resource, disk: Resource, relation: str) -> Names:
+    """Return the names in a constraint between `user` and `disk`, with `relation` in its id."""
+    follower = user.follower_of(disk)
     return {
-        "USER": own,
-        "STORAGE": storage,
-        "CLONE": clone,
-        "ID": f"{own}-{relation}-{disk.top}",
+        "USER": follower,
+        "STORAGE": None if disk.is_promotable else disk.top,
+        "CLONE": disk.top if disk.is_promotable else None,
+        "ID": f"{follower}-{relation}-{disk.top}",
     }
 
 
-def _missing(site: Site, user: Resource, disk: Resource, names: Names) -> Hits:
-    """Yield a missing constraint, unless the files are a part that need not have it."""
-    hit = Hit(user.place, f"{user.id} needs {disk.id}", names)
-    if site.cib.whole:
-        yield hit
-    elif _script_constrains(site, user, disk):
-        yield hit._replace(unless="unless a later command adds the constraint")
+def _missing_constraint(
+    site: Site, user: Resource, disk: Resource, relation: str, edits: Callable[[], Edits]
+) -> Hits:
+    """Yield that `user` is not tied to `disk`, unless the files are a part that need not say."""
+    if site.cib.whole or _script_constrains(site, user, disk):
+        yield Hit(
+            user.place,
+            f"{user.id} needs {disk.id}",
+            Subject(user.id, part=disk.id),
+            related=(disk.id,),
+            names=constraint_names(user, disk, relation),
+            unless="" if site.cib.whole else "unless a later command adds the constraint",
+            edits=edits,
+        )
 
 
 def _script_constrains(site: Site, user: Resource, disk: Resource) -> bool:
-    """Return whether one script creates two resources, and some of their constraints."""
-    scripts = {one.name for one in site.files.of("pcs-script", "crm") if not one.is_post}
+    """Return whether one script creates `user` and `disk`, and some of their constraints."""
+    scripts = {source.name for source in site.files.of("pcs-script", "crm") if not source.is_post}
     if site.unread or user.place.file != disk.place.file or user.place.file not in scripts:
         return False
     links = (*site.constraints.orders.all, *site.constraints.colocations.all)
-    ends = (end for link in links if link.element.tag != "group" for end in link[:2])
-    return any(end.id in (user.id, disk.id) for end in ends)
+    constraints = (link for link in links if link.element.tag != "group")
+    return any({link.follower.id, link.leader.id} & {user.id, disk.id} for link in constraints)
 
 
-@rule("error")
+@rule("error", fix=START_AFTER, proved_by=proofs.POWER_CUT)
 def order_missing(site: Site) -> Hits:
     """A resource does not wait for its storage.
 
@@ -63,12 +86,13 @@ def order_missing(site: Site) -> Hits:
     crmsh `order ID Mandatory: STORAGE USER`. For a replica, type `pcs constraint order promote
     CLONE then start USER`, or in crmsh `order ID Mandatory: CLONE:promote USER:start`.
     """
-    for user, disk, wrong in _unmet(site, site.constraints.orders):
-        if not wrong:
-            yield from _missing(site, user, disk, _names(user, disk, "after"))
+    for user, disk, wrong_order in _unmet_needs(site, site.constraints.orders):
+        if not wrong_order:
+            edits = partial(start_order, site, user, disk)
+            yield from _missing_constraint(site, user, disk, "after", edits)
 
 
-@rule("error")
+@rule("error", fix=START_AFTER, proved_by=proofs.POWER_CUT)
 def order_after_start(site: Site) -> Hits:
     """A resource waits for the start of its replica, not for the promotion.
 
@@ -76,16 +100,19 @@ def order_after_start(site: Site) -> Hits:
 
     Write `CLONE:promote USER:start` in the order.
     """
-    for user, disk, wrong in _unmet(site, site.constraints.orders):
-        if wrong:
-            yield (
-                site.cib.at(wrong.element),
+    for user, disk, wrong_order in _unmet_needs(site, site.constraints.orders):
+        if wrong_order:
+            yield Hit(
+                site.cib.at(wrong_order.element),
                 f"{user.id} after {disk.id}",
-                _names(user, disk, "after"),
+                Subject(user.id, part=disk.id),
+                related=(disk.id,),
+                names=constraint_names(user, disk, "after"),
+                edits=partial(start_order, site, user, disk),
             )
 
 
-@rule("error")
+@rule("error", fix=START_AFTER_PROMOTION)
 def order_promotes_user(site: Site) -> Hits:
     """An order names `promote` for a resource that is never promoted.
 
@@ -94,16 +121,26 @@ def order_promotes_user(site: Site) -> Hits:
     Write `CLONE:promote USER:start`.
     """
     for link in site.constraints.orders.all:
-        if link.follower.promoted and not site.cib.resources[link.follower.id].is_promotable:
-            user, first = (site.cib.resources[end.id].top for end in (link.follower, link.leader))
-            yield (
+        user = site.cib.resources[link.follower.id]
+        if link.follower.promoted and not user.is_promotable:
+            clone = site.cib.resources[link.leader.id].top
+            order_id = link.element.get("id", "")
+            yield Hit(
                 site.cib.at(link.element),
-                link.element.get("id", ""),
-                {"CLONE": first, "USER": user},
+                order_id,
+                Subject(order_id),
+                names={"CLONE": clone, "USER": user.top},
+                edits=partial(_order_with_start, site, order_id, clone, user.top),
             )
 
 
-@rule("error")
+def _order_with_start(site: Site, order_id: str, clone: str, user: str) -> Edits:
+    order = {"first": clone, "first-action": "promote", "then": user, "then-action": "start"}
+    yield added_constraint(site, "rsc_order", f"{user}-after-{clone}", order)
+    yield deleted_constraint(site, order_id)
+
+
+@rule("error", fix=RUN_TOGETHER, proved_by=proofs.POWER_CUT)
 def colocation_missing(site: Site) -> Hits:
     """A resource may run where its storage is not.
 
@@ -113,23 +150,37 @@ def colocation_missing(site: Site) -> Hits:
     STORAGE`. For a replica, type `pcs constraint colocation add USER with Promoted CLONE`, or in
     crmsh `colocation ID inf: USER CLONE:Promoted`.
     """
-    for user, disk, wrong in _unmet(site, site.constraints.companions):
-        names = _names(user, disk, "with")
-        if wrong:
-            yield site.cib.at(wrong.element), f"{user.id} runs with {disk.id} in any role", names
-        elif not _is_wherever(site, disk, user):
-            yield from _missing(site, user, disk, names)
+    for user, disk, wrong_link in _unmet_needs(site, site.constraints.companions):
+        if wrong_link:
+            yield Hit(
+                site.cib.at(wrong_link.element),
+                f"{user.id} runs with {disk.id} in any role",
+                Subject(user.id, part=disk.id),
+                state="any role",
+                related=(disk.id,),
+                names=constraint_names(user, disk, "with"),
+                edits=partial(_colocation_with_role, site, user, disk, wrong_link.element),
+            )
+        elif not _is_placed_wherever(site, disk, user):
+            edits = partial(colocation, site, user.follower_of(disk), disk)
+            yield from _missing_constraint(site, user, disk, "with", edits)
 
 
-def _is_wherever(site: Site, disk: Resource, user: Resource) -> bool:
-    """Return whether the locations alone put storage on each node that its user may run on."""
-    has = locations.allowed(site, disk.id)
-    on_each = len(has) == 1 or (disk.is_clone and not disk.is_promotable)
-    others = (node for node in site.nodes if node not in has)
-    return on_each and not any(locations.may_be_chosen(site, user, node) for node in others)
+def _colocation_with_role(site: Site, user: Resource, disk: Resource, wrong: Element) -> Edits:
+    yield from colocation(site, user.follower_of(disk), disk)
+    if wrong.tag == "rsc_colocation":
+        yield deleted_constraint(site, wrong.get("id", ""))
 
 
-@rule("error")
+def _is_placed_wherever(site: Site, disk: Resource, user: Resource) -> bool:
+    """Return whether the locations alone put `disk` on each node that `user` may run on."""
+    hosts = locations.allowed(site, disk.id)
+    runs_on_each = len(hosts) == 1 or (disk.is_clone and not disk.is_promotable)
+    others = (node for node in site.nodes if node not in hosts)
+    return runs_on_each and not any(locations.may_be_chosen(site, user, node) for node in others)
+
+
+@rule("error", fix=STOP_BEFORE)
 def stop_order_missing(site: Site) -> Hits:
     """Storage does not wait for the stop of a resource that uses it.
 
@@ -140,88 +191,27 @@ def stop_order_missing(site: Site) -> Hits:
     STORAGE:stop symmetrical=false`. For a replica, add `order ID Mandatory: USER:stop CLONE:demote
     symmetrical=false`.
     """
-    for user, disk in stop_order.too_early(site) if site.cib.whole and site.nodes else ():
+    if not (site.cib.whole and site.nodes):
+        return
+    for user, disk in stop_order.too_early(site):
         if link := site.constraints.orders.leaders(user.id).get(End(disk.id, disk.is_promotable)):
-            text = f"{disk.id} does not wait for {user.id}"
-            yield site.cib.at(link.element), text, _names(user, disk, "stops-before")
+            yield Hit(
+                site.cib.at(link.element),
+                f"{disk.id} does not wait for {user.id}",
+                Subject(disk.id, part=user.id),
+                related=(user.id,),
+                names=constraint_names(user, disk, "stops-before"),
+                edits=partial(_stop_order, site, user, disk),
+            )
 
 
-@rule("warning")
-def lock_manager_missing(site: Site) -> Hits:
-    """GFS2 or a shared volume group has no lock manager in the cluster.
-
-    Unless the node's own services start it, the resource does not start.
-
-    Add a clone of `ocf:pacemaker:controld`, for LVM also one of `ocf:heartbeat:lvmlockd`, and order
-    and colocate the resource after them. If it runs, that restarts it.
-    """
-    for one in site.resources if site.cib.whole else ():
-        agents = (
-            () if one.params["fstype"].is_("ocfs2") else storage_dependencies.lock_managers(one)
-        )
-        if agents and not site.cib.of_type(*agents):
-            yield one.place, f"{one.id} needs {agents[0]}"
-
-
-@rule("warning")
-def dependency_optional(site: Site) -> Hits:
-    """The constraint between a resource and its storage is only advice.
-
-    When the storage does not come up, the resource starts all the same.
-
-    Write `Mandatory:` in an order, and `inf:` in a colocation.
-    """
-    pairs = {(user.id, disk.id) for user, disk in storage_dependencies.storage(site)}
-    for links in (site.constraints.orders, site.constraints.colocations):
-        firm = Links([one for one in links.all if one.mandatory])
-        for user, disk, _, element, _ in (one for one in links.all if not one.mandatory):
-            if (user.id, disk.id) in pairs and disk not in firm.leaders(user.id):
-                yield site.cib.at(element), element.get("id", "")
-
-
-@rule("error")
-def order_loop(site: Site) -> Hits:
-    """Orders form a loop.
-
-    Each resource in it waits for the others, and none starts.
-
-    Remove one order: `cibadmin --delete -X '<rsc_order id="ID"/>'`. A group orders its members,
-    too.
-    """
-    resources, orders = site.cib.resources, site.constraints.orders.all
-    firm = Links([o for o in orders if o.mandatory and not resources[o.follower.id].is_promotable])
-    for name in resources:
-        if (link := firm.leaders(name).get(End(name))) and link.element.tag != "group":
-            order = link.element.get("id", "")
-            yield site.cib.at(link.element), order, {"ID": order}
-
-
-@rule("warning")
-def clone_not_interleaved(site: Site) -> Hits:
-    """A clone that starts after another one is not interleaved.
-
-    When the first one stops or starts on one node, the second one may restart on all nodes, with
-    all that needs it.
-
-    For the second clone, type `crm_resource -r CLONE --meta -p interleave -v true`.
-    """
-    for link in site.constraints.orders.all:
-        later, first = (site.cib.resources[end.id] for end in link[:2])
-        clones = later.is_clone and first.is_clone and later.parents[-1] is not first.parents[-1]
-        if clones and link.mandatory and not later.meta["interleave"].on:
-            yield site.cib.at(later.parents[-1]), later.top, {"CLONE": later.top}
-
-
-@rule("error")
-def resource_unknown(site: Site) -> Hits:
-    """A constraint, a group or a clone names a resource that does not exist.
-
-    The configuration is refused, or that part of it is ignored.
-
-    Write the id as `crm_resource --list` prints it.
-    """
-    is_complete = site.options and site.read.has_all_resources and not site.unread
-    for one in site.cib.find("constraints/*") + site.cib.find("resources/*"):
-        for name in references(one) if is_complete else ():
-            if name not in site.cib.by_id:
-                yield site.cib.at(one), f"{name}{meant(name, site.cib.resources)}"
+def _stop_order(site: Site, user: Resource, disk: Resource) -> Edits:
+    follower = user.follower_of(disk)
+    order = {
+        "first": follower,
+        "first-action": "stop",
+        "then": disk.top,
+        "then-action": "demote" if disk.is_promotable else "stop",
+        "symmetrical": "false",
+    }
+    yield added_constraint(site, "rsc_order", f"{follower}-stops-before-{disk.top}", order)

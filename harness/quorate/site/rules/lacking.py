@@ -1,27 +1,37 @@
 """What a node lacks of that which a resource needs there. `quorate collect` asks the nodes."""
 
 from collections.abc import Iterator
+from itertools import product
 
 from quorate.site.corosync.networks import member_at
 from quorate.site.fencing import levels as fencing
 from quorate.site.pacemaker import locations, node_dependencies
-from quorate.site.read.source import Place
-from quorate.site.remedy import Code
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.remedy import Code, Names
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 from quorate.site.takeover import migration, obstacles, start_requirements
 from quorate.site.takeover.obstacles import Obstacle
 
 
-def lacked(site: Site, *kinds: str) -> Iterator[tuple[Obstacle, Place, str]]:
-    """Yield the obstacles of some kinds on the nodes that may be chosen, with place and text."""
-    for one in obstacles.lasting(site):
-        if one.kind in kinds and locations.may_be_chosen(site, one.resource, one.node):
-            yield (
-                one,
-                one.place or one.resource.params["config"].place,
-                f"{one.resource.id}: {one.why}",
-            )
+def obstacles_of_kind(site: Site, *kinds: str) -> Iterator[Obstacle]:
+    """Yield the obstacles of some `kinds`, on the nodes that Pacemaker may choose."""
+    for obstacle in obstacles.lasting(site):
+        if obstacle.kind in kinds and locations.may_be_chosen(
+            site, obstacle.resource, obstacle.node
+        ):
+            yield obstacle
+
+
+def obstacle_hit(obstacle: Obstacle, names: Names) -> Hit:
+    """Return the hit of `obstacle`, with `names` and its node for the remedy."""
+    resource = obstacle.resource
+    return Hit(
+        obstacle.place or resource.params["config"].place,
+        f"{resource.id}: {obstacle.why}",
+        Subject(resource.id, obstacle.node, obstacle.name or obstacle.why),
+        names={"NODE": obstacle.node, **names},
+    )
 
 
 @rule("error", explains=["file"])
@@ -33,13 +43,13 @@ def file_missing_on_node(site: Site) -> Hits:
     On a node that has it, type `scp -p FILE NODE:FILE`. A disk such as DISK must not be copied: put
     it on DRBD or on shared storage, or take it out of the resource.
     """
-    for one, place, text in lacked(site, "file"):
-        definition = start_requirements.definition_on(site, one.resource, one.node)
-        is_disk = one.name.startswith(("/dev/", "/sys/")) or (
-            definition and one.name in definition.disks
-        )
-        file, disk = (None, one.name) if is_disk else (one.name, None)
-        yield place, text, {"FILE": file, "DISK": disk, "NODE": one.node}
+    for obstacle in obstacles_of_kind(site, "file"):
+        path = obstacle.name
+        definition = start_requirements.definition_on(site, obstacle.resource, obstacle.node)
+        if path.startswith(("/dev/", "/sys/")) or (definition and path in definition.disks):
+            yield obstacle_hit(obstacle, {"FILE": None, "DISK": path})
+        else:
+            yield obstacle_hit(obstacle, {"FILE": path, "DISK": None})
 
 
 @rule("error", explains=["interface", "network"])
@@ -51,9 +61,10 @@ def network_missing_on_node(site: Site) -> Hits:
     Make INTERFACE on NODE as the other nodes have it, in the network's files, so that it comes back
     after a boot. On NODE, type `virsh net-start NETWORK` and `virsh net-autostart NETWORK`.
     """
-    for one, place, text in lacked(site, "interface", "network"):
-        interface, network = (one.name, None) if one.kind == "interface" else (None, one.name)
-        yield place, text, {"INTERFACE": interface, "NETWORK": network, "NODE": one.node}
+    for obstacle in obstacles_of_kind(site, "interface"):
+        yield obstacle_hit(obstacle, {"INTERFACE": obstacle.name, "NETWORK": None})
+    for obstacle in obstacles_of_kind(site, "network"):
+        yield obstacle_hit(obstacle, {"INTERFACE": None, "NETWORK": obstacle.name})
 
 
 @rule("error", explains=["fencing", "program"])
@@ -66,17 +77,27 @@ def program_missing_on_node(site: Site) -> Hits:
     Install PROGRAM on NODE as the other nodes have it. On NODE, type `systemctl unmask UNIT`. On
     NODE, type `systemctl enable --now DAEMON`. Then type `crm_resource --refresh --resource ID`.
     """
-    for one, place, text in lacked(site, "program"):
-        unit = site.running[one.node].units.get(one.name)
-        is_masked = unit and unit["LoadState"].is_("masked")
-        word = "DAEMON" if one.name == "libvirtd" else "UNIT" if is_masked else "PROGRAM"
-        names = dict.fromkeys(("PROGRAM", "UNIT", "DAEMON")) | {word: one.name}
-        yield place, text, names | {"NODE": one.node, "ID": one.resource.id}
-    for node, own in fencing.of_each(site).items():
-        for defect in (defect for defect in own.defects if defect.cause == "not installed"):
-            names = {"PROGRAM": Code(f"the agent of {defect.device}"), "NODE": Code("each node")}
-            text = f"{defect.device}, for {node}: {defect.text}"
-            yield defect.place, text, names | {"UNIT": None, "DAEMON": None, "ID": defect.device}
+    nothing = dict.fromkeys(("PROGRAM", "UNIT", "DAEMON"))
+    for obstacle in obstacles_of_kind(site, "program"):
+        unit = site.running[obstacle.node].units.get(obstacle.name)
+        if obstacle.name == "libvirtd":
+            word = "DAEMON"
+        elif unit and unit["LoadState"].is_("masked"):
+            word = "UNIT"
+        else:
+            word = "PROGRAM"
+        yield obstacle_hit(obstacle, nothing | {word: obstacle.name, "ID": obstacle.resource.id})
+    for node, node_fencing in fencing.of_each(site).items():
+        for defect in node_fencing.defects:
+            if defect.cause == "not installed":
+                agent = Code(f"the agent of {defect.device}")
+                yield Hit(
+                    defect.place,
+                    f"{defect.device}, for {node}: {defect.text}",
+                    Subject(defect.device, node, "fence agent"),
+                    names=nothing
+                    | {"PROGRAM": agent, "NODE": Code("each node"), "ID": defect.device},
+                )
 
 
 @rule("error", explains=["hardware"])
@@ -88,8 +109,8 @@ def guest_does_not_fit_node(site: Site) -> Hits:
     Give NODE what the line names, as by the same QEMU or by virtualization in its firmware. Or ask
     for less in FILE: `virsh domcapabilities` on NODE shows what it has.
     """
-    for one, place, text in lacked(site, "hardware"):
-        yield place, text, {"NODE": one.node, "FILE": one.resource.params["config"].text}
+    for obstacle in obstacles_of_kind(site, "hardware"):
+        yield obstacle_hit(obstacle, {"FILE": obstacle.resource.params["config"].text})
 
 
 @rule("warning")
@@ -101,16 +122,19 @@ def migration_refused(site: Site) -> Hits:
     Give NODE what the line names. Or write a machine type and a CPU model that all nodes have in
     FILE, and restart the VM with `crm_resource --restart --resource ID`.
     """
-    stopped = {(one.resource, one.node) for one in obstacles.lasting(site)}
-    for guest in (
-        one for one in start_requirements.running_guests(site) if one.meta["allow-migrate"].on
-    ):
-        for node in (node for node in site.running if (guest, node) not in stopped):
-            if (why := migration.refusal(site, guest, node)) and locations.may_be_chosen(
-                site, guest, node
-            ):
-                names = {"NODE": node, "FILE": guest.params["config"].text, "ID": guest.id}
-                yield guest.place, f"{guest.id}, to {node}: {why}", names
+    blocked = {(obstacle.resource, obstacle.node) for obstacle in obstacles.lasting(site)}
+    for guest, node in product(start_requirements.running_guests(site), site.running):
+        if not guest.meta["allow-migrate"].on or (guest, node) in blocked:
+            continue
+        why = migration.refusal(site, guest, node)
+        if why and locations.may_be_chosen(site, guest, node):
+            yield Hit(
+                guest.place,
+                f"{guest.id}, to {node}: {why}",
+                Subject(guest.id, node),
+                state=why,
+                names={"NODE": node, "FILE": guest.params["config"].text, "ID": guest.id},
+            )
 
 
 @rule("error", explains=["not included"])
@@ -122,14 +146,20 @@ def drbd_file_not_included(site: Site) -> Hits:
 
     Write `include "FILE";` in /etc/drbd.conf, or give the file a name that a pattern there matches.
     """
-    for one in site.read.not_included:
-        if content := " and ".join(one.resources) or ("`common`" if one.has_only_common else ""):
-            file = one.file.place.file
-            path = f"drbd.d/{file.rpartition('drbd.d/' if 'drbd.d/' in file else '/')[2]}"
-            words = (pattern.partition(" ")[0] for pattern in one.patterns)
-            patterns = " or ".join(f'"{word}"' for word in words) or "nothing"
-            text = f"{path} has {content}, and drbd.conf includes {patterns}"
-            yield one.file.entries[0].place, text, {"FILE": path}
+    for left_out in site.read.not_included:
+        if not (left_out.resources or left_out.has_only_common):
+            continue
+        content = " and ".join(left_out.resources) or "`common`"
+        file = left_out.file.place.file
+        separator = "drbd.d/" if "drbd.d/" in file else "/"
+        path = f"drbd.d/{file.rpartition(separator)[2]}"
+        patterns = " or ".join(f'"{pattern.partition(" ")[0]}"' for pattern in left_out.patterns)
+        yield Hit(
+            left_out.file.entries[0].place,
+            f"{path} has {content}, and drbd.conf includes {patterns or 'nothing'}",
+            Subject(next(iter(left_out.resources), ""), part=path),
+            names={"FILE": path},
+        )
 
 
 @rule("error", explains=["lost node"], stops="nothing")
@@ -143,9 +173,14 @@ def resource_needs_node(site: Site) -> Hits:
     ROUTER`. Give ID a server outside the cluster, or one with an address that fails over.
     """
     for user, server in node_dependencies.on_servers(site):
-        yield user.place, f"{user.id} has its server on {server}", {"PING": None, "ID": user.id}
-    for name, ping in node_dependencies.pings(site).items():
-        members = {host: member_at(site, host) for host in node_dependencies.targets(ping)}
-        if members and all(members.values()) and node_dependencies.readers(site, name):
-            text = f"{ping.id} pings only {' and '.join(dict.fromkeys(members.values()))}"
-            yield ping.params["host_list"].place, text, {"PING": ping.id, "ID": None}
+        text = f"{user.id} has its server on {server}"
+        yield Hit(user.place, text, Subject(user.id, server), names={"PING": None, "ID": user.id})
+    for attribute, ping in node_dependencies.pings(site).items():
+        members = [member_at(site, host) for host in node_dependencies.targets(ping)]
+        if members and all(members) and node_dependencies.readers(site, attribute):
+            yield Hit(
+                ping.params["host_list"].place,
+                f"{ping.id} pings only {' and '.join(dict.fromkeys(members))}",
+                Subject(ping.id, members[0]),
+                names={"PING": ping.id, "ID": None},
+            )

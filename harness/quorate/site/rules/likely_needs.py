@@ -1,11 +1,17 @@
 """Missing constraints, where no parameter proves that one resource needs the other."""
 
 import re
+from collections.abc import Iterator
+from functools import partial
 
+from quorate.site.edits.constraints import colocation, start_order
 from quorate.site.pacemaker import locations, storage_dependencies
 from quorate.site.read.cib import Resource
 from quorate.site.read.constraints import End
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules import proofs
+from quorate.site.rules.dependencies import RUN_TOGETHER, START_AFTER, constraint_names
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 LISTENERS = re.compile(
@@ -14,12 +20,7 @@ LISTENERS = re.compile(
 """Agents and units of servers that clients reach by an address."""
 
 
-def _names(user: Resource, other: Resource, relation: str) -> dict[str, str]:
-    own = user.follower_of(other)
-    return {"USER": own, "STORAGE": other.top, "ID": f"{own}-{relation}-{other.top}"}
-
-
-@rule("warning")
+@rule("warning", fix=START_AFTER, proved_by=proofs.POWER_CUT)
 def order_probably_missing(site: Site) -> Hits:
     """A resource runs with some storage, and does not wait for it.
 
@@ -29,12 +30,20 @@ def order_probably_missing(site: Site) -> Hits:
     In a group, put the storage first. Else type `pcs constraint order STORAGE then USER`, or in
     crmsh `order ID Mandatory: STORAGE USER`.
     """
-    for user, disk in storage_dependencies.likely_storage(site) if site.cib.whole else ():
+    if not site.cib.whole:
+        return
+    for user, disk in storage_dependencies.likely_storage(site):
         if End(disk.id) not in site.constraints.orders.leaders(user.id):
-            yield user.place, f"{user.id} runs with {disk.id}", _names(user, disk, "after")
+            yield Hit(
+                user.place,
+                f"{user.id} runs with {disk.id}",
+                Subject(user.id, part=disk.id),
+                names={**constraint_names(user, disk, "after"), "STORAGE": disk.top},
+                edits=partial(start_order, site, user, disk),
+            )
 
 
-@rule("warning")
+@rule("warning", fix=RUN_TOGETHER, proved_by=proofs.POWER_CUT)
 def colocation_probably_missing(site: Site) -> Hits:
     """A resource waits for some storage, and may run on another node.
 
@@ -43,12 +52,20 @@ def colocation_probably_missing(site: Site) -> Hits:
     Type `pcs constraint colocation add USER with STORAGE`, or in crmsh `colocation ID inf: USER
     STORAGE`. If they run apart now, USER moves.
     """
-    for user, disk in storage_dependencies.likely_storage(site) if site.cib.whole else ():
+    if not site.cib.whole:
+        return
+    for user, disk in storage_dependencies.likely_storage(site):
         if not disk.is_clone and End(disk.id) not in site.constraints.companions.leaders(user.id):
-            yield user.place, f"{user.id} starts after {disk.id}", _names(user, disk, "with")
+            yield Hit(
+                user.place,
+                f"{user.id} starts after {disk.id}",
+                Subject(user.id, part=disk.id),
+                names=constraint_names(user, disk, "with"),
+                edits=partial(colocation, site, user.follower_of(disk), disk),
+            )
 
 
-@rule("warning")
+@rule("warning", fix=START_AFTER)
 def daemon_order_missing(site: Site) -> Hits:
     """The cluster runs the daemon of a VM or a container, which does not wait for it.
 
@@ -57,16 +74,23 @@ def daemon_order_missing(site: Site) -> Hits:
 
     Type `pcs constraint order DAEMON then USER`, or in crmsh `order ID Mandatory: DAEMON USER`.
     """
-    constraints = site.constraints
-    for user, daemons in storage_dependencies.hypervisors(site) if site.cib.whole else ():
+    if not site.cib.whole:
+        return
+    for user, daemons in storage_dependencies.hypervisors(site):
         migrates = user.meta["allow-migrate"].on
-        leaders = (constraints.firm_orders if migrates else constraints.orders).leaders(user.id)
-        if not any(End(daemon.id) in leaders for daemon in daemons):
-            names = _names(user, daemons[0], "after") | {"DAEMON": daemons[0].top}
-            yield user.place, f"{user.id} needs {daemons[0].id}", names
+        orders = site.constraints.firm_orders if migrates else site.constraints.orders
+        if not any(End(daemon.id) in orders.leaders(user.id) for daemon in daemons):
+            daemon = daemons[0]
+            yield Hit(
+                user.place,
+                f"{user.id} needs {daemon.id}",
+                Subject(user.id, part=daemon.id),
+                names={**constraint_names(user, daemon, "after"), "DAEMON": daemon.top},
+                edits=partial(start_order, site, user, daemon),
+            )
 
 
-@rule("warning")
+@rule("warning", fix=RUN_TOGETHER)
 def address_apart_from_service(site: Site) -> Hits:
     """Nothing keeps an IP address and a server on one node.
 
@@ -78,28 +102,48 @@ def address_apart_from_service(site: Site) -> Hits:
     Promoted CLONE`, or in crmsh `colocation ID inf: ADDRESS CLONE:Promoted`. If they run apart now,
     ADDRESS moves.
     """
-    addresses = [
-        one for one in site.cib.of_type("IPaddr", "IPaddr2", "IPv6addr") if not one.is_clone
-    ]
-    single = (one for one in site.resources if one.is_promotable or not one.is_clone)
-    servers = [one for one in single if LISTENERS.match(one.type)]
-    for address in addresses if site.cib.whole and site.nodes[1:] else ():
+    if not site.cib.whole or len(site.nodes) < 2:
+        return
+    for address, server in _untied_pairs(site):
+        hosts = {*locations.allowed(site, address.id), *locations.allowed(site, server.id)}
+        if len(hosts) > 1:
+            yield Hit(
+                address.place,
+                f"{address.id} and {server.id}",
+                Subject(address.id, part=server.id),
+                names={
+                    "ADDRESS": address.id,
+                    "ID": f"{address.id}-with-{server.top}",
+                    "SERVER": None if server.is_promotable else server.top,
+                    "CLONE": server.top if server.is_promotable else None,
+                },
+                edits=partial(colocation, site, address.id, server),
+            )
+
+
+def _untied_pairs(site: Site) -> Iterator[tuple[Resource, Resource]]:
+    """Yield each IP address with a server that seems to belong to it, and is not tied to it."""
+    all_addresses = site.cib.of_type("IPaddr", "IPaddr2", "IPv6addr")
+    single_addresses = [address for address in all_addresses if not address.is_clone]
+    listeners = (resource for resource in site.resources if LISTENERS.match(resource.type))
+    servers = [server for server in listeners if server.is_promotable or not server.is_clone]
+    for address in single_addresses:
         ip = (address.params["ip"] or address.params["ipv6addr"]).text
-        tied = _tied(site, address)
-        is_used = any(one.id in tied for one in (*servers, *site.guests))
-        for server in (one for one in servers if one.id not in tied):
-            has_own = any(one.id in _tied(site, server) for one in addresses)
-            is_named = any(
+        companions = with_companions(site, address)
+        is_used = any(user.id in companions for user in (*servers, *site.guests))
+        for server in servers:
+            if server.id in companions:
+                continue
+            has_address = any(
+                other.id in with_companions(site, server) for other in single_addresses
+            )
+            names_ip = any(
                 ip in re.split(r"[^\w.]+", value.text) for value in server.params.values()
             )
-            nodes = {node for one in (address, server) for node in locations.allowed(site, one.id)}
-            if (is_named or not (is_used or has_own)) and len(nodes) > 1:
-                plain, clone = (None, server.top) if server.is_promotable else (server.top, None)
-                names = {"ADDRESS": address.id, "ID": f"{address.id}-with-{server.top}"}
-                text = f"{address.id} and {server.id}"
-                yield address.place, text, names | {"SERVER": plain, "CLONE": clone}
+            if names_ip or not (is_used or has_address):
+                yield address, server
 
 
-def _tied(site: Site, resource: Resource) -> set[str]:
-    """Return a resource, and all that it runs with."""
+def with_companions(site: Site, resource: Resource) -> set[str]:
+    """Return the ids of `resource` and of all that it runs with."""
     return {resource.id, *(end.id for end in site.constraints.companions.leaders(resource.id))}

@@ -1,9 +1,13 @@
 """Parts of a cluster that are configured, and that the rest of it does not know of."""
 
+from dataclasses import replace
+
 from quorate.site.drbd import replication
 from quorate.site.fencing import levels as fencing
 from quorate.site.pacemaker import storage_dependencies
-from quorate.site.rules.rule import Hit, Hits, rule
+from quorate.site.rules.drbd_hits import option_hit
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 
@@ -17,13 +21,13 @@ def handler_without_clone(site: Site) -> Hits:
     majority;` in `options`, and then `fencing dont-care;` in `net`. Or let Pacemaker promote it,
     as a promotable clone of `ocf:linbit:drbd`.
     """
+    if not site.cib.whole or len(site.managed) != len(site.replicas):
+        return
     used = {drbd for _, drbd in storage_dependencies.promoters(site)}
-    are_known = site.cib.whole and len(site.managed) == len(site.replicas)
-    for drbd in site.drbds if are_known else ():
-        for link in replication.links(site, drbd):
-            if replication.lacks_clone(site, link):
-                unless = "" if drbd in used else "unless this cluster does not use it"
-                yield Hit(link.handler.place, link.stated(link.handler.name), unless=unless)
+    for drbd, link in replication.resources_with_links(site):
+        if replication.lacks_clone(site, link):
+            unless = "" if drbd in used else "unless this cluster does not use it"
+            yield replace(option_hit(link, link.handler.name), unless=unless)
 
 
 @rule("warning")
@@ -36,14 +40,16 @@ def replica_unused(site: Site) -> Hits:
     For what uses it, add in crmsh `colocation ID inf: USER CLONE:Promoted` and `order OTHER
     Mandatory: CLONE:promote USER:start`. If they run apart now, USER moves.
     """
-    links = (*site.constraints.orders.all, *site.constraints.colocations.all)
-    tied = {end.id for link in links for end in link[:2]}
-    tied |= {disk.id for _, disk in storage_dependencies.storage(site)}
-    has_users = any(one.type in storage_dependencies.ON_DISKS for one in site.resources)
-    for one in site.replicas if site.cib.whole and has_users else ():
-        if one.is_promotable and one.id not in tied:
-            names = {"CLONE": one.top, "ID": f"with-{one.top}", "OTHER": f"after-{one.top}"}
-            yield one.place, f"no constraint names {one.top}", names
+    if not (site.cib.whole and site.cib.of_type(*storage_dependencies.ON_DISKS)):
+        return
+    tied = {disk.id for _, disk in storage_dependencies.storage(site)}
+    for link in (*site.constraints.orders.all, *site.constraints.colocations.all):
+        tied |= {link.follower.id, link.leader.id}
+    for replica in site.replicas:
+        if replica.is_promotable and replica.id not in tied:
+            clone = replica.top
+            names = {"CLONE": clone, "ID": f"with-{clone}", "OTHER": f"after-{clone}"}
+            yield Hit(replica.place, f"no constraint names {clone}", Subject(clone), names=names)
 
 
 @rule("error", explains=["fencing"])
@@ -54,5 +60,6 @@ def fence_agent_as_service(site: Site) -> Hits:
 
     Create it with `pcs stonith create`, or in crmsh with the class `stonith:`.
     """
-    for one in fencing.as_services(site):
-        yield one.place, f"{one.id} has the agent {one.type}, without the class stonith"
+    for resource in fencing.as_services(site):
+        text = f"{resource.id} has the agent {resource.type}, without the class stonith"
+        yield Hit(resource.place, text, Subject(resource.id))

@@ -1,16 +1,25 @@
 """Mistakes in how a cluster watches the networks of its clients."""
 
+from functools import partial
 from ipaddress import IPv4Network, IPv6Network, ip_network
 
 from quorate.site.corosync.networks import hosts
+from quorate.site.edits.cib import bounded, cib_value
+from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations, node_attributes
 from quorate.site.read.cib import INFINITY, Resource, score
-from quorate.site.read.corosync import addresses
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.corosync import ring_entries
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.likely_needs import with_companions
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 Network = IPv4Network | IPv6Network
+DAMPEN = FixLabel(
+    "Wait until all nodes have pinged, before anything moves",
+    "A VM leaves a node without network later. The ping resource is reloaded or restarted.",
+)
 
 
 @rule("error", stops="nothing")
@@ -23,17 +32,17 @@ def ping_stops_everything(site: Site) -> Hits:
     Prefer the better node instead: `rule pingd: defined pingd`, with a multiplier above the
     stickiness.
     """
-    pings = {
-        "pingd",
-        *(name for name, one in node_attributes.watchers(site).items() if "ping" in one.type),
-    }
+    watchers = node_attributes.watchers(site)
+    ping_attributes = {"pingd", *(name for name in watchers if "ping" in watchers[name].type)}
     for location in site.cib.find("constraints/rsc_location"):
-        for one in map(site.cib.resolved, location.iterfind("rule")):
-            if score(one.get("score")) <= -INFINITY and node_attributes.read_by(one) & pings:
-                yield site.cib.at(one), location.get("id", "")
+        for element in map(site.cib.resolved, location.iterfind("rule")):
+            is_ban = score(element.get("score")) <= -INFINITY
+            if is_ban and node_attributes.read_by(element) & ping_attributes:
+                location_id = location.get("id", "")
+                yield Hit(site.cib.at(element), location_id, Subject(location_id))
 
 
-@rule("warning")
+@rule("warning", fix=DAMPEN)
 def ping_not_dampened(site: Site) -> Hits:
     """`dampen` is shorter than the time between two pings.
 
@@ -41,12 +50,23 @@ def ping_not_dampened(site: Site) -> Hits:
 
     Make it longer than the interval of the monitor: `crm_resource -r ID -p dampen -v SECONDS`.
     """
-    for one in site.cib.of_type("ping"):
-        dampen = one.params["dampen"]
-        for every_s in (op["interval"].seconds() for op in one.monitors):
-            if dampen.seconds(5) < every_s:
-                text = f"{one.id}: {dampen.seconds(5):g} s, pings every {every_s:g} s"
-                yield dampen.place, text, {"ID": one.id, "SECONDS": f"{2 * every_s:.0f}"}
+    for ping in site.cib.of_type("ping"):
+        dampen = ping.params["dampen"]
+        for monitor in ping.monitors:
+            interval_s = monitor["interval"].seconds()
+            if dampen.seconds(5) < interval_s:
+                seconds = f"{2 * interval_s:.0f}"
+                yield Hit(
+                    dampen.place,
+                    f"{ping.id}: {dampen.seconds(5):g} s, pings every {interval_s:g} s",
+                    Subject(ping.id),
+                    names={"ID": ping.id, "SECONDS": seconds},
+                    edits=partial(_dampen, site, ping, 2 * interval_s),
+                )
+
+
+def _dampen(site: Site, ping: Resource, wait_s: float) -> Edits:
+    return cib_value(site, "param", ping.id, "dampen", bounded(wait_s))
 
 
 @rule("warning")
@@ -58,11 +78,19 @@ def ping_unused(site: Site) -> Hits:
     Clone it, in crmsh with `clone CLONE PING`. Once `crm_mon -1A` shows its attribute on each node,
     add `location ID RESOURCE rule NAME: defined NAME` for each resource that needs the network.
     """
-    read = {name for one in site.cib.find("/rule") for name in node_attributes.read_by(one)}
-    for name, one in node_attributes.watchers(site).items() if site.cib.whole else ():
-        if not one.params["failure_score"] and (name not in read or not one.is_clone):
-            names = {"PING": one.id, "CLONE": None if one.is_clone else f"{one.id}-clone"}
-            yield one.place, f"{one.id} sets {quotable(name)}", names | {"NAME": name}
+    if not site.cib.whole:
+        return
+    read = {name for element in site.cib.find("/rule") for name in node_attributes.read_by(element)}
+    for attribute, watcher in node_attributes.watchers(site).items():
+        if watcher.params["failure_score"] or (attribute in read and watcher.is_clone):
+            continue
+        clone = None if watcher.is_clone else f"{watcher.id}-clone"
+        yield Hit(
+            watcher.place,
+            f"{watcher.id} sets {quotable(attribute)}",
+            Subject(watcher.id),
+            names={"PING": watcher.id, "CLONE": clone, "NAME": attribute},
+        )
 
 
 @rule("warning")
@@ -75,16 +103,23 @@ def network_not_watched(site: Site) -> Hits:
     interval=10s timeout=60s` and `clone links link`. Once `crm_mon -1A` shows its attribute as 1 on
     each node, add `location on-link ID rule -inf: ethmonitor-NIC eq 0`.
     """
-    rings = _rings(site)
-    for one in site.cib.of_type("IPaddr", "IPaddr2") if site.cib.whole and rings else ():
-        network = _network(one.params["ip"].text, one.params["cidr_netmask"].text)
-        if network and not any(map(network.overlaps, rings)) and not _is_watched(site, one, rings):
-            names = {"ID": one.id, "NIC": one.params["nic"].text}
-            yield one.params["ip"].place, f"{one.id} on {network}", names
+    rings = _ring_networks(site)
+    if not (site.cib.whole and rings):
+        return
+    for address in site.cib.of_type("IPaddr", "IPaddr2"):
+        network = _network_of(address.params["ip"].text, address.params["cidr_netmask"].text)
+        if not network or any(map(network.overlaps, rings)) or _is_watched(site, address, rings):
+            continue
+        yield Hit(
+            address.params["ip"].place,
+            f"{address.id} on {network}",
+            Subject(address.id, part=str(network)),
+            names={"ID": address.id, "NIC": address.params["nic"].text},
+        )
 
 
-def _network(address: str, mask: str = "") -> Network | None:
-    """Return the network of an address. Without a mask that tells, it has the usual size."""
+def _network_of(address: str, mask: str = "") -> Network | None:
+    """Return the network of `address`. Without a `mask` that tells, it has the usual size."""
     if mask in ("", "32", "128"):
         mask = "64" if ":" in address else "24"
     try:
@@ -93,28 +128,34 @@ def _network(address: str, mask: str = "") -> Network | None:
         return None
 
 
-def _rings(site: Site) -> list[Network]:
+def _ring_networks(site: Site) -> list[Network]:
     """Return the networks of the rings; none if one has a name that no file resolves."""
-    known = hosts(site)
-    entries = [entry for node in site.corosync.nodes for entry in addresses(node)]
-    entries = entries or [one["bindnetaddr"] for one in site.corosync.totem.all("interface")]
-    found = [_network(known.get(entry.value.lower(), entry.value)) for entry in entries]
-    return [one for one in found if one] if all(found) else []
+    addresses_by_name = hosts(site)
+    networks = []
+    for entry in ring_entries(site):
+        network = _network_of(addresses_by_name.get(entry.value.lower(), entry.value))
+        if network is None:
+            return []
+        networks.append(network)
+    return networks
 
 
 def _is_watched(site: Site, address: Resource, rings: list[Network]) -> bool:
-    tied = {address.id, *(end.id for end in site.constraints.companions.leaders(address.id))}
-    constraints = {one for name in tied for one in locations.constraints(site)[name]}
-    rules = (site.cib.resolved(one) for each in constraints for one in each.iterfind("rule"))
-    read = {name for one in rules for name in node_attributes.read_by(one)}
+    companions = with_companions(site, address)
+    read: set[str] = set()
+    for companion in companions:
+        for location in locations.constraints(site)[companion]:
+            for element in location.iterfind("rule"):
+                read |= node_attributes.read_by(site.cib.resolved(element))
     return any(
-        (name in read or one.id in tied) and _may_watch(one, address, rings)
-        for name, one in node_attributes.watchers(site).items()
+        (attribute in read or watcher.id in companions) and _may_watch(watcher, address, rings)
+        for attribute, watcher in node_attributes.watchers(site).items()
     )
 
 
 def _may_watch(watcher: Resource, address: Resource, rings: list[Network]) -> bool:
     if targets := watcher.params["host_list"].text.split():
-        return any(_network(target) not in rings for target in targets)
-    own, nic = watcher.params["interface"].text, address.params["nic"].text
-    return not (own and nic) or own == nic.partition(".")[0] or own == nic
+        return any(_network_of(target) not in rings for target in targets)
+    watched = watcher.params["interface"].text
+    nic = address.params["nic"].text
+    return not (watched and nic) or watched in (nic, nic.partition(".")[0])

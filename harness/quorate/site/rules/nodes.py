@@ -1,89 +1,42 @@
-"""Mistakes in the definitions of guests, and in the settings of the nodes' systems."""
+"""Mistakes in the services and settings of the nodes' systems."""
 
+from functools import partial
+from itertools import product
+from math import ceil
+from pathlib import PurePosixPath
+
+from quorate.site import node_settings
 from quorate.site.drbd import tiebreakers
-from quorate.site.node_settings import units
-from quorate.site.read.cib import (
-    INFINITY,
-    score,
-)
-from quorate.site.read.source import Place
+from quorate.site.edits.cib import bounded, cluster_option
+from quorate.site.edits.fix import Edit, Edits, FixLabel
+from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_file, nodes_with_vms
+from quorate.site.read.cib import INFINITY, Resource, score
 from quorate.site.remedy import Code
-from quorate.site.rules.rule import Hits, Severity, rule, shared
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import Severity, rule
+from quorate.site.rules.timeouts import ABSURD_TIMEOUT_S
 from quorate.site.site import Site
 from quorate.site.takeover import start_requirements
 from quorate.survival.durations import seconds_in
 
-
-@rule("error")
-def cache_unsafe(site: Site) -> Hits:
-    """QEMU confirms a guest's writes before they are on a disk.
-
-    A power cut loses acknowledged writes, and can damage the guest's file system.
-
-    Write `cache='none'` in the disk's driver. It takes effect at the next start of the guest.
-    """
-    for guest in site.definitions:
-        drivers = guest.root.iterfind("devices/disk/driver[@cache='unsafe']")
-        yield from ((guest.at(driver), guest.name) for driver in drivers)
-
-
-@rule("error")
-def disk_below_replica(site: Site) -> Hits:
-    """A guest or a file system uses the disk below a replica.
-
-    Its writes are not replicated, while DRBD reports both copies as up to date.
-
-    Note the node on which it runs: only that one has its writes. Stop it with `crm_resource -r ID
-    --meta -p target-role -v Stopped`, and back the disk up. On the other node, type `drbdadm
-    invalidate NAME`, which resynchronises that replica in full. Use DRBD's device, as
-    /dev/drbd/by-res/NAME/0. When both are UpToDate, type `crm_resource -r ID --meta -d
-    target-role`.
-    """
-    below = {disk.value: one.name for one in site.drbds for disk in one.all("disk")}
-    owners = {
-        definition.name: one.id for one in site.guests if (definition := site.definition_of(one))
-    }
-    used = [(*pair, owners.get(g.name, "")) for g in site.definitions for pair in g.disks.items()]
-    used += [(*one.params["device"][1:], one.id) for one in site.cib.of_type("Filesystem")]
-    for path, place, user in (use for use in used if use[0] in below):
-        yield place, f"{path} is below {below[path]}", {"ID": user, "NAME": below[path]}
+DISABLE = FixLabel(
+    "Leave it to Pacemaker to start and stop its resources",
+    "What the service starts beside the cluster's resources no longer starts at a boot.",
+)
+WAIT_FOR_STOP = FixLabel("Let a node that shuts down wait until its VMs have stopped")
+NO_SCAN = FixLabel(
+    "Keep LVM out of the disks of the VMs",
+    "A volume group of the node that lies on a logical volume is no longer found.",
+)
+USUAL_ESCALATION_S = 1200
+USUAL_UNIT_TIMEOUT_S = 1800
 
 
-@rule("error")
-def guests_collide(site: Site) -> Hits:
-    """Two guests have one UUID or one MAC address.
-
-    libvirt refuses the second UUID on a node, which shows at a failover. With one MAC address, both
-    guests lose packets.
-
-    Give each guest its own; `uuidgen` makes a UUID.
-    """
-    for path in ("uuid", "devices/interface/mac"):
-        yield from shared(
-            ((one.get("address") or one.text or "").lower(), guest.name, guest.at(one))
-            for guest in site.definitions
-            for one in guest.root.iterfind(path)
-        )
+def _severity_of_services(site: Site) -> Severity:
+    return "error" if any(_enabled_units_of_resources(site)) else "warning"
 
 
-@rule("error")
-def guest_autostarts(site: Site) -> Hits:
-    """libvirt starts a guest of the cluster when its node boots.
-
-    After a failover the guest runs twice, unless its storage refuses that.
-
-    Type `virsh autostart --disable GUEST` on each node.
-    """
-    managed = {one.name for one in map(site.definition_of, site.guests) if one}
-    own = (one for one in site.definitions if "/autostart/" in one.file and one.name in managed)
-    yield from ((one.place, one.name, {"GUEST": one.name}) for one in own)
-
-
-def _runs_twice(site: Site) -> Severity:
-    return "error" if any(_enabled_units(site)) else "warning"
-
-
-@rule("warning", in_use=_runs_twice)
+@rule("warning", in_use=_severity_of_services, fix=DISABLE)
 def service_competes(site: Site) -> Hits:
     """A service of the node starts and stops what Pacemaker manages.
 
@@ -93,36 +46,48 @@ def service_competes(site: Site) -> Hits:
     On NODE, type `systemctl disable UNIT`.
     """
     managed = {"libvirt-guests": site.guests, "drbd": site.replicas}
-    for name, unit in units(site, *managed):
-        if managed[name] and unit["UnitFileState"].is_("enabled"):
-            node, spared = (
-                _node_of(site, unit.place),
-                tiebreakers.every(site) if name == "drbd" else (),
+    for name, unit in node_settings.units(site, *managed):
+        state = unit["UnitFileState"]
+        if not (managed[name] and state.is_("enabled")):
+            continue
+        node = site.owner_of(unit.place.file)
+        # Nothing else brings a tiebreaker up.
+        spared = tiebreakers.every(site) if name == "drbd" else set()
+        if node in spared:
+            continue
+        nodes = tuple(host for host in nodes_with_file(site, unit.place.file) if host not in spared)
+        where = node or Code("each node with a disk" if spared else "each node")
+        yield Hit(
+            state.place,
+            name,
+            Subject(name if name in site.cib.resources else "", part=name),
+            names={"UNIT": name, "NODE": where},
+            edits=partial(_disabled_unit, name, nodes),
+        )
+    yield from _enabled_units_of_resources(site)
+
+
+def _enabled_units_of_resources(site: Site) -> Hits:
+    for (node, running), resource in product(site.running.items(), site.resources):
+        name = start_requirements.unit_of(resource)
+        if resource.is_clone or name not in running.units:
+            continue
+        state = running.units[name]["UnitFileState"]
+        if state.is_("enabled"):
+            yield Hit(
+                state.place,
+                f"the unit of {resource.id}, on {node}",
+                Subject(resource.id, node, name),
+                names={"UNIT": name, "NODE": node},
+                edits=partial(_disabled_unit, name, (node,)),
             )
-            if spared and isinstance(node, Code):
-                node = Code("each node with a disk")
-            if node not in spared:  # nothing else brings a tiebreaker up
-                yield unit["UnitFileState"].place, name, {"UNIT": name, "NODE": node}
-    yield from _enabled_units(site)
 
 
-def _enabled_units(site: Site) -> Hits:
-    for node, own in site.running.items():
-        for resource in (one for one in site.resources if not one.is_clone):
-            name = start_requirements.unit_of(resource)
-            if name in own.units and (state := own.units[name]["UnitFileState"]).is_("enabled"):
-                yield (
-                    state.place,
-                    f"the unit of {resource.id}, on {node}",
-                    {"UNIT": name, "NODE": node},
-                )
+def _disabled_unit(unit: str, nodes: tuple[str, ...]) -> Edits:
+    yield Edit("service", "", unit, "enabled", "disabled", nodes)
 
 
-def _node_of(site: Site, place: Place) -> str:
-    return site.owner_of(place.file) or Code("each node")
-
-
-@rule("warning")
+@rule("warning", fix=WAIT_FOR_STOP)
 def stop_outlasts_node(site: Site) -> Hits:
     """A guest may take longer to stop than its node waits for Pacemaker.
 
@@ -131,14 +96,52 @@ def stop_outlasts_node(site: Site) -> Hits:
     Shorten the guest's stop. Or type `crm_attribute -n shutdown-escalation -v 1h`, and write
     `TimeoutStopSec=70min` with `systemctl edit pacemaker`.
     """
-    stated = [unit["TimeoutStopUSec"].seconds(INFINITY) for _, unit in units(site, "pacemaker")]
-    files = (one for one in site.files.of("setting") if "pacemaker.service.d/" in one.name)
-    lines = (line for file in files for _, line in file.matches(r"TimeoutStopSec *=(.+)"))
-    stated = stated or [seconds_in(line[1].strip(), INFINITY) for line in lines]
-    limit_s = min(site.options["shutdown-escalation"].seconds() or 1200, *(stated or [1800]))
-    for guest in site.guests:
-        if (stop_s := guest.timeout_s("stop")) >= limit_s:
-            yield guest.operation("stop").place, f"{guest.id}: {stop_s:g} s, of {limit_s:g} s"
+    escalation_s = site.options["shutdown-escalation"].seconds() or USUAL_ESCALATION_S
+    limit_s = min(escalation_s, _unit_timeout_s(site))
+    for guest in _guests_with_sensible_stop(site):
+        stop_s = guest.timeout_s("stop")
+        if stop_s >= limit_s:
+            yield Hit(
+                guest.operation("stop").place,
+                f"{guest.id}: {stop_s:g} s, of {limit_s:g} s",
+                Subject(guest.id),
+                value=stop_s,
+                edits=partial(_longer_shutdown, site),
+            )
+
+
+def _guests_with_sensible_stop(site: Site) -> list[Resource]:
+    """For the others the timeout is the mistake, and `timeout-too-long` says so."""
+    return [guest for guest in site.guests if guest.timeout_s("stop") < ABSURD_TIMEOUT_S]
+
+
+def _unit_timeout_s(site: Site) -> float:
+    """Return how long systemd waits for Pacemaker's stop, on the nodes that may run a VM."""
+    stated = [
+        (unit.place, unit["TimeoutStopUSec"].seconds(INFINITY))
+        for _, unit in node_settings.units(site, "pacemaker")
+    ]
+    if not stated:
+        for source in site.files.of("setting"):
+            if "pacemaker.service.d/" in source.name:
+                lines = source.matches(r"TimeoutStopSec *=(.+)")
+                stated += [(place, seconds_in(line[1].strip(), INFINITY)) for place, line in lines]
+    if not stated:
+        return USUAL_UNIT_TIMEOUT_S
+    hosts = {"", *nodes_with_vms(site, site.guests)}
+    on_hosts = (seconds for place, seconds in stated if site.owner_of(place.file) in hosts)
+    return min(on_hosts, default=USUAL_UNIT_TIMEOUT_S)
+
+
+def _longer_shutdown(site: Site) -> Edits:
+    longest_stop_s = max(guest.timeout_s("stop") for guest in _guests_with_sensible_stop(site))
+    wait_s = bounded(max(USUAL_ESCALATION_S, ceil(2 * longest_stop_s)))
+    if site.options["shutdown-escalation"].seconds(USUAL_ESCALATION_S) < wait_s:
+        yield from cluster_option(site, "shutdown-escalation", f"{wait_s}s")
+    text = f"[Service]\nTimeoutStopSec={wait_s + 600}s\n"
+    yield from node_file(
+        site, nodes_with_vms(site, site.guests), drop_in_path("pacemaker", "stop"), text
+    )
 
 
 @rule("warning")
@@ -149,14 +152,20 @@ def bridge_waits(site: Site) -> Hits:
 
     Write `bridge_stp off` for the bridge of the guests; with systemd-networkd or ifcfg, `STP=no`.
     """
-    for source in site.files.of("network") if site.guests else ():
+    if not site.guests:
+        return
+    for source in site.files.of("network"):
         delays = source.matches(r"(?:bridge[-_]fd|ForwardDelaySec|DELAY)\W+(\d+)")
-        if max((score(found[1]) for _, found in delays), default=15) > 2:
-            lines = source.matches(r"(bridge[-_])?stp\W+(on|yes|true|1)")
-            yield from ((place, found[0]) for place, found in lines)
+        if max((score(line[1]) for _, line in delays), default=15) <= 2:
+            continue
+        stanzas = list(source.matches(r"iface\s+(\S+)"))
+        for place, line in source.matches(r"(bridge[-_])?stp\W+(on|yes|true|1)"):
+            earlier = [stanza[1] for start, stanza in stanzas if start.line < place.line]
+            bridge = earlier[-1] if earlier else PurePosixPath(source.name).name
+            yield Hit(place, line[0], Subject(part=bridge))
 
 
-@rule("warning")
+@rule("warning", fix=NO_SCAN)
 def lvm_scans_guests(site: Site) -> Hits:
     """LVM looks into logical volumes.
 
@@ -165,5 +174,18 @@ def lvm_scans_guests(site: Site) -> Hits:
 
     Set `scan_lvs = 0`.
     """
-    for source in site.files.of("lvm") if site.guests and site.replicas else ():
-        yield from ((at, "scan_lvs = 1") for at, _ in source.matches(r".*\bscan_lvs\s*=\s*1"))
+    if not (site.guests and site.replicas):
+        return
+    for source in site.files.of("lvm"):
+        for place, _ in source.matches(r".*\bscan_lvs\s*=\s*1"):
+            if hosts := _hosts_with_file(site, source.name):
+                yield Hit(place, "scan_lvs = 1", edits=partial(_no_scan, source.name, hosts))
+
+
+def _hosts_with_file(site: Site, file: str) -> tuple[str, ...]:
+    hosts = nodes_with_vms(site, site.guests)
+    return tuple(node for node in nodes_with_file(site, file) if node in hosts)
+
+
+def _no_scan(file: str, nodes: tuple[str, ...]) -> Edits:
+    yield Edit("variable", f"/etc/lvm/{PurePosixPath(file).name}", "scan_lvs", "1", "0", nodes)

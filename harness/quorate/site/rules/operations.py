@@ -1,101 +1,31 @@
-"""Mistakes in monitors and timeouts, and states in which a person has left a cluster."""
+"""Failures that count on, and states in which a person has left a cluster."""
 
-from itertools import combinations
+from collections.abc import Iterator
+from functools import partial
 
-from quorate.site.fencing import levels as fencing
+from quorate.site.edits.cib import cib_value, cluster_option, meta_attribute
+from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.pacemaker import locations
-from quorate.site.read.cib import Resource
-from quorate.site.rules.rule import Hit, Hits, rule
+from quorate.site.read.cib import Resource, Value
+from quorate.site.rules import proofs
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
-LEAST_S = {
-    "VirtualDomain": {"start": 30, "stop": 60},
-    "Xen": {"stop": 40},
-    "drbd": {"start": 60, "promote": 60, "stop": 60},
-    "Filesystem": {"start": 30, "stop": 30},
-}
-"""Timeouts below these are far below what the agents advise."""
+EXPIRE_FAILURES = FixLabel(
+    "Forget a failure after an hour", "A resource may then return to a node on which it has failed."
+)
+END_MAINTENANCE = FixLabel(
+    "End the maintenance",
+    "Pacemaker acts again at once, also on what somebody is still working on.",
+)
+END_STANDBY = FixLabel(
+    "End the standby",
+    "Resources with little stickiness move back, also if somebody still works on the node.",
+)
 
 
-@rule("error", stops="nothing")
-def monitor_missing(site: Site) -> Hits:
-    """A resource has no monitor.
-
-    When it fails, Pacemaker goes on showing it as started, and does nothing.
-
-    Add `op monitor interval=30s timeout=60s`.
-    """
-    for one in (one for one in site.resources if not one.monitors and "sbd" not in one.type):
-        unless = "" if site.cib.whole else "unless the rest of the configuration adds one"
-        yield Hit(one.place, one.id, unless="it fences without" if one.is_fence_device else unless)
-
-
-@rule("error")
-def monitors_share_interval(site: Site) -> Hits:
-    """Two monitors of a resource have one interval.
-
-    Pacemaker tells them apart by it, and ignores one.
-
-    Give each role another interval, as `interval=29s` and `interval=31s`.
-    """
-    for one in (one for one in site.resources if not one.element.get("template")):
-        for first, second in combinations(one.monitors, 2):
-            if first["interval"].seconds() == second["interval"].seconds():
-                yield second.place, f"{one.id}: {second['interval']}"
-
-
-@rule("warning")
-def timeout_short(site: Site) -> Hits:
-    """An operation has far less time than its agent advises.
-
-    Without a timeout of its own it gets 20 s. A guest that takes longer to shut down is switched
-    off. A stop that times out gets the node fenced, a start bans the resource from it.
-
-    Write the timeouts that `crm ra info AGENT` advises, or longer ones.
-    """
-    for one in (one for one in site.cib.of_type(*LEAST_S) if one.standard == "ocf"):
-        names = [
-            name
-            for name, least_s in LEAST_S[one.type].items()
-            if one.timeout_s(name) < least_s and (site.cib.whole or one.operation(name)["timeout"])
-        ]
-        if names:
-            times = ", ".join(f"{name} {one.timeout_s(name):g} s" for name in names)
-            yield one.operation(names[0]).place, f"{one.id}: {times}", {"AGENT": one.agent}
-
-
-@rule("error")
-def failed_stop_not_fenced(site: Site) -> Hits:
-    """A stop that fails does not get the node fenced.
-
-    With `block`, the resource stays down until the administrator comes. With `ignore`, it may run
-    twice.
-
-    Write `on-fail=fence` in the stop operation.
-    """
-    for one in (one for one in site.resources if not one.is_fence_device):
-        reaction = one.operation("stop")["on-fail"]
-        if reaction.is_("ignore") or (reaction.is_("block") and fencing.is_on(site)):
-            yield reaction.place, f"{one.id}: {reaction}"
-
-
-@rule("note", "DRBD's monitor times out")
-def monitor_waits_for_attrd(site: Site) -> Hits:
-    """A monitor of DRBD times out before Pacemaker has replaced a hung attribute daemon.
-
-    The monitor waits for that daemon, which is replaced after 35 s. It then fails, and the VM
-    restarts.
-
-    Give each monitor of ID `timeout=60s`.
-    """
-    for one in site.replicas:
-        for op in one.monitors:
-            if op["timeout"].seconds(20) < 40 and (site.cib.whole or op["timeout"]):
-                text = f"{one.id}: {op['timeout'].seconds(20):g} s, every {op['interval'].text}"
-                yield op.place, text, {"ID": one.id, "INTERVAL": op["interval"].text}
-
-
-@rule("note")
+@rule("note", fix=EXPIRE_FAILURES)
 def failures_never_expire(site: Site) -> Hits:
     """Failures count towards a migration-threshold, and never expire.
 
@@ -103,10 +33,25 @@ def failures_never_expire(site: Site) -> Hits:
 
     Set failure-timeout, or run `crm_resource --cleanup` after each failure.
     """
-    for one in site.resources if site.cib.whole else ():
-        most = one.meta["migration-threshold"]
-        if 0 < most.number < 100 and not one.meta["failure-timeout"].seconds():
-            yield most.place, str(most)
+    if not site.cib.whole:
+        return
+    for resource in site.resources:
+        threshold = resource.meta["migration-threshold"]
+        if 0 < threshold.number < 100 and not resource.meta["failure-timeout"].seconds():
+            yield Hit(
+                threshold.place,
+                str(threshold),
+                Subject(part=_owner_of_meta(site, resource, threshold.name) or "rsc_defaults"),
+                state=str(threshold.number),
+                edits=partial(_failure_timeout, site, resource),
+            )
+
+
+def _failure_timeout(site: Site, resource: Resource) -> Edits:
+    is_default = resource.meta["migration-threshold"] in site.cib.defaults["rsc_defaults"]
+    if is_default and not resource.meta["failure-timeout"]:
+        return cib_value(site, "default", "", "failure-timeout", "1h")
+    return meta_attribute(site, resource, "failure-timeout", "1h")
 
 
 @rule("error", explains=["failures"])
@@ -118,13 +63,19 @@ def failed_too_often(site: Site) -> Hits:
     Find the cause, then type `crm_resource --cleanup --resource ID`.
     """
     for (name, node), count in site.cib.failed.items():
-        fences = (
-            f"; {node} may be unable to fence with it" * site.cib.resources[name].is_fence_device
-        )
-        yield count.place, f"{name} on {node}: {count.text}{fences}", {"ID": name}
+        text = f"{name} on {node}: {count.text}"
+        if site.cib.resources[name].is_fence_device:
+            text += f"; {node} may be unable to fence with it"
+        yield Hit(count.place, text, Subject(name, node), names={"ID": name})
 
 
-@rule("error", explains=["unmanaged"], stops="nothing")
+@rule(
+    "error",
+    explains=["unmanaged"],
+    stops="nothing",
+    fix=END_MAINTENANCE,
+    proved_by=proofs.POWER_CUT,
+)
 def not_managed(site: Site) -> Hits:
     """The cluster, a node or a resource is in maintenance, or not managed.
 
@@ -136,28 +87,52 @@ def not_managed(site: Site) -> Hits:
     """
     nothing = dict.fromkeys(("OPTION", "NODE", "ID"))
     for name in ("maintenance-mode", "stop-all-resources"):
-        if (value := site.options[name]).on:
-            yield value.place, str(value), nothing | {"OPTION": name}
+        option = site.options[name]
+        if option.on:
+            edits = partial(cluster_option, site, name, "")
+            names = nothing | {"OPTION": name}
+            yield Hit(option.place, str(option), Subject(part=name), names=names, edits=edits)
     for name, node in site.cib.nodes.items():
-        if (value := node.attributes["maintenance"]).on:
-            yield value.place, f"{name}: {value}", nothing | {"NODE": name}
-    for one in site.resources:
-        held, managed = one.meta["maintenance"], one.meta["is-managed"]
-        for value in [held] * held.on + [managed] * managed.off:
-            owner = _owner(site, one, value.name)
-            text = f"{owner}: {value}" if owner else str(value)
-            yield value.place, text, nothing | {"ID": owner, "NAME": value.name}
+        attribute = node.attributes["maintenance"]
+        if attribute.on:
+            yield Hit(
+                attribute.place,
+                f"{name}: {attribute}",
+                Subject(node=name, part="maintenance"),
+                names=nothing | {"NODE": name},
+                edits=partial(cib_value, site, "attribute", name, "maintenance", ""),
+            )
+    for resource in site.resources:
+        for attribute in _unmanaging_attributes(resource):
+            owner = _owner_of_meta(site, resource, attribute.name)
+            yield Hit(
+                attribute.place,
+                f"{owner}: {attribute}" if owner else str(attribute),
+                Subject(owner, part=attribute.name),
+                related=(resource.id,),
+                names=nothing | {"ID": owner, "NAME": attribute.name},
+                edits=partial(
+                    cib_value, site, "meta" if owner else "default", owner, attribute.name, ""
+                ),
+            )
 
 
-def _owner(site: Site, resource: Resource, name: str) -> str:
-    """Return the resource, group or clone that has a meta attribute; "" for the defaults."""
+def _unmanaging_attributes(resource: Resource) -> Iterator[Value]:
+    if resource.meta["maintenance"].on:
+        yield resource.meta["maintenance"]
+    if resource.meta["is-managed"].off:
+        yield resource.meta["is-managed"]
+
+
+def _owner_of_meta(site: Site, resource: Resource, name: str) -> str:
+    """Return the resource, group or clone that gives `resource` the attribute `name`, or ""."""
     for element in (resource.element, *resource.parents):
-        if any(one.name == name for one in site.cib.pairs(element.findall("meta_attributes"))):
+        if any(pair.name == name for pair in site.cib.pairs(element.findall("meta_attributes"))):
             return element.get("id", "")
     return ""
 
 
-@rule("error", explains=["standby"], stops="nothing")
+@rule("error", explains=["standby"], stops="nothing", fix=END_STANDBY, proved_by=proofs.POWER_CUT)
 def node_in_standby(site: Site) -> Hits:
     """A node is in standby, and at most one is left that may run resources.
 
@@ -166,11 +141,18 @@ def node_in_standby(site: Site) -> Hits:
     Type `crm_standby --node NODE -v off` when the work is done. Resources with little stickiness
     may move back.
     """
-    flags = {name: node.attributes["standby"] for name, node in site.cib.nodes.items()}
-    own = [one.id for one in site.resources if not one.is_fence_device]
-    hosts = [node for node in flags if not all(locations.ban(site, one, node) for one in own)]
-    if sum(not flags[node].on for node in hosts) < 2:
-        yield from ((flags[node].place, node, {"NODE": node}) for node in hosts if flags[node].on)
+    services = [resource.id for resource in site.resources if not resource.is_fence_device]
+    standby_by_host = {
+        name: node.attributes["standby"]
+        for name, node in site.cib.nodes.items()
+        if not all(locations.ban(site, service, name) for service in services)
+    }
+    if sum(not standby.on for standby in standby_by_host.values()) > 1:
+        return
+    for node, standby in standby_by_host.items():
+        if standby.on:
+            edits = partial(cib_value, site, "attribute", node, "standby", "")
+            yield Hit(standby.place, node, Subject(node=node), names={"NODE": node}, edits=edits)
 
 
 @rule("note")
@@ -181,7 +163,10 @@ def resource_stopped(site: Site) -> Hits:
 
     If it should run, type `crm_resource -r ID --meta -p target-role -v Started`.
     """
-    for one in site.resources:
-        if one.is_stopped and not one.is_fence_device:
-            owner = _owner(site, one, "target-role") or one.top
-            yield one.meta["target-role"].place, one.top, {"ID": owner}
+    for resource in site.resources:
+        if resource.is_stopped and not resource.is_fence_device:
+            owner = _owner_of_meta(site, resource, "target-role") or resource.top
+            subject = Subject(resource.top, part="" if owner == resource.top else owner)
+            yield Hit(
+                resource.meta["target-role"].place, resource.top, subject, names={"ID": owner}
+            )

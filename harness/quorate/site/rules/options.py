@@ -1,15 +1,17 @@
 """Options that Pacemaker ignores without a word. It takes any name, for users' own ones."""
 
+from dataclasses import replace
+from functools import partial
 from itertools import product
 
-from quorate.site.names import quotable
-from quorate.site.read.cib import (
-    OLD_DEFAULTS,
-    PROMOTED,
-    RENAMED,
-    Value,
-)
-from quorate.site.rules.rule import Hits, meant, rule, shared
+from quorate.site.edits.fix import ByHand, Edits, FixLabel
+from quorate.site.edits.options import moved_option, stated_option
+from quorate.site.names import nearest, quotable
+from quorate.site.read.cib import OLD_DEFAULTS, PROMOTED, RENAMED, Value
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
+from quorate.site.rules.shared_values import Use, clashes
+from quorate.site.rules.spelling import nearly, question
 from quorate.site.site import Site
 
 SWITCHES = """stonith-enabled symmetric-cluster maintenance-mode start-failure-is-fatal
@@ -29,14 +31,44 @@ CHOICES = {
     "placement-strategy": ("default", "utilization", "minimal", "balanced"),
     "target-role": ("started", "stopped", "slave", "unpromoted", "#default", *PROMOTED),
 }
+OWNED_BY_ONE = {
+    "VirtualDomain": "config",
+    "Xen": "xmfile",
+    "drbd": "drbd_resource",
+    "IPaddr2": "ip",
+}
+"""For each agent, the parameter that names what it manages."""
+RIGHT_NAME = FixLabel(
+    "Spell the option as Pacemaker does",
+    "It was ignored so far. Its effect may move or stop resources.",
+)
+RIGHT_VALUE = FixLabel(
+    "Spell the value as Pacemaker does",
+    "The default counted so far. The value may move or stop resources.",
+)
+RIGHT_PLACE = FixLabel(
+    "Put the option where Pacemaker looks for it",
+    "It was ignored so far. Its effect may move resources, and one that loses a parameter "
+    "restarts.",
+)
 
 
-def _settings(site: Site) -> set[Value]:
-    sets = [site.options, *(own for one in site.resources for own in (one.meta, *one.operations))]
-    return {value for values in sets for value in values.values()}
+def _owners_by_setting(site: Site) -> dict[Value, list[str]]:
+    """Return each option, meta attribute and value of an operation, with its resources."""
+    owners: dict[Value, list[str]] = {value: [] for value in site.options.values()}
+    for resource in site.resources:
+        for values in (resource.meta, *resource.operations):
+            for value in values.values():
+                owners.setdefault(value, []).append(resource.id)
+    return owners
 
 
-@rule("warning")
+def _subject_of(setting: Value, owners: list[str]) -> Subject:
+    """A default, or a value of a group, is one mistake for all `owners`."""
+    return Subject(part=f"{owners[0]} {setting.name}" if len(owners) == 1 else setting.name)
+
+
+@rule("warning", fix=RIGHT_NAME)
 def option_misspelt(site: Site) -> Hits:
     """The name of an option is misspelt.
 
@@ -45,14 +77,25 @@ def option_misspelt(site: Site) -> Hits:
     Write the name in small letters, with dashes, as `resource-stickiness`. It then takes effect,
     and may move or stop resources: `quorate check NEW --against OLD` shows that first.
     """
-    values = _settings(site)
-    questions = {name: meant(name, KNOWN) for name in {value.name for value in values} - KNOWN}
-    for value in values:
-        if question := questions.get(value.name):
-            yield value.place, f"{value.name}{question}"
+    owners = _owners_by_setting(site)
+    right_names = {name: nearly(name, KNOWN) for name in {value.name for value in owners} - KNOWN}
+    for value in owners:
+        if meant := right_names.get(value.name):
+            yield Hit(
+                value.place,
+                f"{value.name}{question(meant)}",
+                _subject_of(value, owners[value]),
+                meant=meant,
+                edits=partial(_with_right_name, site, value, meant),
+            )
 
 
-@rule("warning")
+def _with_right_name(site: Site, value: Value, name: str) -> Edits:
+    removal = stated_option(site, value)
+    return moved_option(site, removal, removal.kind, name)
+
+
+@rule("warning", fix=RIGHT_VALUE)
 def value_invalid(site: Site) -> Hits:
     """An option has a value that Pacemaker does not know.
 
@@ -64,16 +107,29 @@ def value_invalid(site: Site) -> Hits:
     first.
     """
     switches = SWITCHES.split()
-    for value in filter(None, _settings(site)):
-        if (
-            (value.name in switches and not (value.on or value.off or value.is_("default")))
-            or (value.name in CHOICES and not value.is_(*CHOICES[value.name]))
-            or (value.name == "stonith-action" and value.text not in ("reboot", "off", "poweroff"))
-        ):
-            yield value.place, str(value)
+    for value, owners in _owners_by_setting(site).items():
+        if value.name in switches:
+            is_valid = value.on or value.off or value.is_("default")
+        elif value.name in CHOICES:
+            is_valid = value.is_(*CHOICES[value.name])
+        else:
+            is_valid = value.name != "stonith-action" or value.text in ("reboot", "off", "poweroff")
+        if value and not is_valid:
+            edits = partial(_with_right_value, site, value)
+            subject = _subject_of(value, owners)
+            yield Hit(value.place, str(value), subject, state=quotable(value.text), edits=edits)
 
 
-@rule("warning")
+def _with_right_value(site: Site, value: Value) -> Edits:
+    removal = stated_option(site, value)
+    choices = ("reboot", "off") if value.name == "stonith-action" else CHOICES.get(value.name)
+    meant = nearest(removal.old.lower(), choices or ("true", "false"))
+    if not meant:
+        raise ByHand
+    yield replace(removal, new=meant)
+
+
+@rule("warning", fix=RIGHT_PLACE)
 def option_misplaced(site: Site) -> Hits:
     """An option of a resource stands among the agent's parameters, or the cluster's options.
 
@@ -82,9 +138,19 @@ def option_misplaced(site: Site) -> Hits:
     Write it after `meta`, or in rsc_defaults. A resource restarts when one of its parameters is
     removed.
     """
-    for values, name in product((site.options, *(r.params for r in site.resources)), META.split()):
+    value_sets = [
+        ([], site.options),
+        *(([resource.id], resource.params) for resource in site.resources),
+    ]
+    for (owners, values), name in product(value_sets, META.split()):
         if value := values[name]:
-            yield value.place, str(value)
+            edits = partial(_in_right_place, site, value)
+            yield Hit(value.place, str(value), _subject_of(value, owners), edits=edits)
+
+
+def _in_right_place(site: Site, value: Value) -> Edits:
+    removal = stated_option(site, value)
+    return moved_option(site, removal, "meta" if removal.owner else "default", removal.name)
 
 
 @rule("error")
@@ -96,9 +162,11 @@ def resources_collide(site: Site) -> Hits:
     Remove one of them, or fix its parameter: `crm_resource -r ID -p NAME -v VALUE`. Either way
     Pacemaker stops what both manage, and starts it again.
     """
-    keys = {"VirtualDomain": "config", "Xen": "xmfile", "drbd": "drbd_resource", "IPaddr2": "ip"}
-    own = ((one.id, one.params[keys[one.type]]) for one in site.cib.of_type(*keys))
-    values = {name: value for name, value in own if quotable(value.text) == value.text}
-    owners = {value.place: {"ID": name, "NAME": value.name} for name, value in values.items()}
-    for place, text in shared((value.text, name, value.place) for name, value in values.items()):
-        yield place, text, owners[place]
+    uses, names_by_place = [], {}
+    for resource in site.cib.of_type(*OWNED_BY_ONE):
+        value = resource.params[OWNED_BY_ONE[resource.type]]
+        if quotable(value.text) == value.text:
+            uses.append(Use(value.text, resource.id, value.place, resource.id))
+            names_by_place[value.place] = {"ID": resource.id, "NAME": value.name}
+    for hit in clashes(uses):
+        yield replace(hit, names=names_by_place[hit.place])

@@ -1,8 +1,11 @@
 """Files that Quorate can read, and that their own program refuses on a node."""
 
+from pathlib import PurePosixPath
+
 from quorate.site.drbd import replication
 from quorate.site.remedy import Code
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 COMMANDS = {"drbdadm": "drbdadm sh-resources", "corosync": "corosync -t"}
@@ -19,7 +22,8 @@ def encoding_refused(site: Site) -> Hits:
     """
     for place, text in site.files.encodings:
         node = site.owner_of(place.file)
-        yield place, f"{text}{f', on {node}' * bool(node)}"
+        subject = Subject(node=node, part=PurePosixPath(place.file).name)
+        yield Hit(place, f"{text}, on {node}" if node else text, subject)
 
 
 @rule("error", about="refusal")
@@ -30,17 +34,26 @@ def node_refuses_file(site: Site) -> Hits:
 
     On NODE, type `COMMAND` to see why, and correct the file. Corosync may tell it only in its log.
     """
-    for node, own in site.running.items():
+    for node, running in site.running.items():
         replicas = _replicas_on(site, node)
-        for place, line in own.lines("parsers", r"(drbdadm|corosync) [1-9]\d* ?(\S*)"):
-            program, file = line[1], line[2] or MAIN_FILES[line[1]]
+        for place, line in running.lines("parsers", r"(drbdadm|corosync) [1-9]\d* ?(\S*)"):
+            program = line[1]
+            file = line[2] or MAIN_FILES[program]
             if program == "corosync" or replicas:
-                names = {"NODE": node, "COMMAND": Code(COMMANDS[program])}
-                yield place, f"{program} on {node} refuses {file}", names
-        for place, line in own.lines("parsers", r"resources(.*)"):
-            for name in sorted(replicas - {*line[1].split()}):
-                names = {"NODE": node, "COMMAND": Code("drbdadm dump")}
-                yield place, f"drbdadm on {node} does not find {name} from drbd.conf", names
+                yield Hit(
+                    place,
+                    f"{program} on {node} refuses {file}",
+                    Subject(node=node, part=file),
+                    names={"NODE": node, "COMMAND": Code(COMMANDS[program])},
+                )
+        for place, line in running.lines("parsers", r"resources(.*)"):
+            for name in sorted(replicas - set(line[1].split())):
+                yield Hit(
+                    place,
+                    f"drbdadm on {node} does not find {name} from drbd.conf",
+                    Subject(name, node),
+                    names={"NODE": node, "COMMAND": Code("drbdadm dump")},
+                )
 
 
 def _replicas_on(site: Site, node: str) -> set[str]:

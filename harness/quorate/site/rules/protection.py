@@ -1,17 +1,57 @@
 """Settings of a node's own system, without which a shortage or a quick boot does harm."""
 
+from collections.abc import Callable, Iterator
+from functools import partial
+
 from quorate.site import node_settings
+from quorate.site.edits.cib import bounded
+from quorate.site.edits.fix import Edit, Edits, FixLabel
+from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_file, nodes_with_vms
 from quorate.site.pacemaker import sbd
 from quorate.site.read.cib import Value
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.read.source import Place
+from quorate.site.rules import proofs
+from quorate.site.rules.hit import Hit, Hits
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
+AFTER_KVM = "[Service]\nExecStartPre=-/usr/bin/udevadm wait --timeout=60 /dev/kvm\n"
+"""With weights, udev gets less CPU at a boot, and libvirtd can start before /dev/kvm is there."""
+MEMORY = frozendict(
+    {
+        "/sys/kernel/mm/lru_gen/enabled": "1",
+        "/sys/kernel/mm/lru_gen/min_ttl_ms": "1000",
+        "/sys/kernel/mm/transparent_hugepage/enabled": "madvise",
+    }
+)
+START_DELAY = FixLabel("Start Corosync at a boot only when the others have missed the node")
+OOM_SCORE = FixLabel("Keep the OOM killer from Corosync and Pacemaker")
+CPU_WEIGHT = FixLabel("Give Pacemaker a CPU share of its own")
+TIME_SLICE = FixLabel("Let Corosync's threads take turns every 4 ms")
+KEEP_USED_PAGES = FixLabel(
+    "Kill a program when memory runs out, instead of letting the node hang",
+    "That can be a VM. Only programs that ask for huge pages still get them, as QEMU does.",
+)
+Nodes = tuple[str, ...]
 
-def _each(site: Site, name: str) -> list[Value]:
-    return [*node_settings.by_node(site)[name].values()]
+
+def _values_of(site: Site, setting: str) -> list[Value]:
+    return list(node_settings.by_node(site)[setting].values())
 
 
-@rule("note", "A fenced node that boots within seconds")
+def _setting_hit(site: Site, value: Value, text: str) -> Hit:
+    """Return the hit of `value`, with the edits for the nodes whose file it is from."""
+    edits = partial(EDITS_OF_SETTINGS[value.name], site, nodes_with_file(site, value.place.file))
+    return Hit(value.place, text, state=str(value.number), edits=edits)
+
+
+@rule(
+    "note",
+    "A fenced node that boots within seconds",
+    fix=START_DELAY,
+    proved_by=proofs.QUICK_RETURN,
+    is_race=True,
+)
 def fenced_node_returns_early(site: Site) -> Hits:
     """Corosync may start before the other nodes have missed a fenced node.
 
@@ -21,19 +61,24 @@ def fenced_node_returns_early(site: Site) -> Hits:
     Let Corosync wait at a boot for longer than `token` and `consensus` take together. `quorate
     check --fixes` writes that drop-in for systemd.
     """
-    waits = any(
-        one["SBD_DELAY_START"] and not one["SBD_DELAY_START"].off for one in sbd.settings(site)
-    )
+    sbd_delays = (settings["SBD_DELAY_START"] for settings in sbd.settings(site))
+    if any(delay and not delay.off for delay in sbd_delays):
+        return
     needed_s = node_settings.membership_s(site)
-    for value in () if waits else _each(site, "start delay"):
-        if value.number < needed_s:
-            yield (
-                value.place,
-                f"it waits {value.number} s, and a node is missed after {needed_s:g} s",
-            )
+    for delay in _values_of(site, "start delay"):
+        if delay.number < needed_s:
+            text = f"it waits {delay.number} s, and a node is missed after {needed_s:g} s"
+            yield _setting_hit(site, delay, text)
 
 
-@rule("warning", "The OOM killer kills Corosync first")
+def _start_delay(site: Site, nodes: Nodes) -> Edits:
+    delay_s = bounded(node_settings.start_delay_s(node_settings.membership_s(site)))
+    return node_file(
+        site, nodes, drop_in_path("corosync", "start-delay"), node_settings.drop_in(delay_s)
+    )
+
+
+@rule("warning", "The OOM killer kills Corosync first", fix=OOM_SCORE, proved_by=proofs.OOM_KILL)
 def corosync_killable(site: Site) -> Hits:
     """The OOM killer may kill Corosync when memory runs out.
 
@@ -42,22 +87,43 @@ def corosync_killable(site: Site) -> Hits:
     Write `OOMScoreAdjust=-900` below `[Service]`, with `systemctl edit corosync pacemaker`. It
     counts from their next start.
     """
-    yield from ((one.place, str(one)) for one in _each(site, "OOMScoreAdjust") if one.number >= 0)
+    for oom_score in _values_of(site, "OOMScoreAdjust"):
+        if oom_score.number >= 0:
+            yield _setting_hit(site, oom_score, str(oom_score))
 
 
-@rule("warning", "A program with many processes")
+def _oom_score(site: Site, nodes: Nodes) -> Edits:
+    for unit in ("corosync", "pacemaker"):
+        yield from node_file(
+            site, nodes, drop_in_path(unit, "oom"), "[Service]\nOOMScoreAdjust=-900\n"
+        )
+
+
+@rule("warning", "A program with many processes", fix=CPU_WEIGHT, proved_by=proofs.BUSY_CPUS)
 def cpu_weight_missing(site: Site) -> Hits:
     """Pacemaker has no CPU share of its own.
 
     Beside 300 busy processes its monitors timed out in the lab, and a guest that served was out for
     21 s.
 
-    Type `systemctl set-property pacemaker CPUWeight=100`.
+    Type `systemctl set-property pacemaker CPUWeight=100`. udev then gets less CPU at a boot, so on
+    a node with VMs, libvirtd must wait for /dev/kvm.
     """
-    yield from ((one.place, str(one)) for one in _each(site, "CPUWeight") if not one.number)
+    for weight in _values_of(site, "CPUWeight"):
+        if not weight.number:
+            yield _setting_hit(site, weight, str(weight))
 
 
-@rule("note", "A guest hangs while Corosync synchronises")
+def _cpu_weight(site: Site, nodes: Nodes) -> Edits:
+    yield from node_file(
+        site, nodes, drop_in_path("pacemaker", "cpu"), "[Service]\nCPUWeight=100\n"
+    )
+    with_libvirt = nodes_with_vms(site, site.cib.of_type("VirtualDomain"))
+    hosts = [node for node in nodes if node in with_libvirt]
+    yield from node_file(site, hosts, drop_in_path("libvirtd", "after-kvm"), AFTER_KVM)
+
+
+@rule("note", "A guest hangs while Corosync synchronises", fix=TIME_SLICE)
 def corosync_holds_cpu(site: Site) -> Hits:
     """A thread of Corosync may keep a CPU for a long time slice.
 
@@ -65,11 +131,18 @@ def corosync_holds_cpu(site: Site) -> Hits:
 
     Write `kernel.sched_rr_timeslice_ms = 4` in a file in /etc/sysctl.d, and load it with sysctl.
     """
-    slices = _each(site, "sched_rr_timeslice_ms")
-    yield from ((one.place, str(one)) for one in slices if not 0 < one.number <= 10)
+    for time_slice in _values_of(site, "sched_rr_timeslice_ms"):
+        if not 0 < time_slice.number <= 10:
+            yield _setting_hit(site, time_slice, str(time_slice))
 
 
-@rule("warning", "A node without free memory")
+def _time_slice(site: Site, nodes: Nodes) -> Edits:
+    text = "kernel.sched_rr_timeslice_ms = 4\n"
+    yield from node_file(site, nodes, "/etc/sysctl.d/90-corosync-time-slice.conf", text)
+    yield Edit("kernel", "", "/proc/sys/kernel/sched_rr_timeslice_ms", "", "4", nodes)
+
+
+@rule("warning", "A node without free memory", fix=KEEP_USED_PAGES, proved_by=proofs.NO_MEMORY)
 def node_hangs_without_memory(site: Site) -> Hits:
     """The kernel does not protect the pages that programs are using.
 
@@ -81,6 +154,34 @@ def node_hangs_without_memory(site: Site) -> Hits:
     /sys/kernel/mm/transparent_hugepage/enabled - - - - madvise`. Then type `systemd-tmpfiles
     --create`. With the second alone, the OOM killer may kill a VM without need.
     """
-    yield from (
-        (one.place, "min_ttl_ms is 0") for one in _each(site, "min_ttl_ms") if not one.number
-    )
+    for least_age in _values_of(site, "min_ttl_ms"):
+        if not least_age.number:
+            yield _setting_hit(site, least_age, "min_ttl_ms is 0")
+
+
+def _keep_used_pages(site: Site, nodes: Nodes) -> Edits:
+    text = "".join(f"w {path} - - - - {new}\n" for path, new in MEMORY.items())
+    yield from node_file(site, nodes, "/etc/tmpfiles.d/cluster-memory.conf", text)
+    for path, new in MEMORY.items():
+        yield Edit("kernel", "", path, "", new, nodes)
+
+
+EDITS_OF_SETTINGS: frozendict[str, Callable[[Site, Nodes], Edits]] = frozendict(
+    {
+        "start delay": _start_delay,
+        "OOMScoreAdjust": _oom_score,
+        "CPUWeight": _cpu_weight,
+        "min_ttl_ms": _keep_used_pages,
+        "sched_rr_timeslice_ms": _time_slice,
+    }
+)
+"""For each of `node_settings.SETTINGS`, the function that gives it to some nodes."""
+
+
+def unseen_settings(site: Site) -> Iterator[tuple[str, Hit]]:
+    """Yield a rule's name and a hit for each setting that no file shows for some nodes."""
+    nodes_by_rule = node_settings.unknown(site)
+    for name, setting in node_settings.SETTINGS.items():
+        if nodes := nodes_by_rule.get(setting.rule):
+            edits = partial(EDITS_OF_SETTINGS[name], site, tuple(nodes))
+            yield setting.rule, Hit(Place(site.files.name), ", ".join(nodes), edits=edits)

@@ -1,25 +1,64 @@
 """Mistakes in votes, and in what a node does without quorum. See votequorum(5)."""
 
+from functools import partial
+
 from quorate.site.corosync import votes
+from quorate.site.edits.cib import cluster_option
+from quorate.site.edits.fix import ByHand, Edits, FixLabel
+from quorate.site.edits.node_files import corosync_key
 from quorate.site.fencing import levels as fencing
 from quorate.site.read.corosync import name_of
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
+HEED_QUORUM = FixLabel(
+    "Let a node without quorum stop its resources, or freeze them beside a cluster file system",
+    "If the cluster has no quorum when you do this, all resources stop or freeze.",
+)
+WAIT_FOR_PEER = FixLabel(
+    "Let a node that boots wait for its peer",
+    "After a blackout, one node alone starts nothing until you confirm that the other is off.",
+)
+COUNT_VOTES = FixLabel(
+    "Expect as many votes as there are",
+    "If a node is away when you do this, the others may lose their quorum.",
+)
 
-@rule("error", stops="splits")
+
+def _right_policy(site: Site) -> str:
+    """A cluster file system cannot stop without quorum: the attempt gets all nodes fenced."""
+    file_systems = site.cib.of_type("Filesystem")
+    is_mounted = any(resource.params["fstype"].is_("gfs2", "ocfs2") for resource in file_systems)
+    return "freeze" if is_mounted or site.cib.of_type("controld", "dlm", "o2cb") else "stop"
+
+
+def _policy_hit(site: Site, text: str) -> Hit:
+    policy = _right_policy(site)
+    return Hit(
+        site.options["no-quorum-policy"].place,
+        text,
+        Subject(part="no-quorum-policy"),
+        names={"POLICY": policy},
+        edits=partial(cluster_option, site, "no-quorum-policy", policy),
+    )
+
+
+@rule("error", stops="splits", fix=HEED_QUORUM)
 def quorum_ignored(site: Site) -> Hits:
     """A cluster with three votes or more ignores the quorum.
 
     A node that is cut off fences the healthy ones, or runs their resources a second time.
 
-    While the cluster has quorum, type `crm_attribute -n no-quorum-policy -v stop`.
+    While the cluster has quorum, type `crm_attribute -n no-quorum-policy -v POLICY`. A cluster file
+    system needs `freeze`, and any other cluster `stop`.
     """
-    if (option := site.options["no-quorum-policy"]).is_("ignore") and site.votes > 2:
-        yield option.place, f"{option} with {site.votes} votes"
+    option = site.options["no-quorum-policy"]
+    if option.is_("ignore") and site.votes > 2:
+        yield _policy_hit(site, f"{option} with {site.votes} votes")
 
 
-@rule("error", stops="splits")
+@rule("error", stops="splits", fix=WAIT_FOR_PEER)
 def two_nodes_do_not_wait(site: Site) -> Hits:
     """One of two nodes starts work without having seen the other one.
 
@@ -28,11 +67,18 @@ def two_nodes_do_not_wait(site: Site) -> Hits:
 
     With `two_node: 1`, remove no-quorum-policy=ignore and `wait_for_all: 0`.
     """
-    option, waits = site.options["no-quorum-policy"], site.corosync.quorum["wait_for_all"]
-    if site.corosync.two_node and option.is_("ignore"):
-        yield option.place, str(option)
-    if site.corosync.two_node and not waits.number(1):
-        yield waits.place, str(waits)
+    if not site.corosync.two_node:
+        return
+    option = site.options["no-quorum-policy"]
+    if option.is_("ignore"):
+        yield _policy_hit(site, str(option))
+    waits = site.corosync.quorum["wait_for_all"]
+    if not waits.number(1):
+        yield Hit(waits.place, str(waits), Subject(part="wait_for_all"), edits=_wait_for_all)
+
+
+def _wait_for_all() -> Edits:
+    raise ByHand("Corosync reads wait_for_all only when it starts on all nodes")
 
 
 @rule("error", explains=["quorum"])
@@ -45,13 +91,14 @@ def quorum_provider_missing(site: Site) -> Hits:
     Write `provider: corosync_votequorum` into the section `quorum`, on each node.
     """
     installed = {source.name for source in site.files.of("corosync") if not source.is_post}
-    for one in site.corosyncs:
-        is_whole = one.totem and one.nodes and one.totem.place.file in installed
-        if is_whole and not one.quorum["provider"]:  # Corosync 1 had neither it nor a nodelist
-            yield (one.quorum or one.totem).place, "no provider"
+    for corosync in site.corosyncs:
+        # Corosync 1 had neither a provider nor a nodelist.
+        is_whole = corosync.totem and corosync.nodes and corosync.totem.place.file in installed
+        if is_whole and not corosync.quorum["provider"]:
+            yield Hit((corosync.quorum or corosync.totem).place, "no provider")
 
 
-@rule("warning")
+@rule("warning", fix=HEED_QUORUM)
 def quorum_freezes(site: Site) -> Hits:
     """A node without quorum keeps its guests.
 
@@ -60,8 +107,8 @@ def quorum_freezes(site: Site) -> Hits:
     While the cluster has quorum, type `crm_attribute -n no-quorum-policy -v stop`.
     """
     option = site.options["no-quorum-policy"]
-    if option.is_("freeze") and site.guests and not site.cib.of_type("controld", "dlm", "o2cb"):
-        yield option.place, str(option)
+    if option.is_("freeze") and site.guests and _right_policy(site) != "freeze":
+        yield _policy_hit(site, str(option))
 
 
 @rule("error", explains=["quorum"])
@@ -74,10 +121,11 @@ def survivor_has_no_quorum(site: Site) -> Hits:
     With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
     """
     corosync = site.corosync
-    if corosync.votes > 1 and site.cib.whole and not site.options["no-quorum-policy"].is_("ignore"):
-        for node in [*map(name_of, corosync.nodes)] or site.nodes:
-            if votes.lacks_quorum_without(site, node) and not _breaks_tie_for_sbd(site):
-                yield corosync.quorum.place, f"without {node}"
+    if corosync.votes < 2 or not site.cib.whole or site.options["no-quorum-policy"].is_("ignore"):
+        return
+    for node in list(map(name_of, corosync.nodes)) or site.nodes:
+        if votes.lacks_quorum_without(site, node) and not _breaks_tie_for_sbd(site):
+            yield Hit(corosync.quorum.place, f"without {node}", Subject(node=node))
 
 
 def _breaks_tie_for_sbd(site: Site) -> bool:
@@ -96,12 +144,13 @@ def two_node_with_third_vote(site: Site) -> Hits:
     With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
     """
     corosync = site.corosync
-    if corosync.two_node and (corosync.device or corosync.nodes[2:]):
+    if corosync.two_node and (corosync.device or len(corosync.nodes) > 2):
         third = "a quorum device" if corosync.device else f"{len(corosync.nodes)} nodes"
-        yield corosync.quorum["two_node"].place, f"two_node with {third}"
+        state = "device" if corosync.device else "nodes"
+        yield Hit(corosync.quorum["two_node"].place, f"two_node with {third}", state=state)
 
 
-@rule("warning")
+@rule("warning", fix=COUNT_VOTES)
 def expected_votes_wrong(site: Site) -> Hits:
     """`expected_votes` is not the number of votes.
 
@@ -113,7 +162,13 @@ def expected_votes_wrong(site: Site) -> Hits:
     entry = site.corosync.quorum["expected_votes"]
     count = site.corosync.votes if site.corosync.nodes else len(site.nodes)
     if count and entry.number(count) != count:
-        yield entry.place, f"{entry}, but there are {count}"
+        new = "" if site.corosync.nodes else count  # Corosync needs it, or a nodelist
+        yield Hit(
+            entry.place,
+            f"{entry}, but there are {count}",
+            state=f"{entry.number(count)} for {count}",
+            edits=partial(corosync_key, site, "quorum", "expected_votes", new),
+        )
 
 
 @rule("error")
@@ -128,10 +183,13 @@ def quorum_options_conflict(site: Site) -> Hits:
     """
     corosync = site.corosync
     for entry in corosync.quorum.all("auto_tie_breaker", "last_man_standing", "allow_downscale"):
-        if entry.number(0) and corosync.device:
-            yield entry.place, f"{entry.name} and a quorum device"
-        elif entry.number(0) and corosync.two_node and entry.name == "auto_tie_breaker":
-            yield entry.place, "auto_tie_breaker and two_node"
+        if not entry.number(0):
+            continue
+        subject = Subject(part=entry.name)
+        if corosync.device:
+            yield Hit(entry.place, f"{entry.name} and a quorum device", subject, state="device")
+        elif corosync.two_node and entry.name == "auto_tie_breaker":
+            yield Hit(entry.place, "auto_tie_breaker and two_node", subject, state="two_node")
 
 
 @rule("error", explains=["quorum"])
@@ -142,8 +200,11 @@ def quorum_device_on_node(site: Site) -> Hits:
 
     Type `apt-get install corosync-qnetd` on a third machine, and name that in `host`.
     """
-    if server := votes.device_host(site) or votes.device_resource(site):
-        yield site.corosync.device["net"]["host"].place, server
+    place = site.corosync.device["net"]["host"].place
+    if node := votes.device_host(site):
+        yield Hit(place, node, Subject(node=node))
+    elif resource := votes.device_resource(site):
+        yield Hit(place, resource, Subject(resource))
 
 
 @rule("error", explains=["quorum"])
@@ -155,4 +216,4 @@ def quorum_device_votes_wrong(site: Site) -> Hits:
     With ffsplit, write `votes: 1` in `device`, and remove each `quorum_votes`.
     """
     if why := votes.device_refusal(site):
-        yield site.corosync.device["votes"].place, why
+        yield Hit(site.corosync.device["votes"].place, why)

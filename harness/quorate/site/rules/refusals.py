@@ -6,7 +6,10 @@ from quorate.site.corosync import syntax
 from quorate.site.pacemaker import schema
 from quorate.site.read import drbd_files
 from quorate.site.read.drbd import Drbd
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.read.sections import Directive
+from quorate.site.rules.hit import Hits
+from quorate.site.rules.remarks import hits_of_remarks
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 
@@ -19,29 +22,34 @@ def drbd_syntax_error(site: Site) -> Hits:
     Fix this line or the one before it; `drbdadm dump` shows the error on a node.
     """
     for file in site.read.drbd_files:
-        yield from drbd_files.strays(file)
-    for together in _read_together(site):
-        hosts = [*dict.fromkeys(host for one in together for host in one.hosts)]
-        sections, common = [one.section for one in together], together[0].common
-        refusals = (drbd_files.refusal(common, sections, host) for host in hosts[:3] or ["any"])
-        if refusal := next(filter(None, refusals), None):
-            yield refusal
-    for file in () if site.drbd_copies else site.read.drbd_files:
-        if file["common"] and (refusal := drbd_files.refusal(file["common"], [], "any")):
-            yield refusal
+        yield from hits_of_remarks(site, drbd_files.strays(file))
+        if file["common"] and not site.drbd_copies:
+            yield from _first_refusal(site, file["common"], [])
+    for resources in _read_together(site):
+        yield from _first_refusal(site, resources[0].common, resources)
+
+
+def _first_refusal(site: Site, common: Directive, resources: list[Drbd]) -> Hits:
+    """Yield why drbdadm refuses `resources` with `common`, on the first host where it does."""
+    hosts = list(dict.fromkeys(host for drbd in resources for host in drbd.hosts))
+    sections = [drbd.section for drbd in resources]
+    for host in hosts[:3] or ["any"]:
+        if refusal := drbd_files.refusal(common, sections, host):
+            yield from hits_of_remarks(site, [refusal])
+            return
 
 
 def _read_together(site: Site) -> list[list[Drbd]]:
     """Return the resources of each folder. Outside drbd.d, two of one name are copies."""
     groups: dict[tuple[PurePath, int], list[Drbd]] = {}
-    counts: dict[tuple[PurePath, str], set[object]] = {}
-    for one in site.drbd_copies:
-        path = PurePath(one.place.file)
+    origins_by_name: dict[tuple[PurePath, str], set[object]] = {}
+    for drbd in site.drbd_copies:
+        path = PurePath(drbd.place.file)
         installed = path.parent if path.parent.name == "drbd.d" else path
-        seen = counts.setdefault((path.parent, one.name), set())
-        seen.add(installed if path.suffix == ".res" else one.place)
-        groups.setdefault((path.parent, len(seen)), []).append(one)
-    return [*groups.values()]
+        origins = origins_by_name.setdefault((path.parent, drbd.name), set())
+        origins.add(installed if path.suffix == ".res" else drbd.place)
+        groups.setdefault((path.parent, len(origins)), []).append(drbd)
+    return list(groups.values())
 
 
 @rule("error", about="syntax")
@@ -53,10 +61,11 @@ def corosync_syntax_error(site: Site) -> Hits:
     Fix the line as corosync.conf(5) says; `corosync -t` tests the file on a node.
     """
     for corosync in site.corosyncs:
-        yield from syntax.wrong_values(corosync)
-        yield from syntax.contradictions(corosync)
+        yield from hits_of_remarks(site, syntax.wrong_values(corosync))
+        yield from hits_of_remarks(site, syntax.contradictions(corosync))
     for source in site.files.of("corosync"):
-        yield from () if source.is_post else syntax.crowded_lines(source)
+        if not source.is_post:
+            yield from hits_of_remarks(site, syntax.crowded_lines(source))
 
 
 @rule("error")
@@ -67,5 +76,5 @@ def pacemaker_refuses_value(site: Site) -> Hits:
 
     Write what the line names.
     """
-    yield from schema.wrong_names(site)
-    yield from schema.wrong_values(site)
+    yield from hits_of_remarks(site, schema.wrong_names(site))
+    yield from hits_of_remarks(site, schema.wrong_values(site))

@@ -2,17 +2,16 @@
 
 The docstring has three paragraphs: the mistake, what happens and when, and what to write instead.
 A word in capitals in the last one stands for a name, which the function yields with the place.
+What it yields is a `Hit`; see `hit.py`.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
-from difflib import get_close_matches
-from typing import Literal, NamedTuple
+from typing import Literal
 
 from quorate.site.edits.fix import FixLabel
 from quorate.site.read.source import Place, Remark
-from quorate.site.remedy import Names
-from quorate.site.rules import hit as form
+from quorate.site.rules.hit import Hit, Hits, as_one
 from quorate.site.site import Site
 
 Severity = Literal["error", "warning", "note", "upgrade"]
@@ -33,19 +32,6 @@ Reason = Literal[
 """A kind of reason for which a service is down in the forecast."""
 
 
-class Hit(NamedTuple):
-    """One place of a mistake."""
-
-    place: Place
-    text: str
-    names: Names = frozendict()
-    causes: tuple[str, ...] = ()
-    """Kinds of reason. It is only a consequence of a broken rule that `explains` one of them."""
-    unless: str = ""
-    """What the files do not show, and may put it right. It is then at most a warning."""
-
-
-Hits = Iterator[tuple[Place, str] | tuple[Place, str, Names] | Hit | form.Hit]
 Find = Callable[[Site], Hits]
 InUse = Callable[[Site], Severity]
 
@@ -83,17 +69,12 @@ class Rule:
         """Return the rule with the severity that it has for a site."""
         return replace(self, severity=self.in_use(site)) if self.in_use else self
 
-    def hits(self, site: Site) -> list[form.Hit]:
+    def hits(self, site: Site) -> list[Hit]:
         """Return each place of the mistake in `site` once."""
-        alike: dict[tuple[Place, str], list[form.Hit]] = {}
+        alike: dict[tuple[Place, str], list[Hit]] = {}
         for hit in self.find(site):
-            if not isinstance(hit, form.Hit):
-                old = Hit(*hit)
-                hit = form.Hit(  # noqa: PLW2901
-                    old.place, old.text, names=old.names, causes=old.causes, unless=old.unless
-                )
             alike.setdefault((hit.place, hit.text), []).append(hit)
-        return [form.as_one(alike[key]) for key in sorted(alike)]
+        return [as_one(alike[key]) for key in sorted(alike)]
 
     def remarks(self, site: Site) -> tuple[Remark, ...]:
         """Return the places and the texts of `hits`."""
@@ -115,7 +96,8 @@ def rule(
     """Make a rule of a function. By default an error stops each fault on an existing cluster."""
 
     def make(find: Find) -> Rule:
-        title, what, instead = (" ".join(p.split()) for p in (find.__doc__ or "").split("\n\n"))
+        paragraphs = (find.__doc__ or "").split("\n\n")
+        title, what, instead = (" ".join(paragraph.split()) for paragraph in paragraphs)
         name = find.__name__.replace("_", "-")
         return Rule(
             name,
@@ -135,17 +117,3 @@ def rule(
         )
 
     return make
-
-
-def meant(word: str, known: Iterable[str]) -> str:
-    """Return a question for the known word that is nearly the same, or ""."""
-    close = get_close_matches(word[:80].lower(), [*known], n=1, cutoff=0.85)
-    return "".join(f"; did you mean {one}?" for one in close)
-
-
-def shared(uses: Iterable[tuple[str, str, Place]]) -> Iterator[tuple[Place, str]]:
-    """Yield each value that two owners have. A use is a value, its owner and its place."""
-    first: dict[str, str] = {}
-    for value, owner, place in uses:
-        if value and first.setdefault(value, owner) != owner:
-            yield place, f"{first[value]} and {owner} both have {value}"

@@ -1,18 +1,12 @@
 """Where a node runs otherwise than its files say, or will after its next boot. See `drift/`."""
 
-from collections.abc import Iterable
-
 from quorate.site.corosync import votes
 from quorate.site.coverage import unanswered_probes
 from quorate.site.drift import boot, corosync, drbd, nodes, resources
-from quorate.site.drift.drift import Drift
-from quorate.site.rules.rule import Hits, Severity, rule
+from quorate.site.rules.drifts import hits_of_drifts
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import Severity, rule
 from quorate.site.site import Site
-
-
-def hits_of(drifts: Iterable[Drift]) -> Hits:
-    """Yield the places of some differences, with the names for their remedy."""
-    yield from ((one.place, one.text, {"NODE": one.node, **one.names}) for one in drifts)
 
 
 @rule("warning", explains=["quorum"])
@@ -25,7 +19,7 @@ def corosync_not_reloaded(site: Site) -> Hits:
     If the file is right, copy it to all nodes and type `corosync-cfgtool -R`. A value that still
     differs needs a restart of Corosync on all nodes at once. Else undo the edit on NODE.
     """
-    yield from hits_of(corosync.not_loaded(site))
+    return hits_of_drifts(corosync.not_loaded(site))
 
 
 @rule("error")
@@ -36,7 +30,7 @@ def ring_name_unknown(site: Site) -> Hits:
 
     Write the address of NAME in /etc/hosts on NODE, or in corosync.conf on all nodes.
     """
-    yield from hits_of(corosync.unknown_names(site))
+    return hits_of_drifts(corosync.unknown_names(site))
 
 
 @rule("error", explains=["quorum"])
@@ -50,12 +44,15 @@ def votes_not_of_nodes(site: Site) -> Hits:
     """
     quorum = site.corosync.quorum
     may_fall = quorum["last_man_standing"].number(0) or quorum["allow_downscale"].number(0)
-    for _, tally in votes.counted(site) if site.votes else ():
+    if not site.votes:
+        return
+    for _, tally in votes.counted(site):
         unlisted = 0 if site.corosyncs or not tally.device_place else max(1, tally.device_votes)
         wanted = site.votes + unlisted
         if tally.expected > wanted or (tally.expected < wanted and not may_fall):
             text = f"it expects {tally.expected} votes, and there are {wanted}"
-            yield tally.place, text, {"VOTES": str(wanted)}
+            state = f"{tally.expected} for {wanted}"
+            yield Hit(tally.place, text, state=state, names={"VOTES": str(wanted)})
 
 
 @rule("error", explains=["quorum"])
@@ -70,7 +67,9 @@ def quorum_device_silent(site: Site) -> Hits:
     for node, tally in votes.counted(site):
         if (site.corosync.device or tally.device_place) and not tally.device_votes:
             text = f"{node or 'a node'} has {tally.total} of {tally.expected} votes"
-            yield tally.device_place or tally.place, text, {"NODE": node}
+            yield Hit(
+                tally.device_place or tally.place, text, Subject(node=node), names={"NODE": node}
+            )
 
 
 @rule("warning", explains=["promotion"])
@@ -82,7 +81,7 @@ def drbd_not_adjusted(site: Site) -> Hits:
     If the file is right, type `drbdadm adjust NAME` on NODE. That may reconnect the replicas. Else
     undo the edit.
     """
-    yield from hits_of(drbd.not_loaded(site))
+    return hits_of_drifts(drbd.not_loaded(site))
 
 
 @rule("error")
@@ -94,7 +93,7 @@ def replicas_unequal(site: Site) -> Hits:
     On the secondary, type `drbdadm disconnect NAME` and then `drbdadm connect NAME`. That copies
     the primary's blocks. Then look for the cause, such as bad memory or a bad disk.
     """
-    yield from hits_of(drbd.unequal_blocks(site))
+    return hits_of_drifts(drbd.unequal_blocks(site))
 
 
 @rule("error")
@@ -106,7 +105,7 @@ def drbd_module_missing(site: Site) -> Hits:
     Install the module for that kernel on NODE. With DKMS, install the kernel's headers and type
     `dkms autoinstall -k KERNEL`. `modinfo -k KERNEL drbd` must then show the version that runs.
     """
-    yield from hits_of(boot.drbd_module(site))
+    return hits_of_drifts(boot.drbd_module(site))
 
 
 @rule("warning")
@@ -117,7 +116,7 @@ def unit_not_enabled(site: Site) -> Hits:
 
     On NODE, type `COMMAND`.
     """
-    yield from hits_of(boot.not_enabled(site))
+    return hits_of_drifts(boot.not_enabled(site))
 
 
 @rule("warning")
@@ -129,7 +128,7 @@ def cluster_started_by_hand(site: Site) -> Hits:
 
     If the node shall join by itself, type `systemctl enable pacemaker` on NODE.
     """
-    yield from hits_of(boot.started_by_hand(site))
+    return hits_of_drifts(boot.started_by_hand(site))
 
 
 @rule("warning")
@@ -141,7 +140,7 @@ def versions_differ(site: Site) -> Hits:
 
     Finish the upgrade: put NODE into standby, and upgrade it.
     """
-    yield from hits_of(nodes.other_versions(site))
+    return hits_of_drifts(nodes.other_versions(site))
 
 
 @rule("error")
@@ -154,7 +153,7 @@ def daemon_stopped(site: Site) -> Hits:
     On NODE, type `systemctl start DAEMON`. SBD starts only with Corosync: put NODE into standby,
     and type `systemctl enable SERVICE` and `systemctl restart corosync` there.
     """
-    yield from hits_of(nodes.stopped_daemons(site))
+    return hits_of_drifts(nodes.stopped_daemons(site))
 
 
 @rule("error", explains=["fencing"])
@@ -166,7 +165,7 @@ def sbd_disk_unreadable(site: Site) -> Hits:
     On NODE, `sbd -d DISK dump` shows the error. Restore the path to the disk. If its header is gone
     on all nodes, create it again with the timeouts of the other disks.
     """
-    yield from hits_of(nodes.sbd_disks(site))
+    return hits_of_drifts(nodes.sbd_disks(site))
 
 
 @rule("error")
@@ -178,7 +177,7 @@ def sbd_timeouts_differ(site: Site) -> Hits:
     Give all disks and nodes the same watchdog timeout, and each disk twice that as msgwait. A new
     header needs a stopped cluster: `sbd -d DISK -1 WATCHDOG -4 MSGWAIT create`.
     """
-    yield from hits_of(nodes.sbd_timeouts(site))
+    return hits_of_drifts(nodes.sbd_timeouts(site))
 
 
 @rule("warning")
@@ -190,14 +189,14 @@ def disk_full(site: Site) -> Hits:
 
     Make room on NODE; `du -xh --max-depth=2 FOLDER` shows what takes it.
     """
-    yield from hits_of(nodes.full_disks(site))
+    return hits_of_drifts(nodes.full_disks(site))
 
 
-def _loses_disk(site: Site) -> Severity:
+def _severity_of_changed_guests(site: Site) -> Severity:
     return "error" if resources.lose_disks(site) else "warning"
 
 
-@rule("warning", in_use=_loses_disk)
+@rule("warning", in_use=_severity_of_changed_guests)
 def guest_not_as_defined(site: Site) -> Hits:
     """A VM runs with other disks, networks or memory than its definition has.
 
@@ -207,7 +206,7 @@ def guest_not_as_defined(site: Site) -> Hits:
     Write what `virsh dumpxml GUEST` shows on NODE in FILE, on all nodes. If the file is right,
     restart the VM when that suits you.
     """
-    yield from hits_of(resources.not_as_defined(site))
+    return hits_of_drifts(resources.not_as_defined(site))
 
 
 @rule("error", explains=["unreached"])
@@ -218,7 +217,7 @@ def bridge_not_connected(site: Site) -> Hits:
 
     On NODE, `ip link show master BRIDGE` lists its ports. Add the port, or fix its link.
     """
-    yield from hits_of(resources.loose_bridges(site))
+    return hits_of_drifts(resources.loose_bridges(site))
 
 
 @rule("warning")
@@ -230,7 +229,7 @@ def file_differs_on_node(site: Site) -> Hits:
 
     Compare FILE on NODE and on OTHER, and copy the right one to all nodes.
     """
-    yield from hits_of(resources.other_contents(site))
+    return hits_of_drifts(resources.other_contents(site))
 
 
 @rule("note")
@@ -241,4 +240,4 @@ def not_seen(site: Site) -> Hits:
 
     Read all nodes, as root. What no node can tell, accept after you have tested it.
     """
-    yield from unanswered_probes.gaps(site)
+    return hits_of_drifts(unanswered_probes.gaps(site))

@@ -1,34 +1,45 @@
 """What is wrong with a cluster at the moment of its CIB, or of a status beside it."""
 
-from collections.abc import Iterator
+from dataclasses import replace
 
-from quorate.site.drbd import replica_states
+from quorate.site.drbd import replica_states, replication
 from quorate.site.forecast import simulation
-from quorate.site.pacemaker import cib_status
-from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.pacemaker import cib_status, node_attributes
 from quorate.site.read import status
 from quorate.site.read.source import Place
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.remarks import hits_of_remarks
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 
-def _failures(site: Site) -> Iterator[tuple[cib_status.Failure, Place]]:
-    return ((f, site.cib.at(f.element)) for f in cib_status.failures(site.cib.root))
-
-
 def _moment(site: Site) -> simulation.Moment:
-    return simulation.present(site).began if has_state(site) else simulation.Moment()
+    return (
+        simulation.present(site).began if node_attributes.has_state(site) else simulation.Moment()
+    )
 
 
 def _is_stuck(site: Site, failure: cib_status.Failure) -> bool:
-    """Return whether it is a failed stop that still counts for the scheduler."""
+    """Return whether `failure` is a failed stop that still counts for the scheduler."""
     is_stop = failure.operation == "stop" and failure.is_last
     return is_stop and failure.resource in _moment(site).failed
 
 
-def _place_of(site: Site, node: str) -> Place:
-    states = (s for s in site.cib.root.iterfind("status/node_state") if s.get("uname") == node)
-    return site.cib.at(next(states, site.cib.root))
+def _place_of_state(site: Site, node: str) -> Place:
+    for element in site.cib.root.iterfind("status/node_state"):
+        if element.get("uname") == node:
+            return site.cib.at(element)
+    return site.cib.at(site.cib.root)
+
+
+def _failure_hit(site: Site, failure: cib_status.Failure, text: str, state: str) -> Hit:
+    return Hit(
+        site.cib.at(failure.element),
+        text,
+        Subject(failure.resource, failure.node, failure.operation),
+        state=state,
+        names={"ID": failure.resource},
+    )
 
 
 @rule("error")
@@ -41,14 +52,13 @@ def stop_failed(site: Site) -> Hits:
     Find the cause in that node's log. If the node is not fenced, stop the resource there by hand,
     and then type `crm_resource --cleanup --resource ID`.
     """
-    for failure, place in _failures(site):
+    for failure in cib_status.failures(site.cib.root):
         if _is_stuck(site, failure):
-            is_fenced = failure.node in _moment(site).to_fence
-            text = f"{failure}; {failure.node} is {'' if is_fenced else 'not '}fenced for it"
-            yield place, text, {"ID": failure.resource}
+            state = "fenced" if failure.node in _moment(site).to_fence else "not fenced"
+            yield _failure_hit(site, failure, f"{failure}; {failure.node} is {state} for it", state)
 
 
-@rule("error", explains=["standby"])
+@rule("error", explains=["quorum", "standby"])
 def node_unclean(site: Site) -> Hits:
     """A node is unclean: it is lost or has failed, and is not fenced yet.
 
@@ -57,10 +67,16 @@ def node_unclean(site: Site) -> Hits:
     If it lasts, `stonith_admin --history NODE --verbose` shows why the fencing fails.
     """
     moment = _moment(site)
-    stuck = {f.node for f, _ in _failures(site) if _is_stuck(site, f)}
-    for node in {*moment.unclean} - stuck:
-        why = moment.to_fence.get(node, "Pacemaker plans no fencing")
-        yield _place_of(site, node), f"{node}: {why}", {"NODE": node}
+    failures = cib_status.failures(site.cib.root)
+    with_failed_stop = {failure.node for failure in failures if _is_stuck(site, failure)}
+    for node in set(moment.unclean) - with_failed_stop:
+        yield Hit(
+            _place_of_state(site, node),
+            f"{node}: {moment.to_fence.get(node, 'Pacemaker plans no fencing')}",
+            Subject(node=node),
+            state="fencing" if node in moment.to_fence else "no fencing",
+            names={"NODE": node},
+        )
 
 
 @rule("error")
@@ -76,8 +92,8 @@ def resource_runs_twice(site: Site) -> Hits:
     for name, nodes in moment.running.items():
         resource = site.cib.resources[name]
         is_sure = name not in migrating and name not in moment.failed
-        if nodes[1:] and is_sure and not (resource.is_clone or resource.is_fence_device):
-            yield resource.place, f"{name} on {' and '.join(nodes)}"
+        if len(nodes) > 1 and is_sure and not (resource.is_clone or resource.is_fence_device):
+            yield Hit(resource.place, f"{name} on {' and '.join(nodes)}", Subject(name, nodes[0]))
 
 
 @rule("warning", explains=["quorum", "standby"])
@@ -88,7 +104,8 @@ def node_offline(site: Site) -> Hits:
 
     Find out why it has left. Then type `systemctl start pacemaker` on it.
     """
-    yield from ((_place_of(site, node), node) for node in _moment(site).offline)
+    for node in _moment(site).offline:
+        yield Hit(_place_of_state(site, node), node, Subject(node=node))
 
 
 @rule("error", explains=["quorum"])
@@ -99,9 +116,9 @@ def quorum_lost(site: Site) -> Hits:
 
     Bring the missing nodes or links back. `corosync-quorumtool` shows the votes.
     """
-    is_lost = has_state(site) and site.cib.root.get("have-quorum") in ("0", "false")
+    is_lost = node_attributes.has_state(site) and site.cib.root.get("have-quorum") in ("0", "false")
     if is_lost and not site.options["no-quorum-policy"].is_("ignore"):
-        yield site.cib.at(site.cib.root), "have-quorum is 0"
+        yield Hit(site.cib.at(site.cib.root), "have-quorum is 0")
 
 
 @rule("warning")
@@ -112,11 +129,16 @@ def operation_failed(site: Site) -> Hits:
 
     Find the cause in that node's log, then type `crm_resource --cleanup --resource ID`.
     """
-    for failure, place in _failures(site):
-        if not _is_stuck(site, failure):
-            is_open = failure.is_last and failure.resource in _moment(site).failed
-            text = f"{failure}{'; not recovered yet' if is_open else ''}"
-            yield place, text, {"ID": failure.resource}
+    for failure in cib_status.failures(site.cib.root):
+        if _is_stuck(site, failure):
+            continue
+        if failure.is_last and failure.resource in _moment(site).failed:
+            hit = _failure_hit(site, failure, f"{failure}; not recovered yet", "not recovered")
+            yield replace(hit, is_grave=True)
+        else:
+            yield _failure_hit(
+                site, failure, str(failure), f"status {failure.element.get('rc-code')}"
+            )
 
 
 @rule("error", explains=["promotion"])
@@ -128,10 +150,16 @@ def replica_out_of_sync(site: Site) -> Hits:
     See `drbdadm status` on each node. Wait for a running resync. Otherwise the kernel's log names
     the cause: a lost link, a failed disk or a split brain.
     """
-    ids = {replica.params["drbd_resource"].text: replica.id for replica in site.replicas}
     for name, copies in replica_states.degraded(site).items():
+        replica = replication.id_in_cib(site, name)
         for copy in copies:
-            yield copy.place, f"{ids.get(name, name)}: {copy.who} {copy.state}"
+            yield Hit(
+                copy.place,
+                f"{replica}: {copy.who} {copy.state}",
+                Subject(replica, copy.node),
+                state="+".join(sorted(copy.conditions)),
+                is_grave=not copy.is_as_in_resync,
+            )
 
 
 @rule("warning")
@@ -143,5 +171,6 @@ def status_shows_trouble(site: Site) -> Hits:
     Fix what the line names. For a forecast from that state, add the output of `cibadmin -Q`.
     """
     for source in site.files.states:
-        yield from status.lost_links(source)
-        yield from () if has_state(site) else status.troubles(source)
+        yield from hits_of_remarks(site, status.lost_links(source))
+        if not node_attributes.has_state(site):
+            yield from hits_of_remarks(site, status.troubles(source))

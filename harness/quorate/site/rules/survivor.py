@@ -1,19 +1,22 @@
 """The steps of a failover that a node would not get through. `quorate collect` asks the nodes."""
 
 from quorate.site.fencing import levels as fencing, status as fence_status
-from quorate.site.rules.lacking import lacked
-from quorate.site.rules.rule import Hits, Severity, rule
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.lacking import obstacle_hit, obstacles_of_kind
+from quorate.site.rules.rule import Severity, rule
 from quorate.site.site import Site
 from quorate.site.takeover import reachability
 
 
-def _leaves_unfenced(site: Site) -> Severity:
-    unfenced = (own for own in fencing.of_each(site).values() if not own.works)
-    is_cause = any(one.cause == "no status" for own in unfenced for one in own.defects)
-    return "error" if is_cause else "warning"
+def _severity_of_silent_devices(site: Site) -> Severity:
+    for node_fencing in fencing.of_each(site).values():
+        is_cause = any(defect.cause == "no status" for defect in node_fencing.defects)
+        if is_cause and not node_fencing.works:
+            return "error"
+    return "warning"
 
 
-@rule("warning", in_use=_leaves_unfenced, explains=["fencing"])
+@rule("warning", in_use=_severity_of_silent_devices, explains=["fencing"])
 def fence_device_unreachable(site: Site) -> Hits:
     """A node that would have to fence gets no status from the fence device, or a wrong one.
 
@@ -25,7 +28,14 @@ def fence_device_unreachable(site: Site) -> Hits:
     """
     for answer in fence_status.answers(site).values():
         if text := fence_status.complaint(site, answer):
-            yield answer.place, text, {"NODE": answer.asker, "DEVICE": answer.device}
+            is_status = fence_status.is_status(answer.code, answer.said)
+            yield Hit(
+                answer.place,
+                text,
+                Subject(answer.device, answer.asker, answer.target),
+                state="wrong status" if is_status else "no status",
+                names={"NODE": answer.asker, "DEVICE": answer.device},
+            )
 
 
 @rule("warning")
@@ -37,9 +47,12 @@ def last_fencing_failed(site: Site) -> Hits:
     Find the cause in the log of the other nodes, and test the device. Then type `stonith_admin
     --history NODE --cleanup`.
     """
-    for node, last in fence_status.last_attempts(site).items():
-        if node in site.nodes and not last.has_worked:
-            yield last.place, f"{node}, at {last.when}", {"NODE": node}
+    for node, attempt in fence_status.last_attempts(site).items():
+        if node in site.nodes and not attempt.has_worked:
+            text = f"{node}, at {attempt.when}"
+            yield Hit(
+                attempt.place, text, Subject(node=node), state=attempt.when, names={"NODE": node}
+            )
 
 
 @rule("error", explains=["start"])
@@ -51,8 +64,8 @@ def start_would_fail(site: Site) -> Hits:
     Fix what the line names on NODE. Compare it with the node that runs ID. A server's own test
     prints its whole message there.
     """
-    for one, place, text in lacked(site, "start"):
-        yield place, text, {"NODE": one.node, "ID": one.resource.id}
+    for obstacle in obstacles_of_kind(site, "start"):
+        yield obstacle_hit(obstacle, {"ID": obstacle.resource.id})
 
 
 @rule("error", explains=["unreached"])
@@ -64,5 +77,12 @@ def clients_locked_out(site: Site) -> Hits:
     Fix what the line names on NODE, as the node that runs ID has it. Change the files too, so that
     it holds after a boot.
     """
-    for one in (one for one in reachability.barriers(site) if one.is_sure):
-        yield one.place, f"{one.resource.id}: {one.why}", {"NODE": one.node, "ID": one.resource.id}
+    for barrier in reachability.barriers(site):
+        if barrier.is_sure:
+            yield Hit(
+                barrier.place,
+                f"{barrier.resource.id}: {barrier.why}",
+                Subject(barrier.resource.id, barrier.node),
+                state=barrier.why,
+                names={"NODE": barrier.node, "ID": barrier.resource.id},
+            )

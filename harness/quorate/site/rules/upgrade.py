@@ -1,23 +1,32 @@
-"""What Debian 13 refuses or reads differently. See the change log of Pacemaker 3.0.0.
+"""What Pacemaker 3 refuses or reads differently. See the change log of Pacemaker 3.0.0.
 
 For a site that runs such a version already, a rule is an error or a warning.
 """
 
 import re
+from functools import partial
 from itertools import product
 
 from quorate.site import versions
-from quorate.site.drbd import replication
+from quorate.site.edits.cib import cluster_option
+from quorate.site.edits.fix import Edits, FixLabel, Price
 from quorate.site.names import quotable
 from quorate.site.read.cib import OLD_DEFAULTS, Values
+from quorate.site.read.xml import Element
 from quorate.site.remedy import Code
-from quorate.site.rules.rule import Hits, InUse, Severity, rule
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import InUse, Severity, rule
 from quorate.site.site import Site
-from quorate.survival.drbd_handler import READS_THEM
 
 SCHEMAS = re.compile(r"-(0\.[67]|1\.1|next)$")
 OPTIONS = """crmd-finalization-timeout crmd-integration-timeout crmd-transition-delay
     remove-after-stop restart-type can-fail can_fail role_after_failure"""
+REMOVED_ELEMENTS = {
+    "lifetime": "constraints/*/lifetime",
+    "instance_attributes": "rsc_defaults/instance_attributes",
+    "requires": "/op[@requires]",
+}
+"""The paths of what Pacemaker 3 no longer takes in some places."""
 AGENTS = {
     "upstart:.*": "systemd",
     "nagios:.*": "a monitor outside the cluster",
@@ -39,9 +48,11 @@ ADDED = {
     "fencing-(enabled|action|timeout|max-attempts|watchdog-timeout)": "3.0.2",
 }
 """The first Pacemaker that knows a name, or a name with a value."""
+DROP_OPTION = FixLabel("Replace what Pacemaker 3 no longer has")
 
 
-def _with_3(severity: Severity) -> InUse:
+def with_pacemaker_3(severity: Severity) -> InUse:
+    """Return the `in_use` of a rule that has `severity` once a site runs Pacemaker 3."""
     return lambda site: severity if versions.pacemaker(site) >= (3,) else "upgrade"
 
 
@@ -51,21 +62,8 @@ def _options_in_use(site: Site) -> Severity:
 
 
 def _agents_in_use(site: Site) -> Severity:
-    removed_in = 2 if any(one.standard == "heartbeat" for one in site.resources) else 3
+    removed_in = 2 if any(resource.standard == "heartbeat" for resource in site.resources) else 3
     return "error" if versions.pacemaker(site) >= (removed_in,) else "upgrade"
-
-
-def _corosync_in_use(site: Site) -> Severity:
-    if not versions.has_corosync_3(site):
-        return "upgrade"
-    return "error" if site.corosync.quorum else "warning"  # else it may be a part of the file
-
-
-def _handler_in_use(site: Site) -> Severity:
-    """Without the version of drbd-utils, it is a guess for the script of DRBD 9."""
-    if any(replication.misreads_cib(site, link) for link in replication.links(site)):
-        return "error"
-    return "warning" if versions.pacemaker(site) >= (2, 1, 7) else "upgrade"
 
 
 @rule("warning")
@@ -77,15 +75,31 @@ def too_new_for_version(site: Site) -> Hits:
     Upgrade Pacemaker, or write the older form: `role=Master`, `ms`, `stonith-enabled`.
     """
     version = versions.parse(site.options["dc-version"].text)
-    newer = {text: first for text, first in ADDED.items() if () < version < versions.parse(first)}
-    for one in site.cib.find("/*") if newer else ():
-        pairs = [(one.get("name"), one.get("value"))] if one.tag == "nvpair" else one.items()
-        for (name, value), pattern in product(pairs, newer):
+    too_new = {
+        pattern: first for pattern, first in ADDED.items() if () < version < versions.parse(first)
+    }
+    if not too_new:
+        return
+    for element in site.cib.find("/*"):
+        pairs = (
+            [(element.get("name"), element.get("value"))]
+            if element.tag == "nvpair"
+            else element.items()
+        )
+        for (name, value), pattern in product(pairs, too_new):
             if re.fullmatch(f"{pattern}(=.*)?", f"{name!s}={value!s}"):
-                yield site.cib.at(one), f"{name!s} in this form needs {newer[pattern]}"
+                text = f"{name!s} in this form needs {too_new[pattern]}"
+                yield Hit(site.cib.at(element), text, _subject_of_setting(element, str(name)))
 
 
-@rule("upgrade", in_use=_with_3("error"))
+def _subject_of_setting(element: Element, name: str) -> Subject:
+    """Return the subject for the setting `name`, with the resource or constraint of `element`."""
+    owners = "ancestor-or-self::*[self::primitive or parent::resources or parent::constraints]"
+    owner = element.xpath(f"string({owners}[1]/@id)")
+    return Subject(part=f"{owner!s} {name}".strip())
+
+
+@rule("upgrade", in_use=with_pacemaker_3("error"))
 def schema_refused(site: Site) -> Hits:
     """Pacemaker 3 does not know the schema of this CIB.
 
@@ -93,8 +107,9 @@ def schema_refused(site: Site) -> Hits:
 
     Type `cibadmin --upgrade --force` before the upgrade.
     """
-    if SCHEMAS.search(name := site.cib.root.get("validate-with", "")):
-        yield site.cib.at(site.cib.root), name
+    schema = site.cib.root.get("validate-with", "")
+    if SCHEMAS.search(schema):
+        yield Hit(site.cib.at(site.cib.root), schema)
 
 
 @rule("upgrade")
@@ -106,11 +121,12 @@ def no_rolling_upgrade(site: Site) -> Hits:
     Upgrade to Pacemaker 2 first, or type `systemctl stop pacemaker` on all nodes for the upgrade.
     That stops all resources.
     """
-    if (version := site.options["dc-version"]).text.startswith(("0.", "1.")):
-        yield version.place, re.split("[-+ ]", version.text)[0]
+    version = site.options["dc-version"]
+    if version.text.startswith(("0.", "1.")):
+        yield Hit(version.place, re.split("[-+ ]", version.text)[0])
 
 
-@rule("upgrade", in_use=_with_3("warning"))
+@rule("upgrade", in_use=with_pacemaker_3("warning"))
 def master_resource(site: Site) -> Hits:
     """Pacemaker 3 has no `master` resources.
 
@@ -119,17 +135,20 @@ def master_resource(site: Site) -> Hits:
     Write `clone CLONE ID meta OPTIONS`, with promotable=true and its present options. Write the
     roles Promoted and Unpromoted.
     """
-    for one in site.cib.find("resources/master"):
-        name, inner = one.get("id", ""), one.xpath("string((primitive|group)/@id)")
-        own = Values(site.cib.at(one), site.cib.pairs(one.findall("meta_attributes")))
-        pairs = {"promotable": "true"} | {key: value.text for key, value in own.items()}
+    for master in site.cib.find("resources/master"):
+        master_id, place = master.get("id", ""), site.cib.at(master)
+        meta = Values(place, site.cib.pairs(master.findall("meta_attributes")))
+        pairs = {"promotable": "true"} | {key: value.text for key, value in meta.items()}
         options = " ".join(f"{key}={text}" for key, text in pairs.items())
-        is_plain = re.fullmatch(r"[\w=. -]+", options)
-        names = {"CLONE": name, "ID": str(inner), "OPTIONS": Code(options) if is_plain else ""}
-        yield site.cib.at(one), name, names
+        names = {
+            "CLONE": master_id,
+            "ID": str(master.xpath("string((primitive|group)/@id)")),
+            "OPTIONS": Code(options) if re.fullmatch(r"[\w=. -]+", options) else "",
+        }
+        yield Hit(place, master_id, Subject(master_id), names=names)
 
 
-@rule("upgrade", in_use=_options_in_use)
+@rule("upgrade", in_use=_options_in_use, fix=DROP_OPTION)
 def option_removed(site: Site) -> Hits:
     """Pacemaker 3 no longer has this option, or has deprecated it.
 
@@ -139,15 +158,32 @@ def option_removed(site: Site) -> Hits:
     First copy a default to rsc_defaults or op_defaults. Then type `crm_attribute -n NAME --delete`.
     For `poweroff`, write `off` instead.
     """
-    names = {*OPTIONS.split(), *OLD_DEFAULTS, "concurrent-fencing"}
+    removed = {*OPTIONS.split(), *OLD_DEFAULTS, "concurrent-fencing"}
     for pair in site.cib.find("/nvpair"):
-        text = f"{pair.get('name')}={quotable(pair.get('value', ''))}"
-        if pair.get("name") in names or text == "stonith-action=poweroff":
-            is_option = site.options[pair.get("name", "")] and pair.get("name") in names
-            yield site.cib.at(pair), text, {"NAME": pair.get("name") if is_option else None}
-    for path in ("constraints/*/lifetime", "rsc_defaults/instance_attributes", "/op[@requires]"):
-        name = re.findall(r"\w+", path)[-1]
-        yield from ((site.cib.at(one), f"{name}, in this place") for one in site.cib.find(path))
+        name, value = pair.get("name", ""), pair.get("value", "")
+        if name in removed or (name, value) == ("stonith-action", "poweroff"):
+            is_deleted = name in removed and site.options[name]
+            yield Hit(
+                site.cib.at(pair),
+                f"{name}={quotable(value)}",
+                _subject_of_setting(pair, name),
+                names={"NAME": name if is_deleted else None},
+                edits=partial(_replaced_option, site, name),
+            )
+    for name, path in REMOVED_ELEMENTS.items():
+        for element in site.cib.find(path):
+            yield Hit(
+                site.cib.at(element), f"{name}, in this place", _subject_of_setting(element, name)
+            )
+
+
+def _replaced_option(site: Site, name: str) -> Edits:
+    if name == "stonith-action" and site.options[name].text == "poweroff":
+        yield from cluster_option(site, name, "off")
+    elif name == "concurrent-fencing" and site.options[name]:
+        if site.options[name].off or versions.pacemaker(site) < (3,):
+            yield Price("Pacemaker's default then decides whether it fences several nodes at once.")
+        yield from cluster_option(site, name, "")
 
 
 @rule("upgrade", in_use=_agents_in_use)
@@ -159,16 +195,17 @@ def agent_removed(site: Site) -> Hits:
     Stop the resource, which stops its users. Then create it again with the agent that the line
     names; `crm_resource --show-metadata AGENT` has its parameters.
     """
-    for one, (pattern, new) in product(site.resources, AGENTS.items()):
-        if re.fullmatch(pattern, one.agent):
-            yield (
-                one.place,
-                f"{one.id}: {one.agent}; use {new}",
-                {"AGENT": new.split()[0] * new.startswith("ocf:")},
+    for resource, (pattern, successor) in product(site.resources, AGENTS.items()):
+        if re.fullmatch(pattern, resource.agent):
+            yield Hit(
+                resource.place,
+                f"{resource.id}: {resource.agent}; use {successor}",
+                Subject(resource.id),
+                names={"AGENT": successor.split()[0] if successor.startswith("ocf:") else ""},
             )
 
 
-@rule("upgrade", in_use=_with_3("warning"))
+@rule("upgrade", in_use=with_pacemaker_3("warning"))
 def several_rules(site: Site) -> Hits:
     """A location has several rules.
 
@@ -176,56 +213,8 @@ def several_rules(site: Site) -> Hits:
 
     Write one `location ID RESOURCE rule …` for each rule.
     """
-    for one in site.cib.find("constraints/rsc_location"):
-        if one.findall("rule")[1:]:
-            yield site.cib.at(one), one.get("id", ""), {"RESOURCE": one.get("rsc", "")}
-
-
-@rule("upgrade", in_use=_corosync_in_use)
-def corosync_3_differs(site: Site) -> Hits:
-    """Corosync 3 refuses this configuration.
-
-    It needs a nodelist and a quorum provider. Only its transport knet has encryption or several
-    rings.
-
-    Write a nodelist with names and ids, `provider: corosync_votequorum` and `transport: knet`. All
-    nodes must change at once.
-    """
-    corosync, totem = site.corosync, site.corosync.totem
-    if totem and not corosync.nodes:
-        yield totem.place, "no nodelist"
-    keyed = (totem["crypto_hash"] or totem["secauth"]).value not in ("", "none", "off")
-    if (transport := totem["transport"]).value.startswith("udp") and (keyed or corosync.rings > 1):
-        yield transport.place, f"{transport} with {'a key' if keyed else 'several rings'}"
-
-
-@rule("upgrade", in_use=_handler_in_use, explains=["promotion"])
-def handler_misreads_cib(site: Site) -> Hits:
-    """The fence-peer handler of drbd-utils before 9.28 misreads the CIB of Pacemaker 2.1.7 and 3.
-
-    It does not see that a peer was fenced, and waits until its timeout. DRBD holds the survivor's
-    writes meanwhile, and promotes nothing. Debian 12 and 13 have drbd-utils 9.22.
-
-    With DRBD 8.4, type `quorate fence-peer > FILE`, on each node `install FILE /usr/local/sbin/`,
-    and write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. With DRBD 9, install
-    drbd-utils 9.28 or later. Then test a power cut.
-    """
-    for link in replication.links(site) if versions.drbd_utils(site) < READS_THEM else ():
-        if link.fences and re.search(r"/crm-fence-peer(\.9)?\.sh$", link.word("fence-peer")):
-            is_9 = replication.handler_of(site, link).is_drbd_9 or ".9.sh" in link.handler.value
-            yield link.handler.place, "fence-peer", {"FILE": None if is_9 else "fence-peer"}
-
-
-@rule("upgrade", in_use=_with_3("warning"))
-def machine_type_removed(site: Site) -> Hits:
-    """QEMU 10 no longer has the machine type of a guest.
-
-    The guest does not start on an upgraded node.
-
-    Write `machine='TYPE'` or a recent type, and restart the guest.
-    """
-    for guest in site.definitions:
-        for one in guest.root.iterfind("os/type"):
-            if re.fullmatch(r"pc-(i440fx-|q35-)?([01]\.\d+|2\.[0-3])", one.get("machine", "")):
-                newest = "q35" if one.get("machine", "").startswith("pc-q35-") else "pc"
-                yield guest.at(one), f"{guest.name}: {one.get('machine')}", {"TYPE": newest}
+    for location in site.cib.find("constraints/rsc_location"):
+        if len(location.findall("rule")) > 1:
+            location_id = location.get("id", "")
+            names = {"RESOURCE": location.get("rsc", "")}
+            yield Hit(site.cib.at(location), location_id, Subject(location_id), names=names)

@@ -1,10 +1,17 @@
 """Values that do not reach Pacemaker as they were meant."""
 
 import re
+from functools import partial
+from itertools import product
 
+from quorate.site.edits.cib import cib_value, renamed_parameter
+from quorate.site.edits.fix import FixLabel
 from quorate.site.fencing import levels as fencing
 from quorate.site.names import QUOTES, quotable
-from quorate.site.rules.rule import Hits, rule
+from quorate.site.read.cib import Resource, Value
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.remarks import hits_of_remarks
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 PLAIN = re.compile(
@@ -13,6 +20,11 @@ PLAIN = re.compile(
 )
 """Parameters with names, numbers or paths. In a password or a command, a quote may be meant."""
 FOR_DEVICE = {"stonith-timeout": "pcmk_reboot_timeout", "stonith-action": "pcmk_reboot_action"}
+UNQUOTE = FixLabel("Take the quotes out of the value", "The resource restarts.")
+DEVICE_PARAMETER = FixLabel(
+    "Give the fence device its own parameter for the option",
+    "The value was ignored so far, and takes effect.",
+)
 
 
 @rule("error")
@@ -24,10 +36,10 @@ def typographic_character(site: Site) -> Hits:
 
     Type the character again in a text editor.
     """
-    yield from site.files.typeset
+    return hits_of_remarks(site, site.files.typeset)
 
 
-@rule("error", explains=["fencing"])
+@rule("error", explains=["fencing"], fix=UNQUOTE)
 def quotes_in_value(site: Site) -> Hits:
     """A value holds quotes.
 
@@ -39,17 +51,29 @@ def quotes_in_value(site: Site) -> Hits:
     """
     for resource in site.resources:
         for name, value in resource.params.items():
-            # Fence agents take double quotes off their own parameters.
-            strips = resource.type.startswith("fence_") and not name.startswith("pcmk_")
-            text = value.text.strip('"') if strips else value.text
-            is_path_or_option = text.startswith(("/", "-", "UUID=", "LABEL="))
-            if PLAIN.fullmatch(name) and QUOTES.search(text) and not is_path_or_option:
-                bare = QUOTES.sub("", value.text)
-                names = {"ID": resource.id, "NAME": name, "VALUE": bare * (quotable(bare) == bare)}
-                yield value.place, f"{name} of {resource.id} holds quotes", names
+            if not _holds_quotes(resource, name, value):
+                continue
+            bare = QUOTES.sub("", value.text)
+            if quotable(bare) != bare:  # it may be a secret
+                bare = ""
+            yield Hit(
+                value.place,
+                f"{name} of {resource.id} holds quotes",
+                Subject(resource.id, part=name),
+                names={"ID": resource.id, "NAME": name, "VALUE": bare},
+                edits=partial(cib_value, site, "param", resource.id, name, bare) if bare else None,
+            )
 
 
-@rule("warning")
+def _holds_quotes(resource: Resource, name: str, value: Value) -> bool:
+    text = value.text
+    if resource.type.startswith("fence_") and not name.startswith("pcmk_"):
+        text = text.strip('"')  # fence agents take double quotes off their own parameters
+    is_path_or_option = text.startswith(("/", "-", "UUID=", "LABEL="))
+    return bool(PLAIN.fullmatch(name) and QUOTES.search(text)) and not is_path_or_option
+
+
+@rule("warning", fix=DEVICE_PARAMETER)
 def fence_option_misplaced(site: Site) -> Hits:
     """An option of the cluster stands among the parameters of a fence device.
 
@@ -58,9 +82,18 @@ def fence_option_misplaced(site: Site) -> Hits:
     Type `crm_resource -r DEVICE -p PARAMETER -v VALUE`, and then `crm_resource -r DEVICE -d
     OPTION`.
     """
-    for device in fencing.devices(site):
-        for option, parameter in FOR_DEVICE.items():
-            if (value := device.params[option]) and device.type.startswith("fence_"):
-                names = {"DEVICE": device.id, "PARAMETER": parameter, "OPTION": option}
-                text = f"{device.id}: {value}; a device has {parameter}"
-                yield value.place, text, names | {"VALUE": quotable(value.text).rstrip(" …")}
+    for device, (option, parameter) in product(fencing.devices(site), FOR_DEVICE.items()):
+        value = device.params[option]
+        if value and device.type.startswith("fence_"):
+            yield Hit(
+                value.place,
+                f"{device.id}: {value}; a device has {parameter}",
+                Subject(device.id, part=option),
+                names={
+                    "DEVICE": device.id,
+                    "PARAMETER": parameter,
+                    "OPTION": option,
+                    "VALUE": quotable(value.text).rstrip(" …"),
+                },
+                edits=partial(renamed_parameter, site, device, option, parameter),
+            )

@@ -1,17 +1,29 @@
 """The disks, devices and files that a VM does not take along. See `takeover/vm_parts.py`."""
 
-from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
 
-from quorate.site.rules.rule import Hits, Severity, rule
+from quorate.site.edits.fix import FixLabel
+from quorate.site.edits.node_files import vm_attribute
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import Severity, rule
 from quorate.site.site import Site
 from quorate.site.takeover import vm_parts
 from quorate.site.takeover.vm_parts import Part
 
+KEEP_TPM = FixLabel(
+    "Keep the state of a VM's TPM",
+    "A VM that runs now still loses its keys at its next stop: first save its recovery key.",
+)
 
-def _hits(parts: Iterable[Part]) -> Hits:
-    for part in parts:
-        names = {"FILE": part.guest.params["config"].text}
-        yield part.place, f"{part.guest.id}: {part.label}", names
+
+def _part_hit(part: Part) -> Hit:
+    return Hit(
+        part.place,
+        f"{part.guest.id}: {part.label}",
+        Subject(part.guest.id, part=part.shown_name or part.need.noun),
+        names={"FILE": part.guest.params["config"].text},
+    )
 
 
 @rule("error")
@@ -24,9 +36,10 @@ def disk_stays_behind(site: Site) -> Hits:
     Put the disk on a DRBD volume or on a file system of the cluster, and write its new path in
     FILE. If all nodes share this storage without Pacemaker, accept this risk for the VM.
     """
-    below = {disk.value for drbd in site.drbds for disk in drbd.all("disk")}  # another rule's
-    parts = vm_parts.at_risk(site, "stays", "data", "file")
-    yield from _hits(part for part in parts if part.need.name not in below)
+    below_replicas = {disk.value for drbd in site.drbds for disk in drbd.all("disk")}
+    for part in vm_parts.at_risk(site, "stays", "data", "file"):
+        if part.need.name not in below_replicas:  # that is `disk-below-replica`
+            yield _part_hit(part)
 
 
 @rule("error")
@@ -38,7 +51,7 @@ def device_stays_behind(site: Site) -> Hits:
     Take the device out of FILE, or reach it over the network. Let a console listen on 127.0.0.1.
     If each node has such a device at the same address, accept this risk for the VM.
     """
-    yield from _hits(vm_parts.at_risk(site, "stays", "device"))
+    return map(_part_hit, vm_parts.at_risk(site, "stays", "device"))
 
 
 @rule("error")
@@ -51,10 +64,10 @@ def port_taken(site: Site) -> Hits:
     In FILE, write `autoport='yes'` in <graphics>, or give each VM its own port above 6000. Each
     serial port, vsock address and tap device needs its own number or name, too.
     """
-    yield from _hits(part for part in vm_parts.every(site) if part.answer == "taken")
+    return (_part_hit(part) for part in vm_parts.every(site) if part.answer == "taken")
 
 
-@rule("error")
+@rule("error", fix=KEEP_TPM)
 def tpm_state_deleted(site: Site) -> Hits:
     """Each stop or move of a VM deletes the keys of its TPM.
 
@@ -64,15 +77,19 @@ def tpm_state_deleted(site: Site) -> Hits:
     Write `persistent_state='yes'` in the <backend> of the TPM in FILE, on each node. A VM that runs
     now still loses its keys at its next stop, so first suspend BitLocker or save its recovery key.
     """
-    yield from _hits(vm_parts.deleted_tpms(site))
+    attribute = "backend[emulator]/persistent_state"
+    for part in vm_parts.deleted_tpms(site):
+        yield replace(
+            _part_hit(part), edits=partial(vm_attribute, site, part.place.file, attribute, "yes")
+        )
 
 
-def _loses_keys(site: Site) -> Severity:
+def _severity_of_firmware_state(site: Site) -> Severity:
     parts = vm_parts.at_risk(site, "stays", "state")
     return "error" if any(part.need.element.tag == "tpm" for part in parts) else "warning"
 
 
-@rule("error", in_use=_loses_keys)
+@rule("error", in_use=_severity_of_firmware_state)
 def firmware_state_stays_behind(site: Site) -> Hits:
     """The TPM state or the UEFI variables of a VM are on one node.
 
@@ -82,7 +99,7 @@ def firmware_state_stays_behind(site: Site) -> Hits:
     Put that path on a file system of the cluster. A TPM also needs `persistent_state='yes'` in its
     <backend>. UEFI variables that no longer change can be copied to each node while the VM is off.
     """
-    yield from _hits(vm_parts.at_risk(site, "stays", "state"))
+    return map(_part_hit, vm_parts.at_risk(site, "stays", "state"))
 
 
 @rule("warning")
@@ -95,4 +112,4 @@ def vm_part_unknown(site: Site) -> Hits:
     Take what the VM does not need out of FILE, such as an installation CD. Write a disk as a path
     on DRBD or on a file system of the cluster. `quorate collect` looks for files on each node.
     """
-    yield from _hits(vm_parts.at_risk(site, "unknown"))
+    return map(_part_hit, vm_parts.at_risk(site, "unknown"))

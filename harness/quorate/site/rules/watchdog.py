@@ -1,13 +1,32 @@
 """Mistakes in SBD, and in how its timers fit those of the other layers. See sbd(8)."""
 
+from dataclasses import replace
+from functools import partial
 from itertools import product
 from math import ceil
 
+from quorate.site.edits.cib import bounded, cluster_option, fencing_timeout
+from quorate.site.edits.fix import ByHand, Edits, FixLabel
+from quorate.site.edits.node_files import sbd_variable
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.pacemaker import sbd
-from quorate.site.rules.rule import Hit, Hits, rule
+from quorate.site.read.source import Place
+from quorate.site.rules.fence_defects import MORE_TIME
+from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 from quorate.survival.sbd_name import wrong_sbd_name
+
+WAIT_FOR_WATCHDOG = FixLabel(
+    "Wait for twice the watchdog's timeout before a lost node counts as fenced"
+)
+SBD_NAME = FixLabel(
+    "Let SBD answer to its node's name", "The cluster restarts on that node, so its VMs move."
+)
+LONGER_WATCHDOG = FixLabel(
+    "Let the watchdog outlast the vote of the quorum device",
+    "Each failover takes over a minute. The cluster restarts on one node after the other.",
+)
 
 
 @rule("error")
@@ -21,12 +40,13 @@ def watchdog_needs_third_vote(site: Site) -> Hits:
     as in watchdog-before-quorum-device.
     With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
     """
-    tie = site.corosync.votes == 2 and not site.corosync.quorum["auto_tie_breaker"].number(0)
-    if tie and any(own.watchdog and not own.levels for own in fencing.of_each(site).values()):
-        yield site.options["stonith-watchdog-timeout"].place, "2 votes"
+    can_tie = site.corosync.votes == 2 and not site.corosync.quorum["auto_tie_breaker"].number(0)
+    fencings = fencing.of_each(site).values()
+    if can_tie and any(way.watchdog and not way.levels for way in fencings):
+        yield Hit(site.options["stonith-watchdog-timeout"].place, "2 votes")
 
 
-@rule("error")
+@rule("error", fix=WAIT_FOR_WATCHDOG)
 def watchdog_outlasts_fencing(site: Site) -> Hits:
     """Pacemaker waits for less time than the watchdog of a lost node.
 
@@ -37,13 +57,27 @@ def watchdog_outlasts_fencing(site: Site) -> Hits:
     for place, seconds in sbd.watchdog_timeouts(site):
         if 0 < sbd.waited_s(site) < seconds:
             text = f"{seconds:g} s, but {site.options['stonith-watchdog-timeout']}"
-            yield place, text, _enough(site)
+            yield _short_wait_hit(site, place, text, "watchdog")
 
 
-def _enough(site: Site) -> dict[str, str]:
-    """Return how long Pacemaker should wait for a watchdog."""
+def _short_wait_hit(site: Site, place: Place, text: str, timer: str) -> Hit:
+    """Return the hit that Pacemaker's wait for the watchdog is too short for `timer`."""
     token_s = site.corosync.token_ms // 1000 if site.corosyncs else 0
-    return {"SECONDS": str(2 * max(sbd.watchdog_s(site), token_s))}
+    enough_s = 2 * max(sbd.watchdog_s(site), token_s)
+    return Hit(
+        place,
+        text,
+        Subject(part=timer),
+        value=enough_s - sbd.waited_s(site),
+        names={"SECONDS": str(enough_s)},
+        edits=partial(_watchdog_wait, site, enough_s),
+    )
+
+
+def _watchdog_wait(site: Site, wait_s: int) -> Edits:
+    if site.options["stonith-timeout"].seconds(60) <= wait_s:
+        yield from cluster_option(site, "stonith-timeout", wait_s + wait_s // 5)
+    yield from cluster_option(site, "stonith-watchdog-timeout", bounded(wait_s))
 
 
 @rule("error")
@@ -56,19 +90,25 @@ def watchdog_missing(site: Site) -> Hits:
     Write `SBD_WATCHDOG_DEV=/dev/watchdog` and `SBD_PACEMAKER=yes` in /etc/default/sbd, type
     `systemctl enable sbd`, and restart the cluster, which stops its resources.
     """
-    option, found = site.options["stonith-watchdog-timeout"], site.options["have-watchdog"]
+    option = site.options["stonith-watchdog-timeout"]
     if not (option.seconds() and fencing.is_on(site)):
         return
-    if found.off and not option.text.startswith("-"):
-        yield option.place, f"{option}, but {found}"
-    for one in sbd.settings(site):
-        if (device := one["SBD_WATCHDOG_DEV"]).is_("/dev/null"):
-            yield device.place, str(device)
-        if (watches := one["SBD_PACEMAKER"]).off:
-            yield watches.place, str(watches)
+    detected = site.options["have-watchdog"]
+    if detected.off and not option.text.startswith("-"):
+        yield Hit(option.place, f"{option}, but {detected}", Subject(part="have-watchdog"))
+    for settings in sbd.settings(site):
+        device, watches_pacemaker = settings["SBD_WATCHDOG_DEV"], settings["SBD_PACEMAKER"]
+        if device.is_("/dev/null"):
+            yield Hit(device.place, str(device), Subject(part=device.name))
+        if watches_pacemaker.off:
+            yield Hit(
+                watches_pacemaker.place,
+                str(watches_pacemaker),
+                Subject(part=watches_pacemaker.name),
+            )
 
 
-@rule("error", explains=["fencing"])
+@rule("error", explains=["fencing"], fix=SBD_NAME)
 def sbd_name_wrong(site: Site) -> Hits:
     """SBD on a node answers to another name, as after /etc/default/sbd was copied from a peer.
 
@@ -77,19 +117,34 @@ def sbd_name_wrong(site: Site) -> Hits:
     Write `SBD_OPTS="-n NAME"` in /etc/default/sbd on NODE, and keep its other options. Then put
     NODE into standby, and restart its Corosync, with which SBD starts.
     """
-    is_used = sbd.is_used(site) or site.options["have-watchdog"].on
-    for node in site.nodes if is_used else ():
-        of_disk = (one for one in fencing.devices(site) if "sbd" in one.type)
-        plugs = [name for one in of_disk if (name := fence_device.plug(one, node))]
-        filed, running = sbd.options_on(site, node), sbd.running_options(site, node)
-        names = {"NAME": (plugs or [node])[0], "NODE": node}
-        if wrong := wrong_sbd_name(node, filed.text, plugs):
-            yield filed.place, wrong, names
+    if not (sbd.is_used(site) or site.options["have-watchdog"].on):
+        return
+    disk_devices = [device for device in fencing.devices(site) if "sbd" in device.type]
+    for node in site.nodes:
+        plugs = [plug for device in disk_devices if (plug := fence_device.plug(device, node))]
+        right_name = plugs[0] if plugs else node
+        names = {"NAME": right_name, "NODE": node}
+        in_file, running = sbd.options_on(site, node), sbd.running_options(site, node)
+        if wrong := wrong_sbd_name(node, in_file.text, plugs):
+            edits = partial(_right_sbd_name, site, node, right_name)
+            yield Hit(
+                in_file.place, wrong, Subject(node=node), state="file", names=names, edits=edits
+            )
         elif wrong := wrong_sbd_name(node, running.text, plugs):
-            yield running.place, f"{wrong}, which it had at its start", names
+            text = f"{wrong}, which it had at its start"
+            yield Hit(running.place, text, Subject(node=node), state="running", names=names)
 
 
-@rule("warning")
+def _right_sbd_name(site: Site, node: str, name: str) -> Edits:
+    options = sbd.options_on(site, node)
+    words = options.text.split()
+    if "-n" not in words[:-1]:
+        raise ByHand
+    words[words.index("-n") + 1] = name
+    yield replace(sbd_variable(site, options, " ".join(words)), nodes=(node,))
+
+
+@rule("warning", fix=WAIT_FOR_WATCHDOG)
 def watchdog_margin_short(site: Site) -> Hits:
     """Pacemaker waits for a watchdog with little to spare.
 
@@ -102,12 +157,14 @@ def watchdog_margin_short(site: Site) -> Hits:
     option, waited_s = site.options["stonith-watchdog-timeout"], sbd.waited_s(site)
     for _, seconds in sbd.watchdog_timeouts(site):
         if seconds <= waited_s < 1.5 * seconds:
-            yield option.place, f"{option}, with a watchdog of {seconds:g} s", _enough(site)
+            text = f"{option}, with a watchdog of {seconds:g} s"
+            yield _short_wait_hit(site, option.place, text, "watchdog")
     if site.corosyncs and 0 < 1000 * waited_s <= site.corosync.token_ms:
-        yield option.place, f"{option}, with a token of {site.corosync.token_ms} ms", _enough(site)
+        text = f"{option}, with a token of {site.corosync.token_ms} ms"
+        yield _short_wait_hit(site, option.place, text, "token")
 
 
-@rule("error")
+@rule("error", fix=LONGER_WATCHDOG)
 def watchdog_before_quorum_device(site: Site) -> Hits:
     """The watchdog runs out before the quorum device must have voted.
 
@@ -119,15 +176,26 @@ def watchdog_before_quorum_device(site: Site) -> Hits:
     (5 s above sync_timeout) in /etc/default/sbd, and restart the cluster, which stops its
     resources.
     """
+    if not (site.corosync.device and fencing.by_watchdog(site)):
+        return
     sync_s = site.corosync.device["sync_timeout"].number(30_000) / 1000
     at_most = site.options["stonith-watchdog-timeout"].place, sbd.waited_s(site)
-    if site.corosync.device and fencing.by_watchdog(site):
-        for place, seconds in sbd.watchdog_timeouts(site) or [at_most]:
-            if 0 < seconds <= sync_s:
-                yield place, f"{seconds:g} s, with a sync_timeout of {sync_s:g} s"
+    for place, seconds in sbd.watchdog_timeouts(site) or [at_most]:
+        if 0 < seconds <= sync_s:
+            text = f"{seconds:g} s, with a sync_timeout of {sync_s:g} s"
+            edits = partial(_longer_watchdog, site, int(sync_s) + 5)
+            yield Hit(place, text, value=sync_s - seconds, edits=edits)
 
 
-@rule("error", explains=["fencing"])
+def _longer_watchdog(site: Site, watchdog_s: int) -> Edits:
+    if sbd.on_disks(site, "watchdog") or not sbd.settings(site):
+        raise ByHand("the timeout is on SBD's disk, or /etc/default/sbd was not given")
+    yield from _watchdog_wait(site, 2 * watchdog_s)
+    for settings in sbd.settings(site):
+        yield sbd_variable(site, settings["SBD_WATCHDOG_TIMEOUT"], str(watchdog_s))
+
+
+@rule("error", explains=["fencing"], fix=MORE_TIME)
 def sbd_outlasts_fencing(site: Site) -> Hits:
     """SBD needs as long as a fencing may take, or longer.
 
@@ -137,16 +205,26 @@ def sbd_outlasts_fencing(site: Site) -> Hits:
     Allow a fifth more than SBD waits: `crm_attribute -n stonith-timeout -v SECONDS`.
     `sbd -d DISK dump` shows msgwait.
     """
-    option = site.options["stonith-timeout"]
-    if fencing.by_watchdog(site) and option and sbd.waited_s(site) >= option.seconds():
-        text = f"{option}, and the watchdog gets {sbd.waited_s(site):g} s"
-        yield option.place, text, {"SECONDS": str(ceil(1.2 * sbd.waited_s(site))), "DISK": None}
-    waits = [(value.place, float(value.number)) for value in sbd.on_disks(site, "msgwait")]
+    option, waited_s = site.options["stonith-timeout"], sbd.waited_s(site)
+    if fencing.by_watchdog(site) and option and waited_s >= option.seconds():
+        enough_s = ceil(1.2 * waited_s)
+        yield Hit(
+            option.place,
+            f"{option}, and the watchdog gets {waited_s:g} s",
+            Subject(part="watchdog"),
+            names={"SECONDS": str(enough_s), "DISK": None},
+            edits=partial(fencing_timeout, site, enough_s),
+        )
+    on_disks = [(value.place, float(value.number)) for value in sbd.on_disks(site, "msgwait")]
     guessed = [(place, 2 * seconds) for place, seconds in sbd.watchdog_timeouts(site)]
-    for one, (place, wait_s) in product(fencing.devices(site), waits or guessed):
-        if "sbd" in one.type and wait_s >= (limit_s := fencing.timeout_s(site, one)):
-            names = {"SECONDS": str(ceil(1.2 * wait_s)), "DISK": None if waits else ""}
-            text = f"{one.id} waits {wait_s:g} s (timeout {limit_s:g} s)"
+    for device, (place, wait_s) in product(fencing.devices(site), on_disks or guessed):
+        if "sbd" in device.type and wait_s >= (limit_s := fencing.timeout_s(site, device)):
+            enough_s = ceil(1.2 * wait_s)
             yield Hit(
-                place, text, names, unless="" if waits else "unless the disk has another msgwait"
+                place,
+                f"{device.id} waits {wait_s:g} s (timeout {limit_s:g} s)",
+                Subject(device.id),
+                names={"SECONDS": str(enough_s), "DISK": None if on_disks else ""},
+                unless="" if on_disks else "unless the disk has another msgwait",
+                edits=partial(fencing_timeout, site, enough_s),
             )

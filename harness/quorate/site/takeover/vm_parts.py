@@ -44,11 +44,15 @@ class Part(NamedTuple):
     """Whether sound clusters have such an unknown part too, as a bridge. It is then no finding."""
 
     @property
+    def shown_name(self) -> str:
+        """Its name, without what may be a secret."""
+        name = self.need.name
+        return name if re.fullmatch(r"[\w<>/:. -]*", name) else quotable(name)
+
+    @property
     def label(self) -> str:
         """Its noun and name, such as `the disk /dev/vg0/data`."""
-        noun, name = self.need.noun.removeprefix("the "), self.need.name
-        shown = name if re.fullmatch(r"[\w<>/:. -]*", name) else quotable(name)
-        return f"the {noun} {shown}".strip()
+        return f"the {self.need.noun.removeprefix('the ')} {self.shown_name}".strip()
 
 
 def of(site: Site, guest: Resource) -> list[Part]:

@@ -12,11 +12,11 @@ from lxml import etree
 from quorate.site import tools
 from quorate.site.drift.corosync import _flat
 from quorate.site.fixes import folder as written
-from quorate.site.fixes.of_nodes import MEMORY
 from quorate.site.fixes.steps import steps_of
 from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.files import find
 from quorate.site.read.xml import FROM_FILE
+from quorate.site.rules.protection import MEMORY
 from quorate.site.site import Site
 
 HEAD = {"validate-with": "pacemaker-3.7", "crm_feature_set": "3.10.0"}

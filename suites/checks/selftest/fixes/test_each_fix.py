@@ -6,7 +6,7 @@ import pytest
 from quorate.site import tools
 from quorate.site.check.check import Checked, secrets_of
 from quorate.site.check.fixing import Fixed, with_fixes
-from quorate.site.fixes.catalogue import RECIPES, fix_for
+from quorate.site.fixes.catalogue import fix_for
 from quorate.site.fixes.commands import command
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import RULES
@@ -17,6 +17,7 @@ from suites.checks.selftest.site.example import crm_statements, edited
 from suites.checks.selftest.site.test_rules import MISTAKES
 
 pytestmark = pytest.mark.programs
+FIXABLE = [name for name, rule in RULES.items() if rule.fix]
 OWN = {
     "utilization-ignored": [
         "crm.txt | strategy=utilization | strategy=default",
@@ -41,7 +42,7 @@ CASES = {
     rule: [OWN[rule]]
     if rule in OWN
     else [e.splitlines() for name, _, e in MISTAKES if name == rule]
-    for rule in RECIPES
+    for rule in FIXABLE
 }
 FORMS = """fencing-gives-up startup-fencing-off fence-race utilization-ignored node-in-standby
     failures-never-expire monitor-missing role-not-monitored timeout-short monitor-waits-for-attrd
@@ -84,7 +85,7 @@ def follow(site, folder, fix, tool):
     return after[-1]
 
 
-@pytest.mark.parametrize("rule", RECIPES)
+@pytest.mark.parametrize("rule", FIXABLE)
 def test_in_the_copy_and_on_a_node(rule, tmp_path):
     site, folder, fix = broken(rule, tmp_path)
     fixed = with_fixes(Fixed.of(Checked(site, secrets_of(site))), [fix])
@@ -112,7 +113,3 @@ def test_check_reads_the_commands_that_it_prints(rule, tool, tmp_path):
     (folder / "fix.sh").write_text("".join(f"{shlex.join(command(e, tool))}\n" for e in fix.edits))
     site = Site(find(folder))
     assert (site.unread, RULES[rule].hits(site)) == ([], [])
-
-
-def test_each_recipe_is_for_a_rule():
-    assert RECIPES.keys() <= RULES.keys()

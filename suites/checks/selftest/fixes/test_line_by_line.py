@@ -15,8 +15,8 @@ from quorate.site import node_settings, tools
 from quorate.site.check.check import check, clusters
 from quorate.site.check.fixing import fixed
 from quorate.site.fixes import folder
-from quorate.site.fixes.catalogue import RECIPES
 from quorate.site.fixes.scripts import REACTION, WAIT
+from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.fixes.drawn import Cluster, settle
 from suites.checks.selftest.fixes.node import meaning
@@ -70,7 +70,7 @@ def follow(cib, quorate, monkeypatch):
     def follow():
         original = meaning(etree.parse(cib).getroot())
         settings = {setting.rule for setting in node_settings.SETTINGS.values()}
-        choices = [name for name in RECIPES if name not in settings]
+        choices = [name for name, rule in RULES.items() if rule.fix and name not in settings]
         quorate("check", "cluster", "--fixes=new", *(f"--choose={rule}" for rule in choices))
         if not Path("new").exists():
             return ""

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 from lxml import html
 from quorate.errors import Exit
-from quorate.gate.fix_tests import STEPS, TESTS
+from quorate.gate.fix_tests import STEPS
 from quorate.gate.gating import Gating
 from quorate.runs import pytest_process
 from quorate.runs.statement import Statement
 from quorate.site.fixes import folder
-from quorate.site.fixes.catalogue import RECIPES
+from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.gate.company import company
 from suites.checks.selftest.gate.stand_in import INVALID, STUCK, judged, outage, request_in
@@ -138,8 +138,10 @@ def test_pytest_finds_the_test_of_the_steps_and_their_folder_has_each_kind_of_ed
 def test_each_row_of_the_table_names_fixes_and_a_test():
     ids = [test.id for test in Gating([], "corosync.token_ms=2000", None).candidates()]
     assert STEPS not in ids
-    assert {rule for rules in TESTS.values() for rule in rules.split()} <= {*RECIPES}
-    assert [pattern for pattern in TESTS if not any(re.search(pattern, one) for one in ids)] == []
+    patterns = {rule.proved_by for rule in RULES.values()}
+    assert [
+        pattern for pattern in patterns if not any(re.search(pattern, one) for one in ids)
+    ] == []
 
 
 @pytest.mark.parametrize(
