@@ -105,7 +105,11 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
     left = fixed.left
     choices = [fix for fix in left if fix.edits]
     sections = {
-        "Fixed": [*_lines_by_title(fixed.fixes), *_fixed_on_the_way(fixed, left)],
+        "Fixed": [
+            *_lines_by_title(fixed.fixes),
+            *_uncovered(fixed),
+            *_fixed_on_the_way(fixed, left),
+        ],
         "Also set, since the files do not show it": _lines_by_title(fixed.fixes, are_shown=False),
         "When it is applied": _effects(fixed, steps),
         "Your choice: add --choose RULE, or --choose all": _lines_by_title(choices),
@@ -115,6 +119,15 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
         "By hand": [_by_hand(fixed, fix) for fix in left if not (fix.edits or fix.follows)],
     }
     return [(title, lines) for title, lines in sections.items() if lines]
+
+
+def _uncovered(fixed: Fixed) -> Iterator[str]:
+    """Yield the finding behind each fix that `check` did not announce."""
+    announced = {finding.rule.name for finding in fixed.before.findings}
+    for fix in fixed.fixes:
+        if fix.rule not in announced and not fix.price.endswith(UNKNOWN):
+            title = RULES[fix.rule].title.rstrip(".")
+            yield f"The other fixes bring this finding to light: {title} [{fix.rule}]."
 
 
 def _fixed_on_the_way(fixed: Fixed, left: Sequence[Fix]) -> list[str]:

@@ -8,6 +8,7 @@ from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference, Worse
 from quorate.site.coverage.not_in_files import assumed
 from quorate.site.fencing import levels as fencing
+from quorate.site.fixes.withheld import why_withheld
 from quorate.site.forecast.forecast import Forecast
 from quorate.site.forecast.simulation import State
 from quorate.site.forecast.transition import Action
@@ -342,11 +343,17 @@ def first_changes(checked: Checked) -> list[BrokenRule]:
 
 
 def about_fixes(checked: Checked) -> str:
-    """Return how `--fixes` helps with the findings; "" if it does not."""
-    kinds = [one.fix.kind for one in checked.findings if not one.accepted]
+    """Return how many findings `--fixes` removes; "" if none. One fix may remove several."""
+    offered = [finding.fix for finding in checked.findings if not finding.accepted]
+    kinds = [fix.kind for fix in offered if not why_withheld(checked.site, fix.edits)]
     plain, choice = kinds.count("plain"), kinds.count("choice")
     if checked.not_read or not plain + choice:
         return ""
-    more = f", and {choice} more with `--choose all`" * bool(choice)
-    what = f"{fixes(plain)}{more}" if plain else f"{fixes(choice)} with `--choose all`"
-    return f"`--fixes NEW` writes {what}: an edited copy, a diff, and steps with their undo."
+    if not plain:
+        what = f"{choice} of these findings with `--choose all`"
+    elif choice:
+        what = f"{plain} of these findings, and {choice} more with `--choose all`"
+    else:
+        what = f"{plain} of these findings"
+    written = "an edited copy, a diff, and steps with their undo"
+    return f"`--fixes NEW` fixes {what}. It writes {written}."

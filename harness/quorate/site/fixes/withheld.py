@@ -1,13 +1,14 @@
 """Why `--fixes` cannot write a fix, as far as the files show it before the fix is tried."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from quorate.programs.quorate_edit.drbd import is_for_kernel
 from quorate.programs.quorate_edit.edit import IN_CIB, Edit
 from quorate.site.drift import corosync, drbd
 from quorate.site.drift.drift import Drift
 from quorate.site.once import once
-from quorate.site.read.source import PACEMAKER
+from quorate.site.read.sections import Directive
+from quorate.site.read.source import PACEMAKER, Place
 from quorate.site.site import Site
 
 
@@ -38,18 +39,26 @@ def _unloaded_in_drbd(site: Site) -> list[Drift]:
 
 
 def _has_other_drbd_changes(site: Site, edits: Sequence[Edit]) -> bool:
-    """Return whether the files differ from the kernel in a line that `edits` do not replace."""
-    if not _unloaded_in_drbd(site):
-        return False
-    names = {edit.name for edit in edits if edit.kind == "drbd"}
-    replaced = {
-        resource[name].place for resource in site.drbd_copies for name in names if resource[name]
-    }
-    return any(drift.place not in replaced for drift in _unloaded_in_drbd(site))
+    sections = (part for copy in site.drbd_copies for part in (copy.common, copy.section))
+    return _differs_beside(edits, _unloaded_in_drbd(site), sections)
 
 
 def _has_other_corosync_changes(site: Site, edits: Sequence[Edit]) -> bool:
-    names = {edit.name for edit in edits if edit.kind == "corosync"}
-    entries = (entry for copy in site.corosyncs for _, entry in copy.file.walk())
-    replaced = {entry.place for entry in entries if entry.name.rstrip(":") in names}
-    return any(drift.place not in replaced for drift in corosync.not_loaded(site))
+    files = (copy.file for copy in site.corosyncs)
+    return _differs_beside(edits, [*corosync.not_loaded(site)], files)
+
+
+def _differs_beside(
+    edits: Sequence[Edit], drifts: Sequence[Drift], sections: Iterable[Directive]
+) -> bool:
+    """Return whether one of `drifts` is in a line of `sections` with more than `edits` replace."""
+    if not drifts:
+        return False
+    options_by_line: dict[Place, set[str]] = {}
+    for section in sections:
+        for _, entry in section.walk():
+            if not entry.is_section:
+                options_by_line.setdefault(entry.place, set()).add(entry.name.rstrip(":"))
+    edited = {edit.name for edit in edits}
+    replaced = {line for line, options in options_by_line.items() if options <= edited}
+    return any(drift.place not in replaced for drift in drifts)

@@ -125,11 +125,11 @@ class Cluster:
         if self.random.random() < 0.6:
             self.locate(f"{guest}-home", guest, self.random.choice(self.nodes[:2]), "100")
         if self.random.random() < 0.5:
-            self._add_replica(guest)
+            self.add_replica(guest)
         elif self.random.random() < 0.5:
             self.set(primitive, "meta_attributes", "allow-migrate", "true")
 
-    def _add_replica(self, guest):
+    def add_replica(self, guest):
         agent = {"class": "ocf", "provider": "linbit", "type": "drbd"}
         monitors = [
             {"interval": "29s", "role": "Promoted"},

@@ -36,10 +36,11 @@ LOGS = 'echo "${0##*/} $*" >> "$HOME/calls"'
 PROGRAMS = {
     # The kernel has loaded the file `kernel`: what drbdadm makes of the files, but for handlers.
     "drbdadm": f"""real() {{ {tools.find("drbdadm")} -c "$QUORATE_EDIT_ROOT/etc/drbd.conf" "$@"; }}
+options() {{ real "$@" | tr ' ' '\\n' | sort; }}
 case $* in
-  adjust*) {LOGS}; real -d up $2 > "$HOME/kernel-$2" ;;
-  *--dry-run*) real -c $2 -d up $5 | diff - "$HOME/kernel-$5" | cat ;;
-  start-all) for name in $(real sh-resources); do real -d up $name > "$HOME/kernel-$name"; done ;;
+  adjust*) {LOGS}; options -d up $2 > "$HOME/kernel-$2" ;;
+  *--dry-run*) options -c $2 -d up $5 | diff - "$HOME/kernel-$5" | cat ;;
+  start-all) for r in $(real sh-resources); do options -d up $r > "$HOME/kernel-$r"; done ;;
   *) real "$@" ;;
 esac""",
     "drbdsetup": '[ ! -e "$HOME/kernel-$2" ] || cat "$HOME/kernel-$2"',

@@ -14,7 +14,6 @@ from quorate.programs.quorate_edit import cli
 from quorate.site import node_settings, tools
 from quorate.site.check.check import check, clusters
 from quorate.site.check.fixing import fixed
-from quorate.site.fixes import folder
 from quorate.site.fixes.scripts import REACTION, WAIT
 from quorate.site.rules.catalogue import RULES
 
@@ -129,10 +128,19 @@ def test_the_stickiness_comes_before_a_move_is_cleared(cib, follow):
     cluster.set(cluster.find("rsc_defaults"), "meta_attributes", "resource-stickiness", "0")
     cluster.locate("shop-home", "shop", "oak", "100")
     cluster.move("shop", "elm")
-    cluster.limit_failures("shop", "elm")
     cib.write_bytes(etree.tostring(cluster.root, pretty_print=True))
     settle(cib)
     page = follow()
     assert page.index("shop resource-stickiness") < page.index("constraint cli-prefer-shop")
     assert "- Nothing stops, restarts or moves" in page
-    assert {"failures-never-expire"} <= {fix.rule for fix in folder.read(Path("new")).fixes}
+
+
+def test_a_meta_attribute_goes_to_the_primitive_and_not_to_its_clone(cib, follow):
+    cluster = Cluster(seed=2)
+    if cluster.by_id("shop-disks") is None:
+        cluster.add_replica("shop")
+    cluster.limit_failures("shop", "elm")
+    cluster.set(cluster.by_id("shop-disks"), "meta_attributes", "interleave", "true")
+    cib.write_bytes(etree.tostring(cluster.root, pretty_print=True))
+    settle(cib)
+    assert "meta shop-disk failure-timeout --to 1h" in follow()
