@@ -122,12 +122,14 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
 
 
 def _uncovered(fixed: Fixed) -> Iterator[str]:
-    """Yield the finding behind each fix that `check` did not announce."""
+    """Yield each finding that `check` could not show yet, whether it is fixed or left."""
     announced = {finding.rule.name for finding in fixed.before.findings}
-    for fix in fixed.fixes:
-        if fix.rule not in announced and not fix.price.endswith(UNKNOWN):
-            title = RULES[fix.rule].title.rstrip(".")
-            yield f"The other fixes bring this finding to light: {title} [{fix.rule}]."
+    fixed_rules = [fix.rule for fix in fixed.fixes if not fix.price.endswith(UNKNOWN)]
+    left_rules = [finding.rule.name for finding in fixed.findings]
+    for rule in dict.fromkeys([*fixed_rules, *left_rules]):
+        if rule not in announced:
+            title = RULES[rule].title.rstrip(".")
+            yield f"The fixes bring this finding to light: {title} [{rule}]."
 
 
 def _fixed_on_the_way(fixed: Fixed, left: Sequence[Fix]) -> list[str]:

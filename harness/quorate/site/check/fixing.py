@@ -14,7 +14,7 @@ from quorate.site.fixes.catalogue import precautions
 from quorate.site.fixes.copy import Copy
 from quorate.site.fixes.route import Route, first_guess, route_of
 from quorate.site.fixes.withheld import why_withheld
-from quorate.site.rules.catalogue import SEVERITIES, rule_named
+from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
 from quorate.text import named
 
 ALL = "all"
@@ -145,7 +145,11 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
 
     before = _places_by_rule(now.findings or difference.old.of(*SEVERITIES))
     after = _places_by_rule(then.findings)
-    serious = {f.rule.name for f in then.findings if f.rule.severity in ("error", "warning")}
+    is_one_choice = len(more) == 1 and more[0].kind == "choice"
+    # A fence device that runs at last may show a weakness that its stop has hidden.
+    ends_an_error = is_one_choice and RULES[more[0].rule].severity == "error"
+    severities = ("error",) if ends_an_error else ("error", "warning")
+    serious = {f.rule.name for f in then.findings if f.rule.severity in severities}
     if brought := sorted(serious & {*(after - before)}):
         raise Stop(f"it would bring {named(brought)}")
     if any(0 < before[fix.rule] <= after[fix.rule] for fix in more):
@@ -153,7 +157,6 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
 
     earlier = (now.difference.actions or []) if now.difference else []
     disturbed = [action.resource for action in difference.actions or () if action not in earlier]
-    is_one_choice = len(more) == 1 and more[0].kind == "choice"
     if disturbed and not is_one_choice:
         raise Stop(f"it would stop, start or move {named(disturbed)}")
     return then

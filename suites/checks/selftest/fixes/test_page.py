@@ -45,6 +45,7 @@ def written_rules():
 def test_a_node_that_was_lost_before_refuses_no_fix_and_gets_no_step(quorate):
     cluster = Cluster(seed=2)
     cluster.give_up_fencing("shop", "oak")
+    cluster.remove("shop-home")
     settle(file := saved(cluster))
     cib = etree.parse(file)
     cib.find("status/node_state").attrib.update({"in_ccm": "false", "crmd": "offline"})
@@ -133,3 +134,11 @@ def test_pcs_gets_no_operation_of_a_fence_device():
 def test_drbd_9_may_call_itself_8_4_11(rest, major):
     cluster = edited(Path("cluster"), f"drbd | | version: 8.4.11 (api:1/proto:86-122){rest}")
     assert versions.drbd(Site(find(cluster)))[0] == major
+
+
+def test_a_warning_behind_an_error_does_not_refuse_its_fix_and_is_named(quorate):
+    stopped = "crm.txt | op monitor interval=1h | op monitor interval=1h meta target-role=Stopped"
+    edited(Path("cluster"), "crm.txt | fence_apc | fence_ipmilan", stopped)
+    out = words(quorate("check", "cluster", "--fixes=new", "--choose=fence-device-stopped"))
+    assert "fence-device-stopped" in written_rules()
+    assert re.search(r"bring this finding to light: [^[]*\[fence-device-shares-power\]", out)
