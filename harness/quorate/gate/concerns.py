@@ -24,7 +24,7 @@ from quorate.site.twin.reading import read_back
 from quorate.text import named
 
 NO_SETTING = (
-    r"twin\.(?!disks|versions|sbd_|others_mib|start_delay|time_slice)"
+    r"twin\.(?!disks|versions|sbd_|others_mib|start_delay|time_slice|tcp_mtu)"
     r"|timings\.\w+\.(\w*patience_s|calculation_ms|\w+_period_ms)|guests\.\S+\.image_mib"
 )
 """Keys of a plan that describe a cluster or a run."""

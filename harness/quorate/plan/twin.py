@@ -132,6 +132,8 @@ class Twin(StrictModel):
     """How long after a boot the real nodes start Corosync. It needs the component node_settings."""
     time_slice_ms: int = Field(default=0, ge=0, description="milliseconds")
     """kernel.sched_rr_timeslice_ms of the real nodes. With 0, it is that of the reference plan."""
+    tcp_mtu_probing: int = Field(default=0, ge=0, le=2, description="0, 1 or 2")
+    """net.ipv4.tcp_mtu_probing of the real nodes. A cluster that is no twin has 1."""
     stand_in_wrapper: bool = Field(default=True, description="true or false")
     """Whether each node gets this release's fence-peer wrapper, in place of the real handler."""
     wrapper_on: list[Id] = Field(default=[], description="a list of nodes")
