@@ -25,6 +25,8 @@ UNREADABLE = (
     r"|read failed in servant)"
 )
 FAILED_IO = r"^libvirt: \S+: io-error|^kernel: .*(I/O error|EXT4-fs error|filesystem read-only)"
+NOT_OF_THE_SYSTEM_DISK = r"^(?!kernel: .*\b(vda\d*|md\d+)\b)"
+"""The fault leaves the node's own file systems alone. In a guest, vda is the lost disk."""
 
 
 @dataclass(frozen=True)
@@ -63,9 +65,11 @@ rm {KEPT}"""
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
         yield self.logs(UNREADABLE, "SBD cannot read its slot")
+        why = "the node and its guests have lost their disk"
+        yield self.logs(f"{NOT_OF_THE_SYSTEM_DISK}(?:{FAILED_IO})", why, Alarm.IO_ERROR)
         yield ExpectedError(
             pattern=FAILED_IO,
-            why="the node and its guests have lost their disk",
-            machines=(self.node.name, *(f"{self.node}-{guest}" for guest in plan.guests)),
+            why=why,
+            machines=tuple(f"{self.node}-{guest}" for guest in plan.guests),
             alarms=(Alarm.IO_ERROR,),
         )

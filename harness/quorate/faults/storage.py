@@ -14,10 +14,8 @@ from quorate.plan.references import AbsolutePath, Name
 from quorate.record.events import ExpectedError
 from quorate.record.expected_lines import Alarm
 
-UNWRITTEN = (
-    r"^(pacemaker\S*|systemd\S*|corosync): .*"
-    r"(No space left on device|couldn't be written|Disabling CIB disk writes)"
-)
+UNWRITTEN = r"^(pacemaker\S*|systemd\S*|corosync): .*(No space left on device|couldn't be written)"
+"""Single writes that fail. That Pacemaker then stops saving the CIB is an alarm of its own."""
 LEGS = {"first": "/dev/vda", "second": "/dev/disk/by-id/virtio-system2-part"}
 """The partitions of each system disk, without their numbers."""
 
@@ -31,11 +29,7 @@ class FullDisk(NodeFault):
     bites_in_silence = True
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        why = (
-            "Pacemaker cannot store its configuration, keeps it in memory, and does not write it "
-            "again before its next start"
-        )
-        yield self.logs(UNWRITTEN, why, Alarm.CRIT)
+        yield self.logs(UNWRITTEN, "a write to the full file system fails", Alarm.CRIT)
 
 
 @dataclass(frozen=True)

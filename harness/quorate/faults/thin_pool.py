@@ -21,7 +21,11 @@ STATUS = f"dmsetup status $device-{POOL}-tpool"
 IS_FULL = f"{STATUS} | grep -q out_of_data_space"
 WRITE = "dd if=/dev/zero of=/dev/$group/quorate_fill bs=64k oflag=direct status=none"
 """The pool's blocks have 64 KiB."""
-FULL = r"^(kernel: (device-mapper: thin: |.*I/O error.* dm-\d+)|lvm: |dmeventd: )"
+FULL = (
+    r"^(kernel: (device-mapper: thin: (?!.*switching pool to (read-only|fail))|.*I/O error.* dm-\d+)"
+    r"|lvm: |dmeventd: )"
+)
+"""A pool without space works again when it gets some. One that is read-only needs a repair."""
 
 
 @dataclass(frozen=True)

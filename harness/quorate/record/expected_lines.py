@@ -25,6 +25,8 @@ class Alarm(StrEnum):
     ACTIVE_TWICE = auto()
     FOREIGN_START = auto()
     """Something other than Pacemaker starts a guest."""
+    UNSAVED_CIB = auto()
+    """Pacemaker keeps its configuration only in memory from now on."""
     KERNEL_PANIC = auto()
     HUNG_TASK = auto()
     OUT_OF_MEMORY = auto()
@@ -38,9 +40,9 @@ class Alarm(StrEnum):
 
 ABOUT_DATA = (
     *(Alarm.SPLIT_BRAIN, Alarm.OUT_OF_SYNC, Alarm.IO_ERROR),
-    *(Alarm.ACTIVE_TWICE, Alarm.FOREIGN_START),
+    *(Alarm.ACTIVE_TWICE, Alarm.FOREIGN_START, Alarm.UNSAVED_CIB),
 )
-"""Alarms about damaged data, or about a second writer. No load explains them."""
+"""Alarms about damaged or unsaved data, or about a second writer. No load explains them."""
 NOT_ABOUT_DATA = tuple(sorted({*Alarm} - {*ABOUT_DATA}))
 """The alarms that a pattern covers if it names none."""
 

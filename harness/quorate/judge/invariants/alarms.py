@@ -44,6 +44,7 @@ ALARMS = (
     (Alarm.ACTIVE_TWICE, r"pacemaker\S*", r"error: .* active on \d+ nodes"),
     (Alarm.FOREIGN_START, DAEMON, r"Failed to autostart VM|Unable to restore from managed state"),
     (Alarm.FOREIGN_START, r"libvirt-guests\S*", r"^Resuming guest \S+:"),
+    (Alarm.UNSAVED_CIB, r"pacemaker\S*", r"Disabling (CIB )?disk writes (after|and continuing)"),
     (Alarm.CRASHED_DAEMON, "pacemakerd", r"terminated with signal"),
     (Alarm.CRASHED_DAEMON, "pacemakerd", r"error: .*(exited with status|is unresponsive)"),
     (Alarm.CRASHED_DAEMON, "corosync", r"Engine exiting with status [^0]|(?i:\bassert)"),
