@@ -35,6 +35,7 @@ def test_guest_keeps_serving_or_fails_over_when_a_disk_of_its_node_is_full(
     interval,
     then the guest keeps serving or fails over cleanly, the other guest keeps running (its writes
     wait for a fencing), and the cluster settles without help when the space is free again.
+    Pacemaker should then save its configuration again, but does not after one failed write.
     """
     probe.require(objectives.full_disk.hit)
     bystander.require(objectives.full_disk.bystander)

@@ -14,13 +14,12 @@ FULL_PACKET = "ping -c 1 -W 1 -M do -s 1472"
 NO_BLOCK = r"^kernel: (block )?drbd[^:]*: Remote failed to finish a request"
 
 
-@pytest.mark.concerns("rings", "replication")
+@pytest.mark.concerns("rings", "replication", "replication.mtu")
 def test_guests_stay_when_the_backplane_loses_large_packets(cluster, clients, inject, objectives):
     """Given the replication and a ring on the backplane,
     when a data node loses each large packet there, and small ones pass,
-    then the membership holds, nobody is fenced, and no guest moves. Writes should go on as soon as
-    after a cut of the replication. They do not: they wait until the link is fixed. A large ping
-    shows the fault.
+    then the membership holds, nobody is fenced, and no guest moves. Writes go on as soon as after a
+    cut of the replication. A large ping shows the fault.
     """
     node, backplane = cluster.data_nodes[0], cluster.topology.replication
     stay = every("no guest moves", [runs_on(one, cluster.host_of(one)) for one in cluster.guests])

@@ -42,7 +42,7 @@ SURE_LIMITS = {
     "test_guest_stays_when_the_attribute_daemon_is_killed",
     "monitor-waits-for-libvirt": "suites/failover/test_libvirt.py::"
     "test_guest_stays_when_libvirt_hangs",
-    "large-packets-lost": "suites/links/test_mtu.py",
+    "held-writes-block-the-stop": "suites/quorum/test_all_apart.py",
 }
 """The limits in `known_causes.toml` that a test meets in each run. The others depend on a race."""
 STAMPS = "--stamps="

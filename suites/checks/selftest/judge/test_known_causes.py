@@ -4,6 +4,8 @@ The record is a real power cut of alpha, web's host. Each case gives its fault a
 """
 
 import re
+from collections.abc import Callable
+from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
@@ -15,6 +17,7 @@ from quorate.faults.guest import PausedGuest
 from quorate.faults.operations import FaultyFenceAgent
 from quorate.faults.packets import DroppedTraffic
 from quorate.judge.breaches import breach_of, may_tolerate_outage
+from quorate.judge.cause_checks import CHECKS
 from quorate.judge.known_causes import TABLE
 from quorate.judge.objectives import missed
 from quorate.judge.verdict import judge
@@ -22,6 +25,7 @@ from quorate.paths import FIXTURES
 from quorate.plan.load import load
 from quorate.plan.topology import Topology
 from quorate.record.events import (
+    ClusterView,
     Failure,
     FaultInjecting,
     JournalLine,
@@ -36,23 +40,35 @@ from quorate.report.failure import state
 from quorate.risks.file import NAME, parse_risks, read_risks
 from quorate.risks.risk import Risk
 
-from suites.checks.selftest.doctored import at, edited, honest, logging, running
+from suites.checks.selftest.doctored import (
+    at,
+    changed,
+    edited,
+    honest,
+    logging,
+    running,
+    unanswered,
+)
 from suites.checks.selftest.manual import sample
+from suites.checks.selftest.node_events import fenced
 
 PLAN = load()
 ALPHA, BRAVO, ARBITER = PLAN.nodes["alpha"], PLAN.nodes["bravo"], PLAN.nodes["arbiter"]
 WEB = PLAN.guests["web"]
-REAL_EVIDENCE = "is unresponsive|Actions: "
+REAL_EVIDENCE = (
+    "is unresponsive|Actions: |Requesting (peer )?fencing|S_PENDING|probe operation|Removing all"
+)
 TEST = "suites.failover.test_a.py.test_cut[web]"
 
 
-def under(*faults, line="", limits=(), base=None, **opened):
-    """Return the record with these faults, which end after 29 s, and with a line after 8 s."""
+def under(*faults, line="", on="alpha", limits=(), base=None, **opened):
+    """Return the record with these faults, which end after 29 s, and with lines after 8 s."""
     real = base or honest()
     update = {"topology": PLAN.topology, "test": TEST, **opened}
     record = edited(real, Opened, lambda _: update)
     record = edited(record, JournalLine, lambda e: {"text": re.sub(REAL_EVIDENCE, "", e.text)})
-    record = logging(record, "bravo", 8, *line.split(": ", 1), priority=6) if line else record
+    for text in line.splitlines():
+        record = logging(record, on, 8, *text.split(": ", 1), priority=6)
     first, more = real.faults[0], []
     for number, fault in enumerate(faults):
         own = {"form": as_json(fault), "victims": tuple(node.name for node in fault.victims)}
@@ -76,10 +92,15 @@ class Case(NamedTuple):
     finding: Finding | None = None
     """By default the first limit, which is missed."""
     limits: tuple[tuple[str, str, float], ...] = ()
+    on: str = "alpha"
+    """The node that logs `line`."""
+    base: Callable[[], Record] = honest
 
     def breach(self, **changed):
         case = self._replace(**changed)
-        record = under(*case.faults, line=case.line, limits=case.limits)
+        record = under(
+            *case.faults, line=case.line, on=case.on, limits=case.limits, base=case.base()
+        )
         return breach_of(record, case.finding or missed(record)[0])
 
 
@@ -89,10 +110,16 @@ NO_FENCER = "fence-bravo_monitor_0 on alpha: Lost connection to fencer"
 TIMED_OUT = "drbd-web_monitor_10000 on alpha: Resource agent did not complete within 20s"
 ALLEGEDLY = "pacemaker-controld: crit: We were allegedly just fenced by bravo for arbiter!"
 STAYS_OUT = "not in 300 s: alpha is online; last seen: DC arbiter"
-DEMOTED = "pacemaker-schedulerd:  notice: Actions: Demote  drbd-{}:0   ( Promoted -> Unpromoted"
+DEMOTED = (
+    "pacemaker-schedulerd:  notice: Actions: Demote  drbd-{}:0   ( Promoted -> Unpromoted {} )"
+)
 HANGS = "pacemaker-controld:  error: Result of monitor operation for web on alpha: Timed Out"
-PROBED = "pacemaker-controld:  notice: Initiating probe operation for web on alpha"
-STOP = "pacemaker-controld:  notice: Requesting local execution of stop operation for web on bravo"
+PROBED = "pacemaker-controld:  notice: Result of probe operation for web on alpha"
+REMOVED = "pacemaker-attrd:  notice: Removing all alpha attributes for node loss\n"
+ABORTED = "pacemaker-controld:  notice: Transition 6 aborted: External Fencing Operation"
+ASKED = "pacemaker-controld:  notice: Requesting fencing (reboot) targeting node {}"
+FORMED = "corosync:   [TOTEM ] A new membership (2.{}) was formed. Members"
+NO_BLOCK = "kernel: drbd {}: Remote failed to finish a request within 6000ms"
 BARRED = "pacemaker-attrd:  notice: Setting fail-count-fence-alpha#start_0[{}]: (unset) -> INFINITY"
 STOPPED = ending.roles("fence-alpha", was={"Started": 1}, is_={})
 CUT_OFF = DroppedTraffic(ARBITER, ("mgmt",), "out", ports=(1229,))
@@ -104,6 +131,20 @@ def nothing_failed(*failures):
     return waited(
         f"not in 120 s: nothing has failed; last seen: DC, failed: {'/ '.join(failures)};"
     )
+
+
+def with_dc(node):
+    return edited(honest(), ClusterView, lambda e: {"view": replace(e.view, dc=node)})
+
+
+def web_back_on_alpha():
+    """Return the record with another start of web, on alpha, before that on bravo."""
+    return Record([*honest().events, *running("alpha", ["web"], 15, 16, boot="again")])
+
+
+def shop_started_again():
+    again = running("bravo", ["shop"], 20, 21, primary=["shop", "web"])
+    return Record([*changed(unanswered("shop", 9, 25)).events, *again])
 
 
 CASES = {
@@ -137,12 +178,15 @@ CASES = {
     ),
     "fence-device-stays-stopped": Case((CUT_OFF,), BARRED.format("arbiter"), STOPPED),
     "dc-ends-with-its-scheduler": Case(
-        (q.KilledProcess(ARBITER, "pacemaker-schedulerd"),),
-        "pacemaker-fenced:  notice: Requesting peer fencing (reboot) targeting arbiter",
+        (q.KilledProcess(ALPHA, "pacemaker-schedulerd"),),
+        "pacemaker-fenced:  notice: Requesting peer fencing (reboot) targeting alpha",
         limits=BOTH_LIMITS,
+        base=lambda: with_dc("alpha"),
     ),
     "attributes-lost-with-attrd": Case(
-        (q.KilledProcess(ALPHA, "pacemaker-attrd"),), DEMOTED.format("web"), limits=BOTH_LIMITS
+        (q.KilledProcess(ALPHA, "pacemaker-attrd"),),
+        REMOVED + DEMOTED.format("web", "alpha"),
+        limits=BOTH_LIMITS,
     ),
     "monitor-waits-for-libvirt": Case(
         (q.StoppedProcess(ALPHA, "libvirtd"),), HANGS, limits=BOTH_LIMITS
@@ -151,27 +195,29 @@ CASES = {
         (q.RestartedService(ALPHA, "corosync"),),
         PROBED,
         waited("did not hold: web has moved to bravo"),
+        base=web_back_on_alpha,
     ),
     "fenced-twice": Case(
         (q.Fencing(ALPHA),),
-        "pacemaker-controld:  notice: Transition 6 aborted: External Fencing Operation",
+        f"{ABORTED}\n{ASKED.format('alpha')}",
         Finding(rule="I6.power", subject="alpha", value=2),
     ),
     "attributes-lost-after-a-freeze": Case(
         (q.FrozenNode(ALPHA), FaultyFenceAgent((BRAVO,), "slow")),
-        DEMOTED.format("shop"),
-        limits=(("fence_retry.hit", "reads", 10),),
+        DEMOTED.format("shop", "bravo"),
+        Finding(rule="I11.stopped", subject="shop", from_s=at(9), facts={"node": "bravo"}),
+        base=shop_started_again,
     ),
     "memberships-do-not-last": Case(
-        (DroppedTraffic(ALPHA, way="in", peer=BRAVO),), limits=(("isolation.hit", "reads", 25),)
+        (DroppedTraffic(ALPHA, way="in", peer=BRAVO),),
+        f"{FORMED.format(15)}\n{FORMED.format(19)}",
+        limits=(("isolation.hit", "reads", 25),),
+        on="bravo",
     ),
     "large-packets-lost": Case(
         (DroppedTraffic(ALPHA, ("backplane",), larger_than=1200),),
-        "kernel: block drbd1: Remote failed to finish a request within 6000ms",
+        NO_BLOCK.format("web/0 drbd1"),
         limits=(("replication_loss.hit", "writes", 5),),
-    ),
-    "stop-outlasts-the-lost-quorum": Case(
-        (q.CarrierLoss(ALPHA), q.CarrierLoss(BRAVO)), STOP, MONITOR
     ),
 }
 
@@ -204,8 +250,22 @@ def test_a_cause_explains_its_finding_only_with_its_faults_and_its_evidence(name
         ("monitor-waits-for-attrd", {"finding": nothing_failed(TIMED_OUT, "web_start_0 on a: b")}),
         ("monitor-waits-for-attrd", {"finding": nothing_failed("web_start_0 on a: b", TIMED_OUT)}),
         ("attributes-lost-with-attrd", {"limits": BOTH_LIMITS[:1]}),
-        ("attributes-lost-with-attrd", {"line": DEMOTED.format("shop")}),
-        ("attributes-lost-after-a-freeze", {"line": DEMOTED.format("web")}),
+        ("attributes-lost-with-attrd", {"line": DEMOTED.format("web", "alpha")}),
+        ("attributes-lost-with-attrd", {"line": REMOVED + DEMOTED.format("shop", "alpha")}),
+        ("attributes-lost-with-attrd", {"line": REMOVED + DEMOTED.format("web", "bravo")}),
+        ("attributes-lost-after-a-freeze", {"line": DEMOTED.format("web", "alpha")}),
+        ("attributes-lost-after-a-freeze", {"line": DEMOTED.format("web", "bravo")}),
+        ("killed-for-memory", {"on": "bravo"}),
+        ("dc-ends-with-its-scheduler", {"base": lambda: with_dc("arbiter")}),
+        ("monitor-waits-for-libvirt", {"line": HANGS.replace("web", "shop")}),
+        ("monitor-waits-for-libvirt", {"line": HANGS.replace("alpha", "bravo")}),
+        ("start-on-the-old-node", {"base": honest}),
+        ("start-on-the-old-node", {"on": "bravo"}),
+        ("fenced-twice", {"line": ABORTED}),
+        ("fenced-twice", {"line": f"{ABORTED}\n{ASKED.format('bravo')}"}),
+        ("large-packets-lost", {"line": NO_BLOCK.format("shop/0 drbd2")}),
+        ("large-packets-lost", {"on": "arbiter"}),
+        ("memberships-do-not-last", {"line": "corosync:   [TOTEM ] Retransmit List: 4"}),
         ("memberships-do-not-last", {"limits": (("isolation.hit", "reads", 20),)}),
         ("memberships-do-not-last", {"faults": (DroppedTraffic(ALPHA, way="in"),)}),
         ("fenced-twice", {"finding": Finding(rule="I6.power", subject="alpha", value=3)}),
@@ -229,12 +289,35 @@ def test_a_node_that_stays_out_explains_each_wait_that_it_has_ended():
     assert case.breach(finding=finding, line="").cause == ""
 
 
-@pytest.mark.parametrize(("value", "verdict"), [(54, "limit"), (54.5, "fail")])
-def test_the_probes_of_a_node_may_cost_half_a_minute(value, verdict, monkeypatch):
+@pytest.mark.parametrize(
+    ("value", "on", "verdict"),
+    [(54, "alpha", "limit"), (54.5, "alpha", "fail"), (54, "bravo", "fail")],
+)
+def test_the_probes_of_a_node_may_cost_half_a_minute(value, on, verdict, monkeypatch):
     monkeypatch.setattr("quorate.judge.breaches.met_without", lambda *_: True)
     late = promises.reads("web", (at(0), at(value)), value, 24, objective="planned_move.hit")
     case = CASES["start-on-the-old-node"]
-    assert case.breach(finding=late).verdict == verdict
+    assert case.breach(finding=late, on=on).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("dc", "rule", "subject", "verdict"),
+    [
+        (ALPHA, promises.writes, "shop.file", "limit"),
+        (ALPHA, promises.reads, "shop", "fail"),
+        (ARBITER, promises.writes, "shop.file", "fail"),
+        (ARBITER, promises.reads, "web", "fail"),
+    ],
+)
+def test_the_fencing_of_a_dc_explains_only_what_waits_for_that_node(dc, rule, subject, verdict):
+    asked = f"pacemaker-fenced:  notice: Requesting peer fencing (reboot) targeting {dc}"
+    fault = q.KilledProcess(dc, "pacemaker-schedulerd")
+    record = under(fault, line=asked, limits=BOTH_LIMITS, base=with_dc(dc.name))
+    guest = subject.partition(".")[0]
+    record = edited(record, OutageObjective, lambda _: {"guest": guest}, name="lost_daemon.hit")
+    record = Record([*record.events, fenced(at(9), dc.name)])
+    late = rule(subject, (at(0), at(11)), 11, 2, objective="unaffected")
+    assert breach_of(record, late).verdict == verdict
 
 
 def test_each_limit_has_evidence_and_a_bound_and_each_failure_a_fix():
@@ -244,16 +327,23 @@ def test_each_limit_has_evidence_and_a_bound_and_each_failure_a_fix():
         assert cause.verdict != "fail" or cause.fix, cause.name
 
 
+def test_each_check_of_a_cause_is_used_and_exists():
+    assert {cause.confirmed_by for cause in TABLE} - {""} == CHECKS.keys()
+
+
 def test_the_command_for_rules_explains_a_cause(quorate):
-    first, fix = quorate("rules", "paused-vm-unnoticed").out.splitlines()
-    assert first.endswith("takes a paused guest for a running one [paused-vm-unnoticed]")
-    assert fix.startswith("  Fix: Set `monitor_scripts`")
+    first, helps = quorate("rules", "start-waits-for-probes").out.splitlines()
+    assert first.endswith("has probed a node that has returned [start-waits-for-probes]")
+    assert helps.startswith("  What helps: Put the node into standby")
     assert quorate("rules", "paused").code == 2
 
 
-def test_the_reference_accepts_only_causes_that_have_a_fix():
+def test_the_reference_accepts_only_causes_with_a_fix_and_each_in_one_test():
     fixable = {cause.name for cause in TABLE if cause.verdict == "fail"}
-    assert {risk.rule for risk in read_risks(FIXTURES / NAME)} < fixable
+    for accepted in read_risks(FIXTURES / NAME):
+        assert accepted.rule in fixable
+        assert accepted.subject.startswith("test_")
+        assert accepted.bound or accepted.rule == "fencing-confirmed-late"
 
 
 @pytest.mark.parametrize("is_twin", [True, False])
@@ -301,8 +391,8 @@ def test_a_risk_counts_for_its_subject_within_its_bound_on_the_day_of_the_test(
 
 
 def test_a_risk_turns_no_limit_of_the_stack_into_an_accepted_one():
-    case = CASES["large-packets-lost"]
-    risks = (risk("large-packets-lost"), risk("limit.writes"))
+    case = CASES["monitor-waits-for-libvirt"]
+    risks = (risk("monitor-waits-for-libvirt"), risk("limit.reads"))
     record = under(*case.faults, line=case.line, limits=case.limits, risks=risks)
     found = breach_of(record, case.finding or missed(record)[0])
     assert (found.verdict, found.risk) == ("limit", "")

@@ -30,6 +30,7 @@ ALARMS = {
     "io_error": "kernel: block drbd1: local WRITE IO error sector 2048+8 on dm-0",
     "active_twice": "pacemaker-schedulerd:  error: ocf resource web-ip might be active on 2 nodes",
     "foreign_start": "libvirt-guests.sh: Resuming guest web: done",
+    "unsaved_cib": "pacemaker-based:  error: Disabling CIB disk writes after failure",
     "kernel_panic": "kernel: Kernel panic - not syncing: Fatal exception",
     "hung_task": f"kernel: {HUNG}",
     "out_of_memory": "kernel: Out of memory: Killed process 812 (qemu-system-x86)",
@@ -38,7 +39,7 @@ ALARMS = {
     "failed_fencing": "pacemaker-fenced:  error: Operation 'reboot' targeting bravo: Timed out",
     "failed_handler": "crm-fence-peer.sh: WARNING DATA INTEGRITY at RISK: could not place it",
     "failed_agent": "pacemaker-controld:  error: Result of stop operation for web on bravo: Error",
-    "crit": "pacemaker-based:  crit: Disabling CIB disk writes after failure",
+    "crit": "pacemaker-based:  crit: Could not write the CIB",
 }
 BROKEN_CLUSTERS = {
     # From the journals of the lab's nodes.

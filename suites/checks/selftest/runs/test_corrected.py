@@ -25,7 +25,7 @@ CORRECT = {
     "stays_out": ("fail", {"fenced-node-returns-early"}),
     "paused": ("fail", {"paused-vm-unnoticed"}),
     "paused_and_back": ("pass", set()),
-    "mtu": ("limit", {"large-packets-lost"}),
+    "mtu": ("fail", {"large-packets-lost"}),
     "own_gap": ("accepted", {"limit.reads"}),
     "device_cut_off": ("pass", set()),
     "wrong_password": ("fail", {"I8.failure"}),
@@ -54,7 +54,7 @@ def test_a_run_with_known_gaps_shows_the_corrected_verdicts_and_keeps_its_own(ol
     assert outcomes(old) == CORRECT
     assert before == {file: file.read_bytes() for file in before}
     shown = quorate("report", old).out
-    assert "3 passed, 3 failed, 0 invalid, 1 limit, 1 accepted" in shown
+    assert "3 passed, 4 failed, 0 invalid, 1 accepted" in shown
     assert "  Fix: Delay the start of Corosync at boot" in shown
     assert "has closed" not in shown
 
@@ -79,7 +79,7 @@ def test_without_its_records_each_gap_gets_the_verdict_of_its_cause(tmp_path):
 
 def test_a_history_counts_the_corrected_verdicts(old):
     subject = next(summary(History(old.parent, night.night_of(old).began), []))
-    assert subject.startswith("Failed: 3 passed, 3 failed, 0 invalid, 0 not run, 1 limit, 1 accep")
+    assert subject.startswith("Failed: 3 passed, 4 failed, 0 invalid, 0 not run, 1 accepted")
 
 
 def test_the_next_night_calls_no_old_gap_newly_red(old, tmp_path):
@@ -88,7 +88,7 @@ def test_the_next_night_calls_no_old_gap_newly_red(old, tmp_path):
     began = datetime(2026, 1, 2, tzinfo=UTC)
     night.Night(began=began).write(second)
     history = History(first.parent, began)
-    assert (len(history.reds), history.newly(history.last[history.reds[0]].verdict)) == (3, [])
+    assert (len(history.reds), history.newly(history.last[history.reds[0]].verdict)) == (4, [])
 
 
 @pytest.mark.parametrize(
