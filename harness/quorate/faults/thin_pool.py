@@ -22,8 +22,8 @@ IS_FULL = f"{STATUS} | grep -q out_of_data_space"
 WRITE = "dd if=/dev/zero of=/dev/$group/quorate_fill bs=64k oflag=direct status=none"
 """The pool's blocks have 64 KiB."""
 FULL = (
-    r"^(kernel: (device-mapper: thin: (?!.*switching pool to (read-only|fail))|.*I/O error.* dm-\d+)"
-    r"|lvm: |dmeventd: )"
+    r"^(kernel: (device-mapper: thin: (?!.*switching pool to (read-only|fail))"
+    r"|.*I/O error.* dm-\d+)|lvm: |dmeventd: )"
 )
 """A pool without space works again when it gets some. One that is read-only needs a repair."""
 
