@@ -100,7 +100,7 @@ def fence_device_stopped(site: Site) -> Hits:
     Type `crm_resource -r DEVICE --meta -p target-role -v Started`.
     """
     for node, defect in _fatal_defects(site, "stopped"):
-        yield _unfenced_hit(site, node, defect, partial(_started, site, defect.device))
+        yield _unfenced_hit(site, node, defect, partial(_start_device, site, defect.device))
     if not fencing.of_each(site) and all(device.is_stopped for device in fencing.devices(site)):
         for device in fencing.devices(site):
             yield Hit(
@@ -108,11 +108,11 @@ def fence_device_stopped(site: Site) -> Hits:
                 device.id,
                 Subject(device.id),
                 names={"DEVICE": device.id},
-                edits=partial(_started, site, device.id),
+                edits=partial(_start_device, site, device.id),
             )
 
 
-def _started(site: Site, device_id: str) -> Edits:
+def _start_device(site: Site, device_id: str) -> Edits:
     return meta_attribute(site, site.cib.resources[device_id], "target-role", "Started")
 
 

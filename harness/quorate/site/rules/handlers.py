@@ -14,7 +14,7 @@ from quorate.site.edits.handlers import sound_handlers, sound_wrappers, unfencin
 from quorate.site.read.source import Place
 from quorate.site.rules import proofs
 from quorate.site.rules.drbd_hits import missing_option_hit, option_hit
-from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.hit import Hit, Hits, Subject, file_subject
 from quorate.site.rules.rule import Severity, rule
 from quorate.site.site import Site
 
@@ -124,7 +124,14 @@ def wrapper_outdated(site: Site) -> Hits:
     for copy in site.files.of("wrapper"):
         if release := installed_wrappers.faulty_release(copy):
             edits = partial(sound_wrappers, site)
-            yield Hit(Place(copy.name), f"from Quorate {release}", state=release, edits=edits)
+            place = Place(copy.name)
+            yield Hit(
+                place,
+                f"from Quorate {release}",
+                file_subject(site, place),
+                state=release,
+                edits=edits,
+            )
 
 
 @rule("note", fix=NOTIFY)

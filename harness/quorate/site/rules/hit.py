@@ -8,6 +8,7 @@ from typing import NamedTuple
 from quorate.site.edits.fix import Edit, Edits, Price
 from quorate.site.read.source import Place
 from quorate.site.remedy import Names
+from quorate.site.site import Site
 
 
 class Subject(NamedTuple):
@@ -21,6 +22,13 @@ class Subject(NamedTuple):
 
 
 WHOLE_CLUSTER = Subject()
+
+
+def file_subject(site: Site, place: Place, part: str = "") -> Subject:
+    """Return the subject for `part` of a file that each node has, with the node of this copy."""
+    if site.node_of(place.file):  # each subject of a collected file names its node
+        return Subject(part=part)
+    return Subject(part=f"{site.owner_of(place.file)} {part}".strip())
 
 
 @dataclass(frozen=True)

@@ -7,12 +7,12 @@ from pathlib import PurePosixPath
 
 from quorate.site import node_settings
 from quorate.site.drbd import tiebreakers
-from quorate.site.edits.cib import bounded, cluster_option
+from quorate.site.edits.cib import cluster_option, sensible_wait_s
 from quorate.site.edits.fix import Edit, Edits, FixLabel
 from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_file, nodes_with_vms
 from quorate.site.read.cib import INFINITY, Resource, score
 from quorate.site.remedy import Code
-from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.hit import Hit, Hits, Subject, file_subject
 from quorate.site.rules.rule import Severity, rule
 from quorate.site.rules.timeouts import ABSURD_TIMEOUT_S
 from quorate.site.site import Site
@@ -60,7 +60,9 @@ def service_competes(site: Site) -> Hits:
         yield Hit(
             state.place,
             name,
-            Subject(name if name in site.cib.resources else "", part=name),
+            file_subject(site, state.place, name)._replace(
+                resource=name if name in site.cib.resources else ""
+            ),
             names={"UNIT": name, "NODE": where},
             edits=partial(_disabled_unit, name, nodes),
         )
@@ -135,7 +137,7 @@ def _unit_timeout_s(site: Site) -> float:
 
 def _longer_shutdown(site: Site) -> Edits:
     longest_stop_s = max(guest.timeout_s("stop") for guest in _guests_with_sensible_stop(site))
-    wait_s = bounded(max(USUAL_ESCALATION_S, ceil(2 * longest_stop_s)))
+    wait_s = sensible_wait_s(max(USUAL_ESCALATION_S, ceil(2 * longest_stop_s)))
     if site.options["shutdown-escalation"].seconds(USUAL_ESCALATION_S) < wait_s:
         yield from cluster_option(site, "shutdown-escalation", f"{wait_s}s")
     text = f"[Service]\nTimeoutStopSec={wait_s + 600}s\n"
@@ -162,7 +164,7 @@ def bridge_waits(site: Site) -> Hits:
         for place, line in source.matches(r"(bridge[-_])?stp\W+(on|yes|true|1)"):
             earlier = [stanza[1] for start, stanza in stanzas if start.line < place.line]
             bridge = earlier[-1] if earlier else PurePosixPath(source.name).name
-            yield Hit(place, line[0], Subject(part=bridge))
+            yield Hit(place, line[0], file_subject(site, place, bridge))
 
 
 @rule("warning", fix=NO_SCAN)
@@ -179,7 +181,12 @@ def lvm_scans_guests(site: Site) -> Hits:
     for source in site.files.of("lvm"):
         for place, _ in source.matches(r".*\bscan_lvs\s*=\s*1"):
             if hosts := _hosts_with_file(site, source.name):
-                yield Hit(place, "scan_lvs = 1", edits=partial(_no_scan, source.name, hosts))
+                yield Hit(
+                    place,
+                    "scan_lvs = 1",
+                    file_subject(site, place),
+                    edits=partial(_no_scan, source.name, hosts),
+                )
 
 
 def _hosts_with_file(site: Site, file: str) -> tuple[str, ...]:

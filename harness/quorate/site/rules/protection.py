@@ -4,14 +4,14 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from quorate.site import node_settings
-from quorate.site.edits.cib import bounded
+from quorate.site.edits.cib import sensible_wait_s
 from quorate.site.edits.fix import Edit, Edits, FixLabel
 from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_file, nodes_with_vms
 from quorate.site.pacemaker import sbd
 from quorate.site.read.cib import Value
 from quorate.site.read.source import Place
 from quorate.site.rules import proofs
-from quorate.site.rules.hit import Hit, Hits
+from quorate.site.rules.hit import Hit, Hits, file_subject
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
@@ -42,7 +42,9 @@ def _values_of(site: Site, setting: str) -> list[Value]:
 def _setting_hit(site: Site, value: Value, text: str) -> Hit:
     """Return the hit of `value`, with the edits for the nodes whose file it is from."""
     edits = partial(EDITS_OF_SETTINGS[value.name], site, nodes_with_file(site, value.place.file))
-    return Hit(value.place, text, state=str(value.number), edits=edits)
+    return Hit(
+        value.place, text, file_subject(site, value.place), state=str(value.number), edits=edits
+    )
 
 
 @rule(
@@ -72,7 +74,7 @@ def fenced_node_returns_early(site: Site) -> Hits:
 
 
 def _start_delay(site: Site, nodes: Nodes) -> Edits:
-    delay_s = bounded(node_settings.start_delay_s(node_settings.membership_s(site)))
+    delay_s = sensible_wait_s(node_settings.start_delay_s(node_settings.membership_s(site)))
     return node_file(
         site, nodes, drop_in_path("corosync", "start-delay"), node_settings.drop_in(delay_s)
     )

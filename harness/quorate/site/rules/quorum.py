@@ -8,7 +8,7 @@ from quorate.site.edits.fix import ByHand, Edits, FixLabel
 from quorate.site.edits.node_files import corosync_key
 from quorate.site.fencing import levels as fencing
 from quorate.site.read.corosync import name_of
-from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.hit import Hit, Hits, Subject, file_subject
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
@@ -95,7 +95,8 @@ def quorum_provider_missing(site: Site) -> Hits:
         # Corosync 1 had neither a provider nor a nodelist.
         is_whole = corosync.totem and corosync.nodes and corosync.totem.place.file in installed
         if is_whole and not corosync.quorum["provider"]:
-            yield Hit((corosync.quorum or corosync.totem).place, "no provider")
+            place = (corosync.quorum or corosync.totem).place
+            yield Hit(place, "no provider", file_subject(site, place))
 
 
 @rule("warning", fix=HEED_QUORUM)

@@ -62,7 +62,7 @@ class Rule:
 
     @property
     def is_unread(self) -> bool:
-        """Whether it says that a part of the cluster was not checked."""
+        """Whether the rule says that a part of the cluster was not checked."""
         return self.about in ("reading", "syntax")
 
     def on(self, site: Site) -> Rule:

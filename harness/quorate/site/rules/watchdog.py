@@ -5,14 +5,14 @@ from functools import partial
 from itertools import product
 from math import ceil
 
-from quorate.site.edits.cib import bounded, cluster_option, fencing_timeout
+from quorate.site.edits.cib import cluster_option, fencing_timeout, sensible_wait_s
 from quorate.site.edits.fix import ByHand, Edits, FixLabel
 from quorate.site.edits.node_files import sbd_variable
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.pacemaker import sbd
 from quorate.site.read.source import Place
 from quorate.site.rules.fence_defects import MORE_TIME
-from quorate.site.rules.hit import Hit, Hits, Subject
+from quorate.site.rules.hit import Hit, Hits, Subject, file_subject
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 from quorate.survival.sbd_name import wrong_sbd_name
@@ -67,7 +67,7 @@ def _short_wait_hit(site: Site, place: Place, text: str, timer: str) -> Hit:
     return Hit(
         place,
         text,
-        Subject(part=timer),
+        file_subject(site, place, timer),
         value=enough_s - sbd.waited_s(site),
         names={"SECONDS": str(enough_s)},
         edits=partial(_watchdog_wait, site, enough_s),
@@ -77,7 +77,7 @@ def _short_wait_hit(site: Site, place: Place, text: str, timer: str) -> Hit:
 def _watchdog_wait(site: Site, wait_s: int) -> Edits:
     if site.options["stonith-timeout"].seconds(60) <= wait_s:
         yield from cluster_option(site, "stonith-timeout", wait_s + wait_s // 5)
-    yield from cluster_option(site, "stonith-watchdog-timeout", bounded(wait_s))
+    yield from cluster_option(site, "stonith-watchdog-timeout", sensible_wait_s(wait_s))
 
 
 @rule("error")
@@ -99,12 +99,12 @@ def watchdog_missing(site: Site) -> Hits:
     for settings in sbd.settings(site):
         device, watches_pacemaker = settings["SBD_WATCHDOG_DEV"], settings["SBD_PACEMAKER"]
         if device.is_("/dev/null"):
-            yield Hit(device.place, str(device), Subject(part=device.name))
+            yield Hit(device.place, str(device), file_subject(site, device.place, device.name))
         if watches_pacemaker.off:
             yield Hit(
                 watches_pacemaker.place,
                 str(watches_pacemaker),
-                Subject(part=watches_pacemaker.name),
+                file_subject(site, watches_pacemaker.place, watches_pacemaker.name),
             )
 
 
@@ -184,7 +184,7 @@ def watchdog_before_quorum_device(site: Site) -> Hits:
         if 0 < seconds <= sync_s:
             text = f"{seconds:g} s, with a sync_timeout of {sync_s:g} s"
             edits = partial(_longer_watchdog, site, int(sync_s) + 5)
-            yield Hit(place, text, value=sync_s - seconds, edits=edits)
+            yield Hit(place, text, file_subject(site, place), value=sync_s - seconds, edits=edits)
 
 
 def _longer_watchdog(site: Site, watchdog_s: int) -> Edits:

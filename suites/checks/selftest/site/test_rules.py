@@ -1,11 +1,14 @@
 """Each rule names the line of its mistake, and is silent without it."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from quorate.report.site_check import measured
 from quorate.site import tools
+from quorate.site.check.subjects import subject
+from quorate.site.fixes.catalogue import fix_for
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
@@ -29,9 +32,22 @@ def places(name, folder, edits):
     return [str(remark.place).removeprefix(f"{folder}/") for remark in remarks]
 
 
+def meaning(site, rule, hit):
+    """Return what code makes of a hit. Its sentence must not matter."""
+    return subject(site, hit), fix_for(site, rule, [hit])
+
+
 @pytest.mark.parametrize(("name", "place", "edits"), MISTAKES, ids=[one[0] for one in MISTAKES])
 def test_rule(tmp_path, name, place, edits):
-    assert place in places(name, tmp_path / "with", edits.splitlines())
+    site, rule = Site(find(edited(tmp_path / "with", *edits.splitlines()))), RULES[name]
+    hits = rule.hits(site)
+    assert place in [str(hit.place).removeprefix(f"{tmp_path}/with/") for hit in hits]
+    for hit in hits:
+        assert meaning(site, rule, replace(hit, text="west: q35, in any role")) == meaning(
+            site, rule, hit
+        )
+    harms = {(subject(site, hit), hit.subject.part, hit.state) for hit in hits}
+    assert len(harms) >= len({hit.text for hit in hits}), "one acceptance would cover two findings"
     assert places(name, tmp_path / "without", edits.splitlines()[:-1]) == []
 
 
