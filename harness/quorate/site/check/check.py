@@ -61,10 +61,12 @@ class BrokenRule:
     @property
     def remedies(self) -> list[str]:
         """The advice. For a person, the whole remedy of one place, and what differs for others."""
-        by_hand = [one for one in self.remarks if not one.fix.edits]
-        first = [one.instead for one in by_hand[:1]]
-        more = dict.fromkeys(remedy.without(one.particular, first[0]) for one in by_hand[1:])
-        return [*filter(None, (self.advice, *first, *more))]
+        remedies = [self.advice]
+        if by_hand := [spot for spot in self.remarks if not spot.fix.edits]:
+            whole = by_hand[0].instead
+            differences = (remedy.without(spot.particular, whole) for spot in by_hand[1:])
+            remedies += [whole, *dict.fromkeys(differences)]
+        return list(filter(None, remedies))
 
 
 @dataclass
@@ -89,17 +91,18 @@ class Checked:
     @property
     def accepted(self) -> list[tuple[BrokenRule, Risk]]:
         """The accepted findings, each with the entry that covers it."""
-        return [(one, one.accepted) for one in self.findings if one.accepted]
+        return [(finding, finding.accepted) for finding in self.findings if finding.accepted]
 
     @property
     def not_read(self) -> list[str]:
         """The parts that were given, and not checked. With one of them, there is no pass."""
-        refused = (one for one in self.of("error") if one.rule.is_unread)
-        remarks = ((spot.place, spot.text) for one in refused for spot in one.remarks)
-        lines = (
-            text if text in self.site.files.damaged else f"{at}: {text}" for at, text in remarks
-        )
-        return [*self.failed, *lines]
+        lines = list(self.failed)
+        for finding in self.of("error"):
+            if finding.rule.is_unread:
+                for spot in finding.remarks:
+                    names_its_file = spot.text in self.site.files.damaged
+                    lines.append(spot.text if names_its_file else f"{spot.place}: {spot.text}")
+        return lines
 
     def note_failure(self, error: object) -> None:
         """Note once that a program gave no result."""
@@ -115,13 +118,13 @@ class Checked:
         self.now, hide = now, self.secrets.hide
         self.forecasts = [
             replace(
-                one,
-                why_unfenced=hide(one.why_unfenced),
-                caveats=[*map(hide, one.caveats)],
-                at_boot=[*map(hide, one.at_boot)],
-                fates=[replace(f, why=hide(f.why)) if f.why else f for f in one.fates],
+                forecast,
+                why_unfenced=hide(forecast.why_unfenced),
+                caveats=[*map(hide, forecast.caveats)],
+                at_boot=[*map(hide, forecast.at_boot)],
+                fates=[replace(f, why=hide(f.why)) if f.why else f for f in forecast.fates],
             )
-            for one in forecasts(self.site, now)
+            for forecast in forecasts(self.site, now)
         ]
 
 
@@ -131,16 +134,18 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
     Raises:
         InputError: a path cannot be read, none has a configuration, or a risk has a mistake.
     """
-    found = {path: _stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)}
-    for path, files in found.items():
+    files_by_path = {
+        path: _stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)
+    }
+    for path, files in files_by_path.items():
         files.risks += risks_at(path)
-    whole = [path for path in found if path.is_dir() or ARCHIVE.search(path.name)]
-    several = sum(bool(found[path].of(*PACEMAKER)) for path in whole) > 1
-    apart = [found.pop(path) for path in whole if several]
-    rest = Files(named([files.name for files in found.values()]))
-    for files in found.values():
+    whole = [path for path in files_by_path if path.is_dir() or ARCHIVE.search(path.name)]
+    several = sum(bool(files_by_path[path].of(*PACEMAKER)) for path in whole) > 1
+    apart = [files_by_path.pop(path) for path in whole if several]
+    rest = Files(named([files.name for files in files_by_path.values()]))
+    for files in files_by_path.values():
         rest.join(files)
-    together = [*apart, rest] if found else apart
+    together = [*apart, rest] if files_by_path else apart
     if not any(files.of(*CONFIGURATIONS) or _is_status(files) for files in together):
         raise InputError(_why_unusable(rest))
     for files in together:
@@ -199,7 +204,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
     broken: list[tuple[Rule, list[Hit]]] = []
     for rule in rules_for(site):
         try:
-            broken += _judged(checked, rule)
+            broken += _hits_by_certainty(checked, rule)
         except tools.Failed as error:
             checked.note_failure(error)
     broken.sort(key=lambda one: (SEVERITIES.index(one[0].severity), one[0].about == "forecast"))
@@ -212,7 +217,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
     return checked
 
 
-def _judged(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
+def _hits_by_certainty(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
     """Yield a rule with its sure places, and as at most a warning with those that a post blurs."""
     by_weight: dict[pasted_text.Weight, list[Hit]] = {}
     for hit in rule.hits(checked.site):
@@ -224,8 +229,9 @@ def _judged(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
     if unsure := by_weight.get("unsure"):
         lesser = replace(rule, severity="warning") if rule.severity == "error" else rule
         yield lesser, [replace(hit, unless=hit.unless or pasted_text.UNSURE) for hit in unsure]
-        for hit in unsure if rule.is_unread else ():
-            checked.note_failure(f"{hit.place}: {hit.text}; {pasted_text.WAY_OUT}")
+        if rule.is_unread:
+            for hit in unsure:
+                checked.note_failure(f"{hit.place}: {hit.text}; {pasted_text.WAY_OUT}")
 
 
 def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:

@@ -111,20 +111,23 @@ def compare_copy(edited: Files, original: Checked) -> Difference:
 
 def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
     """Drop what the nodes have loaded, if both sides have the same: the change will be loaded."""
-    loaded = [
-        [one.text for one in (*files.sources, *files.states) if LOADED.search(one.name)]
-        for files in (new, old)
-    ]
-    if not loaded[0] or sorted(loaded[0]) != sorted(loaded[1]):
+    loaded = _loaded_texts(new)
+    if not loaded or loaded != _loaded_texts(old):
         return new, old
+    return _only_files(new), _only_files(old)
 
-    def rest(files: Files) -> Files:
-        sources, states = (
-            [s for s in own if not LOADED.search(s.name)] for own in (files.sources, files.states)
-        )
-        return replace(files, sources=sources, states=states)
 
-    return rest(new), rest(old)
+def _loaded_texts(files: Files) -> list[str]:
+    sources = (*files.sources, *files.states)
+    return sorted(source.text for source in sources if LOADED.search(source.name))
+
+
+def _only_files(files: Files) -> Files:
+    return replace(
+        files,
+        sources=[source for source in files.sources if not LOADED.search(source.name)],
+        states=[source for source in files.states if not LOADED.search(source.name)],
+    )
 
 
 def both_sides(paths: Sequence[Path], against: Sequence[Path]) -> tuple[Files, Files]:
@@ -138,7 +141,7 @@ def both_sides(paths: Sequence[Path], against: Sequence[Path]) -> tuple[Files, F
     new, old = one_cluster(paths), one_cluster(against)
     new = unmasked(new, old, against)
     is_whole = any(path.is_dir() or ARCHIVE.search(path.name) for path in paths)
-    return new if is_whole else completed(new, old), old
+    return new if is_whole else _with_rest_of_site(new, old), old
 
 
 def one_cluster(paths: Sequence[Path]) -> Files:
@@ -150,7 +153,7 @@ def one_cluster(paths: Sequence[Path]) -> Files:
     return first
 
 
-def completed(new: Files, old: Files) -> Files:
+def _with_rest_of_site(new: Files, old: Files) -> Files:
     """Return a lone new CIB or corosync.conf together with the other files of the old site.
 
     A part of Pacemaker's configuration, such as a few commands of pcs, is applied to the old one.
@@ -177,19 +180,24 @@ def _replaces(new: Files, old: Files) -> bool:
 def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[BrokenRule]]:
     """Return the findings that only we have, and those of both. Lines may have moved."""
     our_key, their_key = _keys(ours), _keys(theirs)
-    left = Counter(their_key(one, remark) for one in theirs.findings for remark in one.remarks)
-    only, both = [], []
-    for one in ours.findings:
-        own, shared = [], []
-        for remark in one.remarks:
-            left[key := our_key(one, remark)] -= 1
-            if left[key] < 0 or one.rule.is_unread:
-                own.append(remark)
+    unmatched = Counter(
+        their_key(finding, spot) for finding in theirs.findings for spot in finding.remarks
+    )
+    only_ours, of_both = [], []
+    for finding in ours.findings:
+        new_spots, shared_spots = [], []
+        for spot in finding.remarks:
+            key = our_key(finding, spot)
+            unmatched[key] -= 1
+            if unmatched[key] < 0 or finding.rule.is_unread:
+                new_spots.append(spot)
             else:
-                shared.append(remark)
-        only.append(replace(one, remarks=tuple(own)))
-        both.append(replace(one, remarks=tuple(shared)))
-    return [one for one in only if one.remarks], [one for one in both if one.remarks]
+                shared_spots.append(spot)
+        if new_spots:
+            only_ours.append(replace(finding, remarks=tuple(new_spots)))
+        if shared_spots:
+            of_both.append(replace(finding, remarks=tuple(shared_spots)))
+    return only_ours, of_both
 
 
 def _keys(checked: Checked) -> Callable[[BrokenRule, Spot], tuple[str, str]]:
@@ -214,15 +222,16 @@ def _apply(new: Site, old: Site) -> list[transition.Action] | None:
 
 def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:
     """Yield each forecast that is worse than the old one for its event."""
-    earlier = {(one.event, frozenset(one.nodes)): one for one in old}
-    migrated = {fate.resource for one in old for fate in one.fates if fate.what == "migrates"}
+    earlier = {(forecast.event, frozenset(forecast.nodes)): forecast for forecast in old}
+    old_fates = (fate for forecast in old for fate in forecast.fates)
+    migrated = {fate.resource for fate in old_fates if fate.what == "migrates"}
     for after in new:
         before = earlier.get((after.event, frozenset(after.nodes)))
         was = {fate.resource: fate for fate in before.fates} if before else {}
         fates = [
-            one for one in after.fates if _suffers(after, one, was.get(one.resource), migrated)
+            fate for fate in after.fates if _suffers(after, fate, was.get(fate.resource), migrated)
         ]
-        same = [was[one.resource] for one in fates if one.resource in was]
+        same = [was[fate.resource] for fate in fates if fate.resource in was]
         worse = Worse(before and replace(before, fates=same), replace(after, fates=fates))
         if worse.is_sure or _grown(before, after):
             yield worse

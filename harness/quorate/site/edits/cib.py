@@ -33,7 +33,7 @@ def has_setting(site: Site, setting: str) -> bool:
     return not version or version >= versions.parse(FIRST_PACEMAKER.get(setting, ""))
 
 
-def sensible_wait_s(wait_s: float) -> int:
+def bounded(wait_s: float) -> int:
     """Return `wait_s` in whole seconds.
 
     Raises:
@@ -119,6 +119,6 @@ def fencing_timeout(site: Site, timeout_s: float, device: str = "", parameter: s
     """Yield the edit that gives a fencing `timeout_s`: in `parameter` of `device`, or for all."""
     if parameter:
         yield Price("The fence device restarts.")
-        yield from cib_value(site, "param", device, parameter, sensible_wait_s(timeout_s))
+        yield from cib_value(site, "param", device, parameter, bounded(timeout_s))
     else:
-        yield from cluster_option(site, "stonith-timeout", sensible_wait_s(timeout_s))
+        yield from cluster_option(site, "stonith-timeout", bounded(timeout_s))

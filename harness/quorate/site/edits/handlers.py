@@ -7,7 +7,7 @@ from math import ceil
 from quorate.site import node_settings, versions
 from quorate.site.drbd import broken_handlers, installed_wrappers, replication
 from quorate.site.drbd.scripts import HOOKS, SCRIPT, SCRIPTS
-from quorate.site.edits.cib import operation, sensible_wait_s
+from quorate.site.edits.cib import bounded, operation
 from quorate.site.edits.drbd import drbd_option, hosts_of
 from quorate.site.edits.fix import ByHand, Edit, Edits, Harmful, Price
 from quorate.site.pacemaker import storage_dependencies
@@ -136,7 +136,7 @@ def sound_wrapper(site: Site, drbd: Drbd, path: str) -> Iterator[Edit]:
         wait_s = ceil(installed_wrappers.promotion_wait_s(site, drbd))
     else:
         fencing_s = ceil(site.options["stonith-timeout"].seconds())
-        wait_s = sensible_wait_s(max(installed_wrappers.TIMEOUT_S, fencing_s + 20))
+        wait_s = bounded(max(installed_wrappers.TIMEOUT_S, fencing_s + 20))
     command = "quorate fence-peer"
     if wait_s != installed_wrappers.TIMEOUT_S:
         command += f" --timeout {wait_s}"
@@ -157,6 +157,4 @@ def time_to_promote(site: Site, drbd: Drbd, wait_s: int) -> Iterator[Edit]:
     """Yield the edits that let each promotion of `drbd` outlast `wait_s`."""
     for replica in _replicas_of(site, drbd):
         if replica.timeout_s("promote") <= wait_s:
-            yield from operation(
-                site, replica, "promote", timeout=f"{sensible_wait_s(wait_s + SPARE_S)}s"
-            )
+            yield from operation(site, replica, "promote", timeout=f"{bounded(wait_s + SPARE_S)}s")

@@ -3,7 +3,7 @@
 from functools import partial
 
 from quorate.site.drbd import replication
-from quorate.site.edits.cib import cib_value, cluster_option, sensible_wait_s
+from quorate.site.edits.cib import bounded, cib_value, cluster_option
 from quorate.site.edits.fix import ByHand, Edits, FixLabel
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.read.cib import Resource
@@ -127,4 +127,4 @@ def priority_delay_short(site: Site) -> Hits:
 def _priority_delay(site: Site, delay_s: float) -> Edits:
     if any(link.handler_wait_s for link in replication.links(site)):
         raise ByHand("crm-fence-peer.sh and the promotion must first wait longer")
-    return cluster_option(site, "priority-fencing-delay", sensible_wait_s(delay_s))
+    return cluster_option(site, "priority-fencing-delay", bounded(delay_s))

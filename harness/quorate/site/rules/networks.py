@@ -4,7 +4,7 @@ from functools import partial
 from ipaddress import IPv4Network, IPv6Network, ip_network
 
 from quorate.site.corosync.networks import hosts
-from quorate.site.edits.cib import cib_value, sensible_wait_s
+from quorate.site.edits.cib import bounded, cib_value
 from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations, node_attributes
@@ -66,7 +66,7 @@ def ping_not_dampened(site: Site) -> Hits:
 
 
 def _dampen(site: Site, ping: Resource, wait_s: float) -> Edits:
-    return cib_value(site, "param", ping.id, "dampen", sensible_wait_s(wait_s))
+    return cib_value(site, "param", ping.id, "dampen", bounded(wait_s))
 
 
 @rule("warning")

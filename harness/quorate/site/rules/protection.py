@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from quorate.site import node_settings
-from quorate.site.edits.cib import sensible_wait_s
+from quorate.site.edits.cib import bounded
 from quorate.site.edits.fix import Edit, Edits, FixLabel
 from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_file, nodes_with_vms
 from quorate.site.pacemaker import sbd
@@ -74,7 +74,7 @@ def fenced_node_returns_early(site: Site) -> Hits:
 
 
 def _start_delay(site: Site, nodes: Nodes) -> Edits:
-    delay_s = sensible_wait_s(node_settings.start_delay_s(node_settings.membership_s(site)))
+    delay_s = bounded(node_settings.start_delay_s(node_settings.membership_s(site)))
     return node_file(
         site, nodes, drop_in_path("corosync", "start-delay"), node_settings.drop_in(delay_s)
     )

@@ -5,7 +5,7 @@ from functools import partial
 from math import ceil
 
 from quorate.site.drbd import installed_wrappers, replication
-from quorate.site.edits.cib import operation, sensible_wait_s
+from quorate.site.edits.cib import bounded, operation
 from quorate.site.edits.drbd import drbd_option
 from quorate.site.edits.fix import Edits, FixLabel, Harmful
 from quorate.site.edits.handlers import sound_handlers, time_to_promote
@@ -169,7 +169,7 @@ def handler_ends_before_fencing(site: Site) -> Hits:
 
 
 def _longer_handler(site: Site, drbd: Drbd, needed_s: float) -> Edits:
-    wait_s = sensible_wait_s(needed_s)
+    wait_s = bounded(needed_s)
     without_timeout = re.sub(r" (-t|--timeout)[ =]\d+\b", "", drbd.handler.value)
     command = re.sub(r"(?<=\.sh)", f" --timeout {wait_s}", without_timeout, count=1)
     yield from drbd_option(site, drbd, "handlers", drbd.handler.name, command)
@@ -256,7 +256,7 @@ def agent_outlasts_operation(site: Site) -> Hits:
 
 
 def _longer_operation(site: Site, resource: Resource, op: str, timeout_s: float) -> Edits:
-    return operation(site, resource, op, timeout=f"{sensible_wait_s(timeout_s)}s")
+    return operation(site, resource, op, timeout=f"{bounded(timeout_s)}s")
 
 
 def _longest_wait(resource: Resource) -> tuple[str, float]:

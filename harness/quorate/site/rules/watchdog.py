@@ -5,7 +5,7 @@ from functools import partial
 from itertools import product
 from math import ceil
 
-from quorate.site.edits.cib import cluster_option, fencing_timeout, sensible_wait_s
+from quorate.site.edits.cib import bounded, cluster_option, fencing_timeout
 from quorate.site.edits.fix import ByHand, Edits, FixLabel
 from quorate.site.edits.node_files import sbd_variable
 from quorate.site.fencing import device as fence_device, levels as fencing
@@ -77,7 +77,7 @@ def _short_wait_hit(site: Site, place: Place, text: str, timer: str) -> Hit:
 def _watchdog_wait(site: Site, wait_s: int) -> Edits:
     if site.options["stonith-timeout"].seconds(60) <= wait_s:
         yield from cluster_option(site, "stonith-timeout", wait_s + wait_s // 5)
-    yield from cluster_option(site, "stonith-watchdog-timeout", sensible_wait_s(wait_s))
+    yield from cluster_option(site, "stonith-watchdog-timeout", bounded(wait_s))
 
 
 @rule("error")

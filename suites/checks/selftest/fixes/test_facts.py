@@ -107,8 +107,9 @@ def test_drbd_that_promotes_itself_is_told_to_use_its_quorum(tmp_path):
     resource = (
         "data.res | | resource data { device /dev/drbd7; disk /dev/vg/data; meta-disk internal;"
     )
-    hosts = "data.res | | on east { address 198.51.100.11:7799; } on west { address 198.51.100.12:7799; } }"
-    remedy = remedy_of("drbd-does-not-fence", edited(tmp_path, mounted, resource, hosts))
+    east = "data.res | | on east { address 198.51.100.11:7799; }"
+    west = "data.res | | on west { address 198.51.100.12:7799; } }"
+    remedy = remedy_of("drbd-does-not-fence", edited(tmp_path, mounted, resource, east, west))
     assert ("quorum majority" in remedy, "/usr/local/sbin" in remedy) == (True, False)
 
 
@@ -139,7 +140,7 @@ def test_an_arbitrator_gets_nothing_for_libvirt(tmp_path):
 
 
 def with_stop_timeout(folder, timeout):
-    vm = f"crm.txt | | primitive shop VirtualDomain params config=/etc/shop.xml op stop timeout={timeout}"
+    vm = f"crm.txt | | primitive shop VirtualDomain op stop timeout={timeout}"
     return edited(folder, vm)
 
 
