@@ -42,7 +42,7 @@ class Awaited:
         first, *others = self.missing or [self.sentence]
         what = shorten(first, WIDTH, placeholder=" …") + f", and {len(others)} more" * bool(others)
         verb = self.verb if first == self.sentence else "still missing:"
-        return f"{verb} {what} (at most {minutes(self.left_s())})"
+        return f"{verb} {what} (timeout in {minutes(self.left_s())})"
 
 
 class _ElapsedColumn(ProgressColumn):

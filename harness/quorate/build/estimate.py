@@ -15,6 +15,7 @@ from quorate.host.speed import known_slowness
 from quorate.judge.judgement import Verdict
 from quorate.lab.accel import plain_reason
 from quorate.lab.checkpoint import MANIFEST
+from quorate.lab.images import image
 from quorate.lab.state import State
 from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
@@ -42,7 +43,8 @@ STANDBY_S = 57
 """In seconds of the lab: the standby, the reboot and the return of a node that is upgraded."""
 RELEASE_S = 600
 """In emulation: what a node takes from Debian 12 to 13. Its packages took 450 to 490 s."""
-RESTORE_S = 30
+RESTORE_S, IMAGES_S = 30, 120
+"""In seconds of this machine: a start from a checkpoint, and the images of nodes and guests."""
 KVM_SHARE = 0.3
 RUNS = 20
 
@@ -55,6 +57,8 @@ class Estimate:
     state: State
     accel: str
     reports: Path
+    is_for_usual_machine: bool = False
+    """Whether to leave out all that was measured, so that the times are the same at each call."""
 
     @cached_property
     def _has_kvm(self) -> bool:
@@ -70,7 +74,8 @@ class Estimate:
     def _working_rate(self) -> float:
         if self._is_fixed:
             return self.plan.clock_rate
-        slowness = known_slowness(self.state) or USUAL_SLOWNESS
+        measured = None if self.is_for_usual_machine else known_slowness(self.state)
+        slowness = measured or USUAL_SLOWNESS
         return setting_for(quick_rate(self.plan), slowness).working_rate
 
     @property
@@ -81,10 +86,14 @@ class Estimate:
     def _mean_rate(self, working_rate: float) -> float:
         return min(1.0, working_rate * SPEEDUP)
 
-    def build_s(self, sides: Sides) -> float:
-        """Return the time until the first test with a change, if the images are there."""
-        seconds: float = 0 if sides.is_built else APPLY_S
-        if sides.is_built or not (self.state.checkpoint / MANIFEST).exists():
+    def images_s(self) -> float:
+        """Return the time that the images take, unless they are there."""
+        return 0 if image.of_nodes(self.state, self.plan).folder.is_dir() else IMAGES_S
+
+    def build_s(self, sides: Sides, *, has_checkpoint: bool = False) -> float:
+        """Return the time for building the cluster of `sides` and applying its changes."""
+        seconds: float = APPLY_S if sides.changes and not sides.is_built else 0
+        if not has_checkpoint:
             seconds += BUILD_S + EACH_GUEST_S * len(self.plan.guests)
         if any(change.upgrade or change.sources for change in sides.changes):
             seconds += (UPGRADE_S + STANDBY_S / self.rate) * len(self.plan.members)
@@ -135,7 +144,7 @@ class Estimate:
     def _stored_s(self) -> dict[tuple[str, Verdict], list[float]]:
         """The seconds of the lab that each test took in the last runs of such a cluster."""
         found: dict[tuple[str, Verdict], list[float]] = {}
-        for run in [*runs(self.reports)][-RUNS:]:
+        for run in [] if self.is_for_usual_machine else [*runs(self.reports)][-RUNS:]:
             with suppress(InputError, ValueError):  # it is damaged, or had several rates
                 rate = self._rate_of(run)
                 for case in durations(run) if rate else ():

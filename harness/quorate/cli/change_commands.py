@@ -44,5 +44,5 @@ def compare_runs(
         for line in (*open_rows(found.rows), *how_to_accept(found.rows)):
             write(line)
     if page:
-        page_of.write(found, [(before, after)], page)
+        page_of.write(found, page_of.Runs([before], [after]), page)
     raise typer.Exit(answer(found.rows))

@@ -28,15 +28,16 @@ _MINUTES = typer.Option(
     min=1,
     max=9999,
     show_default=f"{MINUTES}, for a blind choice {BLIND_MINUTES}, or what the deciding tests need",
-    help="The time into which the gate fits the build and the tests that it chooses.",
+    help="The time of the whole command, with its builds. The worst finding is tested first.",
 )
 _ROUNDS = typer.Option(
     min=1,
     max=99,
     show_default=f"{ROUNDS} for named tests",
-    help="Run each test so often on each side.",
+    help="Run each test anew, so often on each side.",
 )
 _ANYWAY = typer.Option("--test-anyway", help="Run all tests, even after the change has failed.")
+_ANEW = typer.Option("--anew", help="Run each test, also if the last week has a result of it.")
 
 
 @app.command(no_args_is_help=True, context_settings={"ignore_unknown_options": True})
@@ -50,22 +51,26 @@ def gate(
     repeat: Annotated[int | None, _ROUNDS] = None,
     accept: Accept = None,
     anyway: Annotated[bool, _ANYWAY] = False,
+    anew: Annotated[bool, _ANEW] = False,
 ) -> None:
     """Check a change, and test it in the lab, before it goes live.
 
     It chooses the tests, and --collect-only says which and why. Tests that you name replace that
-    choice, and run on both sides in turn. -v prints the whole check and all tables. Exits with 1 if
-    something is worse, and otherwise with 10 if something is unknown.
+    choice, and run on both sides in turn. Only tests without a stored result run, so the same
+    command goes on after an interrupt. -n sets the number of labs, and -v prints the whole check
+    and all tables. Exits with 1 if something is worse, and otherwise with 10 if it is unknown.
     """
+    plan_option = [f"--quorate-plan={plan}"] if plan else []
     request = Request(
         change,
-        selection=[*[f"--quorate-plan={plan}"] * bool(plan), *(selection or ())],
+        selection=[*plan_option, *(selection or ())],
         against=against or (),
         guests=listed(guest),
         minutes=minutes,
         repeat=repeat,
         accepts=listed(accept),
         runs_all=anyway,
+        anew=anew,
     )
     try:
         answer = run(request, say=write)

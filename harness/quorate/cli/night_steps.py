@@ -14,6 +14,7 @@ from quorate.compare.answer import open_rows
 from quorate.errors import Exit, InputError, LabError
 from quorate.exploration import Exploration, new_seed
 from quorate.gate.collecting import Collecting, take_down
+from quorate.gate.labs import Labs
 from quorate.judge.derived_limits import DEFAULT
 from quorate.night.answer import answer_night
 from quorate.night.hours import ENDING_S, LAST_TEST_S
@@ -39,6 +40,7 @@ class NightProject(Collecting):
     """Shards must cut the same list, and the faults of an existing cluster have their order."""
     has_own_limits: bool
     is_narrowed: bool
+    labs: Labs
 
     @classmethod
     def of(cls, start: Launch, request: Request) -> Self | None:
@@ -52,6 +54,8 @@ class NightProject(Collecting):
         found.has_own_limits = found.settings.objectives.resolve() != DEFAULT.resolve()
         selects = any(found.config.getoption(name, None) for name in SELECTING)
         found.is_narrowed = selects or request.has_marks or not request.has_suites
+        has_a_choice = found.needs_lab and found.may_order
+        found.labs = Labs.for_plans([found.sides.built], found.config) if has_a_choice else Labs()
         return found
 
     def on_twin(self, twin: Path, request: Request) -> Self | None:

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from textwrap import shorten
 
-from quorate.compare.comparison import Comparison
+from quorate.compare.comparison import Comparison, Reused
 from quorate.compare.one_test import Outcome, short_name
 from quorate.compare.story import Proof
 from quorate.errors import Exit, one_line
@@ -30,12 +30,13 @@ def last_screen(found: Comparison) -> Iterator[str]:
     rows = found.rows
     yield from _section("The change", [[text] for text in _parts(rows)])
     fixed = [[_proved(one)] for one in found.proofs if one.fixed]
-    yield from _section("Fixed", fixed, 4 * MOST)
+    yield from _section("Fixes", fixed, 4 * MOST)
     yield from _section("The steps", [[row.text] for row in rows if _has_run_steps(row)])
     if still := [*dict.fromkeys(one.rule for one in found.proofs if not one.fixed)]:
         yield f"Still found by the check, as before: {named(still, MOST)}"
     yield from _section("When it is applied", [[text] for text in _outages(rows)], len(rows))
-    yield from _section("Tested", [[_tested(one)] for one in found.outcomes], 2 * MOST)
+    tested = [[_tested(outcome, found.reused)] for outcome in found.outcomes]
+    yield from _section("Tested", tested, 3 * MOST)
     yield from open_rows(rows)
 
 
@@ -85,9 +86,10 @@ def _typos(rows: Iterable[Row]) -> list[Row]:
 
 
 def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
-    """Yield the option that accepts all open rows, or why there is none."""
-    names = [*_by_line(row for row in rows if row.is_open)]
-    if harms := [*dict.fromkeys(row.harm for row in rows if row.is_open and row.harm)]:
+    """Yield the option that accepts the open rows that wait for no test, or why there is none."""
+    settled = [row for row in rows if row.is_open and not row.is_pending]
+    names = [*_by_line(settled)]
+    if harms := [*dict.fromkeys(row.harm for row in settled if row.harm)]:
         yield f"Nobody can accept {' or '.join(harms)}."
     elif names and not _typos(rows):
         yield f"To accept rows, add their names to the command: --accept {','.join(names)}"
@@ -147,9 +149,13 @@ def _section(title: str, entries: Sequence[Sequence[str]], most: int = MOST) -> 
         yield f"  and {len(entries) - most} more; the page has all"
 
 
-def _tested(outcome: Outcome) -> str:
-    before = f"; without the change: {counts(outcome.before)}" if outcome.before else ""
-    return f"{short_name(outcome.test)}: {counts(outcome.after)}{before}"
+def _tested(outcome: Outcome, reused: Sequence[Reused]) -> str:
+    """Return the verdicts of a test, and the date of the oldest that an earlier run has stored."""
+    line = f"{short_name(outcome.test)}: {counts(outcome.after)}"
+    if outcome.before:
+        line += f"; without the change: {counts(outcome.before)}"
+    dates = [result.date for result in reused if result.test == outcome.test]
+    return f"{line} (reused from {min(dates)})" if dates else line
 
 
 def counts(verdicts: Sequence[Verdict]) -> str:

@@ -1,17 +1,16 @@
 """The comparison of runs before and after a change: verdicts, promises, and what is left of limits.
 
-Runs are compared in pairs, and so are the repeats of a test in them. If they ran in turn, a machine
-that becomes slower meanwhile slows both sides.
+The repeats of a test are compared in pairs. If they ran in turn, a machine that becomes slower
+meanwhile slows both sides.
 """
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from itertools import chain
 from pathlib import Path
 
 from quorate.compare.clock_rates import matching
 from quorate.compare.margins import Margin, margins
-from quorate.compare.measures import Measure, compared
+from quorate.compare.measures import Measure, paired_measures
 from quorate.compare.one_test import (
     Outcome as Outcome,
     earlier,
@@ -23,17 +22,30 @@ from quorate.compare.warnings import new_warnings
 from quorate.errors import InputError
 from quorate.judge.judgement import Judgement
 from quorate.risks.risk import Risk
-from quorate.runs.junit import cases
-from quorate.runs.repeats import REPEAT, lines_of, plain_name
-from quorate.runs.results import verdicts
+from quorate.runs.repeats import REPEAT, plain_name
+from quorate.runs.result_store import StoredResult, results_of
 from quorate.runs.rows import Row, Standing, accepting
 from quorate.runs.run_folder import had_longer_timers
 from quorate.runs.statement import read_statement
-from quorate.runs.test_file import by_current_ids, folder_name
+from quorate.runs.test_file import by_current_ids
 from quorate.runs.versions import Package, packages_of
 
 Pair = tuple[Path | None, Path]
 """The folders of a run before the change, if there was one, and of one after it."""
+
+
+@dataclass(frozen=True)
+class Reused:
+    """A result that an earlier gate or night has stored."""
+
+    test: str
+    side: str
+    """`changed` or `unchanged`."""
+    verdict: str
+    date: str
+    """When the test began, as `2027-01-08 22:15`."""
+    run: str
+    """The name of its run in `reports`."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +62,8 @@ class Comparison:
     """The table that gives the answer."""
     proofs: tuple[Proof, ...] = ()
     """For a change of a cluster's files: what has become of the findings of the check."""
+    reused: tuple[Reused, ...] = ()
+    """The results that this gate did not have to run."""
 
     def with_rows(self, rows: Iterable[Row], accepted: Collection[Risk]) -> Comparison:
         """Return the comparison with further rows, and with those that a person accepts."""
@@ -57,68 +71,74 @@ class Comparison:
 
 
 def compare(pairs: Sequence[Pair], *, once: bool = False) -> Comparison:
-    """Compare the stored verdicts of these runs.
-
-    With `once`, tests have run before the change only to explain a result after it.
+    """Compare all verdicts in the runs of `pairs`, as `compare_results` does.
 
     Raises:
         InputError: only one run of a pair has the timers of production.
     """
-    for one, other in pairs:
-        if one and had_longer_timers(one) != had_longer_timers(other):
+    for old_run, new_run in pairs:
+        if old_run and had_longer_timers(old_run) != had_longer_timers(new_run):
             why = "one has the longer timers that emulation had up to 0.8.0; run it again"
-            raise InputError(f"{one} and {other}: {why}")
-    judged = ((own_verdicts(before) if before else {}, own_verdicts(run)) for before, run in pairs)
-    sides = [(by_current_ids(before, after), after) for before, after in judged]
-    names = {plain_name(test): REPEAT.sub("", test) for side in chain(*sides) for test in side}
-    afters = {run: after for (_, run), (_, after) in zip(pairs, sides, strict=True)}
-    old, new = by_test(before for before, _ in sides), by_test(afters.values())
-    seen, outcomes = lines_of(chain(*old.values())), {}
-    for test in sorted(new if once else names):
-        before = earlier(test, after := new.get(test, []), old)
-        outcomes[test] = outcome_of(names[test], before, after, seen, once=once)
-    shared = {test: names[test] for test, one in outcomes.items() if one.comparable and test in old}
-    without_fault = {REPEAT.sub("", test) for run in afters for test in served(run)}
-    rows = pooled_rows(outcomes.values(), without_fault)
-    return Comparison(
-        tuple(outcomes.values()),
-        tuple(compared(((by_test([one]), by_test([other])) for one, other in sides), names)),
-        tuple(
-            margins(
-                (one for test in shared for one in matching(old[test], new[test])),
-                (one for test in shared for one in matching(new[test], old[test])),
-            )
-        ),
-        tuple(new_warnings(shared, [one for one, _ in pairs if one], [one for _, one in pairs])),
-        tuple(one for pair in pairs[-1:] for one in packages_of(*pair)),
-    ).with_rows((_with_cause(row, pairs) for row in rows), ())
+            raise InputError(f"{old_run} and {new_run}: {why}")
+    new_runs = dict.fromkeys(new_run for _, new_run in pairs)
+    after = [result for run in new_runs for result in results_of(run)]
+    current_ids = {result.test for result in after}
+    before: list[StoredResult] = []
+    for old_run in (old_run for old_run, _ in pairs if old_run):
+        by_id = by_current_ids({result.test: result for result in results_of(old_run)}, current_ids)
+        before += [replace(result, test=test) for test, result in by_id.items()]
+    return compare_results(before, after, once=once)
 
 
-def _with_cause(row: Row, pairs: Sequence[Pair]) -> Row:
-    """Give a worse row the cause and the fix of its test's failure."""
-    runs = (after for _, after in pairs if row.standing is Standing.WORSE)
-    if found := next(
-        filter(None, (read_statement(run / folder_name(row.test)) for run in runs)), None
-    ):
-        return replace(row, cause=found.cause, fix=found.fix)
+def compare_results(
+    before: Sequence[StoredResult], after: Sequence[StoredResult], *, once: bool = False
+) -> Comparison:
+    """Compare the results `before` a change with those `after` it.
+
+    With `once`, a test has run before the change only to explain its result after it.
+    """
+    ids = {plain_name(result.test): REPEAT.sub("", result.test) for result in (*before, *after)}
+    old, new = _verdicts_by_test(before), _verdicts_by_test(after)
+    outcomes = {}
+    for name in sorted(new if once else old | new):
+        runs_after = new.get(name, [])
+        runs_before = earlier(name, runs_after, old)
+        outcomes[name] = outcome_of(ids[name], runs_before, runs_after, once=once, by_share=True)
+    shared = {name: ids[name] for name in outcomes if outcomes[name].comparable and name in old}
+    served = {REPEAT.sub("", result.test) for result in after if result.is_served}
+    rows = [_with_cause(row, after) for row in pooled_rows(outcomes.values(), served)]
+    timed_before = [judged for name in shared for judged in matching(old[name], new[name])]
+    timed_after = [judged for name in shared for judged in matching(new[name], old[name])]
+    packages = packages_of(before[-1].run if before else None, after[-1].run) if after else ()
+    comparison = Comparison(
+        outcomes=tuple(outcomes.values()),
+        measures=tuple(paired_measures(old, new, ids)),
+        margins=tuple(margins(timed_before, timed_after)),
+        warnings=tuple(new_warnings(shared, before, after)),
+        packages=tuple(packages),
+    )
+    return comparison.with_rows(rows, ())
+
+
+def _verdicts_by_test(results: Iterable[StoredResult]) -> dict[str, list[Judgement]]:
+    return by_test({result.test: result.judged} for result in results if result.judged)
+
+
+def _with_cause(row: Row, after: Sequence[StoredResult]) -> Row:
+    """Give a worse `row` the cause and the fix of its test's failure."""
+    if row.standing is not Standing.WORSE:
+        return row
+    for result in after:
+        is_of_row = plain_name(result.test) == plain_name(row.test)
+        if is_of_row and (statement := read_statement(result.folder)):
+            return replace(row, cause=statement.cause, fix=statement.fix)
     return row
 
 
-def own_verdicts(run: Path) -> dict[str, Judgement]:
-    """Return the verdicts of a run. A test that another one's fault has served gets all of that."""
-    found = verdicts(run)
-    return found | {test: found[other] for test, other in served(run).items() if other in found}
-
-
-def served(run: Path) -> dict[str, str]:
-    """Return, for a test that had no fault of its own, the one in which it was judged."""
-    found = (case for case in cases(run) if case.judged_in)
-    return {case.test: f"{case.test.rpartition('::')[0]}::{case.judged_in}" for case in found}
-
-
 def by_test(runs: Iterable[dict[str, Judgement]]) -> dict[str, list[Judgement]]:
-    """Return the verdicts of all repeats of each test, by its plain name."""
-    found: dict[str, list[Judgement]] = {}
-    for test, judged in chain.from_iterable(run.items() for run in runs):
-        found.setdefault(plain_name(test), []).append(judged)
-    return found
+    """Return the verdicts of all repeats of each test in `runs`, by the test's plain name."""
+    verdicts: dict[str, list[Judgement]] = {}
+    for run in runs:
+        for test, judged in run.items():
+            verdicts.setdefault(plain_name(test), []).append(judged)
+    return verdicts

@@ -1,7 +1,7 @@
 """How long the outages and phases of each test took, before and after a change."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from statistics import median
 
@@ -14,7 +14,7 @@ COMPARED = re.compile(r" detection$| reads: (?!fault → membership)| (reads|wri
 """The phase up to the new membership is the detection, which also exists without an outage."""
 LEAST_S = 1
 Repeats = Mapping[str, Sequence[Judgement]]
-"""The verdicts of a run, by test."""
+"""The verdicts of one side, by the plain name of their test."""
 
 
 @dataclass(frozen=True)
@@ -41,14 +41,13 @@ class Measure:
         return high_s > max(NOISE * low_s, low_s + LEAST_S)
 
 
-def compared(sides: Iterable[tuple[Repeats, Repeats]], ids: Mapping[str, str]) -> Iterator[Measure]:
-    """Yield what both runs of some pair measured. `ids` has the id for each test's plain name."""
-    found: dict[tuple[str, str], list[tuple[float, float]]] = {}
-    for before, after in sides:
-        for test in (test for test in before if test in after):
-            for name, lengths in _paired(before[test], after[test]):
-                found.setdefault((ids[test], name), []).append(lengths)
-    for (test, name), pairs in sorted(found.items()):
+def paired_measures(before: Repeats, after: Repeats, ids: Mapping[str, str]) -> Iterator[Measure]:
+    """Yield what a test has measured on both sides. `ids` has the id for each plain name."""
+    lengths_s: dict[tuple[str, str], list[tuple[float, float]]] = {}
+    for test in (test for test in before if test in after):
+        for name, pair_s in _paired(before[test], after[test]):
+            lengths_s.setdefault((ids[test], name), []).append(pair_s)
+    for (test, name), pairs in sorted(lengths_s.items()):
         before_s, after_s = map(median, zip(*pairs, strict=True))
         yield Measure(test, name, before_s, after_s, tuple(pairs))
 

@@ -9,10 +9,11 @@ from zlib import crc32
 
 from quorate.compare.clock_rates import matching, mismatch
 from quorate.compare.promises import Growth, Promise, Promises, Reading, guests_of
+from quorate.compare.shares import SURE, SUSPECT, Share, chance_of_growth
 from quorate.judge.judgement import Breach, Judgement, Verdict
 from quorate.record.finding import Finding
 from quorate.record.rules.catalogue import sentence
-from quorate.runs.repeats import lines_of_all, plain_name, valid
+from quorate.runs.repeats import lines_of, lines_of_all, plain_name, valid
 from quorate.runs.rows import Row, Standing, row_name
 
 RUNS_FOR_A_TIME, RUNS_FOR_A_RACE = 2, 3
@@ -44,7 +45,7 @@ class Outcome:
     rates: str = ""
     """The clock rates of both sides, if repeats were left out because of them."""
     new_lines: tuple[str, ...] = ()
-    """Errors in the logs of all repeats after the change, and of no test before it."""
+    """Errors in the logs of all repeats after the change, and of no run of this test before it."""
     rows: tuple[Row, ...] = ()
 
     @property
@@ -83,25 +84,26 @@ def outcome_of(
     test: str,
     before: Sequence[Judgement],
     after: Sequence[Judgement],
-    seen: Collection[str] = (),
     *,
     once: bool = False,
+    by_share: bool = False,
 ) -> Outcome:
-    """Compare the runs of a test. `seen` are the error lines of all tests before the change.
+    """Compare the runs of `test` `before` a change with those `after` it.
 
-    With `once`, a run without a limit of the stack, a failure or such a line needs none before it.
+    With `once`, a clean run needs none before it. With `by_share`, a promise is also worse if it
+    breaks in more of the runs. A night cannot tell that: it keeps only some earlier failures.
     """
     old, new = (tuple(one.verdict for one in side) for side in (before, after))
-    if once and not valid(before) and all(map(_is_clean, valid(after))):
+    if once and not valid(before) and all(map(is_clean, valid(after))):
         before = [CLEAN]
     if not (valid(before) and valid(after)):
         why = f"no valid run {'before' if valid(after) else 'after'} the change"
         doubts = [sentence(doubt) for one in (*after, *before) for doubt in one.doubts]
         row = unknown(test, ": ".join([why, *doubts[:1]]))
         return Outcome(test, old, new, comparable=False, rows=(row,))
-    both = _Both(test, valid(before), valid(after))
+    both = _Both(test, valid(before), valid(after), by_share=by_share)
     promises = [*both.promises()]
-    lines = sorted(lines_of_all(after) - {*seen})
+    lines = sorted(lines_of_all(after) - lines_of(before))
     if all(map(_ended_early, both.before)):  # they never came to where these would show
         lines = []
     rows = [*(row for row, _ in promises), *map(both.line, lines)]
@@ -147,7 +149,8 @@ def _fails(runs: Sequence[Judgement]) -> bool:
     return any(one.verdict is Verdict.FAIL for one in runs)
 
 
-def _is_clean(judged: Judgement) -> bool:
+def is_clean(judged: Judgement) -> bool:
+    """Return whether a run has no failure, no limit of the stack and no new error in a log."""
     has_limit = any(one.verdict is Verdict.LIMIT for one in judged.breaches)
     return judged.verdict.is_green and not (has_limit or judged.new_lines or judged.differing)
 
@@ -166,8 +169,10 @@ def _ended_early(judged: Judgement) -> bool:
 class _Both:
     """The valid runs of a test on both sides."""
 
-    def __init__(self, test: str, before: list[Judgement], after: list[Judgement]) -> None:
-        self.test, self.before, self.after = test, before, after
+    def __init__(
+        self, test: str, before: list[Judgement], after: list[Judgement], *, by_share: bool
+    ) -> None:
+        self.test, self.before, self.after, self._by_share = test, before, after, by_share
         self.old, self.new = [*map(Promises, before)], [*map(Promises, after)]
         self.timed = [one for one in self.new if matching([one.judged], before)]
         self._runs = min(len(before), len(after))
@@ -204,11 +209,35 @@ class _Both:
             broken = [one for one in runs if any(own.is_broken for own in one.of(promise))]
             if not (found := [one.against(self.old, promise) for one in broken]):
                 continue
-            if all(promise in one.tolerated for one in broken):
-                breaches = [one.tolerated[promise] for one in broken]
-                yield self._tolerated(promise, found, len(runs), breaches)
+            breaches = [one.tolerated[promise] for one in broken if promise in one.tolerated]
+            is_tolerated = len(breaches) == len(broken)
+            if is_tolerated:
+                row, finding = self._tolerated(promise, found, len(runs), breaches)
             else:
-                yield self._promise(promise, found, len(runs))
+                row, finding = self._promise(promise, found, len(runs))
+            is_accepted = is_tolerated and all(one.verdict is Verdict.ACCEPTED for one in breaches)
+            if self._by_share and row.standing is Standing.NOT_WORSE and not is_accepted:
+                after = Share(len(broken), len(runs))
+                row = self._more_often(promise, finding, after, is_limit=is_tolerated) or row
+            yield row, finding
+
+    def _more_often(
+        self, promise: Promise, finding: Finding, after: Share, *, is_limit: bool
+    ) -> Row | None:
+        """Return a row if `promise` broke in only some runs before, and in a larger share now."""
+        broken = [run for run in self.old if any(reading.is_broken for reading in run.of(promise))]
+        before = Share(len(broken), len(self.old))
+        if before.broken in (0, before.runs):
+            return None
+        chance = chance_of_growth(before, after)
+        lacks_runs = after.broken == after.runs < RUNS_FOR_A_RACE and not is_limit
+        if chance > SUSPECT and not lacks_runs:
+            return None
+        text = f"broken more often, in {after} runs instead of {before}: {sentence(finding)}"
+        if chance <= SURE:
+            return replace(self._row(promise, Standing.WORSE, text, 0), rule=finding.rule)
+        row = self._row(promise, Standing.UNKNOWN, text, RUNS_FOR_A_RACE)
+        return replace(row, rule=finding.rule, fix="more runs decide it, as with --repeat 10")
 
     def _tolerated(
         self, promise: Promise, found: list[tuple[Growth, Reading]], runs: int, met: list[Breach]

@@ -4,13 +4,13 @@ import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from pydantic import TypeAdapter, ValidationError
 from rich.console import Console
 
 from quorate.compare.answer import ANSWERS, cells, counts
-from quorate.compare.comparison import Comparison, Outcome, Pair
+from quorate.compare.comparison import Comparison, Outcome
 from quorate.compare.drawing import draw_distributions
 from quorate.compare.measures import Measure
 from quorate.compare.one_test import short_name
@@ -31,24 +31,25 @@ WARNINGS = 10
 """More would hide the lines that decide."""
 
 
-def show(comparison: Comparison, page: Path | None = None, pairs: Sequence[Pair] = ()) -> None:
-    """Print the comparison, and `write` it if a page is named."""
+class Runs(NamedTuple):
+    """The folders of the runs whose results a page compares."""
+
+    before: Sequence[Path]
+    after: Sequence[Path]
+
+
+def show(comparison: Comparison) -> None:
+    """Print the tables of `comparison`, and what they mean."""
     console = Console(width=WIDTH)
     for rows in _tables(comparison).values():
         if rows[1:]:
             console.print(table(rows), "")
     for line in conclusions(comparison):
         console.print(line, markup=False, soft_wrap=True)
-    if page:
-        write(comparison, pairs, page)
 
 
 def write(
-    comparison: Comparison,
-    pairs: Sequence[Pair],
-    page: Path,
-    remarks: Sequence[str] = (),
-    subject: str = "",
+    comparison: Comparison, runs: Runs, page: Path, remarks: Sequence[str] = (), subject: str = ""
 ) -> None:
     """Write the comparison of these runs as a page, with a drawing of the repeated outages.
 
@@ -58,17 +59,14 @@ def write(
         InputError: a file of a run is damaged.
         LabError: the page cannot be written.
     """
-    folders = {
-        "Before": [run for run, _ in pairs if run],
-        "After": [*dict.fromkeys(run for _, run in pairs)],
-    }
-    sides = {side: [Run(run.resolve().name, run) for run in own] for side, own in folders.items()}
+    folders = {"Before": runs.before, "After": runs.after}
+    sides = {side: [Run(run.resolve().name, run) for run in folders[side]] for side in folders}
     repeated = [one for one in comparison.measures if one.is_outage and one.pairs_s[1:]]
     warnings = [*_warnings(comparison)]
     write_page(
         "comparison",
         page,
-        sides={side: runs for side, runs in sides.items() if runs},
+        sides={side: sides[side] for side in sides if sides[side]},
         subject=subject,
         summary=summary(comparison.proofs),
         story=_story(comparison),
@@ -85,13 +83,13 @@ def write(
 
 
 def store(
-    found: Comparison, pairs: Sequence[Pair], run: Path, remarks: Sequence[str], subject: str
+    comparison: Comparison, runs: Runs, folder: Path, remarks: Sequence[str], subject: str
 ) -> Path:
-    """Write the page and the JSON of a gate into a folder, and return the page."""
-    write(found, pairs, run / f"{FILE}.html", remarks, subject)
-    values = plain(found) | {"remarks": remarks}
-    write_text(run / f"{FILE}.json", json.dumps(values, indent=1, ensure_ascii=False) + "\n")
-    return run / f"{FILE}.html"
+    """Write the page and the JSON of a gate into `folder`, and return the page."""
+    write(comparison, runs, folder / f"{FILE}.html", remarks, subject)
+    values = plain(comparison) | {"remarks": remarks}
+    write_text(folder / f"{FILE}.json", json.dumps(values, indent=1, ensure_ascii=False) + "\n")
+    return folder / f"{FILE}.html"
 
 
 def stored_rows(run: Path) -> list[Row]:
@@ -159,7 +157,7 @@ def _story(comparison: Comparison) -> dict[str, Rows]:
     steps = ((row.text,) for row in comparison.rows if row.name == "steps")
     accepted = ((r.name, r.text, r.reason, r.accepted_by) for r in comparison.rows if r.accepted_by)
     return {
-        "Found and fixed": [("found", "fixed", "proved"), *fixed],
+        "Findings and their fixes": [("found", "fix", "what the tests show"), *fixed],
         "The steps for the running cluster": [("on the twin",), *steps],
         "Still found": [("rule", "found", "state"), *still],
         "Accepted risks": [("name", "what", "reason", "accepted by"), *accepted],
@@ -174,8 +172,13 @@ def _proved(proof: Proof) -> str:
 def _tables(comparison: Comparison) -> dict[str, Rows]:
     tests = ((o.test, counts(o.before), counts(o.after)) for o in comparison.outcomes)
     packages = ((p.name, p.before or "none", p.after or "none") for p in comparison.packages)
+    reused = (
+        (short_name(result.test), result.side, result.verdict, result.date, result.run)
+        for result in comparison.reused
+    )
     return {
         "Verdicts": [("test", "before", "after"), *tests],
+        "Results of earlier runs": [("test", "cluster", "verdict", "date", "run"), *reused],
         "Outages": [*_measures(comparison.measures)],
         "Limits": [*_margins(comparison)],
         "Packages": [("package", "before", "after"), *packages],

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from enum import StrEnum
 
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.record.rules.catalogue import sentence
@@ -9,9 +10,29 @@ from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import BrokenRule
 from quorate.site.check.compare import Difference
 
-GREEN = "turned green"
 GONE = "the check no longer finds it"
+WITH_THE_CHANGE = "with the change"
 PRECAUTION = "No file shows that the nodes have this setting."
+
+
+class ProofState(StrEnum):
+    """What has become of a finding."""
+
+    PROVED = "proved"
+    """Its test failed for it on the old twin, and passes on the new one."""
+    FAILS = "fails"
+    """Its test fails on the new twin."""
+    UNPROVED = "unproved"
+    """The check no longer finds it, and no test has shown more."""
+    STILL_FOUND = "still found"
+
+
+SUMMARIES = {
+    ProofState.PROVED: "fixed and proved by a test",
+    ProofState.FAILS: "not fixed, since the test fails",
+    ProofState.UNPROVED: "changed without proof",
+    ProofState.STILL_FOUND: "still found",
+}
 
 
 @dataclass(frozen=True)
@@ -21,47 +42,70 @@ class Proof:
     rule: str
     found: str = PRECAUTION
     fixed: str = ""
-    """Empty if it is still found."""
+    """The title of its fix; empty if it is still found."""
     test: str = ""
     result: str = ""
+    """Its `state` in words."""
+    state: ProofState = ProofState.UNPROVED
 
 
 def story(difference: Difference, proofs: Iterable[Proof]) -> Iterator[Proof]:
-    """Yield `proofs` with their findings, then the others that are gone, and those that stay."""
-    old = {one.rule.name: _found(one) for one in reversed(difference.old.findings)}
-    own = {one.rule: replace(one, found=old.get(one.rule, one.found)) for one in proofs}
-    yield from own.values()
-    for one in (one for one in difference.gone if one.rule.name not in own):
-        yield Proof(one.rule.name, _found(one), "with the change", result=GONE)
-    for one in (one for one in difference.unchanged if not one.accepted):
-        if one.rule.severity in ("error", "warning"):
-            yield Proof(one.rule.name, _found(one), result=f"{one.rule.severity}, not accepted")
+    """Yield `proofs` with their findings, then the other findings that are gone, then the rest."""
+    old_findings = {
+        finding.rule.name: _in_words(finding) for finding in reversed(difference.old.findings)
+    }
+    with_proof = set()
+    for proof in proofs:
+        with_proof.add(proof.rule)
+        yield replace(proof, found=old_findings.get(proof.rule, proof.found))
+    for finding in difference.gone:
+        if finding.rule.name not in with_proof:
+            yield Proof(finding.rule.name, _in_words(finding), WITH_THE_CHANGE, result=GONE)
+    for finding in difference.unchanged:
+        if not finding.accepted and finding.rule.severity in ("error", "warning"):
+            result = f"{finding.rule.severity}, not accepted"
+            words = _in_words(finding)
+            yield Proof(finding.rule.name, words, result=result, state=ProofState.STILL_FOUND)
 
 
-def _found(finding: BrokenRule) -> str:
+def _in_words(finding: BrokenRule) -> str:
     first, *others = finding.remarks
-    return f"{finding.rule.title} {first.text}" + f", and {len(others)} more" * bool(others)
+    words = f"{finding.rule.title} {first.text}"
+    return f"{words}, and {len(others)} more" if others else words
 
 
 def accepted_findings(difference: Difference) -> Iterator[Row]:
     """Yield a row for each finding of the changed files that the owner has accepted."""
-    for one in (*difference.new.findings, *difference.unchanged):
-        if risk := one.accepted:
-            by, name = risk.by or "the cluster's files", row_name("accepted", one.rule.name)
-            yield Row(name, Standing.NOT_WORSE, _found(one), accepted_by=by, reason=risk.reason)
+    for finding in (*difference.new.findings, *difference.unchanged):
+        if risk := finding.accepted:
+            yield Row(
+                row_name("accepted", finding.rule.name),
+                Standing.NOT_WORSE,
+                _in_words(finding),
+                accepted_by=risk.by or "the cluster's files",
+                reason=risk.reason,
+            )
 
 
 def accepted_breaches(verdicts: Iterable[Judgement]) -> Iterator[Row]:
     """Yield a row for each promise that a test saw broken, and that the owner has accepted."""
-    for one in (one for judged in verdicts for one in judged.tolerated):
-        if one.verdict is Verdict.ACCEPTED:
-            name, text = row_name("accepted", one.rule), sentence(one.finding)
-            yield Row(name, Standing.NOT_WORSE, text, accepted_by="the owner", reason=one.risk)
+    for judged in verdicts:
+        for breach in judged.tolerated:
+            if breach.verdict is Verdict.ACCEPTED:
+                name, text = row_name("accepted", breach.rule), sentence(breach.finding)
+                by = "the owner"
+                yield Row(name, Standing.NOT_WORSE, text, accepted_by=by, reason=breach.risk)
 
 
 def summary(proofs: Sequence[Proof]) -> str:
-    """Return one sentence with the counts; "" if nothing is fixed."""
-    fixed, green = [p for p in proofs if p.fixed], sum(GREEN in p.result for p in proofs)
-    tests = f", {green} proved by a test that {GREEN}" if green else ""
-    stay = len(proofs) - len(fixed)
-    return f"{len(fixed)} fixed{tests}{f', {stay} still found' * bool(stay)}." if fixed else ""
+    """Return one sentence with the counts of `proofs`; "" if the change fixes nothing.
+
+    Example: `Findings: 3 fixed and proved by a test, 8 changed without proof, 2 still found.`
+    """
+    states = [proof.state for proof in proofs]
+    if not {*states} - {ProofState.STILL_FOUND}:
+        return ""
+    counts = [
+        f"{states.count(state)} {SUMMARIES[state]}" for state in ProofState if state in states
+    ]
+    return f"Findings: {', '.join(counts)}."

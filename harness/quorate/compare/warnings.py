@@ -1,12 +1,13 @@
 """Warnings in the nodes' journals that a change brings."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from quorate.record.events import EVENT, JournalLine
 from quorate.runs.repeats import PIECE_OF_TRACE, plain_name
-from quorate.runs.store import TIMELINE, judged_tests
+from quorate.runs.result_store import StoredResult
+from quorate.runs.store import TIMELINE
 
 WARNING = 4
 """LOG_WARNING of syslog(3). An error is judged by I9, so it is no matter of a comparison."""
@@ -28,14 +29,14 @@ SOUGHT = (b'"priority":%d,' % WARNING, *(mark.encode() for mark in TRACE))
 
 
 def new_warnings(
-    tests: Mapping[str, str], before: Sequence[Path], after: Sequence[Path]
+    tests: Mapping[str, str], before: Sequence[StoredResult], after: Sequence[StoredResult]
 ) -> Iterator[str]:
     """Yield each warning that all repeats of a test gave after the change, and no test before it.
 
-    `tests` are plain names and the ids to show, `before` and `after` are folders of runs. A test is
-    left out if one side has no readable record.
+    `tests` are plain names and the ids to show. A test is left out if one side has no readable
+    record.
     """
-    old, new = _by_test(before), _by_test(after)
+    old, new = _warnings_by_test(before, tests), _warnings_by_test(after, tests)
     known = {text for test in tests for texts in old.get(test, ()) for text in texts}
     for test, name in tests.items():
         repeats = new.get(test, []) if test in old else []
@@ -44,14 +45,18 @@ def new_warnings(
         yield from (f"{text} ({name})" for text in sorted(brought))
 
 
-def _by_test(runs: Iterable[Path]) -> dict[str, list[set[str]]]:
-    """Return the warnings of each repeat whose record can be read."""
-    found: dict[str, list[set[str]]] = {}
-    for run in runs:
-        for name, folder in judged_tests(run).items():
-            if (lines := _lines(folder / TIMELINE)) is not None:
-                found.setdefault(plain_name(name), []).append(set(_warnings(lines)))
-    return found
+def _warnings_by_test(
+    results: Iterable[StoredResult], tests: Collection[str]
+) -> dict[str, list[set[str]]]:
+    """Return the warnings of each repeat of `tests` whose record can be read."""
+    warnings: dict[str, list[set[str]]] = {}
+    for result in results:
+        name = plain_name(result.test)
+        if name not in tests or result.is_served:
+            continue
+        if (lines := _lines(result.folder / TIMELINE)) is not None:
+            warnings.setdefault(name, []).append(set(_warnings(lines)))
+    return warnings
 
 
 def _lines(record: Path) -> list[JournalLine] | None:

@@ -21,21 +21,28 @@ class Answer:
     page: Path | None = None
     """The stored page. A gate that only lists its tests stores none."""
     is_final: bool = True
-    """False if there are tests that have not run yet."""
+    """False for a list of tests that have not run yet."""
+    ending: int | None = None
+    """The exit status of what has ended the gate early: an interrupt, or a lab that failed."""
 
     @property
-    def status(self) -> Exit:
+    def status(self) -> int:
         """The exit status. It is 0 for a list of tests."""
-        return answer(self.comparison.rows) if self.is_final else Exit.OK
+        return self.ending or (answer(self.comparison.rows) if self.is_final else Exit.OK)
+
+    @property
+    def last_line(self) -> str:
+        """The answer in one sentence."""
+        sentences = ANSWERS if self.is_final else SO_FAR
+        return sentences[answer(self.comparison.rows)]
 
     def last_screen(self) -> Iterator[str]:
         """Yield the lines for a terminal."""
-        rows = self.comparison.rows
         if self.is_final:
             yield from ("", *last_screen(self.comparison), *self.remarks)
         else:
             yield from (*self.remarks, *last_screen(self.comparison))
         if self.page:
             yield f"stored: {self.page} and .json"
-        yield from how_to_accept(rows)
-        yield (ANSWERS if self.is_final else SO_FAR)[answer(rows)]
+        yield from how_to_accept(self.comparison.rows)
+        yield self.last_line

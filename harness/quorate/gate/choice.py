@@ -2,9 +2,8 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from itertools import chain, zip_longest
-from math import ceil
+from dataclasses import dataclass, field, replace
+from itertools import chain, islice, zip_longest
 
 from quorate.compare.one_test import for_any_guest, unknown
 from quorate.gate.concerns import Concern, Concerns
@@ -14,6 +13,7 @@ from quorate.text import named
 
 OWN, CORE = "the project's own", "core"
 CUT = "a power cut of each node"
+ANYTHING = "the change may concern anything"
 
 
 @dataclass(frozen=True)
@@ -37,6 +37,8 @@ class Candidate:
     """False if it will be skipped: the cluster lacks what it needs."""
     could_run: bool = True
     """The same for the cluster before the change."""
+    includes: tuple[str, ...] = ()
+    """The tests whose fault and promises it has too, so that its pass is theirs."""
 
     @property
     def is_cut(self) -> bool:
@@ -71,67 +73,71 @@ class Choice:
     untestable: Sequence[Row] = ()
     peers: Mapping[str, str] = field(default_factory=dict)
     """For each new VM, an old one to compare it with."""
-
-    @property
-    def seconds(self) -> float:
-        """How long the chosen ones take."""
-        return sum(test.seconds for test in self.chosen)
+    moves: Sequence[str] = ()
+    """The tests that move a VM as the change does. They must pass, whatever they did before."""
+    is_named: bool = False
+    """Whether the user has named the tests."""
 
     def without_change(self, test: str) -> str:
-        """Return the test that stands for this one on the unchanged cluster."""
+        """Return the test that stands for `test` on the unchanged cluster."""
         new = max((vm for vm in self.peers if for_any_guest(test, [vm]) != test), default="")
         return test.replace(f"[{new}", f"[{self.peers.get(new, new)}", 1)
 
-    def is_the_change(self, test: str) -> bool:
-        """Return whether a test does what the change does, so that it must pass."""
-        return any(one.id == test and why.startswith(MOVE) for one, why in self.chosen.items())
-
-    def rows(self, beside_s: float, runs: int) -> Iterator[Row]:
-        """Yield the deciding tests that will not run."""
-        yield from self.untestable
-        needed = minutes_for(self.deciding, beside_s, runs)
-        for test in (test for test in self.deciding if test in self.late):
-            way_out = f"leave out --minutes, or allow {needed}"
-            yield unknown(test.id, f"no time for it ({self.late[test]})", way_out)
-
-
-def minutes_for(tests: Iterable[Candidate], beside_s: float, runs: int) -> int:
-    """Return the `--minutes` into which `tests` fit. `beside_s` are builds and the old twin."""
-    return ceil((beside_s + runs * sum(test.seconds for test in tests)) / 60)
+    def running(self, test: Candidate) -> Candidate:
+        """Return the chosen test that runs for `test`: itself, or one that has its fault too."""
+        for chosen in self.chosen:
+            if chosen.fault == test.fault or test.id in chosen.includes:
+                return chosen
+        return test
 
 
 def choose(
     tests: Sequence[Candidate],
     concerns: Concerns,
     seconds: float,
-    proofs: Mapping[Candidate, str] | None = None,
-    *,
-    grows: bool = False,
+    proofs: Mapping[Candidate, str] = frozendict(),
 ) -> Choice:
-    """Take the tests by their importance, as long as they fit. The first one always does.
+    """Return the tests that decide, the project's own, and others as long as they fit `seconds`.
 
-    If the time `grows`, so do those that decide, and the project's own. The `proofs` of fixes
-    decide too.
+    The `proofs` of fixes decide too, and come first.
     """
-    chosen: dict[Candidate, str] = {}
-    late: dict[Candidate, str] = {}
-    faults: set[tuple[str, str]] = set()
     if concerns.only_moves:
         tests = [test for test in tests if MOVE in test.topics and test.guest in concerns.guests]
     able = [test for test in tests if test.can_run]
-    must = dict(proofs or {})
-    must |= {t: why for t, why in deciding(able, concerns).items() if t not in must}
+    must = dict(proofs)
+    for test, why in deciding(able, concerns).items():
+        must.setdefault(test, why)
+    chosen: dict[Candidate, str] = {}
+    late: dict[Candidate, str] = {}
+    faults: set[tuple[str, str]] = set()
     for test, why in (*must.items(), *by_importance(able, concerns)):
-        if test.fault not in faults:
-            faults.add(test.fault)
-            fits = (
-                not chosen or test.seconds <= seconds or (grows and (test in must or test.is_own))
-            )
-            (chosen if fits else late)[test] = why
-            seconds -= test.seconds if fits else 0
-    others = [one for one in able if one.is_usual and one.fault not in faults]
-    rows = [*untestable(tests, concerns)]
-    return Choice(chosen, late, others, [*must], rows, concerns.peers)
+        if test.fault in faults:
+            continue
+        faults.add(test.fault)
+        if test in must or test.is_own or test.seconds <= seconds or not chosen:
+            chosen[test] = why
+            seconds -= test.seconds
+        else:
+            late[test] = why
+    moved = {vm for concern in concerns.topics if concern.topic == MOVE for vm in concern.guests}
+    choice = Choice(
+        _without_included(chosen),
+        late,
+        others=[test for test in able if test.is_usual and test.fault not in faults],
+        untestable=[*untestable(tests, concerns)],
+        peers=concerns.peers,
+        moves=[test.id for test in chosen if MOVE in test.topics and test.guest in moved],
+    )
+    return replace(choice, deciding=[*dict.fromkeys(map(choice.running, must))])
+
+
+def _without_included(chosen: Mapping[Candidate, str]) -> dict[Candidate, str]:
+    """Return `chosen` with each included test replaced by the chosen one that includes it."""
+    including = {included: test for test in chosen for included in test.includes}
+    reasons: dict[Candidate, list[str]] = {}
+    for test, why in chosen.items():
+        reasons.setdefault(including.get(test.id, test), []).append(why)
+    return {test: "; ".join(dict.fromkeys(whys)) for test, whys in reasons.items()}
 
 
 def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, str]:
@@ -139,22 +145,22 @@ def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, 
 
     In that order they are likely to fail.
     """
+    shipped = [test for test in tests if not test.is_own]
     best: dict[tuple[str, str, bool], tuple[Candidate, str]] = {}
-    for concern in sorted(concerns.topics, key=lambda one: one.topic != MOVE):
-        for test, why in concerned([test for test in tests if not test.is_own], concern):
+    for concern in sorted(concerns.topics, key=lambda concern: concern.topic != MOVE):
+        for test, why in concerned(shipped, concern):
             exhausts = "exhaustion" in test.marks and concern.topic in TOPICS
-            if not exhausts or test.topics[0] == concern.topic:
-                for guest in (
-                    [test.guest] if test.guest in concern.guests else concern.guests or [""]
-                ):
-                    best.setdefault((concern.topic, guest, exhausts), (test, why))
-    cuts = sorted(
-        (one for one in tests if one.is_cut), key=lambda t: t.guest not in concerns.guests
-    )
-    faults: dict[tuple[str, str], tuple[Candidate, str]] = {}
-    for test, why in (*best.values(), *((test, CUT) for test in cuts)):
-        faults.setdefault(test.fault, (test, why))
-    return dict(sorted(faults.values(), key=lambda one: "exhaustion" in one[0].marks))
+            if exhausts and test.topics[0] != concern.topic:
+                continue
+            guests = [test.guest] if test.guest in concern.guests else concern.guests or [""]
+            for guest in guests:
+                best.setdefault((concern.topic, guest, exhausts), (test, why))
+    cuts = [test for test in tests if test.is_cut]
+    cuts.sort(key=lambda test: test.guest not in concerns.guests)
+    by_fault: dict[tuple[str, str], tuple[Candidate, str]] = {}
+    for test, why in (*best.values(), *((cut, CUT) for cut in cuts)):
+        by_fault.setdefault(test.fault, (test, why))
+    return dict(sorted(by_fault.values(), key=lambda entry: "exhaustion" in entry[0].marks))
 
 
 def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
@@ -163,16 +169,21 @@ def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
     It may bring another one for the same topic, as live migration does for a move.
     """
     old = [test for test in tests if test.could_run]
-    gained = {t.topics[:1] for t in tests if t.is_core and t.can_run and not t.could_run}
-    core = (test for test in old if test.is_core and test.is_usual)
-    lost = [t for t in (*deciding(old, concerns), *core) if not (t.can_run or t.is_cut)]
-    lost = [test for test in lost if test.topics[:1] not in gained]
-    for test in {for_any_guest(one.id, [one.guest]): one for one in reversed(lost)}.values():
+    gained_topics = {
+        test.topics[:1] for test in tests if test.is_core and test.can_run and not test.could_run
+    }
+    main = [*deciding(old, concerns), *(test for test in old if test.is_core and test.is_usual)]
+    lost = [
+        test
+        for test in main
+        if not (test.can_run or test.is_cut or test.topics[:1] in gained_topics)
+    ]
+    first_for_any_vm = {for_any_guest(test.id, [test.guest]): test for test in reversed(lost)}
+    for test in first_for_any_vm.values():
         yield unknown(test.id, "the change takes away what this test needs, so it cannot run")
-    topics = {topic for test in tests if test.can_run for topic in test.topics}
-    told = {topic for test in lost for topic in test.topics}
+    covered = {topic for test in tests if test.can_run or test in lost for topic in test.topics}
     for concern in concerns.topics:
-        if concern.needed_by and concern.topic not in topics | told:
+        if concern.needed_by and concern.topic not in covered:
             yield _without_test(concern)
 
 
@@ -188,29 +199,37 @@ def _without_test(concern: Concern) -> Row:
 
 def by_importance(tests: Sequence[Candidate], concerns: Concerns) -> Reasons:
     """Yield the tests that follow those that decide, with their reasons."""
-    own = [test for test in tests if test.is_own]
-    yield from ((test, OWN) for test in own if test.is_usual and not test.topics)
+    of_project = [test for test in tests if test.is_own]
+    yield from ((test, OWN) for test in of_project if test.is_usual and not test.topics)
     broad = [*concerns.topics, *(concern.broad for concern in concerns.topics)]
-    yield from _in_turn(concerned(own, concern) for concern in broad)
-    yield from ((test, OWN) for test in own if test.is_usual and concerns.blind)
+    yield from _in_turn(concerned(of_project, concern) for concern in broad)
+    yield from ((test, OWN) for test in of_project if test.is_usual and concerns.blind)
     core = [test for test in tests if test.is_core]
     yield from ((test, CORE) for test in core if test.node or test.is_cut)
     yield from ((test, CORE) for test in core if _is_for(test, concerns.guests[:1]))
     yield from _in_turn(concerned(tests, concern.broad) for concern in concerns.topics)
-    blind = (Concern(topic, ["a blind choice"]) for topic in TOPICS if concerns.blind)
-    yield from _in_turn(iter([*concerned(tests, concern)][:1]) for concern in blind)
+    if concerns.blind:
+        for topic in TOPICS:
+            yield from islice(concerned(tests, Concern(topic, [ANYTHING])), 1)
 
 
 def concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
     """Yield the tests of a topic. A function gets its second turn after the first of each other."""
-    own = [one for one in tests if concern.topic in one.topics and _is_for(one, concern.guests)]
+    of_topic = [
+        test for test in tests if concern.topic in test.topics and _is_for(test, concern.guests)
+    ]
     turns, seen = {}, Counter[tuple[str, str]]()
-    for test in own:
-        turns[test] = seen[kind := (test.function, test.guest if concern.guests else "")]
+    for test in of_topic:
+        kind = test.function, test.guest if concern.guests else ""
+        turns[test] = seen[kind]
         seen[kind] += 1
-    places = {t: 0 if concern.topic in FAULTS else t.topics.index(concern.topic) for t in own}
-    own.sort(key=lambda t: (places[t], turns[t], not t.is_core, t.seconds))
-    return ((test, f"{concern.topic}: {named(concern.what, 2)}") for test in own)
+
+    def rank(test: Candidate) -> tuple[int, int, bool, float]:
+        place_of_topic = 0 if concern.topic in FAULTS else test.topics.index(concern.topic)
+        return place_of_topic, turns[test], not test.is_core, test.seconds
+
+    why = f"{concern.topic}: {named(concern.what, 2)}"
+    return ((test, why) for test in sorted(of_topic, key=rank))
 
 
 def _is_for(test: Candidate, guests: Sequence[str]) -> bool:

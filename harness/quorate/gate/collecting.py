@@ -22,8 +22,10 @@ from quorate.lab.state import State
 from quorate.paths import SUITES
 from quorate.plan.features import has
 from quorate.plan.plan import Plan
+from quorate.plan.topology import Topology
 from quorate.project.folder import shipped_name
 from quorate.project.launch import Launch
+from quorate.pytest_plugin.includes import included_tests
 from quorate.pytest_plugin.parameters import guest_of, is_usual
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.runs.request import CHOSEN, RunRequest
@@ -52,7 +54,7 @@ class Collecting:
     def __init__(self, start: Launch, words: Sequence[str], request: RunRequest) -> None:
         """Let pytest collect, as for any test. `printed` has what it said."""
         self.start = start
-        self._items: Sequence[pytest.Item] = ()
+        self.items: Sequence[pytest.Item] = ()
         with request.passed() as asked, redirect_stdout(io.StringIO()) as printed:
             self.status = pytest.main([*words, *asked, "-p", CHOSEN, *ONLY_COLLECTS], [self])
             self.printed, self.has_options = printed.getvalue(), hasattr(self, "config")
@@ -69,7 +71,7 @@ class Collecting:
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
         """Keep the tests."""
-        self._items = session.items
+        self.items = session.items
 
     @property
     def is_here(self) -> bool:
@@ -80,40 +82,53 @@ class Collecting:
     @property
     def needs_lab(self) -> bool:
         """Whether a test runs in a lab on this machine."""
-        each = (getattr(item, "fixturenames", ()) for item in self._items)
-        return self.is_here and not all(map(OF_A_LAB.isdisjoint, each))
+        fixtures = {name for item in self.items for name in getattr(item, "fixturenames", ())}
+        return self.is_here and not OF_A_LAB.isdisjoint(fixtures)
 
     def candidates(
-        self, *, returns: bool = False, before: Plan | None = None
+        self, *, returns: bool = False, before: Plan | None = None, estimate: Estimate | None = None
     ) -> Iterator[Candidate]:
         """Yield the tests, also those that the cluster cannot run.
+
+        With `returns`, each waits until the cluster is as before. `before` is the plan of the
+        unchanged cluster, if the options do not name it.
 
         Raises:
             InputError: a mark has an unknown argument.
         """
-        both = (before or self.sides.unchanged).topology, self.sides.changed.topology
-        for item in self._items:
+        old_topology = (before or self.sides.unchanged).topology
+        included = included_tests(self.items)
+        for item in self.items:
             marks, guest = frozenset(mark.name for mark in item.iter_markers()), guest_of(item)
             topics = _arguments(item, "concerns")
             for wrong in (topic for topic in topics if topic not in TOPICS | FAULTS):
                 way_out = f"write some of {', '.join(TOPICS)}"
                 raise InputError(f"{item.nodeid}: concerns {wrong!r}: unknown, {way_out}")
-            could, can = (all(has(t, one) for one in _arguments(item, "needs")) for t in both)
-            has_fault = can and not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
-            timed = marks | {"returns"} if returns else marks
+            has_login = bool(guest and guest.login)
             yield Candidate(
                 item.nodeid,
-                self.estimate.test_s(item.nodeid, timed, topics, has_fault=has_fault),
+                self.seconds_of(item, estimate or self.estimate, returns=returns),
                 is_own=not (shipped_name(item.path) or _is_sample(item)),
                 is_core="core" in marks,
-                topics=tuple(one for one in topics if one != INSIDE or (guest and guest.login)),
+                topics=tuple(topic for topic in topics if topic != INSIDE or has_login),
                 guest=guest.name if guest else "",
                 node=guest.prefers if guest and "per_node" in marks else "",
                 is_usual=is_usual(item),
                 marks=marks,
-                can_run=can,
-                could_run=could,
+                can_run=_can_run(item, self.sides.changed.topology),
+                could_run=_can_run(item, old_topology),
+                includes=included.get(item.nodeid, ()),
             )
+
+    def seconds_of(self, item: pytest.Item, estimate: Estimate, *, returns: bool = False) -> float:
+        """Return how long the test `item` is likely to take on the cluster of `estimate`."""
+        marks = {mark.name for mark in item.iter_markers()}
+        if returns:
+            marks.add("returns")
+        changes_cluster = not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
+        has_fault = changes_cluster and _can_run(item, estimate.plan.topology)
+        topics = _arguments(item, "concerns")
+        return estimate.test_s(item.nodeid, marks, topics, has_fault=has_fault)
 
     def plan_rows(self, sides: Sides) -> list[Row]:
         """Return the check and the parts of a change of the plan."""
@@ -148,6 +163,11 @@ def take_down(*labs: State) -> None:
                 capsule.stop()
 
 
+def _can_run(item: pytest.Item, topology: Topology) -> bool:
+    """Return whether a cluster with `topology` has all that the test `item` needs."""
+    return all(has(topology, feature) for feature in _arguments(item, "needs"))
+
+
 def _is_sample(item: pytest.Item) -> bool:
     """The test that `quorate init` writes repeats a shipped power cut, until it is edited."""
     sample = (SUITES.parent / "examples/project/test_my_cluster.py").read_text()
@@ -157,4 +177,4 @@ def _is_sample(item: pytest.Item) -> bool:
 
 
 def _arguments(item: pytest.Item, mark: str) -> tuple[str, ...]:
-    return tuple(word for one in item.iter_markers(mark) for word in one.args)
+    return tuple(word for marker in item.iter_markers(mark) for word in marker.args)

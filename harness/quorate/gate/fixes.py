@@ -83,8 +83,14 @@ def _values(plan: Plan, edit: Edit) -> set[str]:
 
 
 @contextmanager
-def written(fixes: Sequence[Fix], nodes: Sequence[str]) -> Iterator[str]:
-    """Yield a folder with the steps of `fixes` and their programs, as `--fixes` writes it."""
+def written_steps(fixes: Sequence[Fix], nodes: Sequence[str]) -> Iterator[str]:
+    """Yield a folder with the steps of `fixes` and their programs, as `--fixes` writes it.
+
+    Without `fixes`, that is "".
+    """
+    if not fixes:
+        yield ""
+        return
     with TemporaryDirectory(prefix="quorate-fixes-") as name:
         folder.write_steps(folder.Written([*fixes], []), steps_of(fixes, nodes), Path(name, FIXES))
         yield name

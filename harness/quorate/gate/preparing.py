@@ -29,6 +29,8 @@ class Prepared(NamedTuple):
     difference: Difference | None = None
     """None for a change of the plan."""
     fixes: Fixes | None = None
+    why_all_vms: str = ""
+    """What keeps the twins from booting only a few VMs, as `your test test_x.py::test_y`."""
 
 
 def prepare(request: Request) -> Prepared:
@@ -54,7 +56,7 @@ def _of_files(request: Request) -> Prepared:
     def with_vms(vms: Sequence[str]) -> Prepared:
         fixed = fixes.site if fixes else None
         rows, twins = of_difference(difference, vms, request.reports, request.plan, fixed)
-        gating = Gating(request.selection, "", twins) if twins else None
+        gating = Gating(request.selection, "", twins, request.accepted) if twins else None
         return Prepared([*rows, *accepted_findings(difference)], gating, difference, fixes)
 
     versions = [difference.old.site, difference.new.site]
@@ -69,7 +71,7 @@ def _of_plan(request: Request) -> Prepared:
 
     def with_vms(vms: Sequence[str]) -> Prepared:
         twins = Twins.of([files], vms, request.reports, request.plan) if files else None
-        gating = Gating(request.selection, request.change, twins)
+        gating = Gating(request.selection, request.change, twins, request.accepted)
         return Prepared(gating.plan_rows(gating.sides), gating)
 
     if not files:
@@ -90,8 +92,10 @@ def _with_few_vms(
         return with_vms(request.guests)
     options = with_project(request.selection)
     profiles = [*map(profile_file, options.values("profile"))]
-    texts = [one.read_text(errors="replace") for one in profiles if one.is_file()]
-    named = " ".join([change, *options.values("set"), *options.others, *texts])
-    vms, has_others = few_vms(versions, named, by_value=by_value)
-    found = with_vms(vms)
-    return with_vms(()) if has_others and found.gating and found.gating.may_use_any_vm else found
+    texts = [file.read_text(errors="replace") for file in profiles if file.is_file()]
+    mentioning = " ".join([change, *options.values("set"), *options.others, *texts])
+    vms, has_others = few_vms(versions, mentioning, by_value=by_value)
+    prepared = with_vms(vms)
+    if has_others and prepared.gating and (why := prepared.gating.why_any_vm):
+        return with_vms(())._replace(why_all_vms=why)
+    return prepared

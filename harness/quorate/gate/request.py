@@ -31,6 +31,13 @@ class Request:
     """The names of the rows that `--accept` gives."""
     runs_all: bool = False
     """Whether the tests go on after the change has failed."""
+    anew: bool = False
+    """Whether `--anew` was given."""
+
+    @property
+    def runs_anew(self) -> bool:
+        """Whether no stored result counts. `--repeat` asks for new runs too."""
+        return self.anew or bool(self.repeat)
 
     @property
     def subject(self) -> str:

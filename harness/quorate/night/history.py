@@ -15,7 +15,7 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.stored import read_run
 from quorate.risks.risk import never_accepted
 from quorate.runs.night import acceptance, accepted, all_runs, begun, nights, runs_on
-from quorate.runs.repeats import REPEAT, lines_of, plain_name, valid
+from quorate.runs.repeats import REPEAT, plain_name, valid
 from quorate.runs.results import WORST
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.runs.run_folder import had_longer_timers
@@ -165,12 +165,12 @@ class History:
                 (new if is_new else old).get(name, []).extend(own if is_new else _passes(own))
         good = {n.cluster for r, n in self._of_run.items() if n.is_good or r in self.accepted}
         is_same = bool(tonight & good - {""})  # then a new limit can only be chance
-        seen, rows = lines_of(one for own in old.values() for one in own), []
+        rows: list[Row] = []
         for test in dict.fromkeys(
             REPEAT.sub("", one) for one in self.last if one not in self.served
         ):
             after = new[plain_name(test)]
-            rows += [*_rows(test, earlier(test, after, old), after, seen)]
+            rows += [*_rows(test, earlier(test, after, old), after)]
         rows += (unknown(test, "not run") for test in self.left)
         lost = (test for test in sorted(self.skipped) if self._good.get(plain_name(test)))
         rows += (unknown(test, "skipped, but it ran on the last good cluster") for test in lost)
@@ -252,9 +252,7 @@ def _passes(runs: Iterable[Judgement]) -> list[Judgement]:
     return [one for one in runs if one.verdict.is_green]
 
 
-def _rows(
-    test: str, before: list[Judgement], after: list[Judgement], seen: set[str]
-) -> Iterator[Row]:
+def _rows(test: str, before: list[Judgement], after: list[Judgement]) -> Iterator[Row]:
     """A failure that nobody has accepted is worse, however close it is. A first pass is not."""
     is_red, was_red = (any(one.verdict == "fail" for one in side) for side in (after, before))
     if not valid(after):
@@ -265,7 +263,7 @@ def _rows(
         harm = next((found for found in broken if never_accepted(found.rule)), None)
         yield replace(row, name=row_name(harm.rule, harm.subject), rule=harm.rule) if harm else row
     elif before:
-        outcome = outcome_of(test, before, after, seen)
+        outcome = outcome_of(test, before, after)
         lacks_times = is_red and not outcome.comparable
         yield from (row for row in outcome.rows if lacks_times or not row.name.startswith("test:"))
 

@@ -9,6 +9,7 @@ from typing import Protocol, Self
 from quorate.build.estimate import Estimate
 from quorate.build.sides import Sides
 from quorate.gate.choice import Candidate
+from quorate.gate.labs import Labs
 from quorate.lab.state import State
 from quorate.night.hours import Hours
 from quorate.paths import project_at
@@ -61,6 +62,7 @@ class Project(Protocol):
 
     sides: Sides
     estimate: Estimate
+    labs: Labs
     may_order: bool
     has_own_limits: bool
     is_narrowed: bool

@@ -18,7 +18,7 @@ def listing(plan: NightPlan) -> Iterator[str]:
     """Yield one screen. Smoke tests and skipped tests are only counted."""
     tonight, why = plan.first(), plan.order
     tests = [test for test in tonight if test.seconds and why[test] not in (SMOKE, SKIPPED)]
-    whole = minutes(plan.start_s + sum(test.seconds for test in tonight))
+    whole = minutes(plan.start_s + sum(test.seconds for test in tonight) / plan.labs.count)
     yield f"Tonight: {counted(len(tests), 'test')} in about {counted(whole, 'minute')}"
     for test in tests[:LISTED]:
         yield f"{minutes(test.seconds):4} min  {short_name(test.id)} ({why[test]})"
@@ -27,6 +27,8 @@ def listing(plan: NightPlan) -> Iterator[str]:
     smoke, skipped = ([why[test] for test in tonight].count(kind) for kind in (SMOKE, SKIPPED))
     yield f"Smoke tests: {smoke}. Skipped on this cluster: {skipped}."
     yield from _turn(plan)
+    if plan.labs.reason:
+        yield plan.labs.reason
 
 
 def _turn(plan: NightPlan) -> Iterator[str]:
@@ -38,8 +40,9 @@ def _turn(plan: NightPlan) -> Iterator[str]:
     fixed_s = plan.start_s + sum(test.seconds for test in plan.order if test not in tests)
 
     def nights(seconds: float) -> float:
-        always_s = sum(test.seconds for test in fitting(always, FIRST_SHARE * (seconds - fixed_s)))
-        return _nights(turn, seconds - fixed_s - always_s)
+        tests_s = plan.labs.count * (seconds - fixed_s)
+        always_s = sum(test.seconds for test in fitting(always, FIRST_SHARE * tests_s))
+        return _nights(turn, tests_s - always_s)
 
     if turn:
         weekly = next(length for length in count(10, 10) if nights(60 * length) <= WEEK)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 
 from quorate.gate.choice import Candidate, deciding, untestable
 from quorate.gate.concerns import Concerns
+from quorate.gate.labs import Labs
 from quorate.night import clusters
 from quorate.night.check import check_night
 from quorate.night.history import History, valid_results
@@ -47,10 +48,19 @@ class NightPlan:
     start_s: float = 0
     blame_s: float = 0
 
+    @property
+    def labs(self) -> Labs:
+        """How many labs run side by side at first."""
+        return self.project.labs if self.project else Labs()
+
+    @property
+    def tests_s(self) -> float:
+        """The time that is left for tests, in all labs together."""
+        return self.labs.count * (self.request.hours.left_s - self.start_s - self.blame_s)
+
     def first(self) -> list[Candidate]:
         """Return the tests that fit into the time that is left, and at least one."""
-        seconds = self.request.hours.left_s - self.start_s - self.blame_s
-        return [*fitting([*self.order], seconds)] or [*self.order][:1]
+        return [*fitting([*self.order], self.tests_s)] or [*self.order][:1]
 
     def as_built(self) -> Night:
         """Return the night, and store it in its runs. Its image may have been built meanwhile."""
@@ -105,8 +115,7 @@ def _with_tests(
     undecided = [test for test in must if test.id not in results]
     age_s = {test: (history.began - at).total_seconds() for test, at in history.turns.items()}
     past = Past(age_s, history.reds, history.accepted_reds, results)
-    seconds = plan.request.hours.left_s - plan.start_s - plan.blame_s
-    order = in_order(tests, concerns, past, undecided, seconds)
+    order = in_order(tests, concerns, past, undecided, plan.tests_s)
     is_narrowed = plan.project and plan.project.is_narrowed  # then a topic may only seem untested
     rows = (row for row in untestable(tests, concerns) if row.test or not is_narrowed)
     return replace(

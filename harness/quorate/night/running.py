@@ -10,6 +10,7 @@ from quorate.build.estimate import LOOK_S
 from quorate.compare.one_test import RUNS_FOR_A_RACE
 from quorate.errors import Exit
 from quorate.gate.choice import Candidate
+from quorate.gate.labs import Labs
 from quorate.night import clusters
 from quorate.night.answer import Blame, blames
 from quorate.night.history import History
@@ -23,6 +24,7 @@ from quorate.project.options import parse_options
 from quorate.runs import night as nights
 from quorate.runs.pytest_process import ORDINARY, Ended, not_run, run_module, selects_none
 from quorate.runs.request import RunRequest
+from quorate.runs.result_store import keyed_results
 from quorate.runs.rows import accepting, to_repeat
 from quorate.runs.run_folder import point_latest
 
@@ -48,23 +50,34 @@ def run_night(plan: NightPlan) -> dict[str, int]:
 
 
 def _run_tests(plan: NightPlan) -> dict[str, int]:
-    """Run the tests that fit, then further ones if time is left."""
+    """Run the tests that fit, then those that labs side by side left invalid, then further ones."""
     statuses: dict[str, int] = {}
     hours = plan.request.hours._replace(fit_s=plan.request.hours.fit_s - plan.blame_s)
-    tests, waiting = plan.first(), [*plan.order]
-    while True:
-        for part, status in _parts(plan, tests, hours):
-            statuses[part] = statuses.get(part) or status
+    tests, waiting, labs = plan.first(), [*plan.order], plan.labs
+    earlier_runs = nights.nights(plan.request.reports).get(plan.night.began, [])
+    if labs.reason:
+        reporter.say(labs.reason)
+    while tests or not statuses:
+        for part, status in _parts(plan, tests, hours, labs):
+            has_no_problem = statuses.get(part, Exit.OK) in (Exit.OK, Exit.INVALID)
+            statuses[part] = status if has_no_problem else statuses[part]
             if status not in ORDINARY:
                 return statuses | {part: status}
         runs = nights.nights(plan.request.reports).get(plan.night.began, [])
+        if not tests or not_run([test.id for test in tests], runs):
+            break
+        results = [result for run in runs for result in keyed_results(run)]
         waiting = [test for test in waiting if test not in tests]
-        was_cut_short = not_run([test.id for test in tests], runs)
-        if was_cut_short or not (tests := [*fitting(waiting, hours.left_s - RESTART_S)]):
-            return statuses
+        waiting[:0] = [test for test in tests if labs.tries_again(test.id, results)]
+        labs = labs.after(result for result in results if result.run not in earlier_runs)
+        earlier_runs = runs
+        tests = [*fitting(waiting, labs.count * (hours.left_s - RESTART_S))]
+    return statuses
 
 
-def _parts(plan: NightPlan, tests: Sequence[Candidate], hours: Hours) -> Iterator[tuple[str, int]]:
+def _parts(
+    plan: NightPlan, tests: Sequence[Candidate], hours: Hours, labs: Labs
+) -> Iterator[tuple[str, int]]:
     """Run the tests, and then those that need a lab of their own. Without any, pytest chooses.
 
     Three runs of each red test would fill the minutes of a cluster that has two old mistakes.
@@ -81,6 +94,8 @@ def _parts(plan: NightPlan, tests: Sequence[Candidate], hours: Hours) -> Iterato
             continue
         long_s = [one.seconds for one in own if one.seconds > LOOK_S]  # those with a fault
         options, is_of_minutes = hours.timeout(long_s[-1] if long_s else 0)
+        if labs.count > 1 or labs != plan.labs:
+            options += labs.options(min(labs.count, len(long_s) or 1) if part == "suites" else 1)
         ids = [one.id for one in own]
         once = [] if confirms_all else [test for test in ids if test not in passed]
         status = run_tests([*words, *options], replace(asked, chosen=ids, once=once), hours.end_s)

@@ -6,10 +6,10 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
 
-from quorate.compare.comparison import served
 from quorate.errors import InputError
 from quorate.judge.judgement import Judgement
 from quorate.runs import night as nights
+from quorate.runs.result_store import served
 from quorate.runs.results import skipped, verdicts
 from quorate.runs.run_folder import FACTS, PLAN, read_values
 

@@ -11,6 +11,7 @@ from quorate import progress
 from quorate.build.estimate import Estimate
 from quorate.plan.features import FEATURES, has
 from quorate.progress import minutes, reporter
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.settings import settings, sides
 from quorate.pytest_plugin.use import home
 
@@ -31,6 +32,8 @@ class Beat:
         self._expected_s: dict[str, float] = {}
         self._taken_s: list[float] = []
         """Of each test that has ended since the estimate."""
+        self._later_s = 0.0
+        """What a gate needs after this run."""
         self._phase = ""
 
     @pytest.hookimpl(wrapper=True)
@@ -61,7 +64,9 @@ class Beat:
         """Estimate when the lab has its clock rate, and before an observer can be held up."""
         is_first = request.fixturename == "cluster" and not self._expected_s
         if is_first and not settings(request.config).inventory:
-            self._expected_s = _expected_s(request.config, self._items)
+            asked = request_of(request.config)
+            self._expected_s = dict(asked.seconds) or _expected_s(request.config, self._items)
+            self._later_s = asked.later_s
             self._began_s = time.monotonic()
 
     def line(self) -> str:
@@ -74,7 +79,8 @@ class Beat:
             return ""
         expected_s = [self._expected_s.get(item.nodeid, 0.0) for item in self._items]
         taken_s = [*self._taken_s, time.monotonic() - self._began_s]
-        return f", about {minutes(left_s(expected_s[self._number - len(taken_s) :], taken_s))} left"
+        tests_s = left_s(expected_s[self._number - len(taken_s) :], taken_s)
+        return f", about {minutes(tests_s + self._later_s)} left"
 
     def _beat(self, ended: threading.Event) -> None:
         while not ended.wait(progress.BEAT_S):

@@ -16,7 +16,6 @@ from quorate.paths import CHECKOUT, SUITES
 from quorate.project.folder import shipped_name, shipped_suites
 from quorate.project.options import has_option
 from quorate.pytest_plugin.request import KEY, request_of
-from quorate.pytest_plugin.stash import RUN
 from quorate.pytest_plugin.use import USED
 from quorate.runs.request import CHOSEN
 
@@ -37,14 +36,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure_node(node: Any) -> None:
     """Pass the request on to a worker."""
     node.workerinput[KEY] = asdict(request_of(node.config))
-
-
-def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Write the name of the run's folder into the file that the command has made."""
-    config = session.config
-    note = request_of(config).note
-    if note and RUN in config.stash and not hasattr(config, "workerinput"):
-        Path(note).write_bytes(bytes(config.stash[RUN]))
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -28,6 +28,7 @@ from quorate.pytest_plugin.use import (
     is_project,
     our_fixtures,
     refuse_lab,
+    run_of_gate,
 )
 lazy from quorate.outputs import JUNIT
 
@@ -35,7 +36,7 @@ pytest_plugins = ["quorate.fixtures.lab", "quorate.fixtures.cluster"]
 
 REST = (
     *("run", "result", "reruns", "last_test", "confirm", "per_node", "exit_status"),
-    *("allure_results", "interrupt"),
+    *("allure_results", "interrupt", "result_files"),
 )
 """The modules that are loaded later."""
 PLACES = ("allowed_as", "lab_only", "as_planned")
@@ -192,9 +193,10 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     ours = {name for item in session.items for name in our_fixtures(item)}
     if ours & STARTS_LAB and USED not in config.stash and not has_asked(session):
         return
-    if ours and not any(config.getoption(name) for name in LISTS):
+    of_gate = run_of_gate(config)
+    if (ours or of_gate) and not any(config.getoption(name) for name in LISTS):
         shared = getattr(config, "workerinput", {}).get("quorate_run")
-        load_rest(config, Path(shared) if shared else None, session.items)
+        load_rest(config, Path(shared) if shared else of_gate, session.items)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -221,7 +223,7 @@ def load_rest(
         config.stash[SIGNALS].enter_context(interruptible(config))
     show_progress(config)
     recorded = [item for item in items or () if our_fixtures(item) & RECORDED]
-    if recorded or items is None:
+    if recorded or items is None or run_of_gate(config):
         left_out = config.stash.get(LEFT_OUT, [])
         open_run(config, shared, recorded, [i for i in left_out if our_fixtures(i) & RECORDED])
 

@@ -10,6 +10,7 @@ from _pytest.skipping import xfailed_key
 from quorate.errors import ClusterError, Invalid, LabError
 from quorate.observe.evidence import Evidence
 from quorate.progress import reporter
+from quorate.pytest_plugin.request import request_of
 from quorate.pytest_plugin.settings import settings
 from quorate.pytest_plugin.stash import (
     BEGAN,
@@ -46,7 +47,8 @@ def pytest_store_test(item: pytest.Item) -> None:
     if RUN in item.config.stash:
         if BEGAN not in item.config.stash:
             item.config.stash[BEGAN] = True
-            point_latest(item.config.stash[RUN])
+            if not request_of(item.config).run:  # `latest` stays the run with the gate's page
+                point_latest(item.config.stash[RUN])
         if RECORDED & {*getattr(item, "fixturenames", ())}:
             test_file.write(folder_of(item), about(item))
 

@@ -183,7 +183,7 @@ def show_progress(config: pytest.Config) -> None:
 
 def _is_brief(config: pytest.Config) -> bool:
     """In a gate, each test has told its verdict, and the gate's last screen follows."""
-    return bool(request_of(config).note) and config.get_verbosity() < 1
+    return bool(request_of(config).run) and config.get_verbosity() < 1
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
@@ -239,7 +239,8 @@ def pytest_unconfigure(config: pytest.Config) -> None:
     if hasattr(config, "workerinput"):
         return  # the controller does it
     if run is not None and BEGAN not in config.stash:
-        shutil.rmtree(run, ignore_errors=True)  # no test began
+        if not request_of(config).run:  # a gate has its page there
+            shutil.rmtree(run, ignore_errors=True)  # no test began
     elif run is not None:
         try:
             _finish(run, config)

@@ -8,6 +8,7 @@ from _pytest.fixtures import SubRequest
 
 from quorate.paths import SUITES, project_at
 from quorate.project.folder import home_of
+lazy from quorate.pytest_plugin.request import request_of
 
 PLUGIN = ".pytest_plugin.plugin"
 STARTS_LAB = {"lab", "living_cluster"}
@@ -24,6 +25,14 @@ USED = pytest.StashKey[bool]()
 def home(config: pytest.Config) -> Path:
     """Return the project of this run, or else the folder in which it began."""
     return home_of(config.invocation_params.dir, config.rootpath)
+
+
+def run_of_gate(config: pytest.Config) -> Path | None:
+    """Return the folder that a gate has named for this run, or None if no gate has started it."""
+    if not config.getoption("quorate_request", None):
+        return None
+    run = request_of(config).run
+    return Path(run) if run else None
 
 
 def our_fixtures(item: pytest.Item) -> set[str]:

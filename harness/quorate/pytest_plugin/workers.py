@@ -15,7 +15,7 @@ import pytest
 
 from quorate.paths import CHECKOUT
 from quorate.pytest_plugin.options import any_given
-from quorate.pytest_plugin.use import home, is_named
+from quorate.pytest_plugin.use import home, is_named, run_of_gate
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ class Controller:
 
     def __init__(self, config: pytest.Config, begin: Callable[[pytest.Config, Path], None]) -> None:
         self._begin = begin
-        self.folder = _new_folder(home(config) / "reports")
+        self.folder = run_of_gate(config) or _new_folder(home(config) / "reports")
         self._status = 0
 
     @pytest.hookimpl(optionalhook=True)

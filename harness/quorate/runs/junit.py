@@ -12,6 +12,7 @@ from quorate.files import write_bytes
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.verdict import unjudged
 from quorate.record.finding import Finding
+from quorate.runs.result_file import result_files
 from quorate.runs.test_file import folder_name, read, read_selection
 
 INVALID = ("verdict", "invalid")
@@ -53,18 +54,30 @@ class Case:
 
 
 def cases(run: Path) -> list[Case]:
-    """Return the tests in a run's junit.xml, in the order of the run; empty without one.
+    """Return the tests in a run's junit.xml, in the order of the run.
 
-    A test that was invalid and ran again is there once for each time.
+    A test that was invalid and ran again is there once for each time. A run that was killed has no
+    such file. Then these are the tests that a gate or a night has noted as ended.
 
     Raises:
         InputError: the file is damaged.
     """
     file = run / "junit.xml"
     try:
-        return [*_cases(run.absolute(), file.read_bytes())] if file.exists() else []
+        return [*_cases(run.absolute(), file.read_bytes())] if file.exists() else _noted_cases(run)
     except (etree.XMLSyntaxError, ValueError, OSError) as error:
         raise InputError(f"{file}: damaged: {error}; delete it to see the verdicts") from None
+
+
+def _noted_cases(run: Path) -> list[Case]:
+    """Return the ended tests of a killed `run` that have no verdict in a folder of their own."""
+    return [
+        Case(
+            file.test, 0, result=file.pytest_result, skipped=file.skipped, judged_in=file.judged_in
+        )
+        for _, file in result_files(run)
+        if file.has_ended and not file.was_observed
+    ]
 
 
 @lru_cache(maxsize=2)

@@ -7,13 +7,11 @@ import subprocess
 import sys
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
 from pathlib import Path
-from tempfile import NamedTemporaryFile
 
 import psutil
 
-from quorate.errors import Exit, InputError
+from quorate.errors import Exit
 from quorate.runs.repeats import plain_name
 from quorate.runs.request import RunRequest
 from quorate.runs.results import skipped, verdicts
@@ -59,24 +57,6 @@ def not_run(tests: Sequence[str], runs: Sequence[Path]) -> list[str]:
     return [test for test in tests if plain_name(test) not in ended]
 
 
-def own_run(arguments: Sequence[str], request: RunRequest) -> Path:
-    """Run pytest, and return the folder of that run. `reports/latest` may be another one's.
-
-    Raises:
-        Ended: pytest ended without verdicts.
-        InputError: the tests leave no run.
-    """
-    with (
-        NamedTemporaryFile("rb", prefix="quorate-run-") as note,
-        replace(request, note=note.name).passed() as words,
-    ):
-        if (status := run_pytest([*arguments, *words])) not in JUDGED:
-            raise Ended(status)
-        if not Path(folder := os.fsdecode(note.read())).is_dir() or not folder:
-            raise InputError("no test gave a verdict: none uses the cluster; name other tests")
-    return Path(folder)
-
-
 def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:
     """Run pytest, and return its exit status.
 
@@ -89,33 +69,54 @@ def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:
 def run_module(
     module: str, arguments: Sequence[str], *, cwd: Path | None = None, within_s: float | None = None
 ) -> int:
-    """Run a module as `run_pytest` does. When its time is over, interrupt it.
+    """Run a module as `run_pytest` does. When its time is over, interrupt it."""
+    with signals_interrupt():
+        child = Child(module, arguments, cwd=cwd)
+        try:
+            status = child.wait(within_s)
+        except KeyboardInterrupt:
+            child.pass_interrupt_on()
+            child.wait()
+            raise
+        if status is None:
+            child.stop()
+    return Exit.OUT_OF_TIME if status is None else status
+
+
+class Child:
+    """A module of Python that runs in a process of its own, and is killed with this one.
 
     Without a terminal it leads a session, so that it can take the same CPU priority as its lab.
     """
-    apart = psutil.Process().terminal() is None and bool(shutil.which(WITH_PARENT[0]))
-    command = [*(WITH_PARENT if apart else ()), sys.executable, "-m", module, *arguments]
-    raise_if_received()
-    with (
-        signals_interrupt(),
-        subprocess.Popen(command, cwd=cwd, start_new_session=apart) as process,
-    ):
+
+    def __init__(self, module: str, arguments: Sequence[str], *, cwd: Path | None = None) -> None:
+        """Start it, unless this process was interrupted."""
+        with_parent = WITH_PARENT if shutil.which(WITH_PARENT[0]) else ()
+        self._leads_session = psutil.Process().terminal() is None and bool(with_parent)
+        command = [*with_parent, sys.executable, "-m", module, *arguments]
+        raise_if_received()
+        self._process = subprocess.Popen(command, cwd=cwd, start_new_session=self._leads_session)
+
+    def wait(self, within_s: float | None = None) -> int | None:
+        """Return its exit status, or None if it still runs after `within_s`."""
         try:
-            return process.wait(within_s)
-        except KeyboardInterrupt:
-            if apart or received() in (signal.SIGTERM, signal.SIGHUP):
-                _signal(process.pid, _ending())
-            elif _ending() == signal.SIGTERM:  # harmless if Ctrl-C has reached the child too
-                process.terminate()
-            process.wait()
-            raise
+            return self._process.wait(within_s)
         except subprocess.TimeoutExpired:
-            _signal(process.pid, _ending())
-        try:
-            process.wait(CLEANING_S)
-        except subprocess.TimeoutExpired:
-            _signal(process.pid, signal.SIGKILL)
-    return Exit.OUT_OF_TIME
+            return None
+
+    def pass_interrupt_on(self) -> None:
+        """Interrupt it after this process was interrupted, unless the terminal has done that."""
+        if self._leads_session or received() in (signal.SIGTERM, signal.SIGHUP):
+            _signal(self._process.pid, _ending())
+        elif _ending() == signal.SIGTERM:  # harmless if Ctrl-C has reached the child too
+            self._process.terminate()
+
+    def stop(self) -> None:
+        """Interrupt it, and kill it if it has not cleaned up in time."""
+        _signal(self._process.pid, _ending())
+        if self.wait(CLEANING_S) is None:
+            _signal(self._process.pid, signal.SIGKILL)
+            self.wait()
 
 
 def _ending() -> signal.Signals:

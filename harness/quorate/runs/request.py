@@ -1,11 +1,15 @@
 """What `quorate gate` or `night` asks of one process of pytest, beside the user's options."""
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
 from tempfile import NamedTemporaryFile
 
+from quorate.files import write_text
+
+FILE = "request.json"
 CHOSEN = "quorate.pytest_plugin.chosen"
 """The plugin that keeps the chosen tests."""
 
@@ -26,8 +30,12 @@ class RunRequest:
     """Whether all suites run beside the user's named files."""
     fixes: str = ""
     """The folder with the steps of `check --fixes` that a test runs."""
-    note: str = ""
-    """The file into which the run writes the name of its folder."""
+    run: str = ""
+    """The folder of the run, if a gate reads the results there while they come."""
+    seconds: Mapping[str, float] = field(default_factory=dict)
+    """How long the gate has said that each chosen test takes."""
+    later_s: float = 0
+    """How long the gate is likely to go on after this process."""
 
     @contextmanager
     def passed(self) -> Iterator[list[str]]:
@@ -35,4 +43,13 @@ class RunRequest:
         with NamedTemporaryFile("w", prefix="quorate-request-", suffix=".json") as file:
             json.dump(asdict(self), file)
             file.flush()
-            yield [*(("-p", CHOSEN) if self.chosen else ()), f"--quorate-request={file.name}"]
+            yield self._arguments(Path(file.name))
+
+    def written_into(self, run: Path) -> list[str]:
+        """Write the request into the folder `run`, and return the arguments that name it."""
+        write_text(run / FILE, json.dumps(asdict(self), indent=1) + "\n")
+        return self._arguments(run / FILE)
+
+    def _arguments(self, file: Path) -> list[str]:
+        plugins = ["-p", CHOSEN] if self.chosen else []
+        return [*plugins, f"--quorate-request={file}"]

@@ -46,6 +46,8 @@ class Row:
     """Why it is accepted."""
     rule: str = ""
     """The rule of the check or of the judge that it is about."""
+    is_pending: bool = False
+    """Whether it is unknown only because a test has not run yet."""
 
     @property
     def harm(self) -> str:

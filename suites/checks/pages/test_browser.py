@@ -10,7 +10,7 @@ from urllib.parse import unquote, urlsplit
 import pytest
 from quorate.compare import page as comparison
 from quorate.compare.comparison import compare
-from quorate.compare.story import GREEN, Proof
+from quorate.compare.story import Proof
 from quorate.incident.explain import explain
 from quorate.judge.judgement import Verdict
 from quorate.night.history import History
@@ -64,8 +64,14 @@ def pages(tmp_path_factory):
     for run in runs:
         (night := Night()).write(run)
     write_report(by_name(runs), folder / "report.html")
-    proof = Proof("a-rule", "x" * 60, "Fix it", f"no_write_is_lost{'_at_all' * 9}[web]", GREEN)
-    comparison.write(replace(compare([runs]), proofs=(proof,)), [runs], folder / "comparison.html")
+    proof = Proof(
+        "a-rule", "x" * 60, "Fix it", f"no_write_is_lost{'_at_all' * 9}[web]", "turned green"
+    )
+    comparison.write(
+        replace(compare([runs]), proofs=(proof,)),
+        comparison.Runs(runs[:1], runs[1:]),
+        folder / "comparison.html",
+    )
     write_history(History(folder, night.began), [], folder / "history.html")
     write_check(
         [checked(edited(folder / "site", "drbd.res | ko-count 3; |"))], folder / "check.html"

@@ -106,13 +106,9 @@ def test_a_list_of_tonights_tests_changes_nothing(quorate, here):
 
 
 @pytest.mark.usefixtures("here")
-def test_a_gate_lists_its_tests_once(quorate, monkeypatch):
-    calls = []
-    monkeypatch.setattr(
-        "quorate.runs.pytest_process.run_module", lambda *call, **_: calls.append(call) or 0
-    )
+def test_a_gate_lists_its_tests_once(quorate):
     done = quorate("gate", "pacemaker.resource_stickiness=7", "--", "test_own.py", "--co")
-    assert (done.code, len(calls)) == (Exit.OK, 1)
+    assert (done.code, done.out.count("test_own.py::test_it[a]")) == (Exit.OK, 1)
     assert done.out.startswith("each test runs 6 times")
 
 

@@ -3,11 +3,14 @@
 import json
 import re
 from collections import Counter
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from datetime import datetime
+from math import inf
 from pathlib import Path
 
 from lxml import etree
 from quorate.errors import Exit
+from quorate.gate.results import Side
 from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.judge.measures.performance import Load, Performance
 from quorate.judge.results import Measured
@@ -16,7 +19,9 @@ from quorate.record.rules import conduct, promises, safety
 from quorate.runs import test_file
 from quorate.runs.night import night_of
 from quorate.runs.request import RunRequest
+from quorate.runs.result_file import ResultFile
 from quorate.runs.run_folder import make_run, point_latest
+from quorate.runs.statement import Statement
 
 from suites.checks.selftest.verdicts import tolerated
 
@@ -70,9 +75,11 @@ STUCK = judged(Finding(rule="expected", facts={"reason": "not in 90 s: shop runs
 LOGGED = judged(new_lines=(conduct.new_line("cron", machines=["west"], text="oops", key="oops"),))
 
 
-def store(results):
+def store(results, run=None):
     """Store a run in the project, and return its folder."""
-    run, junit = make_run(Path("reports").resolve()), etree.Element("testsuite")
+    junit = etree.Element("testsuite")
+    if not run:
+        point_latest(run := make_run(Path("reports").resolve()))
     for test, result in results.items():
         (folder := run / test_file.folder_name(test)).mkdir()
         test_file.write(folder, test_file.About(id=test))
@@ -83,7 +90,6 @@ def store(results):
         else:
             (folder / "verdict.json").write_text(result.model_dump_json())
     (run / "junit.xml").write_bytes(etree.tostring(junit))
-    point_latest(run)
     return run
 
 
@@ -93,12 +99,38 @@ def request_in(words):
     return RunRequest(**json.loads(Path(file).read_text()))
 
 
+@dataclass
+class Ended:
+    """A process of pytest that has ended at once. The first wait for it may raise `ending`."""
+
+    status: int
+    ending: type[BaseException] | None = None
+
+    def wait(self, _=None):
+        ending, self.ending = self.ending, None
+        if ending:
+            raise ending
+        return self.status
+
+    def pass_interrupt_on(self):
+        pass
+
+
 class StandIn:
-    """`before` and `after` have, by a pattern of tests, the results of their runs in turn."""
+    """`before` and `after` have, by a pattern of tests, the results of their runs in turn.
+
+    `blames` has the rules for which a test fails, by the same pattern. After `results_left`
+    results, the gate gets `ending`. `gating` is that of the last gate.
+    """
 
     def __init__(self):
-        self.before, self.after, self.is_edited = {}, {}, False
+        self.before, self.after, self.blames, self.is_edited = {}, {}, {}, False
         self.runs, self.requests, self.counts = [], [], Counter()
+        self.gating, self.packages = None, "the packages of today"
+        self.results_left, self.ending = inf, KeyboardInterrupt
+
+    def child(self, module, words, **_):
+        return Ended(self(module, words), None if self.results_left else self.ending)
 
     def __call__(self, _, words, **__):
         self.requests.append(request := request_in(words))
@@ -107,17 +139,36 @@ class StandIn:
         side = "changed" if is_changed and not request.kept_plan else "unchanged"
         results, has_failed, stops = {}, False, False
         for test in request.chosen or ["test_named[shop]"]:
-            if not stops and (result := self._result(side, test)):
+            if not stops and self.results_left and (result := self._result(side, test)):
                 results[test] = result
-                has_failed |= result != SKIPPED and result.verdict == "fail"
-                stops |= "-x" in words and result != SKIPPED and not result.verdict.is_green
+                self.results_left -= 1
+                is_red = result != SKIPPED and not result.verdict.is_green
+                has_failed |= is_red
+                stops |= is_red and "--exitfirst" in words
         self.runs.append((side, [*results], words))
-        run = store(results)
+        run = store(results, request.run and Path(request.run))
         if night := night_of(run.parent):
             night.write(run)
-        if request.note:
-            Path(request.note).write_text(str(run))
+        for test, result in results.items():
+            self._note(side, test, result, run / test_file.folder_name(test))
         return Exit.FAILED if has_failed else Exit.OK
+
+    def _note(self, side, test, result, folder):
+        """Write what the plugin writes beside a verdict."""
+        request = self.requests[-1]
+        keys = self.gating.result_keys(Side(side), [test], request.fixes) if request.run else {}
+        ResultFile(
+            test=test,
+            key=keys.get(test, "of a night"),
+            packages=self.packages,
+            began=datetime.now().astimezone(),
+            has_ended=True,
+            was_observed=result != SKIPPED,
+            skipped="it cannot" if result == SKIPPED else "",
+        ).write(folder)
+        for pattern, rules in self.blames.items():
+            if re.search(pattern, test) and result != SKIPPED and result.verdict == "fail":
+                Statement(what="It was late.", failed_for=rules).write(folder)
 
     def first_again(self, pytest_run, *more, **changes):
         """Let a real pytest do the first run that was asked for."""

@@ -19,6 +19,7 @@ from suites.checks.selftest.gate.stand_in import (
     PASSED,
     SKIPPED,
     STUCK,
+    Ended,
     judged,
     limit,
     lost,
@@ -198,9 +199,9 @@ def test_the_gate_reads_its_own_run(quorate, stand_in, monkeypatch):
     def beside_another(*call, **options):
         status = stand_in(*call, **options)
         store(dict.fromkeys(stand_in.runs[-1][1], PASSED))
-        return status
+        return Ended(status)
 
-    monkeypatch.setattr(pytest_process, "run_module", beside_another)
+    monkeypatch.setattr(pytest_process, "Child", beside_another)
     stand_in.after = {CUT: [STUCK]}
     assert quorate("gate", "corosync.token_ms=2000").code == 1
 

@@ -93,8 +93,16 @@ def test_an_own_test_with_a_topic_runs_for_that_and_for_a_blind_choice():
     assert chosen([], blind=["a script"])[0] == "cut[a] cut[b] own own2 move[a] ring[0]"
 
 
-def test_one_test_runs_however_short_the_time_is():
-    assert chosen([], seconds=-1)[0] == "cut[a]"
+def test_the_deciding_tests_and_the_own_are_chosen_however_short_the_time_is():
+    assert chosen([], seconds=-1)[0] == "cut[a] cut[b] own"
+
+
+def test_a_test_that_includes_a_chosen_one_takes_its_place():
+    whole = Candidate("return[a]", 200, guest="a", includes=("cut[a]",))
+    choice = choose([*TESTS, whole], Concerns([], []), 0, {CUTS[0]: "one fix", whole: "another"})
+    assert next(iter(choice.chosen.items())) == (whole, "one fix; another")
+    assert (CUTS[0] in choice.chosen, choice.running(CUTS[0])) == (False, whole)
+    assert choice.deciding == [whole, CUTS[1]]
 
 
 def test_a_setting_is_unknown_if_no_test_has_the_fault_that_uses_it():

@@ -44,7 +44,7 @@ def test_a_harmless_change_runs_once_and_ends_on_one_screen(quorate, lab):
     assert (done.code, side) == (Exit.OK, "changed")
     assert [f"{CUT}[web]", f"{CUT}[shop]"] == [test for test in tests if "power_cut" in test][:2]
     assert done.out.count("a power cut of each node") == 3
-    assert re.search(r"tests, about \d+ minutes, of which the build takes \d+\n", done.out)
+    assert re.search(r"tests in about \d+ minutes, of which building takes \d+\.\n", done.out)
     assert "test_my_cluster" not in done.out
     assert "--keep-lab" in arguments
     end = done.out.split("\n\n")[-1].splitlines()
@@ -95,7 +95,8 @@ def test_a_new_vm_is_built_in_a_second_lab_and_compared_with_another(quorate, la
     assert "newly broken: power_cut.hit wiki" in done.out
     assert others == ["suites/rejoin/test_return.py::test_node_returns_after_a[mail-power cut]"]
     assert "Booted in the twin: shop, mail, wiki." in done.out
-    assert [test for test in tests if CUT in test] == [f"{CUT}[wiki]", f"{CUT}[shop]"]
+    assert [test for test in tests if CUT in test] == [f"{CUT}[shop]"]
+    assert others[0].replace("mail", "wiki") in tests, "it includes the power cut of its node"
     assert [test for test in tests if "/exhaustion/" in test]
     assert "--quorate-lab=default-changed" in arguments
     assert "--keep-lab" not in arguments
@@ -150,9 +151,8 @@ def test_accepted_limits_are_those_of_the_new_timers(quorate, lab, pytester):
     assert "[limits] with the new timers, a failover may take" in quorate(*words).out
     done = quorate(*words, "--accept=limits,limitz", "--test-anyway")
     assert "--accept limitz: no row has that name" in done.out
-    note = Path("note").resolve()
-    assert lab.first_again(pytester.inline_run, note=str(note)).ret == Exit.OK
-    assert Path(note.read_text()) == Path("reports/latest").resolve()
+    assert lab.first_again(pytester.inline_run).ret == Exit.OK
+    assert Path("reports/latest/junit.xml").read_text().count("test_it") == 2
 
 
 def test_a_script_of_commands_is_a_change_of_the_files(quorate):
@@ -179,7 +179,7 @@ def test_the_choice_for_a_package_is_blind(quorate):
     Path("kernel.yml").write_text("title: t\nupgrade: [linux-image-amd64=6.1.140-1]\n")
     done = quorate("gate", "kernel.yml", "--against", "today", "--collect-only")
     assert "blind for packages (linux-image-amd64=6.1.140-1)" in done.out
-    assert done.out.count("a power cut of each node; decides") == 2
+    assert len(re.findall("a power cut of each node.*; decides", done.out)) == 2
 
 
 def test_a_change_that_no_twin_has_gets_no_pass(quorate):
@@ -250,12 +250,13 @@ def test_a_larger_current_memory_is_a_change_of_the_twin(quorate):
 
 
 @pytest.mark.parametrize(
-    ("fixture", "more", "is_told"), [("", [], False), ("", ["-v"], True), ("missing", [], True)]
+    ("fixture", "more", "is_told"), [("", [], False), ("", ["-v"], True), ("broken", [], True)]
 )
 def test_pytest_repeats_a_failure_only_with_v(quorate, lab, pytester, fixture, more, is_told):
-    Path("test_it.py").write_text(f"def test_it(timeline, {fixture}): assert 0")
+    broken = "import pytest\n@pytest.fixture\ndef broken(): raise KeyError\n"
+    Path("test_it.py").write_text(f"{broken}def test_it(timeline, {fixture}): assert 0")
     quorate("gate", "corosync.token_ms=2000", "--repeat=1", "test_it.py", *more)
-    done = lab.first_again(pytester.runpytest, note="note")
+    done = lab.first_again(pytester.runpytest)
     assert done.ret
     assert bool(re.search("= (FAILURES|ERRORS) =", done.stdout.str())) is is_told
 

@@ -4,7 +4,9 @@ import json
 import re
 import shutil
 import subprocess
+from contextlib import contextmanager
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from lxml import html
@@ -12,12 +14,19 @@ from quorate.errors import Exit
 from quorate.gate.fix_tests import STEPS
 from quorate.gate.gating import Gating
 from quorate.runs import pytest_process
-from quorate.runs.statement import Statement
 from quorate.site.fixes import folder
 from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.gate.company import company
-from suites.checks.selftest.gate.stand_in import INVALID, STUCK, judged, outage, request_in
+from suites.checks.selftest.gate.stand_in import (
+    INVALID,
+    PASSED,
+    STUCK,
+    judged,
+    limit,
+    outage,
+    request_in,
+)
 
 pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
@@ -25,6 +34,24 @@ VMS = {"shop": 8, "mail": 4, "dns": 4}
 REFUSED = "fencing_is_tried_again_until_the_device_accepts_it"
 LATE = [judged(outage(90))]
 RISK = "- rule: fence-device-shares-power\n  reason: switched sockets come in May\n  by: Ann\n"
+
+
+@contextmanager
+def lab_that_takes_its_time(stand_in):
+    """Let the gate's clock advance by the estimate of each test that has run, and of each build."""
+
+    def spent_s():
+        tests_s = sum(
+            request.seconds[test]
+            for request, (_, tests, _) in zip(stand_in.requests, stand_in.runs, strict=True)
+            for test in tests
+        )
+        return tests_s + 210 * len({*stand_in.sides})
+
+    with pytest.MonkeyPatch.context() as patch:
+        for module in ("gate", "running"):
+            patch.setattr(f"quorate.gate.{module}.time", SimpleNamespace(monotonic=spent_s))
+        yield
 
 
 @pytest.fixture
@@ -42,18 +69,20 @@ def stored():
 
 def test_each_fix_has_its_proof_and_the_page_has_the_whole_story(gate, stand_in):
     Path("accepted-risks.yml").write_text(RISK)
-    stand_in.before = {REFUSED: LATE}
+    stand_in.before, stand_in.blames = {REFUSED: LATE}, {REFUSED: ["fencing-gives-up"]}
     done = gate()
     assert (done.code, "Unknown" in done.out) == (Exit.OK, False), done.out
     assert f"fencing-gives-up: {REFUSED}[shop]: turned green" in done.out
-    assert stand_in.sides == ["changed", "unchanged"]
-    assert stand_in.runs[1][1][0] == STEPS
+    on_old_twin = [tests for side, tests, _ in stand_in.runs if side == "unchanged"]
+    assert stand_in.sides == sorted(stand_in.sides)
+    assert on_old_twin[0] == [STEPS]
+    assert done.out.index("The change passes the gate. Its page") < done.out.index("Fixes:")
     proofs = {one["rule"]: one for one in stored()["proofs"]}
     assert {fix.rule for fix in folder.read(Path("new")).fixes} <= {*proofs}
     assert "returns_at_once" in proofs["fenced-node-returns-early"]["test"]
     assert proofs["fenced-node-returns-early"]["result"] == "passes, also without the fix"
     page = " ".join(html.parse("reports/latest/comparison.html").getroot().text_content().split())
-    assert "1 proved by a test that turned green" in page
+    assert "Findings: 1 fixed and proved by a test, " in page
     for words in ("Repeat a fencing until", "in May", "Ann", "Approved by"):
         assert words in page
 
@@ -75,33 +104,67 @@ def test_a_fix_that_does_not_help_or_a_step_that_fails_is_no_pass(
 
 
 @pytest.mark.parametrize(
-    ("blamed", "result"),
+    ("before", "blamed", "result"),
     [
-        ("fencing-gives-up", "turned green"),
-        ("resync-slow", "passes; without the fixes, it failed for resync-slow"),
-        ("one-ring", "passes; without the fixes, it failed for another cause"),
+        (LATE, ["resync-slow", "fencing-gives-up"], "turned green"),
+        (LATE, ["resync-slow"], "passes; without the fixes, it failed for resync-slow"),
+        (LATE, ["fencing-gives-up-too"], "passes; without the fixes, it failed for fencing-gives"),
+        (LATE, [], "passes; without the fixes, it failed for another cause"),
+        ([limit(outage(90))], [], "passes; without the fixes, it only met a limit"),
     ],
 )
-def test_a_failure_for_the_lack_of_another_fix_proves_nothing(
-    gate, stand_in, monkeypatch, blamed, result
-):
-    said = Statement(what="It was late.", fix=f"See `quorate rules {blamed}`.")
-    monkeypatch.setattr("quorate.gate.proving.read_statement", lambda _: said)
-    stand_in.before = {REFUSED: LATE}
+def test_only_a_failure_for_its_own_rule_proves_a_fix(gate, stand_in, before, blamed, result):
+    stand_in.before, stand_in.blames = {REFUSED: before}, {REFUSED: blamed}
     assert f"fencing-gives-up: {REFUSED}[shop]: {result}" in gate().out
 
 
-@pytest.mark.parametrize("more", [(), ("--repeat=2",)])
-def test_the_minutes_that_the_gate_names_have_time_for_the_old_twin_too(gate, more):
-    def listed(*words):
-        out = gate("--co", *more, *words).out
-        return out, int(re.search(r"(\d+) tests?, about", out)[1])
+@pytest.mark.parametrize(
+    ("before", "after", "status", "result"),
+    [
+        (LATE, [PASSED, *LATE], Exit.INVALID, "still fails, in 1 of 2 runs"),
+        (LATE, [PASSED], Exit.OK, "turned green"),
+        ([PASSED, PASSED, *LATE], [PASSED], Exit.OK, "turned green"),
+    ],
+)
+def test_the_fix_of_a_race_needs_three_runs(gate, stand_in, before, after, status, result):
+    race = "returns_at_once"
+    stand_in.before, stand_in.after = {race: before}, {race: after}
+    stand_in.blames = {race: ["fenced-node-returns-early"]}
+    done = gate()
+    assert (done.code, f"{race}[shop]: {result}" in done.out) == (status, True), done.out
+    runs = [side for side, tests, _ in stand_in.runs for test in tests if race in test]
+    assert runs.count("changed") == (2 if status else 3)
 
-    out, usual = listed()
-    minutes, late = re.search(r"--minutes (\d+) has time for (\d+) more", out).groups()
-    assert listed("--minutes", minutes)[1] == usual + int(late)
-    allowed = re.search(r"or allow (\d+)", listed("--minutes=1")[0])[1]
-    assert "no time for it" not in listed("--minutes", allowed)[0]
+
+def test_a_fix_whose_test_still_fails_is_not_counted_as_fixed(gate, stand_in):
+    stand_in.before = stand_in.after = {REFUSED: LATE}
+    gate()
+    headline = html.parse("reports/latest/comparison.html").findtext(".//h1")
+    assert "1 not fixed, since the test fails" in headline
+    assert "proved by" not in headline
+
+
+def test_a_named_test_proves_the_fixes_that_it_can(gate, stand_in):
+    stand_in.before, stand_in.blames = {REFUSED: LATE}, {REFUSED: ["fencing-gives-up"]}
+    out = gate("--repeat=1", "--", "fencing", "-k", REFUSED).out
+    assert f"fencing-gives-up: {REFUSED}[shop]: turned green" in out
+    assert "only checked: its test is not among those that you have named" in out
+
+
+def test_minutes_buy_whole_pairs_and_the_advice_buys_the_rest(gate, stand_in):
+    listed = gate("--co", "--minutes=25").out
+    assert 20 <= int(re.search(r"tests? in about (\d+) minutes", listed)[1]) <= 25
+    assert "    no time; the fix of " in listed
+    with lab_that_takes_its_time(stand_in):
+        done = gate("--minutes=25")
+        ran = {side: set() for side in ("changed", "unchanged")}
+        for side, tests, _ in stand_in.runs:
+            ran[side] |= {*tests}
+        proofs = {test for test in ran["changed"] if "loses_power" not in test}
+        assert (done.code, "--accept" in done.out) == (Exit.INVALID, False)
+        assert {STEPS, *proofs} <= ran["unchanged"]
+        needed = re.search(r"same command with --minutes (\d+)", done.out)[1]
+        assert gate("--minutes", needed).code == Exit.OK
 
 
 def test_an_edit_by_hand_beside_the_fixes_is_a_part_as_ever(gate):
@@ -118,14 +181,15 @@ def test_pytest_finds_the_test_of_the_steps_and_their_folder_has_each_kind_of_ed
     seen = []
 
     def with_steps(module, words, **options):
-        if fixes := request_in(words).fixes:
+        if STEPS in request_in(words).chosen:
+            fixes = request_in(words).fixes
             done = pytester.inline_run(*words, "--collect-only", "--assert=plain")
             [first, *_] = done.getcall("pytest_collection_finish").session.items
             seen.extend((first.nodeid, *folder.read(Path(fixes)).fixes))
             subprocess.run([f"{fixes}/fixes/quorate-edit", "-h"], check=True, capture_output=True)
-        return stand_in(module, words, **options)
+        return stand_in.child(module, words, **options)
 
-    monkeypatch.setattr(pytest_process, "run_module", with_steps)
+    monkeypatch.setattr(pytest_process, "Child", with_steps)
     gate()
     test, *fixes = seen
     edits = [edit for fix in fixes for edit in fix.edits]

@@ -6,60 +6,50 @@ from pathlib import Path
 from unittest.mock import MagicMock
 
 import pytest
-from quorate.compare.comparison import Pair
 from quorate.errors import Exit
-from quorate.gate.choice import Choice
-from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Verdict
-from quorate.runs import pytest_process
 from quorate.runs.pytest_process import run_pytest
 
-from suites.checks.selftest.gate.stand_in import request_in
+from suites.checks.selftest.gate.stand_in import SKIPPED
 from suites.checks.selftest.stored_runs import TOKEN, rounds
+from suites.checks.selftest.verdicts import verdict_of_reads
+
+pytest_plugins = ["pytester"]
+TOKEN_MS, MOVE = "corosync.token_ms=2000", "failover/test_move.py"
 
 
-def test_both_sides_run_in_turn_on_one_lab(monkeypatch, tmp_path):
-    done: list[tuple[str, ...]] = []
-
-    def run_pytest(arguments):
-        done.append(tuple(arguments[:-1]))
-        (tmp_path / str(len(done))).mkdir()
-        Path(request_in(arguments).note).write_text(str(tmp_path / str(len(done))))
-        return Exit.FAILED
-
-    monkeypatch.setattr(pytest_process, "run_pytest", run_pytest)
-    unchanged, changed = ("suites",), ("suites", "--change=token")
-    (both := Rounds(unchanged, changed, Choice())).run(2)
-    assert [(before.name, after.name) for before, after in both.pairs] == [("2", "1"), ("3", "4")]
-    assert done == [changed, unchanged, unchanged, changed]
+def test_both_sides_run_in_turn_on_one_lab(quorate, stand_in):
+    done = quorate("gate", TOKEN_MS, "--", MOVE)
+    assert done.code == Exit.OK
+    assert stand_in.sides == [
+        "changed",
+        "unchanged",
+        "unchanged",
+        "changed",
+        "changed",
+        "unchanged",
+    ]
+    assert all("--keep-lab" in words for _, _, words in stand_in.runs)
 
 
 def test_an_interruption_ends_the_command_after_pytest_has_cleaned_up(monkeypatch):
     monkeypatch.setattr("psutil.Process.terminal", lambda _: "/dev/pts/0")  # it interrupts both
     process = MagicMock()
-    wait = process.__enter__.return_value.wait
+    wait = process.wait
     wait.side_effect = [KeyboardInterrupt, Exit.INTERRUPTED]
-    process.__exit__.return_value = False
     monkeypatch.setattr(subprocess, "Popen", lambda *_, **__: process)
     with pytest.raises(KeyboardInterrupt):
         run_pytest([])
     assert wait.call_count == 2
 
 
-@pytest.fixture
-def gated(monkeypatch):
-    """The runs that the gate finds instead of making them."""
-    pairs: list[Pair] = []
-    monkeypatch.setattr(Rounds, "_both", lambda self, _: setattr(self, "pairs", pairs))
-    return pairs
-
-
-def test_a_change_that_breaks_a_promise_does_not_pass_the_gate(quorate, gated, tmp_path):
-    gated += rounds(tmp_path, (20, 90), broken=[f"{TOKEN}: 90 s of 12 s"], verdict="fail")
-    done = quorate("gate", "corosync.token_ms=2000", "--", "suites/failover")
+def test_a_change_that_breaks_a_promise_does_not_pass_the_gate(quorate, stand_in):
+    late = verdict_of_reads(90, broken=[f"{TOKEN}: 90 s of 12 s"], verdict="fail")
+    stand_in.before, stand_in.after = {".": [verdict_of_reads(20)]}, {".": [late]}
+    done = quorate("gate", TOKEN_MS, "--repeat=1", "--", MOVE, "-k", "web")
     assert done.code == Exit.FAILED
     assert f"newly broken: {TOKEN}: 90 s of 12 s" in done.out
-    stored = tmp_path / "after0" / "comparison"
+    stored = Path("reports/latest/comparison")
     found, page = (stored.with_suffix(suffix).read_text() for suffix in (".json", ".html"))
     assert json.loads(found)["outcomes"][0]["after"] == [Verdict.FAIL]
     assert json.loads(found)["measures"][0]["pairs_s"] == [[20, 90]]
@@ -67,9 +57,9 @@ def test_a_change_that_breaks_a_promise_does_not_pass_the_gate(quorate, gated, t
     assert "20.0 s before, 90.0 s after" in page
 
 
-def test_a_harmless_change_passes_the_gate(quorate, gated, tmp_path):
-    gated += rounds(tmp_path, (20, 21))
-    assert quorate("gate", "corosync.token_ms=2000", "--", "suites/failover").code == Exit.OK
+def test_a_harmless_change_passes_the_gate(quorate, stand_in):
+    stand_in.before, stand_in.after = {".": [verdict_of_reads(20)]}, {".": [verdict_of_reads(21)]}
+    assert quorate("gate", TOKEN_MS, "--repeat=1", "--", MOVE).code == Exit.OK
 
 
 def plain_run(folder, result):
@@ -88,23 +78,17 @@ def plain_run(folder, result):
         ("", Exit.OK, "1 pass  1 pass"),
     ],
 )
-def test_a_test_without_a_fault_counts_as_well(quorate, gated, tmp_path, result, code, printed):
-    gated.append((plain_run(tmp_path / "before", ""), plain_run(tmp_path / "after", result)))
-    done = quorate("gate", "corosync.token_ms=2000", "-v", "--", "suites/smoke")
+def test_a_test_without_a_fault_counts_as_well(quorate, tmp_path, result, code, printed):
+    done = quorate(
+        "compare", plain_run(tmp_path / "before", ""), plain_run(tmp_path / "after", result)
+    )
     assert done.code == code
     assert printed in done.out
 
 
-def test_skipped_tests_compare_nothing(quorate, gated, tmp_path):
-    skipped = [plain_run(tmp_path / name, "<skipped/>") for name in ("before", "after")]
-    gated.append((skipped[0], skipped[1]))
-    done = quorate("gate", "corosync.token_ms=2000", "--", "suites/smoke")
-    done.refuses("no test gave a verdict: all were skipped")
-
-
-def test_a_run_without_a_verdict_ends_the_gate_with_its_status(quorate, monkeypatch):
-    monkeypatch.setattr(pytest_process, "run_pytest", lambda _: Exit.LAB)
-    assert quorate("gate", "corosync.token_ms=2000", "--", "suites/failover").code == Exit.LAB
+def test_skipped_tests_compare_nothing(quorate, stand_in):
+    stand_in.before = stand_in.after = {".": [SKIPPED]}
+    quorate("gate", TOKEN_MS, "--", MOVE).refuses("no test gave a verdict: all were skipped")
 
 
 def test_two_stored_runs_are_compared(quorate, tmp_path):

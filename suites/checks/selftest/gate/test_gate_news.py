@@ -8,17 +8,17 @@ import pytest
 from quorate.compare.comparison import compare
 from quorate.compare.page import conclusions
 from quorate.errors import Exit, InputError
-from quorate.gate.choice import Choice
-from quorate.gate.rounds import Rounds
 from quorate.judge.judgement import Verdict
 from quorate.night.history import History
 from quorate.night.summary import summary
 from quorate.record.finding import Finding
 from quorate.runs import night, pytest_process
 
+from suites.checks.selftest.gate.stand_in import judged as stand_in_judged, lost
 from suites.checks.selftest.stored_runs import run
 from suites.checks.selftest.verdicts import tolerated, verdict_of_reads
 
+pytest_plugins = ["pytester"]
 LATE = Finding(rule="expected", facts={"reason": "65 s of 45 s"})
 FACTS = {"machines": ["alpha"], "text": "error 7", "key": "cron: error #"}
 LINE = Finding.model_validate({"rule": "log.new", "subject": "cron", "value": 1, "facts": FACTS})
@@ -88,11 +88,41 @@ def test_the_longer_timers_of_a_stored_run_are_not_compared_with_others(tmp_path
         compare([runs])
 
 
-def test_the_gate_repeats_a_round_in_which_the_rate_changed(tmp_path, monkeypatch):
-    runs = [*pair(tmp_path / "1", [PLAIN], [SLOW]), *pair(tmp_path / "2", [SLOW], [SLOW])]
-    monkeypatch.setattr(pytest_process, "own_run", lambda *_: runs.pop(0))
-    assert Rounds([], [], Choice()).run(1).measures
-    assert not runs
+def test_the_gate_repeats_a_round_in_which_the_rate_changed(quorate, stand_in):
+    stand_in.before, stand_in.after = {".": [PLAIN, SLOW]}, {".": [SLOW]}
+    done = quorate("gate", "corosync.token_ms=2000", "--repeat=1", "--", "failover/test_move.py")
+    assert (done.code, stand_in.sides.count("unchanged")) == (Exit.OK, 2)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "status", "words"),
+    [
+        ("LPPP", "LLLL", Exit.INVALID, "broken more often, in 4 of 4 runs instead of 1 of 4"),
+        ("LPPPPP", "LLLLLL", Exit.FAILED, "broken more often, in 6 of 6 runs instead of 1 of 6"),
+        ("LPPP", "L", Exit.INVALID, "broken more often, in 1 of 1 runs instead of 1 of 4"),
+        ("LPPP", "PLPP", Exit.OK, ""),
+        ("LLPP", "LLLP", Exit.OK, ""),
+        ("LLLL", "LLLL", Exit.OK, ""),
+    ],
+)
+def test_a_rare_harm_that_becomes_a_sure_one(quorate, tmp_path, before, after, status, words):
+    results = {"L": stand_in_judged(lost(1)), "P": stand_in_judged()}
+    runs = pair(tmp_path, *([results[letter] for letter in side] for side in (before, after)))
+    done = quorate("compare", *runs)
+    assert (done.code, words in done.out) == (status, True), done.out
+
+
+@pytest.mark.parametrize(("logged_in", "status"), [("test_other", Exit.FAILED), ("test_cut", 0)])
+def test_an_error_is_new_unless_the_same_test_logged_it_before(
+    quorate, tmp_path, logged_in, status
+):
+    def three_times(test, result):
+        return {f"{test}[repeat{number}]": result for number in range(3)}
+
+    clean = three_times("test_cut", PLAIN) | three_times("test_other", PLAIN)
+    before = run(tmp_path / "before", clean | three_times(logged_in, LOGGED))
+    after = run(tmp_path / "after", clean | three_times("test_cut", LOGGED))
+    assert quorate("compare", before, after).code == status
 
 
 @pytest.mark.parametrize(

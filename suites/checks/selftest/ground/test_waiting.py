@@ -47,8 +47,8 @@ def test_a_wait_names_what_is_missing_and_its_timeout_in_real_minutes(monkeypatc
     monkeypatch.setattr("quorate.lab_time._source", Steady(0.1))
     wait_for("it is up", look, up, within=6 * WITHIN, lacking=lambda _: parts)
     assert [*said, reporter.doing] == [
-        "waiting until it is up (at most 10 min)",
-        "still missing: a disk is there, and 20 more (at most 10 min)",
+        "waiting until it is up (timeout in 10 min)",
+        "still missing: a disk is there, and 20 more (timeout in 10 min)",
         "",
     ]
 
