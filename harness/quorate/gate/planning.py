@@ -41,6 +41,7 @@ def plan_tests(request: Request, prepared: Prepared, gating: Gating) -> tuple[Wa
         seconds -= estimate.build_s(gating.sides) + on_old_twin_s
         if not any(row.name.startswith(PART) for row in prepared.rows):
             concerns = Concerns([], [])  # each fix has its own test
+            seconds = seconds if request.minutes else 0
     runs_of_each = 2 * request.repeat if request.repeat and request.minutes else 1
     choice = choose(tests, concerns, seconds / runs_of_each, proving.tests_by_worth())
     if not choice.chosen:
