@@ -15,6 +15,7 @@ from quorate.lab.state import State, labs
 from quorate.report.ending import brief, leading, new_lines
 from quorate.report.joined import join_tables
 from quorate.report.page import write_report
+from quorate.report.recorded import correct_if_outdated
 from quorate.report.verdicts import describe, reasons
 from quorate.runs.counts import Counts
 from quorate.runs.junit import durations, summary
@@ -80,7 +81,7 @@ def report(
     for run in joined:
         check_run(run)
         for folder in judged_tests(run).values() if page else ():
-            correct(folder)
+            correct_if_outdated(folder)
     by_run = by_name(joined)
     missing = missing_shards(by_run.values())
     found = (counts := Counts(by_run, missing)).results

@@ -1,36 +1,27 @@
 """What the page says of one result: its promise, its worst outage, its losses, its evidence."""
 
-import hashlib
 import re
 from collections.abc import Iterator
-from contextlib import suppress
-from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.incident.trial.consoles import last_console_lines
 from quorate.judge.allowances import allowed_restart_s
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
-from quorate.record.events import Versions
 from quorate.record.finding import Finding
 from quorate.record.rules.promises import beside
-from quorate.record.timeline import Damaged, read
-from quorate.report.bars import Lanes
 from quorate.report.failure import statement_of
-from quorate.report.lanes import lanes
 from quorate.report.limits import Row, row
 from quorate.report.manual import Section, about_test
+from quorate.report.recorded import SUMMARY, Recorded, summary_of
 from quorate.report.remedies import remedy_of
 from quorate.report.sentences import losses
-from quorate.report.story import story
 from quorate.report.verdicts import services, told
 from quorate.runs import test_file
 from quorate.runs.confirmation import how_often
 from quorate.runs.results import Result
-from quorate.runs.store import TIMELINE, other_version
 
 NAME = re.compile(r"(?P<function>[^[]*)(?:\[(?P<variant>.*?)\]?)?", re.DOTALL)
 """The id of a test, or the name of its folder."""
@@ -66,22 +57,6 @@ class Longest(NamedTuple):
         return beside(self.length_s, self.limit_s)
 
 
-@dataclass(frozen=True)
-class Recorded:
-    """What the page needs of a record. Hundreds of whole records would not fit into memory."""
-
-    problem: str = ""
-    """Why the record cannot be read."""
-    digest: str = ""
-    acceleration: str = ""
-    lanes: Lanes | None = None
-    story: tuple[str, ...] = ()
-    versions: dict[str, dict[str, str]] = field(default_factory=dict)
-    """By node."""
-    consoles: dict[str, list[str]] = field(default_factory=dict)
-    """The last lines of each guest that does not answer."""
-
-
 class Entry:
     """One result of a test. `number` is its place on the page."""
 
@@ -104,8 +79,8 @@ class Entry:
 
     @cached_property
     def recorded(self) -> Recorded:
-        """What its record holds. To read the records is most of the time that a page takes."""
-        return _recorded(self.result.folder) if self.is_observed else Recorded()
+        """The summary of its record."""
+        return summary_of(self.result.folder) if self.is_observed else Recorded()
 
     @property
     def is_observed(self) -> bool:
@@ -152,7 +127,8 @@ class Entry:
     @property
     def files(self) -> list[Path]:
         """The record, the verdict and the evidence."""
-        return sorted(file for file in self.result.folder.glob("*") if file.is_file())
+        files = self.result.folder.glob("*")
+        return sorted(file for file in files if file.is_file() and file.name != SUMMARY)
 
 
 def parts(test: str) -> tuple[str, str]:
@@ -218,26 +194,3 @@ def longest(judged: Judgement) -> Iterator[Longest]:
 
 def _is_unended(judged: Judgement, subject: str, access: str) -> bool:
     return any((one.rule, one.subject) == (f"unended.{access}", subject) for one in judged.broken)
-
-
-def _recorded(folder: Path) -> Recorded:
-    digest = ""
-    with suppress(OSError):  # `read` names the problem
-        digest = hashlib.sha256((folder / TIMELINE).read_bytes()).hexdigest()
-    if other := other_version(folder):
-        return Recorded(other, digest)
-    try:
-        record = read(folder / TIMELINE)
-    except Damaged as damage:
-        return Recorded(str(damage), digest)
-    versions = {event.node: event.found for event in record.of(Versions)}
-    acceleration = record.opened.acceleration
-    return Recorded(
-        "",
-        digest,
-        acceleration,
-        lanes(record),
-        tuple(story(record)),
-        versions,
-        last_console_lines(record),
-    )

@@ -27,6 +27,7 @@ from quorate.progress import log, reporter
 from quorate.record.events import Blame, Failure, Kept, ObservationEnds, Read, Recovered, Settled
 from quorate.report.drawing import draw_levels
 from quorate.report.failure import state
+from quorate.report.recorded import store_summary
 from quorate.report.story import story
 from quorate.report.verdicts import describe, tolerance, why
 from quorate.risks.risk import Risk
@@ -216,8 +217,7 @@ class Trial:
         if self._judgement is None:
             return
         self._timeline.amend(Failure(reason=first_line(error), blame=blame(error)))
-        self._judgement = judge(self._timeline.record())
-        write_verdict(self.folder, self._judgement)
+        self._judgement = self._judge_and_store()
 
     def judge(self) -> Judgement:
         """Stop the observers, read stores and journals, and judge the record.
@@ -229,9 +229,16 @@ class Trial:
         if self._judgement is None:
             self._observation.read()
             self._timeline.close()
-            self._judgement = judge(self._timeline.record())
-            write_verdict(self.folder, self._judgement)
+            self._judgement = self._judge_and_store()
         return self._judgement
+
+    def _judge_and_store(self) -> Judgement:
+        """Judge the closed record, and store the verdict and what the pages need of the record."""
+        record = self._timeline.record()
+        judgement = judge(record)
+        write_verdict(self.folder, judgement)
+        store_summary(self.folder, record, judgement.verdict)
+        return judgement
 
     @property
     def tolerance(self) -> str:

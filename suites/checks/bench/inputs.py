@@ -57,6 +57,9 @@ def power_cut(python: Path) -> Path:
         test.mkdir()
         (test / "timeline.jsonl").write_bytes(lzma.decompress(CAPTURED.read_bytes()))
         subprocess.run([python, "-c", JUDGE, test], check=True)
+        # As at the end of each run. It leaves the test's folder as a run does.
+        first_page = [python.with_name("quorate"), "report", ".", "--page=first.html"]
+        subprocess.run(first_page, check=True, stdout=subprocess.DEVNULL)
     return test
 
 

@@ -12,6 +12,7 @@ from quorate.night.history import History
 from quorate.night.summary import summary
 from quorate.record.events import Kept, Recovered
 from quorate.record.timeline import Record
+from quorate.report.page import write_report
 from quorate.runs import night
 from quorate.runs.rows import answer
 from quorate.runs.run_folder import INTERRUPTED, UNFINISHED
@@ -124,7 +125,8 @@ def down():
 @pytest.mark.parametrize("command", ["judge", "report"])
 def test_no_page_passes_a_record_that_fails(tmp_path, quorate, record, command):
     folder, page = store(tmp_path, record(), judge(honest())), tmp_path / "report.html"
-    page.write_text("The cluster passed")
+    write_report({"run": tmp_path}, page)
+    assert "The cluster passed" in page.read_text()
     done = quorate(command, tmp_path, *(("--page", page) if command == "report" else ()))
     fails = record is down
     assert done.code == (fails and command == "judge")
