@@ -72,9 +72,10 @@ def unfenced(site: Site) -> Iterator[str]:
         yield "stonith-enabled is false"
     for node, how in fencing.of_each(site).items():
         if not how.works:
-            lists = (text for _, text in fence_device_missing.remarks(site))
             whys = [defect.text for defect in how.defects]
-            whys += (text for text in lists if text.startswith(f"{node} "))
+            whys += (
+                hit.text for hit in fence_device_missing.hits(site) if hit.subject.node == node
+            )
             yield f"{node} cannot be fenced: {whys[0] if whys else 'it has no fence device'}"
     if losses := " or ".join(text for _, text in survivor_has_no_quorum.remarks(site)):
         yield f"{losses}, nobody has the quorum to fence. {survivor_has_no_quorum.instead}"
