@@ -2,7 +2,7 @@
 
 `crm configure load` would run each agent that the text names, and give the names to a shell. It
 also refuses a whole text for one unknown line. So this calls the parser alone, answers what that
-would ask the machine, and lets it start no program. Tried with crmsh 4.4 and 5.0.
+would ask the machine, and lets it start no program. Tried with crmsh 4.4 to 5.1.
 """
 
 import json
@@ -38,7 +38,10 @@ def _parser() -> Any:
         of_setuptools.remove_shim()
     factory = SimpleNamespace(resolve_id_ref=lambda _, name: name, node_id_list=lambda: ["*"])
     modules: dict[str, Any] = sys.modules
-    modules["crmsh.cibconfig"] = SimpleNamespace(cib_factory=factory)
+    modules["crmsh.cibconfig"] = SimpleNamespace(
+        cib_factory=factory,  # up to crmsh 5.0
+        cib_factory_instance=lambda: factory,
+    )
     from crmsh import utils
 
     utils.handle_role_for_ocf_1_1 = lambda value, **_: value  # before others import it
