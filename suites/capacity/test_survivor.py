@@ -20,11 +20,14 @@ def require_planned_move(cluster, clients, objectives, survivor):
 @pytest.mark.minutes
 @pytest.mark.parametrize("left", [0, 1], ids=["first", "second"])
 @pytest.mark.concerns("memory")
-def test_one_data_node_carries_all_guests(cluster, clients, inject, objectives, left):
+def test_one_data_node_carries_all_guests(
+    cluster, clients, inject, objectives, check_real_memory, left
+):
     """Given guests on both data nodes,
     when the administrator puts one of the nodes into standby,
     then its guests move to the other node in time, which runs all guests undisturbed until the
-    monitor of each has run. The report shows how much memory is left there.
+    monitor of each has run. The report shows how much memory is left there. On a twin, the real
+    node must also have enough for itself and for each QEMU.
     """
     survivor = cluster.data_nodes[left]
     require_planned_move(cluster, clients, objectives, survivor)
@@ -36,6 +39,7 @@ def test_one_data_node_carries_all_guests(cluster, clients, inject, objectives, 
         for client in clients.values():
             client.wait_until_answered()
         cluster.holds(all_there & nobody_fenced_but(), throughout=reaction_time(cluster, "guest"))
+    check_real_memory(survivor)
 
 
 @pytest.mark.one_guest

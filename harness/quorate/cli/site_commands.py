@@ -122,16 +122,18 @@ def _printed(
     paths: list[Path], difference: Difference | None, *, as_json: bool, forecast: bool
 ) -> list[Checked]:
     sites = []
+    with_verdict = forecast and not difference
     for checked in [difference.new] if difference else _checked(paths, forecast=forecast):
         sites.append(checked)
         if not as_json:
-            write("\n".join(map(one_line, report.text(checked, difference))))
+            lines = report.text(checked, difference, with_verdict=with_verdict)
+            write("\n".join(map(one_line, lines)))
     if as_json:
         print_json({"clusters": [site_data.plain(one, difference) for one in sites]})
     else:
         for *numbers, name in report.counts(sites):
             write(" ".join(f"{number:>7}" for number in numbers) + f"  {one_line(name)}")
-        for checked in sites if forecast and not difference else ():
+        for checked in sites if with_verdict else ():
             cluster = f"{checked.site.files.name}: " if sites[1:] else ""
             write(one_line(cluster + site_words.conclusion(checked)))
     return sites

@@ -12,9 +12,16 @@ from quorate.judge.waits import waits
 from quorate.report import site_words
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import BrokenRule, Checked, Spot
-from quorate.site.check.compare import NO_TRANSITION, Difference, Worse, worse_forecasts
+from quorate.site.check.compare import (
+    HOW_TO_STATE_RAM,
+    NO_TRANSITION,
+    Difference,
+    Worse,
+    worse_forecasts,
+)
 from quorate.site.check.subjects import names_in
 from quorate.site.forecast.forecast import Forecast
+from quorate.survival.node_memory import Headroom, headroom_in_words
 from quorate.text import named
 
 LIMITS = "limits"
@@ -38,6 +45,7 @@ PROMISES = {
 def of_check(difference: Difference) -> Iterator[Row]:
     """Yield the rows of `quorate check NEW --against OLD`."""
     yield from map(_of_forecast, difference.worse)
+    yield from _of_headroom(difference)
     for found in difference.new.of("error", "warning"):
         rule, spots = found.rule, _new_spots(found, difference.old)
         standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
@@ -92,13 +100,32 @@ def _of_forecast(worse: Worse) -> Row:
         for need, room in sizes
         if need > room
     ]
-    rest = Worse(worse.before, replace(after, memory_mib={}))
+    lines += (
+        f"{node} has {headroom_in_words(room)}"
+        for node, room in after.headroom.items()
+        if room.left_mib < 0 and not lines
+    )
+    rest = Worse(worse.before, replace(after, memory_mib={}, headroom={}))
     lines += (line for line in site_words.worsening(rest) if not line.startswith("Before"))
     text = f"{site_words.event(after)}: {named(lines, 2)}"
     if worse.is_sure:
         return Row(row_name("forecast", after.event), Standing.WORSE, text)
-    way_out = "`quorate collect` reads a node's memory; its utilization hv_memory states it"
-    return Row(MEMORY, Standing.UNKNOWN, text, fix=way_out)
+    return Row(MEMORY, Standing.UNKNOWN, text, fix=HOW_TO_STATE_RAM)
+
+
+def _of_headroom(difference: Difference) -> Iterator[Row]:
+    """Yield what the fullest survivor has left, if the change alters that and all still fits."""
+    before, after = _least_headroom(difference.old), _least_headroom(difference.new)
+    if after and after != before and after.left_mib >= 0:
+        text = f"without one node, a survivor has {headroom_in_words(after)}"
+        yield Row("memory:left", Standing.NOT_WORSE, text)
+
+
+def _least_headroom(checked: Checked) -> Headroom | None:
+    """Return the headroom of the fullest node after the loss or the standby of one node."""
+    of_one_node = [forecast for forecast in checked.forecasts if len(forecast.nodes) == 1]
+    rooms = [room for forecast in of_one_node for room in forecast.headroom.values()]
+    return min(rooms, default=None)
 
 
 def _largest(forecast: Forecast) -> dict[str, tuple[int, int]]:

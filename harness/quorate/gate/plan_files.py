@@ -39,7 +39,7 @@ def _machines(plan: Plan) -> Iterator[Source]:
     for name, mib in plan.twin.others_mib.items():
         yield Source(f"{name}.xml", "guest", DOMAIN.format(name, mib, ""))
     for node in plan.data_nodes:
-        if room_mib := Sizes(plan).room_mib(node):
-            yield Source(f"{node.name}/proc/meminfo", "meminfo", f"MemTotal: {room_mib << 10} kB")
+        if Sizes(plan).room_mib(node):
+            yield Source(f"{node.name}/meminfo", "meminfo", f"MemTotal: {node.memory_mib} MiB")
     if "sbd" in plan.stack:
         yield Source("sbd", "sbd", f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}")

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from quorate.plan.lab_elements import OVERHEAD_MIB, GuestPlan, NodePlan
 from quorate.plan.plan import Plan
+from quorate.survival.node_memory import Headroom, headroom
 
 GUEST_MIB = 128
 """The smallest VM of a twin."""
@@ -47,6 +48,16 @@ class Sizes:
         if not twin.scale:
             return node.guests_mib
         return node.memory_mib if node.name in twin.node_mib else None
+
+    def real_headroom(self, node: NodePlan) -> Headroom | None:
+        """Return what the real node of a twin has left with all VMs; None if that is not known."""
+        if not (self.plan.twin.scale and self.room_mib(node)):
+            return None
+        vms_mib = [
+            *self.plan.twin.others_mib.values(),
+            *(vm.memory_mib for vm in self.vms_on(node)),
+        ]
+        return headroom(vms_mib, node.memory_mib, node.memory_mib)
 
     @property
     def unknown(self) -> list[str]:

@@ -21,12 +21,17 @@ OF_TODAY = ("error", "warning", "note")
 WIDTH = 100
 
 
-def text(checked: Checked, difference: Difference | None = None) -> Iterator[str]:
-    """Yield the lines for a terminal."""
+def text(
+    checked: Checked, difference: Difference | None = None, *, with_verdict: bool = False
+) -> Iterator[str]:
+    """Yield the lines for a terminal: the verdict and the findings first, the inventory last."""
     yield f"{words.name(checked, difference)}: {words.result([checked], difference)}"
+    if with_verdict:
+        yield from wrapped([words.conclusion(checked)], 2)
     yield from _first([f"Not read: {line}" for line in words.not_read(checked, difference)], 2)
     yield from wrapped(words.without_version(checked), 2)
-    yield from _change(difference) if difference else _cluster(checked)
+    if difference:
+        yield from _change(difference)
     yield from _findings(checked, "New findings" if difference else "Findings", OF_TODAY)
     yield from _findings(checked, "The next release", ("upgrade",))
     if difference and (lines := [*words.old_findings(difference)]):
@@ -35,15 +40,18 @@ def text(checked: Checked, difference: Difference | None = None) -> Iterator[str
         yield from ("", "Fixes", *wrapped([line], 2))
     if lines := words.accepted(checked):
         yield from ("", "Accepted risks", *wrapped(lines, 2))
+    if not difference:
+        yield from _cluster(checked)
     yield from ("", "Not checked", *wrapped(checked.unchecked, 2), "")
 
 
 def _cluster(checked: Checked) -> Iterator[str]:
-    yield from wrapped((f"{title}: {line}" for title, line in words.overview(checked).items()), 2)
     if checked.forecasts:
         yield from ("", "Forecast")
     for forecast in checked.forecasts:
         yield from (f"  {words.event(forecast)}", *wrapped(words.outcome(forecast), 4))
+    if inventory := [f"{title}: {line}" for title, line in words.overview(checked).items()]:
+        yield from ("", "The cluster", *wrapped(inventory, 2))
 
 
 def _change(difference: Difference) -> Iterator[str]:

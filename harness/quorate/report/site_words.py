@@ -9,6 +9,7 @@ from quorate.site.check.compare import Difference, Worse
 from quorate.site.coverage.not_in_files import assumed
 from quorate.site.fencing import levels as fencing
 from quorate.site.fixes.withheld import why_withheld
+from quorate.site.forecast import held_down
 from quorate.site.forecast.forecast import Forecast
 from quorate.site.forecast.simulation import State
 from quorate.site.forecast.transition import Action
@@ -18,6 +19,7 @@ from quorate.site.rules.fence_devices import fence_device_shares_power
 from quorate.site.secrets import device
 from quorate.site.site import Site
 from quorate.site.takeover import vm_parts
+from quorate.survival.node_memory import headroom_in_words, in_gib
 from quorate.text import named
 
 
@@ -139,7 +141,8 @@ def overview(checked: Checked) -> dict[str, str]:
         runs, running = (
             ("Runs", now.began.running) if has_state(site) else ("Would run", now.running)
         )
-        for node in site.nodes:
+        guest_nodes = sorted({node for nodes in running.values() for node in nodes} - {*site.nodes})
+        for node in (*site.nodes, *guest_nodes):
             lines[f"{runs} on {node}"] = [one for one in sorted(running) if node in running[one]]
         lines[f"{runs} nowhere"] = [one.id for one in site.resources if one.id not in running]
         lines["Failed"] = sorted(now.began.failed)
@@ -214,18 +217,25 @@ def outcome(forecast: Forecast) -> Iterator[str]:
         yield Alarm(line) if what in OUTAGES else line
     if not groups:
         yield Aside("Nothing runs, before or after")
-    for node, (needed, room) in forecast.memory_mib.items():
-        need = f"Guests on {node} need {needed} MiB"
-        if not room:
-            yield f"{need}; its memory is not known"
-        elif needed <= room:
-            yield Aside(f"{need} of {room} MiB: enough")
-        else:
-            yield Alarm(f"{need} of {room} MiB: too little")
+    yield from _memory(forecast)
     yield from map(Alarm, _some(forecast.caveats))
     yield from (f"When it boots again: {line}" for line in _some(forecast.at_boot))
     if forecast.fails_back:
         yield f"Fails back when it has joined again: {named(forecast.fails_back, MOST)}"
+
+
+def _memory(forecast: Forecast) -> Iterator[str]:
+    """Yield what the guests need on each node that gets one, and what is left there."""
+    for node, (needed_mib, room_mib) in forecast.memory_mib.items():
+        need = f"Guests on {node} need {in_gib(needed_mib)}"
+        if not room_mib:
+            yield f"{need}; its memory is not known"
+        elif needed_mib > room_mib:
+            yield Alarm(f"{need} of {in_gib(room_mib)}: {in_gib(needed_mib - room_mib)} too little")
+        else:
+            room = forecast.headroom[node]
+            line = f"{need} of {in_gib(room_mib)}: {headroom_in_words(room)}"
+            yield Alarm(line) if room.left_mib < 0 else Aside(line)
 
 
 def _some(lines: Sequence[str], most: int = 4) -> list[str]:
@@ -245,19 +255,34 @@ def _fencing(forecast: Forecast) -> Iterator[str]:
         )
     if forecast.held:
         yield f"Writes wait until it is fenced: {named(forecast.held, MOST)}"
+    if forecast.paused:
+        yield Aside(f"Writes wait until DRBD misses its peer: {named(forecast.paused, MOST)}")
 
 
 def conclusion(checked: Checked) -> str:
-    """Return in one sentence what the loss of a node does, by the forecast and the errors."""
+    """Return the verdict: which services are held down now, and what the loss of a node does."""
+    held = held_down.services(checked.site)
+    if len(held) > 1:
+        names = named([one.service.id for one in held])
+        return f"{names} cannot run, because what they need is disabled. {_failover(checked)}"
+    return f"{held[0]}. {_failover(checked)}" if held else _failover(checked)
+
+
+def _failover(checked: Checked) -> str:
+    """Return what the loss of a node does, by the forecast and the errors."""
     cuts = [one for one in checked.forecasts if one.event == "power"]
     if checked.not_read or not cuts:
         why = "a part was not read" if checked.not_read else "there is no forecast"
         return f"Whether this cluster fails over is not known: {why}."
     for cut in cuts:
-        down = [fate.resource for fate in cut.fates if fate.what == "down"]
-        if down or cut.unfenced:
-            what = f"{named(down)} will be down" if down else "nobody fences it"
-            return f"If {cut.nodes[0]} loses power, {what}."
+        if down := [fate for fate in cut.fates if fate.what == "down"]:
+            names = named([fate.resource for fate in down])
+            cause = down[0].why
+            if cut.why_unfenced:
+                cause = f"nobody can fence {cut.nodes[0]} ({cut.why_unfenced})"
+            return f"If {cut.nodes[0]} loses power, {names} will be down: {cause}."
+        if cut.unfenced:
+            return f"If {cut.nodes[0]} loses power, nobody fences it."
     for cut in cuts:
         alarms = (line for line in outcome(replace(cut, shares_power=False)) if is_alarm(line))
         if alarm := next(alarms, ""):

@@ -10,7 +10,7 @@ from lxml import etree
 from quorate.site import tools
 from quorate.site.names import node_named
 from quorate.site.read import drbd, sections, xml
-from quorate.site.read.cib import Cib, Resource, Values, score
+from quorate.site.read.cib import Cib, Resource, Values
 from quorate.site.read.configuration import Configuration
 from quorate.site.read.constraints import Constraints
 from quorate.site.read.corosync import Corosync, name_of
@@ -20,6 +20,7 @@ from quorate.site.read.source import Place
 
 MEMORY = ("hv_memory", "host_memory", "memory")
 """Names of a utilization in MiB."""
+KIB_IN = {"": 1, "M": 2**10, "G": 2**20, "T": 2**30}
 
 
 class Site:
@@ -179,13 +180,20 @@ class Site:
         rooms = _memory_mib(known.utilization) if known else 0, self.meminfo(node, "MemTotal") >> 10
         return min(filter(None, rooms), default=0)
 
+    def ram_mib(self, node: str) -> int:
+        """Return all memory of a node. Without its meminfo, its utilization may be all of it."""
+        return self.meminfo(node, "MemTotal") >> 10 or self.room_mib(node)
+
     def meminfo(self, node: str, name: str) -> int:
-        """Return a number in a node's /proc/meminfo; 0 if no file says."""
-        folder = self.running[node].folder if node in self.running else f"{node}/"
-        own = (one for one in self.files.of("meminfo") if f"/{folder}" in f"/{one.name}")
-        return next(
-            (score(line[1]) for one in own for _, line in one.matches(rf"{name}: +(\d+)")), 0
-        )
+        """Return a number in a node's meminfo, a size in KiB; 0 if no file says.
+
+        A person may write the file too, with a line such as `MemTotal: 48 GiB`.
+        """
+        for source in self.files.of("meminfo"):
+            if self.owner_of(source.name) == node:
+                for _, line in source.matches(rf"{name}:\s*(\d{{1,15}}(?:\.\d+)?)\s*([MGT]?)"):
+                    return int(float(line[1]) * KIB_IN[line[2].upper()])
+        return 0
 
 
 def short(name: str) -> str:

@@ -23,6 +23,14 @@ def script_wait_s(command: str) -> int:
     return 0 if "crm-fence-peer" not in command else int(found[1]) if found else 90
 
 
+def depends_on_handler(policy: str, *, is_primary: bool) -> bool:
+    """Return whether a survivor with this fencing `policy` writes only if its handler succeeds.
+
+    With `resource-only`, the handler decides a promotion. A node that is primary writes on.
+    """
+    return policy == "resource-and-stonith" or (policy == "resource-only" and not is_primary)
+
+
 class Handler(NamedTuple):
     """The handler of a connection with a fencing policy, on one node. An unknown version is ()."""
 

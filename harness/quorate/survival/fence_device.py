@@ -21,6 +21,8 @@ HELPERS = ("fence_kdump", "external/kdumpcheck", "fence_heuristics_ping")
 """Agents that switch nothing off. They belong in a level before or beside a real device."""
 NEED_HELP = ("ssh", "external/ssh", "fence_ssh", "suicide", "meatware", "fence_manual")
 """Agents that need the lost node, or the administrator."""
+IDLE_ACTIONS = ("diag", "monitor", "status", "list", "metadata", "validate-all", "on", "enable")
+"""Actions of an agent that succeed while the node runs. `diag` only sends an interrupt."""
 SELECTORS = ("ipport", "udpport", "target", "managed", "systems_uri", "suborg", "switch")
 """Parameters that choose among the machines behind one address, beside the plug."""
 

@@ -10,6 +10,7 @@ from typing import Any, Generic, TypeVar
 
 from quorate.survival.durations import seconds_in
 from quorate.survival.fence_device import (
+    IDLE_ACTIONS,
     NO_REBOOT,
     Device,
     fixed_plug,
@@ -113,16 +114,27 @@ class FenceSetup(Generic[D]):
         meant = [one for one in meant if one in placed or listed(one) or not placed]
         return [(self.place(one, ""), [one.id]) for one in meant or able]
 
-    def timeout_name(self, device: D) -> str:
-        """Return the parameter that limits a device's fencing, whatever pcmk_reboot_action is.
+    def requested_action(self, device: D) -> str:
+        """Return what Pacemaker asks of a device to fence a node: `off` or `reboot`.
 
         Pacemaker makes `off` of a reboot if the agent has none, or if a level has several devices.
         """
-        levels = (re.findall(r"[^,\s]+", one.get("devices", "")) for one in self.levels)
+        levels = (re.findall(r"[^,\s]+", level.get("devices", "")) for level in self.levels)
         sizes = [len(ids) for ids in levels if device.id in ids]
         is_remapped = bool(NO_REBOOT.fullmatch(device.type)) or min(sizes, default=1) > 1
         is_off = is_remapped or self.option("stonith-action").lower() in ("off", "poweroff")
-        return "pcmk_off_timeout" if is_off else "pcmk_reboot_timeout"
+        return "off" if is_off else "reboot"
+
+    def idle_parameter(self, device: D) -> str:
+        """Return the parameter that makes a device's fencing switch nothing off, or ""."""
+        name = f"pcmk_{self.requested_action(device)}_action"
+        if not device.param(name):
+            name = "action"  # Pacemaker takes this old parameter for both
+        return name if device.param(name).lower() in IDLE_ACTIONS else ""
+
+    def timeout_name(self, device: D) -> str:
+        """Return the parameter that limits a device's fencing, whatever pcmk_reboot_action is."""
+        return f"pcmk_{self.requested_action(device)}_timeout"
 
     def timeout_s(self, device: D) -> float:
         """Return how long the agent of a device may take."""

@@ -139,6 +139,18 @@ def fencing_of(
     return found
 
 
+def idle_devices(setup: FenceSetup[D], fencing: Fencing[D]) -> Iterator[tuple[D, str]]:
+    """Yield the devices of each level that succeeds while the node runs, each with its parameter.
+
+    A level is sound if any of its devices switches off. Others may switch a supply on again.
+    """
+    for level in fencing.levels:
+        switches = [device for device in level if device.type not in HELPERS]
+        parameters = [setup.idle_parameter(device) for device in switches]
+        if all(parameters):
+            yield from zip(switches, parameters)
+
+
 def _by_watchdog(setup: FenceSetup[D], node: str, others: list[str]) -> Fencing[D]:
     """Return whether a lost node resets itself, and Pacemaker may wait for that."""
     limits = (one for one in setup.configured if one.type == "fence_watchdog")

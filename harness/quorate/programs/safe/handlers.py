@@ -9,7 +9,7 @@ from shlex import quote
 from quorate.programs.safe.aftermath import Harm
 from quorate.programs.safe.layout import Layout
 from quorate.programs.safe.members import Members
-from quorate.survival.drbd_handler import WRAPPER_MARK, Handler, version_in
+from quorate.survival.drbd_handler import WRAPPER_MARK, Handler, depends_on_handler, version_in
 
 GENTLE = "crm-fence-peer|drbd-peer-outdater|outdate-peer"
 """Handlers that only ban or outdate the replica."""
@@ -43,12 +43,19 @@ def of_handlers(nodes: Members, name: str, gone: Collection[str], layout: Layout
     left = [node for node in left if holders[node].is_primary] or left
     limit_s = min((layout.timeout_s(n, "promote") for n in layout.promoters(name)), default=20)
     faults = {
-        node: fencing_policies(nodes, name, node) and _handler(nodes, name, node).fault(limit_s)
+        node: _needs_handler(nodes, name, node) and _handler(nodes, name, node).fault(limit_s)
         for node in left
     }
     if faults and all(faults.values()):
         node = left[0]
         yield Harm("data", name, f"DRBD {name} would not write on {node}: it {faults[node]}")
+
+
+def _needs_handler(nodes: Members, name: str, node: str) -> bool:
+    """Return whether the replica of `name` on `node` writes only if its handler succeeds."""
+    is_primary = nodes.holders(name)[node].is_primary
+    policies = fencing_policies(nodes, name, node)
+    return any(depends_on_handler(policy, is_primary=is_primary) for policy in policies)
 
 
 def _handler(nodes: Members, name: str, node: str) -> Handler:

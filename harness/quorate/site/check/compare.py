@@ -23,6 +23,9 @@ from quorate.text import named
 
 FENCED = ("", "device", "watchdog", "unknown")
 LOADED = re.compile(r"running/(corosync-cmapctl|drbdsetup-show|guest-[^/]+)\.out$|quorumtool\.txt$")
+HOW_TO_STATE_RAM = (
+    "`quorate collect` reads a node's memory, or write `MemTotal: 48 GiB` into NODE/meminfo"
+)
 NO_TRANSITION = (
     "What stops or moves, and which forecasts get worse: that needs Pacemaker's whole "
     "configuration on both sides, as from `cibadmin -Q`"
@@ -238,9 +241,17 @@ def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]
 
 
 def _lack(forecast: Forecast | None) -> int:
-    """Return the MiB that the nodes lack for their guests."""
-    memory = forecast.memory_mib.values() if forecast else ()
-    return sum(needed - room for needed, room in memory if 0 < room < needed)
+    """Return the MiB that the nodes lack for their guests, their QEMUs and themselves."""
+    return sum(_lack_by_node(forecast).values()) if forecast else 0
+
+
+def _lack_by_node(forecast: Forecast) -> dict[str, int]:
+    """Return the MiB that each node lacks, if its memory is known and too small."""
+    lacks_mib = {}
+    for node, room in forecast.headroom.items():
+        needed_mib, room_mib = forecast.memory_mib[node]
+        lacks_mib[node] = max(needed_mib - room_mib, -room.left_mib)
+    return {node: mib for node, mib in lacks_mib.items() if mib > 0}
 
 
 def _grown(before: Forecast | None, after: Forecast) -> dict[str, int]:
@@ -257,7 +268,7 @@ def _unknown_room(worse: list[Worse]) -> Iterator[str]:
     if most := dict(needs):
         yield (
             f"Whether {named([f'{node} has {mib} MiB' for node, mib in most.items()])} for its "
-            "guests: `quorate collect` reads a node's memory; its utilization hv_memory states it"
+            f"guests: {HOW_TO_STATE_RAM}"
         )
 
 
@@ -275,8 +286,7 @@ def _suffers(forecast: Forecast, fate: Fate, was: Fate | None, migrated: set[str
 def _risks(forecast: Forecast | None) -> set[str]:
     if forecast is None:
         return set()
-    memory = forecast.memory_mib.items()
-    risks = {f"memory of {node}" for node, (needed, room) in memory if 0 < room < needed}
+    risks = {f"memory of {node}" for node in _lack_by_node(forecast)}
     if forecast.fencing not in FENCED:
         risks |= {"not fenced", "shares power"}  # the first includes the second
     if forecast.shares_power:

@@ -6,7 +6,7 @@ from functools import partial
 from quorate.site.fencing import device as fence_device, status as fence_status
 from quorate.site.once import once
 from quorate.site.pacemaker import locations, sbd
-from quorate.site.read.cib import Resource
+from quorate.site.read.cib import Resource, Value
 from quorate.site.read.corosync import addresses, name_of
 from quorate.site.read.source import Place
 from quorate.site.read.xml import Element
@@ -104,6 +104,12 @@ def too_slow(site: Site, device: Resource) -> Iterator[Defect]:
 def misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
     """Yield why a device switches another machine than the node, or none."""
     return rules.misdirected(_setup(site), device, node)
+
+
+def idle_devices(site: Site, fencing: Fencing[Resource]) -> list[tuple[Resource, Value]]:
+    """Return the devices that report a fencing and switch nothing off, each with that setting."""
+    idle = rules.idle_devices(_setup(site), fencing)
+    return [(device, device.params[parameter]) for device, parameter in idle]
 
 
 @once

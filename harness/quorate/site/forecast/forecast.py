@@ -15,8 +15,10 @@ from quorate.site.forecast.why_stopped import Why
 from quorate.site.once import once
 from quorate.site.pacemaker import locations
 from quorate.site.read.cib import Resource
+from quorate.site.read.drbd import Drbd, Options
 from quorate.site.site import Site
 from quorate.site.takeover import migration, reachability
+from quorate.survival.node_memory import Headroom, headroom
 
 Event = Literal["power", "standby", "quorum"]
 
@@ -52,10 +54,14 @@ class Forecast:
     fates: list[Fate] = field(default_factory=list)
     held: list[str] = field(default_factory=list)
     """Replicas on other nodes whose writes wait for the fencing."""
+    paused: list[str] = field(default_factory=list, kw_only=True)
+    """Replicas on other nodes whose writes wait only until DRBD misses its peer."""
     maximum_mib: dict[str, int] = field(default_factory=dict, kw_only=True)
     """By node, what its guests would need without their balloons."""
     memory_mib: dict[str, tuple[int, int]] = field(default_factory=dict)
     """By node that gets a guest: what its guests need, and what it has (0 if no file says)."""
+    headroom: dict[str, Headroom] = field(default_factory=dict, kw_only=True)
+    """What each of these nodes has left, if its memory is known."""
     why_unfenced: str = ""
     """Why no device works, if the fencing is impossible."""
     caveats: list[str] = field(default_factory=list)
@@ -114,7 +120,7 @@ def _with_sequel(site: Site, now: State, found: Forecast) -> Forecast:
     at_boot = (one.at_boot for one in drifts(site) if one.at_boot and one.node == lost)
     return replace(
         found,
-        caveats=[*dict.fromkeys(caveats)],
+        caveats=[*dict.fromkeys([*found.caveats, *caveats])],
         at_boot=[*dict.fromkeys(at_boot)],
         fails_back=failback.after_loss(site, now, lost, moves) if lost else [],
     )
@@ -146,19 +152,25 @@ def _power_cut(site: Site, now: State, node: str) -> Forecast:
         found.fencing = "no quorum"
     else:
         _fence(site, now, found, node)
-    found.held = [
-        replica.id
-        for replica, drbd in site.managed
-        if {*now.running.get(replica.id, ())} - {node}
-        for host in [replication.hosts_by_node(site, drbd).get(node)]
-        if any(
-            replication.in_effect(site, link, primary).word("fencing") == "resource-and-stonith"
-            for link in replication.links(site, drbd)
-            for primary in {*now.running[replica.id]} - {node}
-            if host in link.hosts
-        )
-    ]
+    for replica, drbd in site.managed:
+        links = _links_to_lost_node(site, drbd, now.running.get(replica.id, []), node)
+        if any(link.word("fencing") == "resource-and-stonith" for link in links):
+            found.held.append(replica.id)
+        elif not all(link.is_asynchronous for link in links):
+            found.paused.append(replica.id)
     return found
+
+
+def _links_to_lost_node(site: Site, drbd: Drbd, primaries: list[str], lost: str) -> list[Options]:
+    """Return the connections to the `lost` node, as each surviving primary has loaded them."""
+    lost_host = replication.hosts_by_node(site, drbd).get(lost)
+    return [
+        replication.in_effect(site, link, primary)
+        for link in replication.links(site, drbd)
+        if lost_host in link.hosts
+        for primary in primaries
+        if primary != lost
+    ]
 
 
 def _fence(site: Site, now: State, found: Forecast, node: str) -> None:
@@ -168,6 +180,10 @@ def _fence(site: Site, now: State, found: Forecast, node: str) -> None:
         others = [one for one in now.running.get(devices[0].id, ()) if one != node]
         found.fenced_from = others[0] if len(others) == 1 else ""
         found.shares_power = own.shares_power
+        found.caveats += [
+            f"With {action}, {device.id} reports success and does not switch {node} off"
+            for device, action in fencing.idle_devices(site, own)
+        ]
     elif own.watchdog:
         found.fencing = "watchdog"
     elif own.works or not site.cib.whole:
@@ -218,20 +234,32 @@ def _simulated(site: Site, now: State, found: Forecast) -> Forecast:
             needs := [_memory_mib(site)[fate.resource] for fate in guests if node in fate.nodes]
         ):
             found.memory_mib[node] = sum(needs), site.room_mib(node)
+            if site.room_mib(node):
+                found.headroom[node] = headroom(needs, site.ram_mib(node), site.room_mib(node))
             there = (fate.resource for fate in guests if node in fate.nodes)
             found.maximum_mib[node] = sum(_maximum_mib(site)[guest] for guest in there)
     return found
 
 
+def _lost_nodes(forecast: Forecast, now: State) -> set[str]:
+    """Return the nodes that lose power in the event, with the guest nodes that they run."""
+    if forecast.event != "power":
+        return set()
+    guests = (guest for guest, host in now.guest_hosts.items() if host in forecast.nodes)
+    return {*forecast.nodes, *guests}
+
+
 def _fate(site: Site, found: Forecast, one: Resource, now: State, after: State) -> Fate:
     before, actions = now.running.get(one.id, []), after.actions.get(one.id, ())
     nodes = tuple(after.running.get(one.id, ()))
+    lost = _lost_nodes(found, now)
     if found.fencing == "impossible":
-        nodes, actions = tuple(node for node in before if node not in found.nodes), ()
+        nodes, actions = tuple(node for node in before if node not in lost), ()
     if not nodes:
         return Fate(one.id, "down", (), *_why_down(site, found, one, after))
     if {*nodes} <= {*before}:
-        return Fate(one.id, "restarts" if "restart" in actions else "stays", nodes)
+        restarts = "restart" in actions or not lost.isdisjoint(nodes)
+        return Fate(one.id, "restarts" if restarts else "stays", nodes)
     if all((one.id, node) in _unreached(site) for node in nodes):
         return Fate(one.id, "down", (), _unreached(site)[one.id, nodes[0]], ("unreached",))
     if one.is_promotable:

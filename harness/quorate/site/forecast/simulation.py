@@ -52,6 +52,8 @@ class State:
     """What was done to each resource, as `restart` or `migrate`."""
     active: dict[str, list[str]] = field(default_factory=dict)
     """The nodes of each resource, in any role."""
+    guest_hosts: dict[str, str] = field(default_factory=dict, kw_only=True)
+    """The node that runs the VM or the container of each guest node."""
     obstacles: dict[Copy, Obstacle] = field(default_factory=dict)
     """Why a resource was kept from a node, beside its constraints."""
     began: Moment = field(default_factory=Moment)
@@ -94,7 +96,7 @@ def after(
     left = {*now.usable} - {*lost, *standby}
     found = [*obstacles.out_of_sync(site, now.active, now.running, left)]
     found += obstacles.stale(site, now.active, now.running)
-    found += obstacles.without(site, lost, now.online, now.active)
+    found += obstacles.without(site, lost, now.online, now.active, now.running)
     root = etree.fromstring(now.cib)
     barred, unreachable = _ban(root, found), _lose_pings(site, root, lost, now)
     with now.lock:
@@ -267,6 +269,12 @@ def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> N
         for one in report.iterfind("cluster_status/resources//resource")
         for node in one
         if node.get("name") in state.online
+    }
+    hosts = {name: node for (name, node), role in (roles | done).items() if role != "stopped"}
+    state.guest_hosts = {
+        guest.get("name", ""): hosts[container]
+        for guest in report.iterfind("cluster_status/nodes/node[@id_as_resource]")
+        if (container := guest.get("id_as_resource", "")) in hosts
     }
     state.running, state.active = {}, {}
     for (name, node), role in sorted((roles | done).items()):

@@ -54,11 +54,27 @@ def read_by(rule: Element) -> set[str]:
 
 @once
 def unknown(site: Site) -> set[str]:
-    """Return the attributes that rules read, and that another agent may set to any value."""
-    known = {*WATCHERS, *SILENT.split(), "drbd-attr"}
-    others = (one for one in site.resources if one.standard == "ocf" and one.type not in known)
-    if site.cib.nodes and not any(one.is_clone or one.type == "attribute" for one in others):
-        return set()
+    """Return the attributes that rules read, and that a program of the site may set to any value.
+
+    An attribute in the CIB's status is one of them: after a boot, only that program brings it back.
+    """
     read = {name for rule in site.cib.find("constraints//rule") for name in read_by(rule)}
-    given = {name for node in site.cib.nodes.values() for name in node.attributes}
-    return {name for name in read - given - when_healthy(site).keys() if not name.startswith("#")}
+    lasting = {
+        pair.name for pair in site.cib.pairs(site.cib.find("nodes/node/instance_attributes"))
+    }
+    unset = {
+        name for name in read - lasting - when_healthy(site).keys() if not name.startswith("#")
+    }
+    if site.cib.nodes and not _has_unknown_setter(site):
+        return unset & {name for node in site.cib.nodes.values() for name in node.attributes}
+    return unset
+
+
+def _has_unknown_setter(site: Site) -> bool:
+    """Return whether a resource may set node attributes of which nothing is known."""
+    known = {*WATCHERS, *SILENT.split(), "drbd-attr"}
+    return any(
+        resource.is_clone or resource.type == "attribute"
+        for resource in site.resources
+        if resource.standard == "ocf" and resource.type not in known
+    )

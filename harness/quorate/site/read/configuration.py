@@ -1,6 +1,6 @@
 """The files of a site, each read by the reader of its kind."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import deepcopy
 from functools import partial
@@ -11,7 +11,7 @@ from quorate.site import tools
 from quorate.site.read import crm_text, edits, extent, sections, xml
 from quorate.site.read.cib import Cib, score
 from quorate.site.read.corosync import Corosync, name_of
-from quorate.site.read.draft import Draft, Step
+from quorate.site.read.draft import Draft, Refusal, Step
 from quorate.site.read.drbd_files import with_loose_lines
 from quorate.site.read.drbd_includes import not_included, without_unread
 from quorate.site.read.files import Files
@@ -30,6 +30,7 @@ class Configuration:
 
     moves: Mapping[str, str] = {}
     """As in `Draft`."""
+    refusals: Sequence[Refusal] = ()
 
     def __init__(self, files: Files) -> None:
         self._files, self._sources = files, [*files.sources]
@@ -121,6 +122,7 @@ class Configuration:
         drafts = [joined(own, None if number else base) for number, own in enumerate(copies)]
         self._follow(drafts[0].membership)
         self.moves = drafts[0].moves
+        self.refusals = [refusal for draft in drafts for refusal in draft.refusals]
         members = [name_of(node) for one in self.corosyncs[:1] for node in one.nodes]
         self.is_part, self.is_extent_guessed = extent.is_part(drafts[0]), extent.is_guess(drafts[0])
         self.has_all_resources = extent.has_all_resources(drafts[0])

@@ -30,6 +30,23 @@ class NotUnderstood(Exception):
     """A line makes no sense. The message, if there is one, quotes no value."""
 
 
+class Repeated(NotUnderstood):
+    """A command creates what exists already. Its program refuses it, and changes nothing."""
+
+    def __init__(self, name: str, message: str) -> None:
+        super().__init__(message)
+        self.name = name
+
+
+class Refusal(NamedTuple):
+    """A command that is known to change nothing."""
+
+    place: Place
+    text: str
+    name: str
+    """The id of what it would create a second time."""
+
+
 class Step(NamedTuple):
     """What a statement does to a draft."""
 
@@ -49,6 +66,7 @@ class Draft:
         self.by_id = {one.get("id", ""): one for one in named if one.tag not in REFERENCES}
         self.membership = Membership()
         self.problems: list[Remark] = []
+        self.refusals: list[Refusal] = []
         self.shown: set[str] = set()
         """Which of resources, devices, constraints and properties are known in full."""
         self.properties: dict[str, list[str]] = {}
@@ -68,6 +86,8 @@ class Draft:
         self.place = place
         try:
             yield
+        except Repeated as error:
+            self.refusals.append(Refusal(place, f"{label} {error}", error.name))
         except NotUnderstood as error:
             self.problems.append(Remark(place, f"{label} {str(error) or 'is not understood'}"))
         except ValueError:  # too few words or too many, or a character that XML cannot hold

@@ -8,7 +8,7 @@ BY_NAME = {
     "network": r"interfaces|interfaces\.d/[^/]+|[^/]+\.netdev|ifcfg-[^/]+",
     "sbd": r"sbd",
     "units": r"systemctl_show[^/]*",
-    "meminfo": r"proc/meminfo",
+    "meminfo": r"meminfo(\.txt)?",
     "kernel": r"min_ttl_ms|sched_rr_timeslice_ms",
     "setting": r"((corosync|pacemaker|libvirtd)\.service|tmpfiles|sysctl)\.d/[^/]+\.conf"
     r"|etc/sysctl\.conf",

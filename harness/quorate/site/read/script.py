@@ -5,9 +5,8 @@ from dataclasses import replace
 from functools import partial
 from itertools import zip_longest
 
-from quorate.site.read import crm_text, paste, shell
-from quorate.site.read.draft import Draft, NotUnderstood, Step
-from quorate.site.read.kinds import CHANGING_TOOL
+from quorate.site.read import crm_text, other_programs, paste, shell
+from quorate.site.read.draft import Draft, NotUnderstood, Repeated, Step
 from quorate.site.read.pacemaker_tools import calls as tool_calls, options
 from quorate.site.read.pcs import commands
 from quorate.site.read.pcs.arguments import Arguments
@@ -18,17 +17,6 @@ from quorate.site.secrets import SECRET
 
 REST = re.compile(r"(op|meta|clone|promotable|master|setoptions|rule|monitor)(\s|$)|--[a-z]")
 """How the rest of a command begins whose backslash was lost."""
-CHANGES = re.compile(
-    rf"(?!echo|printf|logger|[A-Z]).*\b{CHANGING_TOOL}"
-    r"|crm_shadow .*(-C|--commit)|crm_node .*(-R|--remove)"
-    r"|stonith_admin (.* )?(-[rRdD]|--(de)?reg)|attrd_updater (.* )?(-[UBYDv]|--(update|delete))"
-    r"|crm_ticket (.* )?(-[grsaSD]|--(grant|revoke|standby|activate|set-attr|delete-attr))"
-    r"|(?!echo|printf|linstor|drbdmanage|az |[A-Z])(\S+ ){0,6}"
-    r"(resource (create|update|meta|group|clone)|property set"
-    r"|stonith (create|update|level)|constraint (location|order|colocation)|cluster setup) "
-    r"|(?!echo|printf).*\bpcs (-f \S+ )?[a-z]+ (.*=|(disable|delete|remove|ban|standby|master) \S)"
-)
-"""Other commands that change the configuration, and known ones behind an unknown word."""
 QUIET = ("set", "echo", "printf", "sleep", "exit", "true", "cd", "[", "[[", "test", "grep", ":")
 ONLY_LOOKS = re.compile(
     r"(crm_mon|crm_verify|crm_simulate|date|hostname|cat|ls|less|head|tail|logger|read|export)\b"
@@ -97,7 +85,7 @@ class Script:
             self._refuse(place, "the command", "ends at a `;` in a value; put the value in quotes")
         elif REST.match(program) or "=" in command.words[0]:
             self._refuse(place, "this line", "is no command; end the line before it with `\\`")
-        elif CHANGES.match(text):
+        elif other_programs.changes_cluster([program, *command.words[1:]]):
             self._refuse(place, "this command", "is not read; use the output of `cibadmin -Q`")
         elif program not in QUIET:
             self._other(place, command)
@@ -205,9 +193,7 @@ def _guessing(change: commands.Change, draft: Draft, given: Arguments) -> None:
     """Follow a command that a run may skip, so that nobody knows whether pcs would refuse it."""
     try:
         change(draft, given)
-    except NotUnderstood as error:
-        if "a second time" not in str(error):
-            raise
+    except Repeated:
         raise NotUnderstood(f"{GUESSED}, and an earlier one was read; {COLLECT}") from None
 
 

@@ -15,6 +15,7 @@ from quorate.site.rules.fencing import NAME_ITS_NODES
 from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
+from quorate.survival.fence_device import IDLE_ACTIONS
 
 REBOOT_ACTION = FixLabel(
     "State the fence device's action where Pacemaker looks for it", "The fence device restarts."
@@ -76,7 +77,7 @@ def fence_action_parameter(site: Site) -> Hits:
     """
     for device in fencing.devices(site):
         action = device.params["action"]
-        if action:
+        if action and not action.is_(*IDLE_ACTIONS):  # nobody should keep such an effect
             yield Hit(
                 action.place,
                 f"{device.id}: {action}",

@@ -13,6 +13,7 @@ from quorate.site.rules import proofs
 from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.rules.rule import rule
 from quorate.site.site import MEMORY, Site
+from quorate.survival.node_memory import host_mib, in_gib, with_qemu_mib
 
 SET_BY_AGENT = ("cpu", "host_memory", "hv_memory")
 """The utilization attributes that VirtualDomain gives a VM by default."""
@@ -144,6 +145,36 @@ def memory_overcommitted(site: Site) -> Hits:
     guests = (guest for guest in site.guests if not guest.is_stopped)
     if any(site.memory_mib(guest) < site.maximum_mib(guest) for guest in guests):
         yield from _shortages(site, site.maximum_mib)
+
+
+@rule("warning", stops="nothing", proved_by=proofs.ALL_GUESTS_ON_ONE_NODE)
+def memory_tight(site: Site) -> Hits:
+    """Without one node, the guests leave the others too little memory for the host and QEMU.
+
+    After a failover, the survivor swaps, or the OOM killer kills a guest. The check counts a
+    sixteenth of the RAM for the host, usually at least 2 GiB, and over 64 MiB for each QEMU.
+
+    Add memory, or make a guest smaller. If a node's utilization is not all of its RAM, write a line
+    such as "MemTotal: 48 GiB" into a file named meminfo, in a folder with the node's name.
+    """
+    guests, hosts = _guests_and_hosts(site)
+    sizes_mib = [mib for guest in guests if (mib := site.memory_mib(guest))]
+    if not (sizes_mib and all(map(site.room_mib, hosts))):
+        return
+    for lost in hosts:
+        survivors = [node for node in hosts if node != lost]
+        if sum(sizes_mib) > sum(map(site.room_mib, survivors)):
+            continue  # that is memory-short
+        rams_mib = [site.ram_mib(node) for node in survivors]
+        lack_mib = sum(map(with_qemu_mib, sizes_mib)) + sum(map(host_mib, rams_mib)) - sum(rams_mib)
+        if lack_mib > 0:
+            sizes = f"{in_gib(sum(rams_mib))} for {in_gib(sum(sizes_mib))} of guests"
+            yield Hit(
+                site.cib.nodes.get(lost, site.options).place,
+                f"without {lost}: {sizes}, {in_gib(lack_mib)} too little",
+                Subject(node=lost),
+                value=lack_mib,
+            )
 
 
 def _guests_and_hosts(site: Site) -> tuple[list[Resource], list[str]]:

@@ -13,10 +13,11 @@ from quorate.site.names import nearest, quotable
 from quorate.site.once import once
 from quorate.site.pacemaker import node_dependencies, storage_dependencies
 from quorate.site.read.cib import Resource
-from quorate.site.read.drbd import Drbd
+from quorate.site.read.drbd import Drbd, Options
 from quorate.site.read.source import Place
 from quorate.site.site import Site
 from quorate.site.takeover import unmet_requirements
+from quorate.survival.drbd_handler import depends_on_handler
 
 Nodes = Mapping[str, Collection[str]]
 """Some nodes for each resource."""
@@ -143,7 +144,7 @@ def out_of_sync(
 
 
 def without(
-    site: Site, lost: Collection[str], online: Collection[str], active: Nodes
+    site: Site, lost: Collection[str], online: Collection[str], active: Nodes, promoted: Nodes
 ) -> Iterator[Obstacle]:
     """Yield what cannot run or be primary after some nodes have lost power."""
     for user, server in node_dependencies.on_servers(site):
@@ -161,10 +162,13 @@ def without(
         for node in (node for node in hosts if gone and node not in lost):
             host = hosts[node]
             missing = gone | down | replica_states.unreached(site, drbd, node)
-            whys = (
-                *_alone(site, drbd, node, host, missing - {host}),
-                *_unfenced(site, user, drbd, node, gone, in_minority=in_minority),
-            )
+            whys = [*_alone(site, drbd, node, host, missing - {host})]
+            is_primary = node in promoted.get(user.id, ())
+            for link in _fenced_links(site, drbd, node, gone):
+                if depends_on_handler(link.word("fencing"), is_primary=is_primary):
+                    whys += _handler_faults(site, user, link, node)
+                    if in_minority and installed_wrappers.needs_quorum_on(site, link, host):
+                        whys.append("calls an old fence-peer wrapper, which waits for a quorum")
             yield from (Obstacle("promotion", user, node, f"DRBD on {node} {why}") for why in whys)
 
 
@@ -177,18 +181,21 @@ def _alone(site: Site, drbd: Drbd, node: str, host: str, gone: set[str]) -> Iter
         yield f"has no quorum: {lack}{''.join(missed)}"
 
 
-def _unfenced(
-    site: Site, user: Resource, drbd: Drbd, node: str, gone: set[str], *, in_minority: bool
-) -> Iterator[str]:
+def _fenced_links(site: Site, drbd: Drbd, node: str, gone: set[str]) -> Iterator[Options]:
+    """Yield the connections from `node` to a lost host that have a fencing policy there."""
     host = replication.hosts_by_node(site, drbd)[node]
-    for link in (replication.in_effect(site, one, node) for one in replication.links(site, drbd)):
-        if host in link.hosts and gone & {*link.hosts} and link.fences:
-            handler = replication.handler_of(site, link, node)
-            if not broken_handlers.can_run(site, link.word("fence-peer"), node):
-                handler = handler._replace(command="")
-            if fault := handler.fault(user.timeout_s("promote")):
-                yield fault
-            if replication.lacks_clone(site, link):
-                yield "calls a fence-peer handler that finds no clone of its resource"
-            if in_minority and installed_wrappers.needs_quorum_on(site, link, host):
-                yield "calls an old fence-peer wrapper, which waits for a quorum"
+    for configured in replication.links(site, drbd):
+        link = replication.in_effect(site, configured, node)
+        if host in link.hosts and gone.intersection(link.hosts) and link.fences:
+            yield link
+
+
+def _handler_faults(site: Site, user: Resource, link: Options, node: str) -> Iterator[str]:
+    """Yield why the fence-peer handler of `link` fails on `node`, as the end of a sentence."""
+    handler = replication.handler_of(site, link, node)
+    if not broken_handlers.can_run(site, link.word("fence-peer"), node):
+        handler = handler._replace(command="")
+    if fault := handler.fault(user.timeout_s("promote")):
+        yield fault
+    if replication.lacks_clone(site, link):
+        yield "calls a fence-peer handler that finds no clone of its resource"

@@ -15,6 +15,7 @@ from quorate.site.site import Site
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.syntax import set_agent
 from quorate.storage.shared_disk import SBD_DEVICE
+from quorate.survival.fence_device import IDLE_ACTIONS
 
 KEY = "/etc/cluster/fence_xvm.key"
 KEPT = re.compile(
@@ -46,6 +47,7 @@ def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes:
     if any(node != plug for node, plug in plugs.items()):
         params["pcmk_host_map"] = ";".join(f"{node}:{plug}" for node, plug in plugs.items())
         notes.replaced.add("Fence devices that fail or hit another node, as yours do", device.id)
+    params |= _idle_actions(device)
     if device.type in (*fence_device.PRETEND, "fence_heuristics_ping"):
         params |= {"pcmk_reboot_action": "monitor", "pcmk_off_action": "monitor"}
     _set(primitive, plan, hosts, params)
@@ -56,6 +58,15 @@ def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes:
         notes.left_out.add(
             "That a BMC loses power with its node; the lab's still answers", device.id
         )
+
+
+def _idle_actions(device: Resource) -> dict[str, str]:
+    """Return `monitor` for each action that switches nothing off. The lab's agent has no `diag`."""
+    return {
+        name: "monitor"
+        for name in ("pcmk_reboot_action", "pcmk_off_action")
+        if (device.params[name] or device.params["action"]).is_(*IDLE_ACTIONS)
+    }
 
 
 def _timers(site: Site, device: Resource, plan: Plan, notes: Notes) -> dict[str, str]:

@@ -13,6 +13,7 @@ from quorate.site.site import Site
 from quorate.site.topology.topology import data_nodes
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.workloads import Workload
+from quorate.survival.node_memory import headroom, headroom_in_words
 
 THIRD_MIB = 512
 """The memory of a machine that only votes."""
@@ -58,6 +59,7 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
         needs = f"the VMs have {sum([*sizes.values(), *others.values()])} MiB in all"
         notes.own.add("Memory", needs, *(f"{node} has {mib} MiB" for node, mib in rooms.items()))
         notes.replaced.add(f"1/{scale} of all memory; each VM takes all of its part at its start")
+        _note_headroom(site, [*rooms], [*sizes.values(), *others.values()], notes)
     rest = {"others_mib": others} if others and all(others.values()) else {}
     if rooms and others:
         notes.replaced.add("Each node keeps the memory of the VMs that are not booted", *others)
@@ -66,6 +68,16 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
         "guests": {name: {"memory_mib": mib} for name, mib in sizes.items()},
         "nodes": {name: {"memory_mib": mib} for name, mib in rooms.items()},
     }
+
+
+def _note_headroom(site: Site, nodes: list[str], vms_mib: list[int], notes: Notes) -> None:
+    """Note what the smallest real node has left with all VMs. A test measures only the lab's."""
+    rooms = {node: headroom(vms_mib, site.ram_mib(node), site.room_mib(node)) for node in nodes}
+    smallest = min(nodes, key=rooms.__getitem__)
+    notes.replaced.add(
+        "The free memory in a test's result is the lab's. By your files, with all VMs",
+        f"{smallest} has {headroom_in_words(rooms[smallest])}",
+    )
 
 
 def _real_mib(site: Site, vm: Resource) -> int:

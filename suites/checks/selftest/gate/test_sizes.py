@@ -139,6 +139,6 @@ def test_check_says_the_new_need_if_the_nodes_memory_is_unknown(tmp_path, quorat
     old, new = company(tmp_path / "old", VMS), company(tmp_path / "new", VMS | {"wiki": 8})
     printed = " ".join(quorate("check", new, "--against", old).out.split())
     assert "No forecast gets worse" not in printed
-    assert "Guests on west need 47104 MiB; its memory is not known" in printed
+    assert "Guests on west need 46 GiB; its memory is not known" in printed
     assert "Whether east has 47104 MiB, west has 47104 MiB for its guests" in printed
     assert "No forecast gets worse" in quorate("check", old, "--against", new).out

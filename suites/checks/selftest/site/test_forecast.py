@@ -17,11 +17,12 @@ def forecast_lines(folder):
 
 def test_a_healthy_cluster_fails_over():
     lines = forecast_lines(EXAMPLE)
+    left = "1.9 GiB left beside the host and QEMU, so the next VM may have 1.8 GiB"
     moves = [
         "Promoted on west: disk",
         "Starts on west: mail",
         "Stays on west: router",
-        "Guests on west need 4096 MiB of 8192 MiB: enough",
+        f"Guests on west need 4 GiB of 8 GiB: {left}",
     ]
     assert lines[CUT] == ["west fences it with fence-east", *moves]
     assert lines["If east goes into standby"] == moves

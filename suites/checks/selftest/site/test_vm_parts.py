@@ -163,7 +163,9 @@ def test_the_comment_that_libvirt_writes_is_no_unread_line(tmp_path):
 CONCLUSIONS = {
     "By the forecast, each node's VMs fail over.": (),
     "VMs fail over, unless its BMC loses power too.": ("crm.txt | fence_apc | fence_ipmilan",),
-    "If east loses power, mail, disk will be down.": ("crm.txt | list=east | list=other",),
+    "power, mail, disk will be down: nobody can fence east (it has no fence device).": (
+        "crm.txt | list=east | list=other",
+    ),
     "before you fix cache-unsafe.": ("mail.xml | none | unsafe",),
     "no resource moves the disk /dev/guests/b.": ("mail.xml | drbd0 | guests/b",),
     "only if all nodes share the disk /dev/mapper/mpatha.": ("mail.xml | drbd0 | mapper/mpatha",),

@@ -5,7 +5,7 @@ from lxml import etree
 from quorate.programs.quorate_edit.cib import name_of
 from quorate.site.read import cib_schema, edits, xml
 from quorate.site.read.cib import REFERENCES
-from quorate.site.read.draft import Draft, NotUnderstood
+from quorate.site.read.draft import Draft, NotUnderstood, Repeated
 from quorate.site.read.pacemaker_tools.options import Options
 from quorate.site.read.source import Source, Unreadable
 from quorate.site.read.xml import Element
@@ -19,10 +19,13 @@ def create(draft: Draft, given: Options) -> None:
     new, section = _xml(draft, given), _scope(draft, given)
     if given.get("scope") not in SCOPES:
         raise NotUnderstood("names no section; add --scope")
-    for one in [*new] if new.tag == section.tag else [new]:
-        if one.get("id") in draft.by_id and one.tag not in REFERENCES:
-            raise NotUnderstood("creates an id a second time; Pacemaker refuses it")
-        _put(draft, section, one)
+    elements = [*new] if new.tag == section.tag else [new]
+    ids = [element.get("id", "") for element in elements if element.tag not in REFERENCES]
+    for name in filter(None, ids):
+        if name in draft.by_id or ids.count(name) > 1:
+            raise Repeated(name, "creates an id a second time; Pacemaker refuses it")
+    for element in elements:
+        _put(draft, section, element)
 
 
 def modify(draft: Draft, given: Options) -> None:

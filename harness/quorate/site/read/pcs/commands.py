@@ -119,6 +119,11 @@ def look_up(given: Arguments) -> tuple[str, Change | None, Arguments]:
     return f"`{' '.join(['pcs', *known])} …`", _unknown, given
 
 
+def is_known_change(given: Arguments) -> bool:
+    """Return whether `given` begins with the name of a command that changes a configuration."""
+    return look_up(given)[1] not in (None, _unknown)
+
+
 def is_in_cib(label: str) -> bool:
     """Return whether a push of the CIB decides what becomes of a command."""
     name = label.strip("`").removeprefix("pcs ")

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from quorate.site.read import edits
 from quorate.site.read.crmsh_parser import agent_of
-from quorate.site.read.draft import Draft, NotUnderstood
+from quorate.site.read.draft import Draft, NotUnderstood, Repeated
 from quorate.site.read.pcs import operations
 from quorate.site.read.pcs.arguments import Arguments, apart, clauses, pairs, valid_id
 from quorate.site.read.xml import Element
@@ -74,7 +74,7 @@ def _agent(text: str) -> dict[str, str]:
 
 def _new(draft: Draft, tag: str, name: str, attributes: dict[str, str]) -> Element:
     if valid_id(name) in draft.by_id:
-        raise NotUnderstood(f"creates {name} a second time; pcs refuses it")
+        raise Repeated(name, f"creates {name} a second time; pcs refuses it")
     return draft.add(draft.section("resources"), tag, {"id": name, **attributes})
 
 
@@ -137,9 +137,11 @@ def clone(kind: str, draft: Draft, given: Arguments) -> None:
 def _wrap(draft: Draft, kind: str, name: str, words: Sequence[str]) -> Element:
     inner, (ids, settings) = draft.find(name, ["primitive", "group"]), apart(words)
     if [*inner.iterancestors("clone", "master")]:
-        raise NotUnderstood(f"clones {name} a second time; pcs refuses it")
+        raise Repeated(name, f"clones {name} a second time; pcs refuses it")
     tag = "master" if kind == "master" else "clone"
     [own] = ids or [draft.free_id(f"{name}-{tag}")]
+    if own in draft.by_id:  # `resource create` has added its primitive by now, and pcs would not
+        raise NotUnderstood(f"gives a clone the id of something else, {own}")
     for group in [*inner.iterancestors("group")]:
         edits.release(draft, group.get("id", ""), [name])
     outer = _new(draft, tag, own, {})

@@ -7,7 +7,7 @@ from quorate.site.check.check import check, clusters
 from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.site.example import EXAMPLE
-from suites.checks.selftest.site.read.reading import site_of
+from suites.checks.selftest.site.read.reading import meaning, site_of
 
 CREATE = "pcs resource create a Dummy"
 CRM = (EXAMPLE / "crm.txt").read_text()
@@ -41,17 +41,66 @@ def test_one_run_creates_the_resource_once(tmp_path, lines):
 
 
 @pytest.mark.parametrize(
-    ("lines", "is_refused"),
+    "lines",
     [
-        (f"if x; then {CREATE} fake=1; fi\nif y; then {CREATE} fake=2; fi", False),
-        (f"if x; then {CREATE} fake=1; else {CREATE} fake=2; fi", False),
-        (f"f() {{ {CREATE}; }}\nf\nf", True),
+        f"if x; then {CREATE} fake=1; fi\nif y; then {CREATE} fake=2; fi",
+        f"if x; then {CREATE} fake=1; else {CREATE} fake=2; fi",
     ],
 )
-def test_a_guess_is_no_refusal(tmp_path, lines, is_refused):
+def test_a_guess_is_no_refusal(tmp_path, lines):
     result = checked(tmp_path, script=f"#!/bin/sh\n{lines}\n")
     [line] = result.not_read
-    assert (errors(result), "collect" in line) == (["not-understood"] * is_refused, not is_refused)
+    assert (errors(result), "collect" in line) == ([], True)
+
+
+UNORDERED = """#!/bin/sh
+pcs cluster setup pair east west
+pcs property set stonith-enabled=true
+pcs stonith create power fence_apc ip=192.0.2.9 pcmk_host_map='east:1;west:2'
+pcs resource create data Filesystem device=/dev/sdb directory=/srv/data fstype=ext4
+pcs resource create wiki VirtualDomain config=/srv/data/wiki.xml
+pcs resource create router ocf:pacemaker:ping host_list=192.0.2.1
+pcs resource clone router
+pcs constraint colocation add wiki with data
+cibadmin -C -o constraints -X '<rsc_location id="home" rsc="wiki" node="east" score="5"/>'
+"""
+
+
+@pytest.mark.parametrize("number", [4, 5, 6, 8, 10])
+def test_a_line_typed_twice_hides_no_finding(tmp_path, number):
+    once = checked(tmp_path / "once", script=UNORDERED)
+    twice = checked(tmp_path / "twice", script=UNORDERED + UNORDERED.splitlines()[number - 1])
+    assert "order-missing" in errors(once)
+    assert (errors(twice), twice.not_read) == (["command-refused", *errors(once)], [])
+    assert meaning(twice.site) == meaning(once.site)
+
+
+@pytest.mark.parametrize(
+    ("line", "is_change"),
+    [
+        ("sudo linstor resource create east web --storage-pool thin", False),
+        ("kubectl linstor resource create east web", False),
+        ("ssh east linstor resource create west web", False),
+        ("az resource update --ids web --set a=b", False),
+        ("ibmcloud resource group default", False),
+        ("storagectl property set compression=on", False),
+        ("$LINSTOR resource create web --auto-place 2", False),
+        ("dnf install pcs pacemaker --enablerepo=ha", False),
+        ("apt-get install pcs corosync -o Dpkg::Use-Pty=0", False),
+        ("grep 'crm_resource -M' /root/.bash_history", False),
+        ("run resource create b ocf:heartbeat:Dummy", True),
+        ("run resource update a fake=1", True),
+        ("run constraint order a then b", True),
+        ("run property set stonith-enabled=false", True),
+        ("retry 5 pcs node standby east", True),
+        ("./pcs-wrapper.sh resource disable a", True),
+        ("$PCS resource disable a", True),
+        ("retry crm_resource -r a -M", True),
+    ],
+)
+def test_only_a_command_for_pacemaker_is_missed(tmp_path, line, is_change):
+    site = site_of(tmp_path, f"#!/bin/sh\n{CREATE}\n{line}\n")
+    assert [remark.place.line for remark in site.unread] == ([3] if is_change else [])
 
 
 @pytest.mark.parametrize(("name", "read"), [("logs", ["logs"]), ("$1", [])])

@@ -129,7 +129,6 @@ def test_a_call_does_to_the_model_what_it_does_to_a_cib(tmp_path, line):
         ("crm_resource -r g -m -p target-role -v Stopped --recursive", "not read"),
         ("cibadmin --replace -x new.xml", "not read"),
         ("cibadmin --erase --force", "not read"),
-        ("cibadmin -C -o constraints -X '<rsc_order id=\"home\"/>'", "second time"),
         ('cibadmin -M -X \'<op id="nothing" timeout="1"/>\'', "needs nothing"),
         ("CIB_file=try.xml crm_attribute -n batch-limit -v 7", "only a copy"),
         ("on east crm_attribute --attr-name batch-limit --attr-value 7", "not read"),

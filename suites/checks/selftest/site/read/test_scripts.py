@@ -76,7 +76,6 @@ def test_a_script_with_some_constraints_of_its_resources_needs_all(tmp_path, lin
         ("pcs stonith create b fence_apc pcmk_host_map=east:1;west:2", "in quotes"),
         ("pcs constraint location a rule score=5 #uname eq east", "\\#uname"),
         ("pcs resource update b fake=hunter2", "needs b"),
-        (f"pcs {A}", "second time"),
         ("   op monitor interval=5", "no command"),
         ("cibadmin --patch -x change.xml", "not read"),
         ("if x; then pcs resource enable a; else pcs resource disable a; fi", "condition"),
