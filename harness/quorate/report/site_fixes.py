@@ -144,7 +144,7 @@ def _fixed_on_the_way(fixed: Fixed, left: Sequence[Fix]) -> list[str]:
 def _effects(fixed: Fixed, steps: Sequence[Step]) -> list[str]:
     """Return all that `steps` stop, move, reload or restart, also between two of their lines."""
     edits = [edit for fix in fixed.fixes for edit in fix.edits]
-    lines = []
+    lines: list[str] = []
     if fixed.route and fixed.difference:
         on_the_way = [a for edit in fixed.route.edits for a in fixed.route.actions.get(edit, ())]
         actions = [*dict.fromkeys(on_the_way or fixed.difference.actions or ())]

@@ -14,12 +14,14 @@ from quorate.site.fixes.catalogue import precautions
 from quorate.site.fixes.copy import Copy
 from quorate.site.fixes.route import Route, first_guess, route_of
 from quorate.site.fixes.withheld import why_withheld
-from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
+from quorate.site.rules.catalogue import SEVERITIES, rule_named
 from quorate.text import named
 
 ALL = "all"
 MOST_ROUNDS = 12
 """Two fixes that raise each other's timeouts would never end."""
+START_FENCE_DEVICES = ("fence-device-stopped", "fence-device-banned")
+"""A device that shares its node's power is reported once it can run, and is better than none."""
 
 
 @dataclass
@@ -145,11 +147,9 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
 
     before = _places_by_rule(now.findings or difference.old.of(*SEVERITIES))
     after = _places_by_rule(then.findings)
-    is_one_choice = len(more) == 1 and more[0].kind == "choice"
-    # A fence device that runs at last may show a weakness that its stop has hidden.
-    ends_an_error = is_one_choice and RULES[more[0].rule].severity == "error"
-    severities = ("error",) if ends_an_error else ("error", "warning")
-    serious = {f.rule.name for f in then.findings if f.rule.severity in severities}
+    serious = {f.rule.name for f in then.findings if f.rule.severity in ("error", "warning")}
+    if any(fix.rule in START_FENCE_DEVICES for fix in more):
+        serious.discard("fence-device-shares-power")
     if brought := sorted(serious & {*(after - before)}):
         raise Stop(f"it would bring {named(brought)}")
     if any(0 < before[fix.rule] <= after[fix.rule] for fix in more):
@@ -157,6 +157,7 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
 
     earlier = (now.difference.actions or []) if now.difference else []
     disturbed = [action.resource for action in difference.actions or () if action not in earlier]
+    is_one_choice = len(more) == 1 and more[0].kind == "choice"
     if disturbed and not is_one_choice:
         raise Stop(f"it would stop, start or move {named(disturbed)}")
     return then

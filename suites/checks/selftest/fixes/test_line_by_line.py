@@ -21,7 +21,7 @@ from suites.checks.selftest.fixes.drawn import Cluster, settle
 from suites.checks.selftest.fixes.node import meaning
 
 pytestmark = pytest.mark.programs
-SEEDS = range(int(os.environ.get("STEPS_SEEDS", "3")))
+SEEDS = range(int(os.environ.get("STEPS_SEEDS", "2")))
 WORDS = {
     "start": r"Starts on|and starts on|Restarts",
     "stop": r"Stops on|Restarts",

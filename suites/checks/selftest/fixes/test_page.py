@@ -136,7 +136,7 @@ def test_drbd_9_may_call_itself_8_4_11(rest, major):
     assert versions.drbd(Site(find(cluster)))[0] == major
 
 
-def test_a_warning_behind_an_error_does_not_refuse_its_fix_and_is_named(quorate):
+def test_a_stopped_bmc_is_started_and_its_shared_power_is_named(quorate):
     stopped = "crm.txt | op monitor interval=1h | op monitor interval=1h meta target-role=Stopped"
     edited(Path("cluster"), "crm.txt | fence_apc | fence_ipmilan", stopped)
     out = words(quorate("check", "cluster", "--fixes=new", "--choose=fence-device-stopped"))
