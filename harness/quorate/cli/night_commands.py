@@ -103,7 +103,7 @@ def accept(
     if terms.has_expired():
         raise InputError(f"--until {terms.until}: that day is over; write a later one")
     for file, risks in accept_runs(runs, terms).items():
-        lines = (f"{one.rule} of {one.subject}: {one.justification}" for one in risks)
+        lines = (f"{risk.label}: {risk.justification}" for risk in risks)
         write(f"Added to {file}; keep it with your project:", *lines)
     for run in runs:
         write(f"accepted: {run.resolve()} ({Counts({'': run}).sentence})")

@@ -89,7 +89,7 @@ def _new_spots(found: BrokenRule, old: Checked) -> list[Spot]:
         return [*found.remarks]
     had, names = {spot.subject for one in same for spot in one.remarks}, names_in(old.site)
     others = (spot for spot in found.remarks if spot.subject not in had)
-    return [spot for spot in others if not names or {*spot.subject.split(",")} <= names]
+    return [spot for spot in others if not names or {*spot.harm.subject.split(",")} <= names]
 
 
 def _of_forecast(worse: Worse) -> Row:

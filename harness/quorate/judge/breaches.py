@@ -3,10 +3,10 @@
 A cause counts only with its evidence and within its bound, and explains only the time that it cost.
 """
 
-import re
 from functools import partial
 from math import inf
 
+from quorate.judge.accepted import acceptance_of, detail_of, has_few_other_outages, subject_of
 from quorate.judge.cause_checks import HELD_S, RELEASED_S, period_of
 from quorate.judge.cost_of_causes import cost_s, lengthened_phase
 from quorate.judge.judgement import Breach, Verdict
@@ -19,7 +19,6 @@ from quorate.record.events import Recovered, Write
 from quorate.record.finding import Finding
 from quorate.record.power import Stretch
 from quorate.record.timeline import Record
-from quorate.risks.risk import accepting, never_accepted, why_not_accepted
 
 AFTER_LIFT_S = 30.0
 """An operation that began under a fault can fail this long after its end."""
@@ -68,33 +67,21 @@ def may_tolerate_outage(record: Record) -> bool:
 
 
 def _breach(record: Record, finding: Finding, cause: KnownCause) -> Breach:
-    verdict, subject, risks = cause.verdict, _subject(record, finding), record.opened.risks
+    verdict = cause.verdict
     note = f"{cause.why} (known_gap in the test)" if verdict is Verdict.ACCEPTED else ""
-    is_open = verdict is Verdict.FAIL and not never_accepted(finding.rule)
-    for rule in filter(None, (cause.name, finding.rule)) if is_open else ():
-        asked = risks, rule, subject, finding.value, record.opened.day
-        if risk := accepting(*asked):
-            verdict, note = Verdict.ACCEPTED, risk.justification
-            break
-        note = note or why_not_accepted(*asked)
-    known = {"cause": cause.name, "why": cause.why, "fix": cause.fix}
-    return Breach(finding=finding, verdict=verdict, subject=subject, risk=note, **known)
-
-
-def _subject(record: Record, finding: Finding) -> str:
-    """Return the names by which a risk can mean `finding`: what it is about, and its test."""
-    own = [finding.subject, guest_of(finding.subject), finding.facts.get("node")]
-    disk = record.topology.disks.get(guest_of(finding.subject))
-    test = re.findall(r"\.py\.(test_\w+)", record.opened.test)
-    names = (str(name) for name in (*own, disk and disk.name, *test) if name)
-    return ",".join(dict.fromkeys(name for name in names if "," not in name))
-
-
-def _few_others(finding: Finding) -> bool:
-    """Return whether the limits for all but the longest outage are met. `most` is for that one."""
-    facts = {name: fact for name, fact in finding.facts.items() if isinstance(fact, int | float)}
-    return all(
-        facts.get(name, 0) <= facts.get(f"most_{name}", 0) for name in ("further", "further_s")
+    if verdict is Verdict.FAIL:
+        is_accepted, note = acceptance_of(record, finding, cause.name)
+        if is_accepted:
+            verdict = Verdict.ACCEPTED
+    return Breach(
+        finding=finding,
+        verdict=verdict,
+        cause=cause.name,
+        why=cause.why,
+        fix=cause.fix,
+        subject=subject_of(record, finding),
+        detail=detail_of(record, finding, cause.name or finding.rule),
+        risk=note,
     )
 
 
@@ -107,7 +94,7 @@ def _explains(record: Record, cause: KnownCause, finding: Finding, shown: list[K
         until_s = (record.lifted_s(cause.fault) or inf) + AFTER_LIFT_S
         return cause.fault.at_s <= period.until_s and period.from_s <= until_s
     if cause.lengthens is None:
-        return cause.most is None or _few_others(finding)
+        return cause.most is None or has_few_other_outages(finding)
     if cause.lengthens == "resync":
         excess_s = (finding.value or 0.0) - (finding.limit or 0.0)
         return bool(record.of(Recovered)) and 0 < excess_s <= throttled_s(record, finding.subject)

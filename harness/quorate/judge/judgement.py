@@ -11,6 +11,7 @@ from quorate.judge.measures.performance import Performance
 from quorate.judge.measures.write_loss import Losses
 from quorate.judge.results import Measured
 from quorate.record.finding import Doubt, Finding
+from quorate.risks.risk import Risk
 
 
 class Verdict(StrEnum):
@@ -103,6 +104,8 @@ class Breach(Stored):
     """Of a limit: what helps."""
     subject: str = ""
     """The names of which an accepted risk may have some, with commas between them."""
+    detail: str = ""
+    """What an accepted risk for `rule` has as its `finding`. Since format 11."""
     risk: str = ""
     """Why and by whom it is accepted. If it fails: why the risk that names it does not count."""
 
@@ -110,6 +113,12 @@ class Breach(Stored):
     def rule(self) -> str:
         """The rule by which the cluster's owner accepts it."""
         return self.cause or self.finding.rule
+
+    def is_named_by(self, risk: Risk) -> bool:
+        """Return whether `risk` is about it, whatever the risk's last day and bound."""
+        if risk.rule == self.rule:
+            return risk.is_about(self.rule, self.subject, self.detail)
+        return risk.is_about(self.finding.rule, self.subject, risk.finding)
 
 
 class Judgement(Stored):

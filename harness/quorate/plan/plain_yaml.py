@@ -56,14 +56,14 @@ class NotPlain(ValueError):
     """A text is not in the accepted subset of YAML. The message is the reason, in one line."""
 
 
-def parse(text: str) -> object:
+def parse(text: str, largest_kib: int = LARGEST_KIB) -> object:
     """Return the value of a YAML text: a number for `3`, a boolean for `true`, a text for `none`.
 
     Raises:
         NotPlain: the text is too large, not YAML, or not in the subset.
     """
-    if len(text) > LARGEST_KIB * 1024:
-        raise NotPlain(f"larger than {LARGEST_KIB} KiB, write less")
+    if len(text) > largest_kib * 1024:
+        raise NotPlain(f"larger than {largest_kib} KiB, write less")
     try:
         return copied(_value(text))
     except DuplicateKeyError as error:
@@ -86,7 +86,7 @@ def copied(value: Any) -> Any:
     return [*map(copied, value)] if isinstance(value, list) else value
 
 
-def read_text(file: Path) -> str:
+def read_text(file: Path, largest_kib: int = LARGEST_KIB) -> str:
     """Return the text of a regular file. A device may be endless, and a pipe is read only once.
 
     Raises:
@@ -96,8 +96,8 @@ def read_text(file: Path) -> str:
         status = file.stat()
         if not stat.S_ISREG(status.st_mode) and not stat.S_ISDIR(status.st_mode):
             raise NotPlain("no regular file, name one")
-        if status.st_size > 2 * LARGEST_KIB * 1024 + 2:  # as UTF-16
-            raise NotPlain(f"larger than {LARGEST_KIB} KiB, write less")
+        if status.st_size > 2 * largest_kib * 1024 + 2:  # as UTF-16
+            raise NotPlain(f"larger than {largest_kib} KiB, write less")
         return BLANKS.sub(" ", text_of(file.read_bytes()))
     except IsADirectoryError:
         raise NotPlain("is a folder, name a file") from None

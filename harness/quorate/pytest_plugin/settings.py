@@ -140,13 +140,24 @@ def risks_of(config: pytest.Config) -> list[Risk]:
 
 
 def _read_risks(config: pytest.Config, plan: Plan) -> list[Risk]:
-    """Return those of the project, those beside the plan or the inventory, and the reference's."""
+    """Return the risks of the project, and those beside the plan or the inventory.
+
+    Those of the reference count only for the shipped plan. Nobody has accepted them for another.
+    """
     options = settings(config)
-    is_reference = not (options.inventory or plan.twin)
     files = {*risk_files(home(config), options.inventory or options.plan_file)}
-    files = files | {OF_REFERENCE} if is_reference else files - {OF_REFERENCE}
+    files.discard(OF_REFERENCE)
+    if not (options.inventory or plan.twin) and _is_shipped_plan(config):
+        files.add(OF_REFERENCE)
     files |= {*options.plan_file.parent.glob(COPY)}
     return [risk for file in sorted(files) for risk in read_risks(file)]
+
+
+def _is_shipped_plan(config: pytest.Config) -> bool:
+    """Return whether `--plan` means the reference. An earlier night's copy of a plan is as that."""
+    given: str | None = config.getoption(destination("plan"), None)
+    name = given or os.environ.get(VARIABLES["plan"]) or DEFAULTS["plan"]
+    return plan_file(given_path(name)) == given_path(DEFAULTS["plan"])
 
 
 def plan_of(config: pytest.Config) -> Plan:

@@ -32,6 +32,7 @@ def plain(checked: Checked, difference: Difference | None = None) -> dict[str, o
             for finding, risk in checked.accepted
             for spot in finding.remarks
         ],
+        "unused_risks": checked.unused_risks,
         "not_checked": [*checked.failed, *checked.unchecked],
         "skipped": checked.site.files.skipped,
     }

@@ -37,6 +37,11 @@ def line(health: Health) -> str:
         parts.append(f"{len(alerts) - 1} more, see --verbose")
     if accepted := len(health.alerts) - len(alerts):
         parts.append(f"{accepted} accepted")
+    unused = health.checked.unused_risks if health.checked else []
+    if len(unused) > 1:
+        parts.append(f"{len(unused)} accepted risks cover nothing, see --verbose")
+    else:
+        parts += unused
     counts = {one.name.lower(): sum(a.status == one for a in alerts) for one in Status if one}
     data = " ".join(f"{name}={n}" for name, n in (counts | {"acknowledged": accepted}).items())
     return f"QUORATE {health.status.name} - {_plain('; '.join(parts))} | {data}"
@@ -50,6 +55,7 @@ def details(health: Health) -> Iterator[str]:
         if more := alert.accepted.justification if alert.accepted else alert.remedy:
             yield f"  {_plain(more)}"
     if checked := health.checked:
+        yield from map(_plain, checked.unused_risks)
         with suppress(tools.Failed):  # that is an alert already
             for text in not_tested.limits(checked.site):
                 yield _plain(checked.secrets.hide(f"Not tested: {text}"))

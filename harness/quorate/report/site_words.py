@@ -108,12 +108,13 @@ def nothing(checked: Checked) -> str:
 
 
 def accepted(checked: Checked) -> list[str]:
-    """Return a line for each accepted finding, with the reason and who has accepted it."""
-    return [
-        f"{one.rule.title.rstrip('.')} [{one.rule.name} "
-        f"{' '.join(dict.fromkeys(spot.subject for spot in one.remarks))}]: {risk.justification}"
-        for one, risk in checked.accepted
-    ]
+    """Return a line for each accepted finding with its reason, and for each entry without one."""
+    lines = []
+    for finding, risk in checked.accepted:
+        subjects = " ".join(dict.fromkeys(spot.subject for spot in finding.remarks))
+        title = finding.rule.title.rstrip(".")
+        lines.append(f"{title} [{finding.rule.name} {subjects}]: {risk.justification}")
+    return lines + checked.unused_risks
 
 
 def _counted(number: int, noun: str) -> str:

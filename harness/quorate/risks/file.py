@@ -1,27 +1,33 @@
 """The file of accepted risks: where it is, how it is read, and how an entry is added."""
 
 import json
-import math
 import os
 import re
-from collections.abc import Iterable
-from dataclasses import asdict, fields, replace
-from datetime import date
+from collections.abc import Iterable, Sequence
+from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Any
 
 from quorate.errors import InputError
-from quorate.files import write_text
+from quorate.files import Output, edit_text
 from quorate.paths import project_at
+from quorate.risks.entries import risk_from_entry
 from quorate.risks.risk import Risk, never_accepted
 lazy from quorate.plan import plain_yaml
 
 NAME = "accepted-risks.yml"
+HEADER = "# The risks that the cluster's owner accepts. To take one back, delete its entry.\n"
 COPY = "cluster-risks.yml"
 """In the folder of a twin: the risks among the files of its cluster."""
-HEADER = "# The risks that the cluster's owner accepts. To take one back, delete its entry.\n"
-_KEYS = [field.name for field in fields(Risk)]
-_NEEDED = {"rule": "the rule or cause", "reason": "why it is accepted", "by": "who accepts it"}
+COPY_HEADER = "# The risks among the cluster's files. Each new twin replaces this copy.\n"
+COPY_OUTPUT = Output.beginning_with(
+    "copy of the cluster's risks", b"# The risks among the cluster's files"
+)
+LARGEST_KIB = 2048
+"""Size limit of the file. The 1,500 entries of a night with 500 failures take 400 KiB."""
+EMPTY_LIST = re.compile(r"^([^#\n]*?)\[\s*\]", re.MULTILINE)
+"""The `[]` of a file without entries, and what stands before it in its line."""
+PLAIN_TEXT = re.compile(r"(?!(?i:true|false|null)$)[^\W\d_][\w ,.@-]*(?<! )")
+"""A text that YAML reads as it is, without quotes."""
 
 
 def risk_files(*paths: Path) -> list[Path]:
@@ -30,8 +36,9 @@ def risk_files(*paths: Path) -> list[Path]:
     A path is a cluster's folder, a file in that folder, or any folder of a project.
     """
     folders = [path if path.is_dir() else path.parent for path in map(Path.resolve, paths)]
-    folders += [*filter(None, map(project_at, folders))]
-    return [folder / NAME for folder in dict.fromkeys(folders) if os.path.lexists(folder / NAME)]
+    projects = [project for folder in folders if (project := project_at(folder))]
+    files = (folder / NAME for folder in dict.fromkeys(folders + projects))
+    return [file for file in files if os.path.lexists(file)]
 
 
 def risks_at(*paths: Path) -> list[Risk]:
@@ -49,7 +56,11 @@ def read_risks(file: Path) -> list[Risk]:
     Raises:
         InputError: the file cannot be read, or has a mistake.
     """
-    return parse_risks(_text_of(file), str(file))
+    try:
+        text = plain_yaml.read_text(file, LARGEST_KIB)
+    except plain_yaml.NotPlain as error:
+        raise InputError(f"{file}: {error}") from None
+    return parse_risks(text, str(file))
 
 
 def parse_risks(text: str, name: str) -> list[Risk]:
@@ -59,102 +70,84 @@ def parse_risks(text: str, name: str) -> list[Risk]:
         InputError: the text has a mistake.
     """
     try:
-        entries = plain_yaml.parse(text)
+        entries = plain_yaml.parse(plain_yaml.BLANKS.sub(" ", text), LARGEST_KIB)
     except plain_yaml.NotPlain as error:
         raise InputError(f"{name}: {error}") from None
-    if not isinstance(entries, list | None):
+    if entries is None:
+        return []
+    if not isinstance(entries, list):
         raise InputError(f"{name}: is no list; begin each entry with `- rule: NAME`")
-    return [_risk(entry, f"{name}: entry {n}") for n, entry in enumerate(entries or (), start=1)]
+    numbered = enumerate(entries, start=1)
+    return [risk_from_entry(entry, f"{name}: entry {number}") for number, entry in numbered]
 
 
-def append_risks(file: Path, risks: Iterable[Risk]) -> None:
-    """Add those of `risks` to `file` that it lacks. Its comments stay; a missing file is made.
+def append_risks(file: Path, risks: Sequence[Risk]) -> None:
+    """Add those of `risks` to `file` that it lacks. All else of it stays; a missing file is made.
 
     Raises:
         InputError: the file or a new entry has a mistake. Nothing is written then.
         LabError: the file cannot be written.
     """
-    text = _text_of(file).replace("\r\n", "\n") if file.exists() else HEADER
-    known = parse_risks(text, str(file))
-    first = re.search(r"^( *)- ", text, re.MULTILINE)
-    new = (
-        _entry(one, first[1] if first else "") for one in dict.fromkeys(risks) if one not in known
-    )
-    text = "\n".join((text.rstrip("\n") + "\n", *new))
-    parse_risks(text, str(file))
-    write_text(file.resolve(), text)
+    for risk in risks:
+        risk_from_entry(_given_keys(risk), f"{file}: a new entry")
+    edit_text(file, lambda text: _with_entries(text or HEADER, risks, str(file)))
+
+
+def _with_entries(text: str, risks: Sequence[Risk], name: str) -> str:
+    """Return `text`, the content of the file `name`, with the `risks` that it lacks at its end."""
+    old_risks = parse_risks(text, name)
+    known = set(old_risks)
+    new_risks = [risk for risk in dict.fromkeys(risks) if risk not in known]
+    if not new_risks:
+        return text
+    if not old_risks:
+        text = EMPTY_LIST.sub(r"\1", text, count=1)
+    if not text.endswith("\n"):
+        text += "\n"
+    first_entry = re.search(r"^( *)-\s", text, re.MULTILINE)
+    indent = first_entry[1] if first_entry else ""
+    text += "".join(f"\n{_format_entry(risk, indent)}" for risk in new_risks)
+
+    if len(text) > LARGEST_KIB * 1024:
+        raise InputError(f"{name}: would grow beyond {LARGEST_KIB} KiB; delete old entries first")
+    try:
+        parse_risks(text, name)
+    except InputError:
+        way_out = "begin each entry with `- rule: NAME`, and let nothing but comments follow them"
+        raise InputError(f"{name}: no entry can be added at its end; {way_out}") from None
+    return text
 
 
 def copy_risks(risks: Iterable[Risk], twin: Path) -> None:
     """Store those of a cluster's `risks` in the folder of its `twin` that tests there lack.
 
     Raises:
+        InputError: a file of the user's has the name of the copy.
         LabError: the file cannot be written.
     """
-    known = risks_at(twin)  # a copy of these would outlive their entry
-    own = (risk for risk in risks if risk not in known and not never_accepted(risk.rule))
-    entries = [_entry(replace(risk, by=risk.by or "the cluster's files"), "") for risk in own]
-    (twin / COPY).unlink(missing_ok=True)
+    known = set(risks_at(twin))  # a copy of these would outlive their entry
+    entries = [
+        _format_entry(replace(risk, by=risk.by or "the cluster's files"))
+        for risk in risks
+        if risk not in known and not never_accepted(risk.rule)
+    ]
+    copy = twin / COPY
     if entries:
-        header = "# The risks among the cluster's files. Each new twin replaces this copy.\n"
-        write_text(twin / COPY, "\n".join((header, *entries)))
+        COPY_OUTPUT.write(copy, "\n".join((COPY_HEADER, *entries)))
+    elif COPY_OUTPUT.may_replace(copy):
+        copy.unlink(missing_ok=True)
 
 
-def _text_of(file: Path) -> str:
-    try:
-        return plain_yaml.read_text(file)
-    except plain_yaml.NotPlain as error:
-        raise InputError(f"{file}: {error}") from None
+def _given_keys(risk: Risk) -> dict[str, object]:
+    return {key: value for key, value in asdict(risk).items() if value not in ("", None)}
 
 
-def _entry(risk: Risk, indent: str) -> str:
-    given = ((key, value) for key, value in asdict(risk).items() if value not in ("", None))
-    lines = (f"{key}: {_as_yaml(value)}\n" for key, value in given)
+def _format_entry(risk: Risk, indent: str = "") -> str:
+    lines = [f"{key}: {_as_yaml(value)}\n" for key, value in _given_keys(risk).items()]
     return f"{indent}- " + f"{indent}  ".join(lines)
 
 
 def _as_yaml(value: object) -> str:
-    if not isinstance(value, str):
+    if not isinstance(value, str) or PLAIN_TEXT.fullmatch(value):
         return str(value)
-    is_plain = re.fullmatch(r"[^\W\d_][\w ,.@-]*", value) and plain_yaml.parse(value) == value
-    return value if is_plain else json.dumps(value, ensure_ascii=False)
-
-
-def _risk(entry: Any, where: str) -> Risk:
-    if not isinstance(entry, dict):
-        raise InputError(f"{where}: write `- rule: NAME`, and `reason:` and `by:` below it")
-    if unknown := [key for key in entry if key not in _KEYS]:
-        raise InputError(f"{where}: unknown key {unknown[0]}; write {', '.join(_KEYS)}")
-    texts = {key: _words(entry, key, where) for key in (*_NEEDED, "subject")}
-    if harm := never_accepted(texts["rule"]):
-        raise InputError(f"{where}: {texts['rule']} is {harm}, which nobody can accept; remove it")
-    until, bound = _day(entry, where), _bound(entry, where)
-    return Risk(**texts, until=until, bound=bound)
-
-
-def _words(entry: dict[str, Any], key: str, where: str) -> str:
-    value = entry.get(key)
-    if isinstance(value, dict | list):
-        raise InputError(f"{where}: {key} is no text; write quotes around it")
-    words = "" if value is None else " ".join(str(value).split())
-    if not words and key in _NEEDED:
-        raise InputError(f"{where}: {key} is missing; write `{key}:` and {_NEEDED[key]}")
-    if key in entry and not words.strip(", "):  # or a slip would accept the rule for all subjects
-        raise InputError(f"{where}: {key} is empty; write a name, or remove the key")
-    return words
-
-
-def _day(entry: dict[str, Any], where: str) -> date | None:
-    try:
-        return date.fromisoformat(str(entry["until"])) if "until" in entry else None
-    except ValueError:
-        raise InputError(f"{where}: until is no day; write it as 2030-12-31") from None
-
-
-def _bound(entry: dict[str, Any], where: str) -> float | None:
-    if "bound" not in entry:
-        return None
-    if type(entry["bound"]) not in (int, float) or not 0 <= entry["bound"] < math.inf:
-        raise InputError(f"{where}: bound is no number from 0 up; write it without a unit, as 120")
-    bound: float = entry["bound"]
-    return bound
+    return json.dumps(value, ensure_ascii=not value.isprintable())

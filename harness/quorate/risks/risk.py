@@ -21,6 +21,8 @@ class Risk:
     """A rule of `check`, a known cause, a rule of the judge, or a row of the gate."""
     subject: str = ""
     """Names with commas between them, as `mail,west`. Without any, it covers each subject."""
+    finding: str = ""
+    """The very wait, log line or state of a test. Without it, it covers each. Since format 11."""
     reason: str
     by: str = ""
     """Who accepts it. A comment in a cluster's file and an option name nobody."""
@@ -32,19 +34,38 @@ class Risk:
     @property
     def names(self) -> frozenset[str]:
         """The names in the subject."""
-        return _names(self.subject)
+        return names_in_subject(self.subject)
+
+    @property
+    def label(self) -> str:
+        """What the entry is about: `I9.line of kernel (WARNING: CPU: #)`."""
+        label = self.rule
+        if self.subject:
+            label += f" of {self.subject}"
+        if self.finding:
+            label += f" ({self.finding})"
+        return label
 
     @property
     def justification(self) -> str:
         """The reason, with who accepts the risk and how far: `it is a test VM (Ann, up to 90)`."""
-        bound = "" if self.bound is None else f"up to {self.bound:g}"
-        until = f"until {self.until}" if self.until else ""
-        terms = ", ".join(filter(None, (self.by, bound, until)))
-        return f"{self.reason} ({terms})" if terms else self.reason
+        terms = []
+        if self.by:
+            terms.append(self.by)
+        if self.bound is not None:
+            terms.append(f"up to {self.bound:g}")
+        if self.until:
+            terms.append(f"until {self.until}")
+        return f"{self.reason} ({', '.join(terms)})" if terms else self.reason
 
-    def is_about(self, rule: str, subject: str) -> bool:
-        """Return whether the entry names `rule` and `subject`, whatever its last day and bound."""
-        return rule == self.rule and self.names <= _names(subject) and not never_accepted(rule)
+    def is_about(self, rule: str, subject: str, finding: str = "") -> bool:
+        """Return whether the entry names these three, whatever its last day and its bound."""
+        return (
+            rule == self.rule
+            and self.finding in ("", finding)
+            and self.names <= names_in_subject(subject)
+            and not never_accepted(rule)
+        )
 
     def has_expired(self, day: date | None = None) -> bool:
         """Return whether the entry's last day lies before `day`, which is today by default."""
@@ -61,10 +82,14 @@ def accepting(
     subject: str = "",
     value: float | None = None,
     day: date | None = None,
+    finding: str = "",
 ) -> Risk | None:
     """Return the first of `risks` that covers a finding on `day` (today by default), or None."""
-    about = (risk for risk in risks if risk.is_about(rule, subject))
-    return next((risk for risk in about if risk.allows(value) and not risk.has_expired(day)), None)
+    for risk in risks:
+        counts = risk.allows(value) and not risk.has_expired(day)
+        if counts and risk.is_about(rule, subject, finding):
+            return risk
+    return None
 
 
 def why_not_accepted(
@@ -73,22 +98,38 @@ def why_not_accepted(
     subject: str = "",
     value: float | None = None,
     day: date | None = None,
+    finding: str = "",
 ) -> str:
-    """Return why an entry that names a finding does not cover it, or "" if there is no such one."""
-    for risk in (risk for risk in risks if risk.is_about(rule, subject)):
+    """Return why an entry for `rule` and `subject` does not cover a finding, or "" without one."""
+    for_subject = [risk for risk in risks if risk.is_about(rule, subject, risk.finding)]
+    for risk in for_subject:
+        if not risk.is_about(rule, subject, finding):
+            continue
         if risk.has_expired(day):
             return f"the risk was accepted only until {risk.until}"
         if not risk.allows(value):
             unmeasured = ", and no value was measured" if value is None else ""
             return f"the risk is accepted only up to {risk.bound:g}{unmeasured}"
+        return ""
+    if for_subject:
+        return f"the accepted risk is another finding: {for_subject[0].finding}"
     return ""
 
 
 def never_accepted(rule: str) -> str:
     """Return the harm for which nobody can accept `rule`, as "a lost write", or else ""."""
-    harms = (harm for names, harm in _NEVER_ACCEPTED.items() if re.fullmatch(names, rule))
-    return next(harms, "")
+    for pattern, harm in _NEVER_ACCEPTED.items():
+        if re.fullmatch(pattern, rule):
+            return harm
+    return ""
 
 
-def _names(subject: str) -> frozenset[str]:
-    return frozenset(filter(None, map(str.strip, subject.split(","))))
+def names_in_subject(subject: str) -> frozenset[str]:
+    """Return the names between the commas of `subject`."""
+    names = (name.strip() for name in subject.split(","))
+    return frozenset(name for name in names if name)
+
+
+def as_name(text: str) -> str:
+    """Return `text` as one name of a subject: `the disk, a:b` gives `the-disk-a-b`."""
+    return re.sub(r"[\s,:]+", "-", text).strip("-")

@@ -5,9 +5,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from quorate.judge.judgement import Judgement, Service, Verdict
+from quorate.record.test_names import REPEAT as REPEAT
 from quorate.runs.test_file import folder_name
-
-REPEAT = re.compile(r"\[repeat\d+\]|-repeat\d+|(?<=\[)repeat\d+-")
 
 
 class Length(NamedTuple):

@@ -35,13 +35,20 @@ WORST = (conduct.active_twice, conduct.split_brain, conduct.line_about_data, con
 
 def nothing_unexpected(record: Record) -> Iterator[Finding]:
     """I9: no journal and no console holds an alarm. Yields each text once, the worst first."""
-    found = [same for same in _unknown(record) if same[0].alarm or record.opened.fail_on_new_lines]
-    found.sort(key=lambda same: (WORST.index(_rule(record, same[0])), same[0].alarm is None))
+    found = failing_lines(record)
     for same in found[:MOST_SHOWN]:
         alarm = same[0].alarm
         yield _finding(_rule(record, same[0]), same, alarm=alarm and alarm.value)
     if rest_s := [line.at_s for same in found[MOST_SHOWN:] for line in same]:
         yield conduct.more_lines("", (min(rest_s), max(rest_s)), len(found) - MOST_SHOWN)
+
+
+@once
+def failing_lines(record: Record) -> list[list[ErrorLine]]:
+    """Return the lines that fail the test, those with the same text together, the worst first."""
+    groups = [same for same in _unknown(record) if same[0].alarm or record.opened.fail_on_new_lines]
+    groups.sort(key=lambda same: (WORST.index(_rule(record, same[0])), same[0].alarm is None))
+    return groups
 
 
 def _rule(record: Record, line: ErrorLine) -> Rule[Finding, ...]:

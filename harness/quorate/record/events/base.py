@@ -6,10 +6,10 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from quorate import lab_time
 
-FORMAT: Literal[10] = 10
+FORMAT: Literal[11] = 11
 """Version of the record format. A release with a new key or event raises it, because an older
 reader would call the record damaged. Since 4, a test ends when its promise is kept (`Kept`)."""
-FORMATS = (3, 4, 5, 6, 7, 8, 9, FORMAT)
+FORMATS = (3, 4, 5, 6, 7, 8, 9, 10, FORMAT)
 """The formats that can be judged. A reader refuses any other."""
 Access = Literal["reads", "writes"]
 Moment = Literal["beginning", "end"]

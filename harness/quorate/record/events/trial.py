@@ -30,7 +30,7 @@ class Opened(Event):
     """The first event: the test, the cluster, and the settings that the judge needs."""
 
     kind: Literal["opened"] = "opened"
-    format: Literal[3, 4, 5, 6, 7, 8, 9, 10] = FORMAT
+    format: Literal[3, 4, 5, 6, 7, 8, 9, 10, 11] = FORMAT
     test: str
     run: str
     """Unique name of this trial. Every write carries it."""

@@ -12,6 +12,7 @@ from quorate.risks.file import risks_at
 from quorate.risks.risk import Risk
 from quorate.site import remedy, tools, versions
 from quorate.site.check import accepted, subjects
+from quorate.site.check.unused_risks import unused_in_check
 from quorate.site.coverage import pasted_text, unanswered_probes
 from quorate.site.coverage.not_in_files import not_in_files
 from quorate.site.edits.fix import Fix
@@ -38,12 +39,17 @@ class Spot(NamedTuple):
 
     place: Place
     text: str
-    subject: str
+    harm: accepted.Harm
     instead: str
     """Its fix as advice, or else the rule's remedy with the names of this place."""
     particular: str
     """Only those sentences of the remedy that have the names."""
     fix: Fix
+
+    @property
+    def subject(self) -> str:
+        """The subject of an accepted risk that covers nothing else: `mail,/dev/vg0/swap`."""
+        return self.harm.exact_subject
 
 
 @dataclass(frozen=True)
@@ -83,6 +89,8 @@ class Checked:
     """Programs that are missing or gave no result, and lines of a post that were not read."""
     unchecked: list[str] = field(default_factory=list)
     """What the files do not show."""
+    unused_risks: list[str] = field(default_factory=list)
+    """A line for each accepted risk that covers nothing."""
 
     def of(self, *severities: str) -> list[BrokenRule]:
         """Return the findings of some severities, but not the accepted ones."""
@@ -211,6 +219,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
     for rule, hits in broken:
         spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
         checked.findings += _by_risk(checked, rule, spots, risks)
+    checked.unused_risks += map(hide, unused_in_check(risks, _subjects_by_rule(checked)))
     if forecast and site.cibs:
         _forecast(checked)
     checked.unchecked += map(hide, not_in_files(site, forecast=checked.now is not None))
@@ -252,8 +261,10 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
         instead = particular = f"Fix {' and '.join(causes)}, from which this follows."
         fix = Fix(rule.name, follows=(*causes,))
     text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
-    subject, instead = subjects.subject(site, hit), advice(site, fix) or instead
-    return Spot(hit.place, hide(text), hide(subject), hide(instead), hide(particular), fix)
+    instead = advice(site, fix) or instead
+    subject = hide(subjects.subject(site, hit))
+    harm = accepted.Harm(subject, hide(hit.part), hit.state, hit.is_grave, hit.value)
+    return Spot(hit.place, hide(text), harm, hide(instead), hide(particular), fix)
 
 
 def _in_its_words(site: Site, text: str) -> str:
@@ -268,15 +279,27 @@ def _in_its_words(site: Site, text: str) -> str:
 def _by_risk(
     checked: Checked, rule: Rule, spots: list[Spot], risks: list[Risk]
 ) -> Iterator[BrokenRule]:
-    found: dict[Risk | None, list[Spot]] = {}
+    """Yield the `spots` of `rule`: those of each accepted risk together, and the open ones."""
+    site, hide = checked.site, checked.secrets.hide
+    entries = accepted.RisksOfRule(risks, rule.name, [spot.harm for spot in spots], site.nodes)
+    spots_by_risk: dict[Risk | None, list[Spot]] = {}
     for spot in spots:
-        risk, why_not = accepted.covering(risks, rule.name, spot.subject)
-        text = f"{spot.text} ({why_not})" if why_not else spot.text
-        found.setdefault(risk, []).append(spot._replace(text=text))
-    for risk, own in found.items():
-        fix, hide = joined(checked.site, rule, [one.fix for one in own]), checked.secrets.hide
+        risk = entries.covering(spot.harm)
+        why_not = "" if risk else entries.why_not_covered(spot.harm)
+        text = f"{spot.text} ({hide(why_not)})" if why_not else spot.text
+        spots_by_risk.setdefault(risk, []).append(spot._replace(text=text))
+    for risk, covered in spots_by_risk.items():
+        fix = joined(site, rule, [spot.fix for spot in covered])
         shown = risk and replace(risk, reason=hide(risk.reason))
-        yield BrokenRule(rule, (*own,), fix, hide(advice(checked.site, fix)), shown)
+        yield BrokenRule(rule, (*covered,), fix, hide(advice(site, fix)), shown)
+
+
+def _subjects_by_rule(checked: Checked) -> dict[str, list[str]]:
+    subjects_by_rule: dict[str, list[str]] = {}
+    for finding in checked.findings:
+        of_rule = subjects_by_rule.setdefault(finding.rule.name, [])
+        of_rule += (spot.subject for spot in finding.remarks)
+    return subjects_by_rule
 
 
 def secrets_of(site: Site) -> Secrets:

@@ -33,7 +33,7 @@ def test_file_is_read_and_extended_as_people_save_it(tmp_path, encoding):
     assert read_risks(file) == [TAPE]
     append_risks(file, [SLOW, TAPE, SLOW])
     assert read_risks(file) == [TAPE, SLOW]
-    assert file.read_text().startswith(TEXT)
+    assert file.read_text(encoding).startswith(TEXT)
 
 
 @pytest.mark.parametrize("reason", ["true", "a: b # c", "größer", "- 'x\"", "12", "null"])

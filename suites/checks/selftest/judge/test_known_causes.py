@@ -387,7 +387,8 @@ def test_a_risk_counts_for_its_subject_within_its_bound_on_the_day_of_the_test(
 ):
     record = paused(risks=(accepted,), day=date(2001, 1, 2))
     found = breach_of(record, missed(record)[0])
-    assert (found.verdict, found.risk, found.subject) == (verdict, words, "web,test_cut")
+    assert (found.verdict, found.risk) == (verdict, words)
+    assert found.subject == "web,test_cut,test_cut[web]"
 
 
 def test_a_risk_turns_no_limit_of_the_stack_into_an_accepted_one():

@@ -21,16 +21,16 @@ def test_it(plan, request):
 """
 
 
-def test_a_run_has_the_risks_of_its_project_its_plan_and_the_reference(pytester):
+def test_only_the_shipped_plan_has_the_risks_of_the_reference(pytester):
     pytester.makeini("[pytest]")
     (pytester.path / NAME).write_text(ENTRY.format("of-project"))
     (pytester.mkdir("own") / NAME).write_text(ENTRY.format("of-plan"))
     (pytester.path / "own" / "plan.yml").write_text("version: 1\n")
     pytester.makepyfile(RISKS)
-    rules = sorted(["of-plan", "of-project", *(one.rule for one in read_risks(FIXTURES / NAME))])
-    pytester.runpytest("-s", "--plan", "own/plan.yml").stdout.fnmatch_lines(
-        [f"*RISKS {' '.join(rules)} ."]
-    )
+    own = pytester.runpytest("-s", "--plan", "own/plan.yml")
+    own.stdout.fnmatch_lines(["*RISKS of-plan of-project ."])
+    rules = sorted(["of-project", *(risk.rule for risk in read_risks(FIXTURES / NAME))])
+    pytester.runpytest("-s").stdout.fnmatch_lines([f"*RISKS {' '.join(rules)} ."])
 
 
 def test_a_twin_has_the_risks_of_its_cluster_and_none_of_the_reference(pytester, quorate):

@@ -72,11 +72,11 @@ def test_the_acceleration_is_stored_under_the_name_that_all_releases_read():
         (WHOLE + WHOLE, "t.jsonl: two records in one file"),
         (
             edited(OPENED, format=2) + CLOSED,
-            "t.jsonl, line 1: of format 2, this reader knows 3 to 10",
+            "t.jsonl, line 1: of format 2, this reader knows 3 to 11",
         ),
         (
             edited(OPENED, format="9") + CLOSED,
-            "t.jsonl, line 1: of format '9', this reader knows 3 to 10",
+            "t.jsonl, line 1: of format '9', this reader knows 3 to 11",
         ),
         (edited(OPENED, format=None) + CLOSED, "t.jsonl, line 1: damaged (format: missing)"),
         (OPENED + edited(MET, at_s=None) + CLOSED, "t.jsonl, line 2: damaged (at_s: missing)"),

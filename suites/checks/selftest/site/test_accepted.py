@@ -91,7 +91,7 @@ def test_each_form_shows_the_reason_and_who_has_accepted(tmp_path, quorate):
     ("more", "status", "said"),
     [
         ("  subject: mail\n", 0, "Accepted risks"),
-        ("  bound: 90\n", 0, "Ann, up to 90"),
+        ("  bound: 90\n", 1, "up to 90"),
         ("  subject: web\n", 1, "1 error"),
         ("  until: 2001-01-01\n", 1, "accepted only until 2001-01-01"),
         ("  untill: 2001-01-01\n", 2, "unknown key untill"),
@@ -100,7 +100,7 @@ def test_each_form_shows_the_reason_and_who_has_accepted(tmp_path, quorate):
 def test_an_entry_covers_its_subject_until_its_last_day(tmp_path, quorate, more, status, said):
     folder = accept(edited(tmp_path, UNSAFE), "cache-unsafe", more)
     done = quorate("check", "--no-forecast", folder)
-    assert (done.code, said in done.out + done.err) == (status, True)
+    assert (done.code, said in " ".join((done.out + done.err).split())) == (status, True)
 
 
 def test_the_file_of_the_project_counts(tmp_path, quorate):

@@ -80,7 +80,8 @@ def test_a_failure_of_the_cluster_is_judged_by_its_first_line(begun, stage, erro
 
 
 def test_the_record_keeps_the_accepted_risks_and_is_judged_again_by_them(stage, folder):
-    risk = Risk(rule="expected", reason="it is slow", by="Ann", until=date(9999, 1, 1))
+    terms = {"reason": "it is slow", "by": "Ann", "until": date(9999, 1, 1)}
+    risk = Risk(rule="expected", finding="web is nowhere", **terms)
     trial = Trial(stage.cluster, folder, risks=[risk])
     run_through(trial, stage)
     assert trial.failed(AssertionError("web is nowhere")) is False
