@@ -45,8 +45,8 @@ def test_a_stored_record_that_passed_passes(file):
         (lambda lines: lines[1:], "timeline.jsonl, line 1: not an `opened` event"),
         (lambda lines: lines * 2, "timeline.jsonl: two records in one file"),
         (
-            lambda lines: [lines[0].replace(b'"format":10', b'"format":2'), *lines[1:]],
-            "timeline.jsonl, line 1: of format 2, this reader knows 3 to 10",
+            lambda lines: [lines[0].replace(b'"format":11', b'"format":2'), *lines[1:]],
+            "timeline.jsonl, line 1: of format 2, this reader knows 3 to 11",
         ),
     ],
     ids=["empty", "not closed", "garbage", "torn", "no beginning", "two", "another format"],
