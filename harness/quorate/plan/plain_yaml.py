@@ -2,6 +2,7 @@
 
 import re
 import stat
+from collections.abc import Callable
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -86,7 +87,9 @@ def copied(value: Any) -> Any:
     return [*map(copied, value)] if isinstance(value, list) else value
 
 
-def read_text(file: Path, largest_kib: int = LARGEST_KIB) -> str:
+def read_text(
+    file: Path, largest_kib: int = LARGEST_KIB, decode: Callable[[bytes], str] = text_of
+) -> str:
     """Return the text of a regular file. A device may be endless, and a pipe is read only once.
 
     Raises:
@@ -98,7 +101,7 @@ def read_text(file: Path, largest_kib: int = LARGEST_KIB) -> str:
             raise NotPlain("no regular file, name one")
         if status.st_size > 2 * largest_kib * 1024 + 2:  # as UTF-16
             raise NotPlain(f"larger than {largest_kib} KiB, write less")
-        return BLANKS.sub(" ", text_of(file.read_bytes()))
+        return BLANKS.sub(" ", decode(file.read_bytes()))
     except IsADirectoryError:
         raise NotPlain("is a folder, name a file") from None
     except PermissionError:

@@ -13,6 +13,7 @@ from quorate.paths import project_at
 from quorate.risks.entries import risk_from_entry
 from quorate.risks.risk import Risk, never_accepted
 lazy from quorate.plan import plain_yaml
+lazy from quorate.saved_text import SavedText
 
 NAME = "accepted-risks.yml"
 HEADER = "# The risks that the cluster's owner accepts. To take one back, delete its entry.\n"
@@ -57,10 +58,17 @@ def read_risks(file: Path) -> list[Risk]:
         InputError: the file cannot be read, or has a mistake.
     """
     try:
-        text = plain_yaml.read_text(file, LARGEST_KIB)
+        text = plain_yaml.read_text(file, LARGEST_KIB, _decode)
     except plain_yaml.NotPlain as error:
         raise InputError(f"{file}: {error}") from None
+    except UnicodeDecodeError:
+        raise InputError(f"{file}: its encoding is damaged; save it as UTF-8") from None
     return parse_risks(text, str(file))
+
+
+def _decode(content: bytes) -> str:
+    """Return the same letters that `append_risks` sees, also of a file in Windows-1252."""
+    return SavedText.of(content).text
 
 
 def parse_risks(text: str, name: str) -> list[Risk]:

@@ -263,7 +263,7 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
     instead = advice(site, fix) or instead
     subject = hide(subjects.subject(site, hit))
-    harm = accepted.Harm(subject, hide(hit.part), hit.state, hit.is_grave, hit.value)
+    harm = accepted.Harm(subject, hide(hit.subject.part), hide(hit.state), hit.is_grave, hit.value)
     return Spot(hit.place, hide(text), harm, hide(instead), hide(particular), fix)
 
 

@@ -97,3 +97,34 @@ def test_files_of_the_folder_and_of_its_project_count(tmp_path):
     (tmp_path / "pytest.ini").write_text("[pytest]\nrequired_plugins = quorate\n")
     assert risks_at(cluster / "cib.xml", cluster) == [TAPE, SLOW]
     assert risks_at(tmp_path) == [SLOW]
+
+
+@pytest.mark.parametrize(
+    "empty", ["[]", "# none yet [sic]\n[]  # really\n", "--- []\n", "---\n", "\n"]
+)
+def test_entries_are_added_to_a_file_without_any(tmp_path, empty):
+    file = tmp_path / NAME
+    file.write_text(empty)
+    append_risks(file, [TAPE])
+    assert read_risks(file) == [TAPE]
+    assert file.read_text().count("#") >= empty.count("#")
+
+
+@pytest.mark.parametrize("text", ["[{rule: one-ring, reason: r, by: Ann}]\n", f"{TEXT}...\n"])
+def test_a_file_that_cannot_be_continued_stays_as_it_is(tmp_path, text):
+    (file := tmp_path / NAME).write_text(text)
+    with pytest.raises(InputError, match="no entry can be added at its end"):
+        append_risks(file, [SLOW])
+    assert file.read_text() == text
+
+
+def test_adding_keeps_the_bytes_the_mode_and_the_link(tmp_path):
+    old = TEXT.replace("the owner", "Jürgen Müller").encode("windows-1252")
+    shared = tmp_path / "shared.yml"
+    shared.write_bytes(old)
+    shared.chmod(0o660)
+    (tmp_path / NAME).symlink_to(shared)
+    append_risks(tmp_path / NAME, [SLOW])
+    assert shared.read_bytes().startswith(old)
+    assert shared.stat().st_mode & 0o777 == 0o660
+    assert [risk.by for risk in read_risks(shared)] == ["Jürgen Müller", "the owner"]
