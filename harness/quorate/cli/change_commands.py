@@ -7,7 +7,7 @@ import typer
 from quorate.cli.options import Accept, After, Before, Json, Page, app, listed
 from quorate.cli.output import print_json, write
 from quorate.compare import page as page_of
-from quorate.compare.answer import how_to_accept, open_rows
+from quorate.compare.answer import how_to_accept, open_rows, unused
 from quorate.compare.comparison import compare
 from quorate.errors import InputError
 from quorate.risks.risk import Risk
@@ -35,13 +35,14 @@ def compare_runs(
     tests = {one.test for one in found.outcomes}
     signed = (row for row in stored if row.accepted_by and row.test)
     risks = [Risk(rule=row.name, reason=row.reason, by=row.accepted_by) for row in signed]
-    risks += accepted_risks(listed(accept), Path.cwd())
-    found = found.with_rows((row for row in stored if row.test not in tests), risks)
+    given = accepted_risks(listed(accept), Path.cwd())
+    found = found.with_rows((row for row in stored if row.test not in tests), risks + given)
     if as_json:
         print_json(page_of.plain(found))
     else:
         page_of.show(found)
-        for line in (*open_rows(found.rows), *how_to_accept(found.rows)):
+        remarks = unused(found.rows, given)
+        for line in (*open_rows(found.rows), *remarks, *how_to_accept(found.rows)):
             write(line)
     if page:
         page_of.write(found, page_of.Runs([before], [after]), page)

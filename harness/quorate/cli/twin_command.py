@@ -11,6 +11,7 @@ from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.plan.twin import PLAN
 from quorate.site.check.check import clusters
+from quorate.site.check.unused_risks import misspelt_risks
 from quorate.site.twin import folder, make, own_vm
 
 _PATHS = typer.Argument(metavar="PATH", help="Files, folders or archives, as for `quorate check`.")
@@ -43,6 +44,8 @@ def twin(
     made = make.make(files, wanted, own_vm.split(into / PLAN)[1])
     kept = folder.write(made, into)
     write(folder.summary(made))
+    for line in misspelt_risks(made.risks):
+        write(line)
     for name in kept:
         write(f"Your {into / name} is kept. The derived limits are in {name}.new.")
     write(f"Now type: quorate test failover -m quick --plan {shlex.quote(str(into))}")

@@ -11,6 +11,7 @@ from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
 from quorate.risks.risk import Risk, why_not_accepted
 from quorate.runs.rows import BY_OPTION, Row, Standing
+from quorate.site.check.unused_risks import misspelt_risks, unused_in_rows
 from quorate.site.rules.spelling import nearly, question
 from quorate.text import named
 
@@ -96,13 +97,24 @@ def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
 
 
 def unused(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
-    """Yield each name of `--accept` that no row has, and each entry that no longer counts."""
+    """Yield each name of `--accept` that no row has, and each entry that covers nothing."""
     names = {name for row in rows for name in (row.name, row.group) if name}
-    for name in (one.rule for one in risks if one.reason == BY_OPTION and one.rule not in names):
-        yield one_line(f"--accept {name}: no row has that name{question(nearly(name, names))}")
-    for name in dict.fromkeys(one for row in rows if row.is_open for one in (row.name, row.group)):
-        if why := why_not_accepted(risks, name):
-            yield f"[{name}] {why}"
+    entries = []
+    for risk in risks:
+        if risk.reason != BY_OPTION:
+            entries.append(risk)
+        elif risk.rule not in names:
+            hint = question(nearly(risk.rule, names))
+            yield one_line(f"--accept {risk.rule}: no row has that name{hint}")
+    yield from misspelt_risks(entries)
+    yield from unused_in_rows(entries, names)
+    lines = (
+        f"[{name}] {why}"
+        for row in rows
+        for name in (row.name, row.group)
+        if row.is_open and (why := why_not_accepted(risks, name, value=row.value))
+    )
+    yield from dict.fromkeys(lines)
 
 
 def _by_line(rows: Iterable[Row]) -> dict[str, list[Row]]:

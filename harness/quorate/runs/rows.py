@@ -48,6 +48,8 @@ class Row:
     """The rule of the check or of the judge that it is about."""
     is_pending: bool = False
     """Whether it is unknown only because a test has not run yet."""
+    value: float | None = None
+    """The figure that the bound of an accepted risk limits. Without one, no bound covers it."""
 
     @property
     def harm(self) -> str:
@@ -86,9 +88,10 @@ def accepting(rows: Iterable[Row], risks: Collection[Risk]) -> list[Row]:
 def _marked(row: Row, risks: Collection[Risk]) -> Row:
     if row.harm:
         return replace(row, accepted_by="", reason="")
-    found = filter(None, (risk.accepting(risks, name) for name in (row.name, row.group)))
-    one = next(found, None)
-    return replace(row, accepted_by=one.by, reason=one.reason) if one else row
+    for name in (row.name, row.group):
+        if entry := risk.accepting(risks, name, value=row.value):
+            return replace(row, accepted_by=entry.by, reason=entry.reason)
+    return row
 
 
 def answer(rows: Iterable[Row]) -> Exit:

@@ -10,12 +10,10 @@ from enum import Enum, auto
 from quorate.errors import one_line
 from quorate.risks.risk import Risk
 from quorate.site.rules.catalogue import RULES as CHECK_RULES
-from quorate.site.rules.rule import meant
+from quorate.site.rules.spelling import nearly, question
 from quorate.text import named
-lazy from quorate.judge.judgement import Judgement
-lazy from quorate.judge.known_causes import TABLE as KNOWN_CAUSES
+lazy from quorate.judge.cause_names import cause_names
 lazy from quorate.record.rules.catalogue import RULES as JUDGE_RULES
-lazy from quorate.record.test_names import names_of_test
 
 PLAIN_ROWS = ("change", "limits", "steps", "twin")
 """The rows of the gate whose names have no colon."""
@@ -33,7 +31,7 @@ class Reader(Enum):
 
 def is_known_cause(rule: str) -> bool:
     """Return whether `rule` is the name of a known cause of a failed test."""
-    return any(cause.name == rule for cause in KNOWN_CAUSES)
+    return rule in cause_names()
 
 
 def readers_of(risk: Risk) -> set[Reader]:
@@ -43,7 +41,7 @@ def readers_of(risk: Risk) -> set[Reader]:
     readers = set()
     if risk.rule in JUDGE_RULES or is_known_cause(risk.rule):
         readers.add(Reader.TESTS)
-    is_only_for_tests = readers and (risk.finding or _tests_named_by(risk))
+    is_only_for_tests = readers and (risk.finding or tests_named_by(risk))
     if risk.rule in CHECK_RULES and not is_only_for_tests:
         readers.add(Reader.CHECK)
     return readers
@@ -55,8 +53,8 @@ def misspelt_risks(risks: Iterable[Risk]) -> Iterator[str]:
         if risk.rule in BLIND_ALERTS:
             yield _covers_nothing(risk, "nobody can accept that a node is not read")
         elif risk.rule not in CHECK_RULES and not readers_of(risk):
-            rules = [*CHECK_RULES, *JUDGE_RULES, *(cause.name for cause in KNOWN_CAUSES)]
-            way_out = meant(risk.rule, rules) or "; write the name that the output gives"
+            rules = [*CHECK_RULES, *JUDGE_RULES, *cause_names()]
+            way_out = question(nearly(risk.rule, rules)) or "; write the name that the output gives"
             yield _covers_nothing(risk, f"there is no such rule{way_out}")
 
 
@@ -75,36 +73,20 @@ def unused_in_check(risks: Sequence[Risk], subjects: Mapping[str, Sequence[str]]
             yield _covers_nothing(risk, "the rule finds nothing here")
 
 
-def unused_in_tests(risks: Sequence[Risk], verdicts: Mapping[str, Judgement]) -> Iterator[str]:
-    """Yield the lines for those of `risks` that name no broken promise in `verdicts`, by test.
-
-    An entry for a test that has not run is left out.
-    """
-    yield from misspelt_risks(risks)
-    breaches = [breach for judged in verdicts.values() for breach in judged.breaches]
-    tests_run = {name for test in verdicts for name in names_of_test(test)}
-    unused = []
-    for risk in dict.fromkeys(risks):
-        if readers_of(risk) != {Reader.TESTS} or not _tests_named_by(risk) <= tests_run:
-            continue
-        if not any(breach.is_named_by(risk) for breach in breaches):
-            unused.append(risk.label)
-    if unused and verdicts:
-        yield one_line(f"Accepted risks that cover nothing in these tests: {named(unused)}")
-
-
 def unused_in_rows(risks: Sequence[Risk], rows: Collection[str]) -> Iterator[str]:
     """Yield a line for each of `risks` that is meant for a row, and names none of `rows`."""
     for risk in dict.fromkeys(risks):
         if readers_of(risk) != {Reader.ROWS}:
             continue
         if risk.rule not in rows:
-            yield _covers_nothing(risk, f"no row has that name{meant(risk.rule, rows)}")
+            hint = question(nearly(risk.rule, rows))
+            yield _covers_nothing(risk, f"no row has that name{hint}")
         elif not risk.is_about(risk.rule, ""):
             yield _covers_nothing(risk, "a row has only a name; remove `subject` and `finding`")
 
 
-def _tests_named_by(risk: Risk) -> set[str]:
+def tests_named_by(risk: Risk) -> set[str]:
+    """Return the names in the subject of `risk` that are those of tests."""
     return {name for name in risk.names if name.startswith("test_")}
 
 
