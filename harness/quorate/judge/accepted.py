@@ -5,7 +5,7 @@ writes all four, so that another VM, wait, log line or state is another finding.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 from zlib import crc32
 
@@ -13,12 +13,13 @@ from pydantic import JsonValue
 
 from quorate.judge.invariants.error_lines import ErrorLine
 from quorate.judge.invariants.log_errors import MOST_SHOWN, failing_lines
+from quorate.judge.judgement import Breach
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.events import ClusterView, Failure
 from quorate.record.finding import Finding
 from quorate.record.test_names import names_of_test
 from quorate.record.timeline import Record
-from quorate.risks.risk import accepting, as_name, never_accepted, why_not_accepted
+from quorate.risks.risk import Risk, accepting, as_name, never_accepted, why_not_accepted
 
 NAME_OR_FIGURE = re.compile(
     r"(?P<figure>\b0x[0-9a-f]+|\b[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}\b|\d+)"
@@ -56,6 +57,17 @@ def acceptance_of(record: Record, finding: Finding, cause: str) -> Acceptance:
             return Acceptance(is_accepted=True, note=note)
         why_not = why_not or why_not_accepted(risks, rule, subject, value, day, detail)
     return Acceptance(is_accepted=False, note=why_not)
+
+
+def is_covered_today(breach: Breach, risks: Sequence[Risk]) -> bool:
+    """Return whether one of `risks` would cover the stored `breach`, if it happened again today."""
+    if never_accepted(breach.finding.rule):
+        return False
+    value = bounded_value(breach.finding)
+    return any(
+        accepting(risks, rule, breach.subject, value, finding=breach.detail)
+        for rule in (breach.rule, breach.finding.rule)
+    )
 
 
 def _kind_of(finding: Finding) -> str:

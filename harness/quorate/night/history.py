@@ -11,9 +11,10 @@ from typing import NamedTuple
 from quorate.compare.clock_rates import same
 from quorate.compare.comparison import by_test
 from quorate.compare.one_test import CLEAN, NEW_LIMIT, earlier, outcome_of, unknown
+from quorate.judge.accepted import is_covered_today
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.stored import read_run
-from quorate.risks.risk import never_accepted
+from quorate.risks.risk import Risk, never_accepted
 from quorate.runs.night import acceptance, accepted, all_runs, begun, nights, runs_on
 from quorate.runs.repeats import REPEAT, plain_name, valid
 from quorate.runs.results import WORST
@@ -59,33 +60,56 @@ class History:
         self.runs = found.setdefault(last, [])
         self.accepted = accepted(reports)
         self.last = points(self.runs)
-        self.nights = {began: self._points(runs) for began, runs in found.items() if began != last}
         self._of_run = all_runs(reports)
         self.further = nights(reports, proves=True).get(last, [])
         """The runs of the last night that are no part of the history."""
-        self._before: dict[str, Point] = {}
-        self._good: dict[str, list[Judgement]] = {}
-        """By plain name: the passes of good nights, and the accepted results."""
-        self._read_earlier(found)
-        self.nights[last] = self.last
+        self._read_nights = {last: self.last}
 
-    def _read_earlier(self, runs: dict[datetime, list[Path]]) -> None:
+    @cached_property
+    def nights(self) -> dict[datetime, dict[str, Point]]:
+        """The results of each night by test, the oldest night first."""
+        return {began: self._results_of(began) for began in self._runs}
+
+    def _results_of(self, began: datetime) -> dict[str, Point]:
+        if began not in self._read_nights:
+            self._read_nights[began] = self._points(self._runs[began])
+        return self._read_nights[began]
+
+    @cached_property
+    def _earlier(self) -> list[tuple[datetime, bool, dict[str, Point]]]:
+        """The results that had tonight's timers: of each earlier night, then of accepted runs."""
         timers, has_timers = any(map(had_longer_timers, self.runs)), cache(had_longer_timers)
-        each = [(began, False, results) for began, results in self.nights.items()]
+        each = [(began, False, own) for began, own in self.nights.items() if began != self.began]
         each += ((begun(run), True, self._still_accepted(run)) for run in self.accepted)
-        for _, _, results in each:
-            alike = (test for test in results if has_timers(results[test].run) == timers)
-            self._before |= {folder_name(test): results[test] for test in alike}
-        for began, is_accepted, results in sorted(each, key=lambda one: one[0]):
-            own = runs.get(began, [])
+        return [
+            (began, is_accepted, {t: p for t, p in own.items() if has_timers(p.run) == timers})
+            for began, is_accepted, own in each
+        ]
+
+    @cached_property
+    def _before(self) -> dict[str, Point]:
+        """By folder name: the valid result that was accepted last, or else the last valid one."""
+        return {
+            folder_name(test): point
+            for _, _, results in self._earlier
+            for test, point in results.items()
+            if point.verdict is not Verdict.INVALID
+        }
+
+    @cached_property
+    def _good(self) -> dict[str, list[Judgement]]:
+        """By plain name: the passes of good nights, and the accepted results."""
+        good: dict[str, list[Judgement]] = {}
+        for began, is_accepted, results in sorted(self._earlier, key=lambda one: one[0]):
+            own = self._runs.get(began, [])
             if is_accepted or any(self._of_run[run].is_good for run in own):
-                alike = (test for test in results if has_timers(results[test].run) == timers)
-                for name, new in by_test({t: results[t].judged} for t in alike).items():
-                    old = self._good.get(name, [])
+                for name, new in by_test({t: results[t].judged} for t in results).items():
+                    old = good.get(name, [])
                     replaces = is_accepted and valid(new)
-                    self._good[name] = _passes(old) + valid(new) if replaces else old + _passes(new)
+                    good[name] = _passes(old) + valid(new) if replaces else old + _passes(new)
                 for test in _skipped(own):
-                    self._good.pop(plain_name(test), None)
+                    good.pop(plain_name(test), None)
+        return good
 
     def _still_accepted(self, run: Path) -> dict[str, Point]:
         """Return the results of an accepted run. A later pass takes the place of a failure."""
@@ -94,7 +118,8 @@ class History:
             is_excused = terms and terms.excuses(test, self.began.date())
             if not is_excused or lasting_harm(found[test].judged):
                 del found[test]
-        for results in (own for began, own in self.nights.items() if began > since):
+        later = (began for began in self._runs if since < began != self.began)
+        for results in map(self._results_of, later):
             reds = (test for test in results if test in found and not found[test].verdict.is_green)
             found |= {test: results[test] for test in reds if results[test].verdict.is_green}
         return found
@@ -103,12 +128,13 @@ class History:
         """Leave out the nights whose runs are gone."""
         kept = {night.began for run, night in self._of_run.items() if run.exists()} | {self.began}
         self.nights = {began: own for began, own in self.nights.items() if began in kept}
+        self._runs = {began: runs for began, runs in self._runs.items() if began in kept}
 
     def _points(self, runs: Iterable[Path]) -> dict[str, Point]:
         return by_current_ids(points(runs), self.last)
 
     def before(self, test: str) -> Point | None:
-        """Return the test's result that was accepted last, or else that of its night before."""
+        """Return the test's result that was accepted last, or else its last valid one before."""
         return self._before.get(folder_name(test))
 
     @property
@@ -121,13 +147,26 @@ class History:
         return [test for test, point in self.last.items() if point.verdict is verdict]
 
     def newly(self, verdict: Verdict) -> list[str]:
-        """Return those of them that had another one before, or none, or that now break more."""
-        pairs = ((test, self.before(test)) for test in self.having(verdict))
-        return [
-            test
-            for test, old in pairs
-            if not old or old.verdict is not verdict or self.is_worse(test, old)
+        """Return the tests that have `verdict` in the last night, and did not have it before.
+
+        A failure is new if the test breaks more than before. A night without a valid result of the
+        test changes nothing about that.
+        """
+        return [test for test in self.having(verdict) if not self._was_as_tonight(test)]
+
+    def _was_as_tonight(self, test: str) -> bool:
+        verdict = self.last[test].verdict
+        earlier = [
+            results[test]
+            for _, is_accepted, results in self._earlier
+            if test in results and not is_accepted
         ]
+        if verdict is not Verdict.INVALID:
+            earlier = [point for point in earlier if point.verdict is not Verdict.INVALID]
+        compared = earlier[-1:]
+        if verdict is not Verdict.INVALID and (before := self.before(test)):
+            compared.append(before)
+        return any(old.verdict is verdict and not self.is_worse(test, old) for old in compared)
 
     def is_worse(self, test: str, old: Point) -> bool:
         """Return whether a test of the last night is red for a reason that another result lacks."""
@@ -193,17 +232,22 @@ class History:
     @cached_property
     def judged(self) -> dict[str, tuple[datetime, Point]]:
         """The last valid result of each test, with its night."""
-        return {
-            test: (began, point)
-            for began, results in self.nights.items()
-            for test, point in results.items()
-            if point.verdict is not Verdict.INVALID
-        }
+        judged: dict[str, tuple[datetime, Point]] = {}
+        for began, runs in reversed(self._runs.items()):
+            if any(read_run(run).may_have_result_beyond(judged) for run in runs):
+                for test, point in self._results_of(began).items():
+                    if point.verdict is not Verdict.INVALID:
+                        judged.setdefault(test, (began, point))
+        return judged
 
     @cached_property
     def turns(self) -> dict[str, datetime]:
         """The last night in which each test had a valid result, or was skipped."""
-        skips = [(began, test) for began, runs in self._runs.items() for test in _skipped(runs)]
+        last_skips: dict[str, datetime] = {}
+        for began, runs in reversed(self._runs.items()):
+            with_skips = [run for run in runs if read_run(run).may_have_skip_beyond(last_skips)]
+            last_skips = dict.fromkeys(_skipped(with_skips), began) | last_skips
+        skips = [(began, test) for test, began in last_skips.items()]
         results = [(began, test) for test, (began, _) in self.judged.items()]
         return {test: began for began, test in sorted(skips + results)}
 
@@ -223,10 +267,40 @@ class History:
     def accepted_reds(self) -> list[str]:
         """Those of them that break no more than in their accepted result."""
         old = {
-            test: one for run in self.accepted for test, one in self._still_accepted(run).items()
+            test: point
+            for run in self.accepted
+            for test, point in self._still_accepted(run).items()
+            if point.verdict is not Verdict.INVALID
         }
         reds = (test for test in self.reds if test in old and old[test].verdict is Verdict.FAIL)
         return [test for test in reds if not self._is_worse(test, old[test], self.judged[test][1])]
+
+    @property
+    def unproved_reds(self) -> list[str]:
+        """The red tests of earlier nights of which the last night has no valid result.
+
+        Who accepts a later night accepts its selection, so a test outside of that is left out.
+        """
+        accepted_since = max(map(begun, self.accepted), default=None)
+        selected = {*self.last, *self.left, *self.waiting}
+        unproved = []
+        for test in self.reds:
+            failed_on, _ = self.judged[test]
+            is_given_up = accepted_since and failed_on < accepted_since and test not in selected
+            if failed_on != self.began and not is_given_up:
+                unproved.append(test)
+        return unproved
+
+    def rows_of_unproved_reds(self, risks: Sequence[Risk]) -> list[Row]:
+        """Return a worse row for each of `unproved_reds` whose failure nobody has accepted."""
+        accepted_reds = set(self.accepted_reds)
+        rows = []
+        for test in self.unproved_reds:
+            failed_on, point = self.judged[test]
+            if test not in accepted_reds and not _is_covered(point.judged, risks):
+                text = f"it failed on {failed_on:%Y-%m-%d}, and has not passed since"
+                rows.append(_failure_row(REPEAT.sub("", test), [point.judged], text))
+        return rows
 
     @cached_property
     def served(self) -> dict[str, str]:
@@ -258,14 +332,27 @@ def _rows(test: str, before: list[Judgement], after: list[Judgement]) -> Iterato
     if not valid(after):
         yield unknown(test, "no valid run")
     elif is_red and not was_red:
-        row = replace(unknown(test, "it fails"), standing=Standing.WORSE)
-        broken = (found for one in after if one.verdict == "fail" for found in one.broken)
-        harm = next((found for found in broken if never_accepted(found.rule)), None)
-        yield replace(row, name=row_name(harm.rule, harm.subject), rule=harm.rule) if harm else row
+        yield _failure_row(test, after, "it fails")
     elif before:
         outcome = outcome_of(test, before, after)
         lacks_times = is_red and not outcome.comparable
         yield from (row for row in outcome.rows if lacks_times or not row.name.startswith("test:"))
+
+
+def _failure_row(test: str, runs: Iterable[Judgement], text: str) -> Row:
+    """Return the row of a failed test. If it shows what nobody can accept, that is its name."""
+    row = replace(unknown(test, text), standing=Standing.WORSE)
+    failed = (judged for judged in runs if judged.verdict is Verdict.FAIL)
+    for finding in (finding for judged in failed for finding in judged.broken):
+        if never_accepted(finding.rule):
+            return replace(row, name=row_name(finding.rule, finding.subject), rule=finding.rule)
+    return row
+
+
+def _is_covered(judged: Judgement, risks: Sequence[Risk]) -> bool:
+    """Return whether `risks` cover each failure in `judged`, which is an earlier result."""
+    failures = [breach for breach in judged.breaches if breach.verdict is Verdict.FAIL]
+    return bool(failures) and all(is_covered_today(breach, risks) for breach in failures)
 
 
 def points(runs: Iterable[Path]) -> dict[str, Point]:
@@ -284,8 +371,13 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
 
 def valid_results(reports: Path, cluster: str) -> dict[str, Point]:
     """Return the last valid result of each test on a cluster, in any night."""
-    found = (pair for run in runs_on(reports, cluster) for pair in points([run]).items())
-    return {test: point for test, point in found if point.verdict is not Verdict.INVALID}
+    results: dict[str, Point] = {}
+    for run in reversed(runs_on(reports, cluster)):
+        if read_run(run).may_have_result_beyond(results):
+            for test, point in points([run]).items():
+                if point.verdict is not Verdict.INVALID:
+                    results.setdefault(test, point)
+    return results
 
 
 def last_judged(reports: Path, since: datetime | None = None) -> dict[str, datetime]:

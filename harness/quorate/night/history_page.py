@@ -19,6 +19,7 @@ from quorate.night.summary import (
     headline,
     news,
     since,
+    unused_risks,
     waiting_tests,
     why_stale,
 )
@@ -59,6 +60,7 @@ def write_history(
         ],
         reference=compared_with(history),
         news=news(history, context),
+        unused_risks=unused_risks(history, context),
         stale=why_stale(context),
         since=context.good and changed_since(context.good),
         changed=context.changed(),

@@ -1,28 +1,84 @@
 """The stored runs of earlier nights. Each is read once, and a damaged one has no results."""
 
 import os
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
-from functools import lru_cache
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cached_property, lru_cache
 from pathlib import Path
+from typing import NamedTuple
 
 from quorate.errors import InputError
 from quorate.judge.judgement import Judgement
 from quorate.runs import night as nights
+from quorate.runs.junit import Outline, junit_name, outline
 from quorate.runs.result_store import served
 from quorate.runs.results import skipped, verdicts
 from quorate.runs.run_folder import FACTS, PLAN, read_values
+from quorate.runs.store import TIMELINE, VERDICT
+
+TEST_FILES = (VERDICT, TIMELINE)
+"""A folder with one of these is a test's."""
 
 
-@dataclass(frozen=True)
-class StoredRun:
-    """What the history takes from a run, by the ids of its tests."""
-
-    verdicts: Mapping[str, Judgement] = field(default_factory=dict)
-    skipped: Mapping[str, str] = field(default_factory=dict)
-    served: Mapping[str, str] = field(default_factory=dict)
+class _Results(NamedTuple):
+    verdicts: Mapping[str, Judgement] = frozendict()
+    skipped: Mapping[str, str] = frozendict()
+    served: Mapping[str, str] = frozendict()
     damaged: str = ""
-    """The file that cannot be read."""
+
+
+class StoredRun:
+    """What the history takes from a run, by the ids of its tests. It is read at the first use."""
+
+    def __init__(self, run: Path) -> None:
+        self._run = run
+
+    @property
+    def verdicts(self) -> Mapping[str, Judgement]:
+        """The result of each test that has one."""
+        return self._results.verdicts
+
+    @property
+    def skipped(self) -> Mapping[str, str]:
+        """Why each skipped test was skipped."""
+        return self._results.skipped
+
+    @property
+    def served(self) -> Mapping[str, str]:
+        """For a test that had no fault of its own, the one in which it was judged."""
+        return self._results.served
+
+    @property
+    def damaged(self) -> str:
+        """The file that cannot be read, or ""."""
+        return self._results.damaged
+
+    def may_have_result_beyond(self, tests: Iterable[str]) -> bool:
+        """Return whether a test that is none of `tests` may have a result. It reads no verdict."""
+        known = set(map(junit_name, tests))
+        if self._outline.with_result - known:
+            return True
+        others = (name for name in os.listdir(self._run) if junit_name(name) not in known)  # noqa: PTH208
+        return any((self._run / name / file).exists() for name in others for file in TEST_FILES)
+
+    def may_have_skip_beyond(self, tests: Iterable[str]) -> bool:
+        """Return whether a test that is none of `tests` may be skipped. It reads no verdict."""
+        return bool(self._outline.skipped) and not self._outline.skipped <= set(
+            map(junit_name, tests)
+        )
+
+    @cached_property
+    def _outline(self) -> Outline:
+        return outline(self._run)
+
+    @cached_property
+    def _results(self) -> _Results:
+        run = self._run
+        try:
+            for name in (FACTS, PLAN):
+                read_values(run / name)
+            return _Results(verdicts(run), skipped([run]), served(run))
+        except InputError as error:
+            return _Results(damaged=str(error).partition(": damaged")[0])
 
 
 def read_run(run: Path) -> StoredRun:
@@ -39,12 +95,7 @@ def _stamp(entry: os.DirEntry[str]) -> tuple[str, int, int]:
 
 @lru_cache(maxsize=4096)
 def _read_run(run: Path, _stamps: int) -> StoredRun:
-    try:
-        for name in (FACTS, PLAN):
-            read_values(run / name)
-        return StoredRun(verdicts(run), skipped([run]), served(run))
-    except InputError as error:
-        return StoredRun(damaged=str(error).partition(": damaged")[0])
+    return StoredRun(run)
 
 
 def damaged_files(reports: Path) -> Iterator[str]:

@@ -8,10 +8,12 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from pathlib import Path
 
+from quorate.compare.answer import unused
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.history import History, lasting_harm
 from quorate.night.stored import read_run
+from quorate.report.unused_risks import unused_in_tests
 from quorate.report.verdicts import told
 from quorate.risks.risk import Risk
 from quorate.runs.confirmation import how_often
@@ -26,7 +28,7 @@ NAMED = 3
 """Tests that a line of the summary names."""
 REASON = 80
 """Characters of a reason there."""
-NOT_RUN = "Not run"
+NOT_RUN, STILL_INVALID = "Not run", "Still invalid"
 
 
 @dataclass(frozen=True)
@@ -48,7 +50,8 @@ class NightContext:
 
     def table(self, history: History) -> list[Row]:
         """Return all rows of the night."""
-        return accepting([*self.rows, *history.rows], self.accepted)
+        earlier_reds = history.rows_of_unproved_reds(self.accepted)
+        return accepting([*self.rows, *history.rows, *earlier_reds], self.accepted)
 
     @property
     def old_mistakes(self) -> list[Row]:
@@ -82,6 +85,8 @@ def headline(
     passed, failed, invalid, limits, accepted = (len(history.having(one)) for one in Verdict)
     left = len(history.left)
     counts = f"{passed} passed, {failed} failed, {invalid} invalid, {left} not run"
+    if earlier_reds := _open_earlier_reds(history, context):
+        counts += f", {len(earlier_reds)} still red"
     if history.waiting:
         counts += f", {len(history.waiting)} waiting"
     if history.skipped:
@@ -105,9 +110,17 @@ def headline(
     return Verdict.PASS, f"Passed: {counts}"
 
 
+def _open_earlier_reds(history: History, context: NightContext) -> list[str]:
+    """Return the tests that fail the last night with the result of an earlier one."""
+    rows = accepting(history.rows_of_unproved_reds(context.accepted), context.accepted)
+    failing = {row.test for row in rows if row.is_open}
+    return [test for test in history.unproved_reds if REPEAT.sub("", test) in failing]
+
+
 def _other_rows(history: History, context: NightContext) -> list[Row]:
     """Return the open rows that no line about red, invalid or left tests stands for."""
     told = (*history.newly(Verdict.FAIL), *history.having(Verdict.INVALID), *history.left)
+    told += (*history.unproved_reds,)
     named = {REPEAT.sub("", test) for test in told} | {*told}
     reds = {REPEAT.sub("", test) for test in history.having(Verdict.FAIL)}
     rows = (row for row in context.table(history) if row.is_open and row.test not in named)
@@ -134,15 +147,25 @@ def news(history: History, context: NightContext = UNKNOWN) -> dict[str, list[st
         notes = "; ".join(filter(None, parts))
         return f"{test} ({notes})" if notes else test
 
+    def with_last_failure(test: str) -> str:
+        _, point = history.judged[test]
+        reason = _reason(point.run / folder_name(test), point.judged)
+        tonight = "invalid tonight" if test in history.last else "not run tonight"
+        return f"{test} ({'; '.join(filter(None, (reason, since(history, test), tonight)))})"
+
+    unproved = [test for test in history.unproved_reds if test not in history.waiting]
+    newly_invalid = history.newly(Verdict.INVALID)
+    still_invalid = [test for test in history.having(Verdict.INVALID) if test not in newly_invalid]
     is_compared = bool(history.accepted) or len(history.nights) > 1
     return {
         "Newly red" if is_compared else "Red": [*map(with_reason, red)],
-        "Still red": [*map(with_reason, still)],
+        "Still red": [*map(with_reason, still), *map(with_last_failure, unproved)],
         "Newly slow": [
             f"{one.test} ({one.service}: {one.after_s:.0f} s, was {one.before_s:.0f} s)"
             for one in history.slower()
         ],
-        "Newly invalid": [*map(with_reason, history.newly(Verdict.INVALID))],
+        "Newly invalid": [*map(with_reason, newly_invalid)],
+        STILL_INVALID: [*map(with_reason, still_invalid)],
         NOT_RUN: history.left,
     }
 
@@ -177,34 +200,52 @@ def summary(
         yield one_line(f"{standing.capitalize()}: {'; '.join(_first(own, NAMED))}")
     for row in context.old_mistakes:
         yield one_line(f"Still wrong: [{row.name}] {row.text}")
-    for title, tests in news(history, context).items():
-        names = _first([test.split("::", 1)[-1] for test in tests], NAMED)
-        shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)
-        reds = len({*tests} & {*history.reds}) if title == NOT_RUN else 0
-        yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
+    yield from _news_lines(history, context)
     yield from _fixes(history)
     if history.waiting:
         yield waiting_tests(history)
     if old := [test.split("::", 1)[-1] for test in history.reds if test in history.waiting]:
         yield f"Red, accepted and waiting: {', '.join(_first(old, NAMED))}"
+    yield from unused_risks(history, context)
     if history.runs and (others or answer(context.table(history)) is Exit.FAILED):
         one = f"; for one row, add --accept {others[0].name} to the next run" if others else ""
-        yield _how_to_accept(history, one)
+        yield _how_to_accept(history, context, one)
 
 
-def _how_to_accept(history: History, other_way: str) -> str:
-    harms = (lasting_harm(history.last[test].judged) for test in history.having(Verdict.FAIL))
+def _news_lines(history: History, context: NightContext) -> Iterator[str]:
+    for title, tests in news(history, context).items():
+        if title == STILL_INVALID and not tests:
+            continue
+        names = _first([test.split("::", 1)[-1] for test in tests], NAMED)
+        shown = by_suite(tests) if tests[NAMED:] and title == NOT_RUN else ", ".join(names)
+        reds = len({*tests} & {*history.reds}) if title == NOT_RUN else 0
+        yield f"{title}: {shown or 'none'}" + (f"; {reds} red when last run" if reds else "")
+
+
+def unused_risks(history: History, context: NightContext) -> list[str]:
+    """Return the lines about accepted risks that cover nothing in the last night."""
+    verdicts = {test: point.judged for test, point in history.last.items()}
+    of_rows = unused(context.table(history), context.accepted)
+    return [*of_rows, *unused_in_tests(context.accepted, verdicts)]
+
+
+def _how_to_accept(history: History, context: NightContext, other_way: str) -> str:
+    reds = (*history.having(Verdict.FAIL), *_open_earlier_reds(history, context))
+    failures = [history.judged[test][1] for test in reds]
+    harms = (lasting_harm(point.judged) for point in failures)
     if harm := next(filter(None, harms), ""):
         return f"Nobody can accept {harm}: fix that first."
-    command = f"quorate accept {shlex.join(map(str, history.runs))} --reason 'WHY'"
+    earlier_runs = sorted({point.run for point in failures} - {*history.runs})
+    command = f"quorate accept {shlex.join(map(str, earlier_runs + history.runs))} --reason 'WHY'"
     return f"To accept all this: `{command}`{other_way}"
 
 
 def _fixes(history: History) -> Iterator[str]:
     """Yield each fix of tonight's red tests once, those of the new ones first."""
     tests: dict[str, str] = {}
-    for test in (*history.newly(Verdict.FAIL), *history.having(Verdict.FAIL)):
-        statement = read_statement(history.last[test].run / folder_name(test))
+    reds = (*history.newly(Verdict.FAIL), *history.having(Verdict.FAIL), *history.unproved_reds)
+    for test in reds:
+        statement = read_statement(history.judged[test][1].run / folder_name(test))
         if statement and statement.fix:
             tests.setdefault(statement.fix, test.split("::", 1)[-1])
     for fix, test in [*tests.items()][:NAMED]:

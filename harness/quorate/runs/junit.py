@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from pathlib import Path
+from typing import NamedTuple
 
 from lxml import etree
 
@@ -84,6 +85,34 @@ def _noted_cases(run: Path) -> list[Case]:
 def _cases(run: Path, content: bytes) -> list[Case]:
     """The verdicts, the durations and the skipped tests of a run each ask for them."""
     return _joined(_read(content, _ids(run)))
+
+
+class Outline(NamedTuple):
+    """The tests in a junit.xml, each by its `junit_name`."""
+
+    with_result: set[str]
+    """Those that may have a valid result."""
+    skipped: set[str]
+
+
+def outline(run: Path) -> Outline:
+    """Return which tests the junit.xml of `run` has, much sooner than `cases`.
+
+    A missing or damaged file has none.
+    """
+    tests = Outline(set(), set())
+    try:
+        tree = etree.fromstring((run / "junit.xml").read_bytes())
+    except etree.XMLSyntaxError, OSError:
+        return tests
+    for case in tree.iterfind(".//testcase[@name]"):
+        name = folder_name(f"{case.get('classname')}.{case.get('name')}")
+        skip = case.find("skipped")
+        if skip is None or tolerated(_first_line(skip)) or case.find("failure") is not None:
+            tests.with_result.add(name)
+        elif not _first_line(skip).startswith(f"{NOT_RUN.upper()}: "):
+            tests.skipped.add(name)
+    return tests
 
 
 def durations(run: Path) -> list[Case]:

@@ -157,7 +157,7 @@ def test_a_person_can_accept_a_smaller_selection():
 
 def test_an_accepted_red_may_wait_its_turn_and_is_named_meanwhile():
     _, first, _ = night({CUT: PASSED, MOVE: STUCK})
-    assert night({CUT: PASSED}, waits=[MOVE])[1].status == Exit.INVALID
+    assert night({CUT: PASSED}, waits=[MOVE])[1].status == Exit.FAILED
     accept(first.history.runs[0])
     _, later, mail = night({CUT: PASSED}, waits=[MOVE])
     assert later.status == Exit.OK

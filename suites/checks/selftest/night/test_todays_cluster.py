@@ -143,7 +143,7 @@ def test_tests_that_wait_their_turn_do_not_spoil_a_night_but_a_red_one_does(nigh
     night("--set=pacemaker.resource_stickiness=0")
     Path("storm").unlink()
     done = night("--minutes=1")
-    assert done.code == Exit.INVALID
+    assert done.code == Exit.FAILED
     assert line(done, "Not run") == "Not run: test_weather; 1 red when last run"
 
 
