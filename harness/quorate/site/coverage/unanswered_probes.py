@@ -44,6 +44,8 @@ COMMANDS = {
 """The command behind an output, where its name does not tell."""
 UNASKED = {"volume": "its storage pool", "network disk on": "its disk on the network"}
 NOT_READ = "was not read; name it among the hosts"
+WHOLE_NODE = "not read"
+"""The part of a subject that stands for a node of which nothing was read."""
 AS_ROOT = "collect as root, or with --sudo"
 
 
@@ -101,7 +103,7 @@ def gaps(site: Site) -> Iterator[Drift]:
     for node in site.nodes if site.running else ():
         if node not in site.running:
             place = site.cib.nodes.get(node, site.options).place
-            yield Drift(place, node, f"{node} {NOT_READ}", part="not read")
+            yield Drift(place, node, f"{node} {NOT_READ}", part=WHOLE_NODE)
             continue
         for resource in site.resources:
             unknown = [*unmet_requirements.unasked(site, resource, node)]

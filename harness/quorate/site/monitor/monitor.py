@@ -6,7 +6,7 @@ from enum import IntEnum
 
 from quorate.risks.risk import Risk
 from quorate.site.check import subjects
-from quorate.site.check.check import BrokenRule, Checked, check
+from quorate.site.check.check import BrokenRule, Checked, Spot, check
 from quorate.site.collect.collect import HERE, Login, Visit, as_files, fetch
 from quorate.site.coverage import unanswered_probes
 from quorate.site.rules.running import not_seen
@@ -87,21 +87,33 @@ def judged(visits: list[Visit], risks: Sequence[Risk] = (), *, strict: bool = Fa
         health.checked = checked = check(files, forecast=False)
         health.alerts += _of_files(checked, read)
         # A node alone reads no other, and a silent one has its own alert.
-        is_told = any(visit.error or visit.host == HERE for visit in visits)
-        told = {*_of_unread_nodes(checked.site)} if is_told else set()
+        has_own_alerts = any(visit.error or visit.host == HERE for visit in visits)
         for finding in checked.findings:
-            spots = (one for one in finding.remarks if (finding.rule.name, one.text) not in told)
-            health.alerts += _of_finding(replace(finding, remarks=(*spots,)), strict=strict)
+            spots = finding.remarks
+            if has_own_alerts:
+                spots = _without_unread_nodes(checked.site, finding)
+            health.alerts += _of_finding(replace(finding, remarks=spots), strict=strict)
     health.alerts.sort(key=lambda one: (ORDER.index(one.status), one.is_sequel))
     return health
 
 
-def _of_unread_nodes(site: Site) -> Iterator[tuple[str, str]]:
-    """Yield the rule and the text of each finding that only says that a node was not read."""
-    for node in {*site.nodes} - site.running.keys():
-        yield not_seen.name, f"{node} {unanswered_probes.NOT_READ}"
-        parts = (part for part in vm_parts.every(site) if part.need.probe)
-        yield from ((vm_part_unknown.name, f"{part.guest.id}: {part.label}") for part in parts)
+def _without_unread_nodes(site: Site, finding: BrokenRule) -> tuple[Spot, ...]:
+    """Return the places of `finding`, but for those that only say that a node was not read."""
+    spots = finding.remarks
+    if finding.rule.name == not_seen.name:
+        return tuple(spot for spot in spots if spot.harm.part != unanswered_probes.WHOLE_NODE)
+    if finding.rule.name == vm_part_unknown.name and set(site.nodes) - site.running.keys():
+        probed = {
+            (part.guest.id, part.shown_name or part.need.noun)
+            for part in vm_parts.every(site)
+            if part.need.probe
+        }
+        return tuple(
+            spot
+            for spot in spots
+            if (spot.harm.subject.partition(",")[0], spot.harm.part) not in probed
+        )
+    return spots
 
 
 def _of_visit(visit: Visit) -> Alert:
