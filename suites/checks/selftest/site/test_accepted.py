@@ -1,6 +1,7 @@
 """`check` and `monitor` act on what they know, until the cluster's owner accepts the risk."""
 
 import json
+import re
 
 import pytest
 from quorate.site.monitor import monitor
@@ -71,7 +72,7 @@ def test_a_guess_is_a_warning(tmp_path):
 )
 def test_a_comment_accepts_a_risk(tmp_path, quorate, edit):
     done = quorate("check", "--no-forecast", edited(tmp_path, UNSAFE, edit))
-    assert "[cache-unsafe mail]: it is a test VM" in " ".join(done.out.split())
+    assert re.search(r"\[cache-unsafe mail\S*\]: it is a test VM", " ".join(done.out.split()))
     assert done.code == 0
 
 

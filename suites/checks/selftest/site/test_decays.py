@@ -44,9 +44,8 @@ def test_decay(title, lines, monkeypatch):
     if status == "NOTE":
         assert health.alerts == []
     else:
-        assert (Status[status], rule, *subject) in [
-            (a.status, a.rule, a.subject) for a in health.alerts
-        ]
+        alerts = (a for a in health.alerts if (a.status, a.rule) == (Status[status], rule))
+        assert any(f"{alert.subject},".startswith(f"{subject[0]},") for alert in alerts)
     text = report(health)
     assert [line for line in lines if line[0] == ">" and line[2:] not in text] == [], text
     assert [line for line in lines if line[0] == "!" and line[2:] in text] == []

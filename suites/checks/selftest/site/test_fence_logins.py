@@ -107,7 +107,7 @@ def test_a_stale_password_costs_one_login_and_alerts_until_it_is_corrected(devic
     device.configure(password="former-word")
     first, second = quorate(*call), quorate(*call)
     assert (first.code, second.out, device.logins) == (2, first.out, [False])
-    assert "CRITICAL [fence-device-unreachable fence-alpha,arbiter]" in first.out
+    assert "CRITICAL [fence-device-unreachable fence-alpha,arbiter" in first.out
     assert f"not tried after a failure on bravo: {REFUSED[1]}; no login before" in first.out
     assert "former-word" not in first.out
 

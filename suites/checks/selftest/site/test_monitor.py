@@ -51,7 +51,10 @@ def test_a_healthy_cluster_is_ok(call):
 def test_one_line_has_the_cause_and_the_forecast(call):
     done = call(visits(NO_BRIDGE), "alpha")
     [line] = done.out.splitlines()
-    assert "bravo has no bridge br-lan [network-missing-on-node shop,bravo]; if alpha loses" in line
+    assert (
+        "bravo has no bridge br-lan [network-missing-on-node shop,bravo,br-lan]; if alpha loses"
+        in line
+    )
     assert (done.code, line.count("|")) == (2, 1)
 
 
@@ -135,7 +138,8 @@ def samples(file):
 def test_the_metrics_have_each_alert_once_and_never_stay_ok(call, tmp_path):
     file = tmp_path / "prod.prom"
     assert call(visits(NO_BRIDGE), "alpha", f"--textfile={file}").code == 0
-    which = 'cluster="prod",rule="network-missing-on-node",subject="web,bravo",severity="critical"'
+    which = 'cluster="prod",rule="network-missing-on-node",subject="web,bravo,br-lan"'
+    which += ',severity="critical"'
     assert {
         'quorate_status{cluster="prod"}': 2,
         'quorate_failover_ok{cluster="prod",node="alpha"}': 0,

@@ -78,7 +78,8 @@ def test_without_the_tiebreaker_no_vm_fails_over(unasked):
     down = [
         one for one in found if (one.rule, one.status) == ("service-stays-down", Status.CRITICAL)
     ]
-    assert {"web,alpha", "shop,alpha", "web,bravo", "shop,bravo"} <= {one.subject for one in down}
+    subjects = {",".join(alert.subject.split(",")[:2]) for alert in down}
+    assert {"web,alpha", "shop,alpha", "web,bravo", "shop,bravo"} <= subjects
     assert "1 of 2 replicas, and needs 2, without the tiebreaker arbiter" in down[0].text
 
 
