@@ -10,9 +10,11 @@ from zlib import crc32
 from quorate.compare.clock_rates import matching, mismatch
 from quorate.compare.promises import Growth, Promise, Promises, Reading, guests_of
 from quorate.compare.shares import SURE, SUSPECT, Share, chance_of_growth
+from quorate.judge.accepted import bounded_value
 from quorate.judge.judgement import Breach, Judgement, Verdict
 from quorate.record.finding import Finding
 from quorate.record.rules.catalogue import sentence
+from quorate.risks.risk import greatest_value
 from quorate.runs.repeats import lines_of, lines_of_all, plain_name, valid
 from quorate.runs.rows import Row, Standing, row_name
 
@@ -279,7 +281,8 @@ class _Both:
             standing, needed = Standing.UNKNOWN, 0
             text = f"{sentence(reading.finding)}; {THRASHES}"
         row = self._row(promise, standing, text, needed)
-        return replace(row, rule=reading.finding.rule), reading.finding
+        value = greatest_value(bounded_value(reading.finding) for _, reading in found)
+        return replace(row, rule=reading.finding.rule, value=value), reading.finding
 
     def replicas(self) -> Iterator[Row]:
         """Yield that the replicas of an own VM differ, if they were equal in each earlier run."""

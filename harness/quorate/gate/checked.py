@@ -10,6 +10,7 @@ from quorate.judge.derived_limits import limit_at
 from quorate.judge.limits import in_force
 from quorate.judge.waits import waits
 from quorate.report import site_words
+from quorate.risks.risk import greatest_value
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import (
@@ -52,7 +53,9 @@ def of_check(difference: Difference) -> Iterator[Row]:
         first = (spots or found.remarks)[0]
         text = f"new {rule.severity} of the check: {rule.title} {first.text}"
         name = row_name("check", rule.name)
-        yield Row(name, standing if spots else Standing.NOT_WORSE, text, fix=first.instead)
+        value = greatest_value(spot.harm.value for spot in spots)
+        standing = standing if spots else Standing.NOT_WORSE
+        yield Row(name, standing, text, fix=first.instead, value=value)
     lacking = difference.new.failed or [NO_TRANSITION] * (difference.actions is None)
     if lacking:
         yield incomplete(lacking[0])

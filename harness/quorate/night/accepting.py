@@ -11,7 +11,7 @@ from quorate.judge.judgement import Breach, Judgement, Verdict
 from quorate.night.history import SLOWER, lasting_harm
 from quorate.paths import project_at
 from quorate.risks.file import NAME, append_risks
-from quorate.risks.risk import Risk
+from quorate.risks.risk import Risk, greatest_value
 from quorate.runs import night as nights
 from quorate.runs.results import verdicts
 from quorate.runs.rows import Row, Standing
@@ -104,10 +104,9 @@ def _entries_for(judged: Judgement, terms: Risk) -> list[Risk]:
 
 def _bound_for(breaches: Sequence[Breach]) -> int | None:
     """Return the bound that lets the value of `breaches` vary, but not grow."""
-    values = [bounded_value(breach.finding) for breach in breaches]
-    measured = [value for value in values if value is not None]
-    if len(measured) < len(values):
+    value = greatest_value(bounded_value(breach.finding) for breach in breaches)
+    if value is None:
         return None
     if breaches[0].finding.is_of(*COUNTED_FAULTS):
-        return ceil(max(measured))
-    return ceil(SLOWER * max(measured))
+        return ceil(value)
+    return ceil(SLOWER * value)

@@ -24,7 +24,7 @@ from quorate.progress import reporter
 from quorate.pytest_plugin.beat import Beat
 from quorate.pytest_plugin.options import destination
 from quorate.pytest_plugin.request import request_of
-from quorate.pytest_plugin.settings import settings
+from quorate.pytest_plugin.settings import OF_REFERENCE, RISKS, settings
 from quorate.pytest_plugin.stash import BEGAN, RUN, about, is_lab_failure
 from quorate.pytest_plugin.storing import Storing
 from quorate.pytest_plugin.unnamed import unnamed
@@ -35,6 +35,7 @@ from quorate.report.ending import brief, leading, new_lines
 from quorate.report.overview import Overview
 from quorate.report.page import write_page
 from quorate.report.verdicts import describe, spread, table
+from quorate.risks.file import read_risks
 from quorate.runs.junit import correct, durations, summary
 from quorate.runs.recount import recount
 from quorate.runs.repeats import repeated
@@ -209,10 +210,27 @@ def pytest_terminal_summary(
         terminalreporter.section("verdicts")
         for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):
             terminalreporter.write_line(line)
+    for line in _unused_risks(config, judged):
+        terminalreporter.write_line(line)
     if settings(config).repeat > 1:
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)
             reporter.console.print(table(spread(repeats)))
+
+
+def _unused_risks(config: pytest.Config, judged: dict[str, Judgement]) -> list[str]:
+    """Return the lines about the user's accepted risks that cover nothing in this run."""
+    risks = config.stash.get(RISKS, [])
+    if not risks or _is_brief(config):  # a gate or a night names them in its answer
+        return []
+    of_reference = read_risks(OF_REFERENCE)
+    if not (of_user := [risk for risk in risks if risk not in of_reference]):
+        return []
+    # Other runs start sooner without the rules of the check.
+    from quorate.report.unused_risks import unused_in_tests
+    from quorate.site.check.unused_risks import misspelt_risks
+
+    return [*misspelt_risks(of_user), *unused_in_tests(of_user, judged)]
 
 
 def _verdicts(

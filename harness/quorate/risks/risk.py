@@ -116,6 +116,13 @@ def why_not_accepted(
     return ""
 
 
+def greatest_value(values: Iterable[float | None]) -> float | None:
+    """Return what a bound must allow for all `values`, or None unless each one was measured."""
+    given = list(values)
+    measured = [value for value in given if value is not None]
+    return max(measured) if measured and measured == given else None
+
+
 def never_accepted(rule: str) -> str:
     """Return the harm for which nobody can accept `rule`, as "a lost write", or else ""."""
     for pattern, harm in _NEVER_ACCEPTED.items():

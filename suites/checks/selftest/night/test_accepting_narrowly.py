@@ -18,6 +18,7 @@ from quorate.risks.file import NAME, read_risks
 from quorate.risks.risk import Risk
 
 from suites.checks.selftest.doctored import at, edited, honest, logging, with_events
+from suites.checks.selftest.gate import stand_in
 from suites.checks.selftest.gate.stand_in import store
 
 CUT = "suites/a.py::test_cut[web]"
@@ -174,3 +175,14 @@ def test_calls_at_the_same_time_lose_no_entry():
     calls = [subprocess.Popen([sys.executable, "-c", program, name]) for name in "abc"]
     assert [call.wait() for call in calls] == [0, 0, 0]
     assert len(read_risks(Path(NAME))) == 15
+
+
+@pytest.mark.parametrize(("bound", "status"), [(100, Exit.OK), (80, Exit.FAILED)])
+def test_a_bound_holds_for_the_row_of_a_comparison(quorate, bound, status):
+    before, after = (store({CUT: stand_in.judged(stand_in.outage(s))}) for s in (20, 90))
+    entry = f"- {{rule: 'worse:cut-web', reason: known, by: Ann, bound: {bound}}}\n"
+    Path(NAME).write_text(entry + entry.replace("worse:cut-web", "limit.read"))
+    done = quorate("compare", before, after)
+    assert done.code == status
+    assert ("accepted only up to 80" in done.out) == (status == Exit.FAILED)
+    assert "The accepted risk limit.read covers nothing" in done.out

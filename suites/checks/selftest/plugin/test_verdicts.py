@@ -29,6 +29,7 @@ def test_only_the_shipped_plan_has_the_risks_of_the_reference(pytester):
     pytester.makepyfile(RISKS)
     own = pytester.runpytest("-s", "--plan", "own/plan.yml")
     own.stdout.fnmatch_lines(["*RISKS of-plan of-project ."])
+    own.stdout.fnmatch_lines(["The accepted risk of-plan covers nothing: there is no such rule*"])
     rules = sorted(["of-project", *(risk.rule for risk in read_risks(FIXTURES / NAME))])
     pytester.runpytest("-s").stdout.fnmatch_lines([f"*RISKS {' '.join(rules)} ."])
 
