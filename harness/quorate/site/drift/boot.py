@@ -17,135 +17,142 @@ from quorate.site.takeover import start_requirements, unmet_requirements
 STAYS_OUT = "Pacemaker does not start until the administrator starts it"
 
 
-def kernels(own: Running) -> list[Value]:
+def kernels(running: Running) -> list[Value]:
     """Return the kernels that may boot next, each with its version of DRBD or `none`.
 
     That is one, unless GRUB's default is the number of an entry other than the first.
     """
-    found = [Value(m[1], m[2].strip(), at) for at, m in own.lines("kernels", r"kernel (\S+)(.*)")]
-    default, saved = (
-        [*(line[1].strip("\"' ") for _, line in own.lines("kernels", f"{key} (.*)"))][-1:]
-        for key in ("default", "saved")
-    )
-    chosen = "".join(saved if default == ["saved"] else default)
-    if named := [kernel for kernel in found if kernel.name in chosen]:
+    lines = running.lines("kernels", r"kernel (\S+)(.*)")
+    installed = [Value(line[1], line[2].strip(), place) for place, line in lines]
+    entry = _grub_value(running, "default")
+    if entry == "saved":
+        entry = _grub_value(running, "saved")
+    if named := [kernel for kernel in installed if kernel.name in entry]:
         return [max(named, key=lambda kernel: len(kernel.name))]
-    if chosen not in ("", "0") and not re.search("gnulinux-simple|GNU/Linux$|^Ubuntu$", chosen):
-        return found
-    return sorted(found, key=lambda kernel: [*map(int, re.findall(r"\d+", kernel.name))])[-1:]
+    is_first_entry = entry in ("", "0") or re.search("gnulinux-simple|GNU/Linux$|^Ubuntu$", entry)
+    if not is_first_entry:
+        return installed
+    return sorted(installed, key=lambda kernel: [*map(int, re.findall(r"\d+", kernel.name))])[-1:]
+
+
+def _grub_value(running: Running, key: str) -> str:
+    values = [line[1].strip("\"' ") for _, line in running.lines("kernels", f"{key} (.*)")]
+    return values[-1] if values else ""
 
 
 def drbd_module(site: Site) -> Iterator[Drift]:
     """Yield the nodes whose next kernel lacks DRBD's module, or has another major version."""
-    for node, own in site.running.items():
-        hosted = [one for one in site.drbds if node in replication.hosts_by_node(site, one)]
-        major = versions.parse(own.drbd_version.text)[:1]
-        wanted = major or ((9,) if any(one.is_version_9 for one in hosted) else ())
-        for kernel in kernels(own) if hosted or replication.loaded(site).get(node) else ():
+    for node, running in site.running.items():
+        hosted = [drbd for drbd in site.drbds if node in replication.hosts_by_node(site, drbd)]
+        if not (hosted or replication.loaded(site).get(node)):
+            continue
+        needed_major = versions.parse(running.drbd_version.text)[:1]
+        if not needed_major and any(drbd.is_version_9 for drbd in hosted):
+            needed_major = (9,)
+        candidates = kernels(running)
+        boots = "may boot" if len(candidates) > 1 else "boots"
+        for kernel in candidates:
             next_major = versions.parse(kernel.text)[:1]
             if kernel.text == "none":
-                has, effect = "no module drbd", "DRBD does not start"
-            elif wanted and next_major and next_major != wanted:
-                has = f"DRBD {kernel.text} instead of {wanted[0]}"
-                effect = f"DRBD {next_major[0]} cannot use the metadata of {wanted[0]}"
+                module, effect = "no module drbd", "DRBD does not start"
+            elif needed_major and next_major and next_major != needed_major:
+                module = f"DRBD {kernel.text} instead of {needed_major[0]}"
+                effect = f"DRBD {next_major[0]} cannot use the metadata of {needed_major[0]}"
             else:
                 continue
-            boots = "may boot" if kernels(own)[1:] else "boots"
-            text = f"{node} {boots} {kernel.name} next, which has {has}"
-            at_boot = f"{effect}: its kernel {kernel.name} has {has}"
+            text = f"{node} {boots} {kernel.name} next, which has {module}"
+            at_boot = f"{effect}: its kernel {kernel.name} has {module}"
+            names = {"KERNEL": kernel.name}
             yield Drift(
-                kernel.place,
-                node,
-                text,
-                {"KERNEL": kernel.name},
-                at_boot,
-                part=kernel.name,
-                state=kernel.text,
+                kernel.place, node, text, names, at_boot, part=kernel.name, state=kernel.text
             )
 
 
-def _state(own: Running, unit: str) -> Value:
+def _unit_state(running: Running, unit: str) -> Value:
+    """Return the `UnitFileState` of `unit`, as `enabled`; a false value if it is not known."""
     name = unit if "." in unit else f"{unit}.service"
-    return (
-        own.units[name]["UnitFileState"] if name in own.units else Value("", "", own.place("units"))
-    )
+    if name not in running.units:
+        return Value("", "", running.place("units"))
+    return running.units[name]["UnitFileState"]
 
 
-def _is_off(own: Running, *units: str) -> bool:
-    states = [_state(own, unit) for unit in units]
+def _none_is_enabled(running: Running, *units: str) -> bool:
+    """Return whether a boot is known to start none of `units`."""
+    states = [_unit_state(running, unit) for unit in units]
     return any(states) and not any(state.is_(*ENABLED) for state in states)
 
 
-def _starts_somewhere(site: Site, *units: str) -> bool:
-    return any(_state(own, unit).is_(*ENABLED) for own in site.running.values() for unit in units)
+def _is_enabled_on_any_node(site: Site, *units: str) -> bool:
+    states = (_unit_state(running, unit) for running in site.running.values() for unit in units)
+    return any(state.is_(*ENABLED) for state in states)
 
 
 def started_by_hand(site: Site) -> Iterator[Drift]:
     """Yield the nodes of a cluster in which Pacemaker starts at no boot. That may be meant."""
-    for node, own in site.running.items() if not _starts_somewhere(site, "pacemaker") else ():
-        if (state := _state(own, "pacemaker")).is_("disabled"):
+    if _is_enabled_on_any_node(site, "pacemaker"):
+        return
+    for node, running in site.running.items():
+        state = _unit_state(running, "pacemaker")
+        if state.is_("disabled"):
             yield Drift(state.place, node, f"pacemaker is disabled on {node}", at_boot=STAYS_OUT)
 
 
 def not_enabled(site: Site) -> Iterator[Drift]:
-    """Yield what a node needs, and does not start at its boot."""
-    for node, own in site.running.items():
+    """Yield the units and libvirt networks that a node needs, and does not start at its boot."""
+    for node, running in site.running.items():
         for unit, effect in _missed_units(site, node):
-            state = _state(own, unit)
+            state = _unit_state(running, unit)
             command = "unmask" if state.text.startswith("masked") else "enable"
             text = f"{unit} is {state.text} on {node}"
             names = {"COMMAND": Code(f"systemctl {command} {unit}")}
-            yield Drift(
-                state.place,
-                node,
-                text,
-                names,
-                f"{effect}: {unit} is {state.text}",
-                part=unit,
-                state=state.text,
-            )
-        for network in sorted(
-            _networks(site, node) & own.networks("active") - own.networks("autostart")
-        ):
+            at_boot = f"{effect}: {unit} is {state.text}"
+            yield Drift(state.place, node, text, names, at_boot, part=unit, state=state.text)
+        in_use = _networks_of_guests(site, node) & running.networks("active")
+        for network in sorted(in_use - running.networks("autostart")):
             text = f"the libvirt network {network} has no autostart on {node}"
             names = {"COMMAND": Code(shlex.join(("virsh", "net-autostart", network)))}
             effect = f"VMs on the libvirt network {network} do not start: it has no autostart"
-            yield Drift(own.place("virsh-net-list"), node, text, names, effect, part=network)
+            yield Drift(running.place("virsh-net-list"), node, text, names, effect, part=network)
 
 
 def _missed_units(site: Site, node: str) -> Iterator[tuple[str, str]]:
-    own = site.running[node]
-    if _state(own, "corosync").is_("masked"):
+    """Yield each unit that `node` needs and does not start, with what follows from that."""
+    running = site.running[node]
+    if _unit_state(running, "corosync").is_("masked"):
         yield "corosync", "It cannot join"
-    if _state(own, "pacemaker").is_("masked"):
+    if _unit_state(running, "pacemaker").is_("masked"):
         yield "pacemaker", "It cannot join"
-    elif _is_off(own, "pacemaker") and _starts_somewhere(site, "pacemaker"):
+    elif _none_is_enabled(running, "pacemaker") and _is_enabled_on_any_node(site, "pacemaker"):
         yield "pacemaker", "It does not join, unlike the others"
-    starts = not _is_off(own, "pacemaker", "corosync")  # `pcs cluster start` starts the device, too
-    if site.corosync.device and starts and _is_off(own, "corosync-qdevice"):
+    # `pcs cluster start` starts the quorum device, too.
+    joins_at_boot = not _none_is_enabled(running, "pacemaker", "corosync")
+    if site.corosync.device and joins_at_boot and _none_is_enabled(running, "corosync-qdevice"):
         yield "corosync-qdevice", "It gets no vote of the quorum device"
-    if sbd.is_used(site) and _is_off(own, "sbd"):
+    if sbd.is_used(site) and _none_is_enabled(running, "sbd"):
         yield "sbd", "SBD does not watch it"
-    libvirt = "libvirtd", "libvirtd.socket"
-    is_needed = _hosts_guests(site, node) and not any(storage_dependencies.hypervisors(site))
-    is_in_use = not own.is_stopped("libvirtd") or _starts_somewhere(site, *libvirt)
-    if is_needed and is_in_use and _is_off(own, *libvirt) and own.is_stopped("virtqemud"):
+    if _misses_libvirtd(site, node):
         yield "libvirtd", "No VM starts on it"
+
+
+def _misses_libvirtd(site: Site, node: str) -> bool:
+    running, units = site.running[node], ("libvirtd", "libvirtd.socket")
+    if not _hosts_guests(site, node) or any(storage_dependencies.hypervisors(site)):
+        return False  # it needs none, or the cluster starts it
+    is_in_use = not running.is_stopped("libvirtd") or _is_enabled_on_any_node(site, *units)
+    return is_in_use and _none_is_enabled(running, *units) and running.is_stopped("virtqemud")
 
 
 def _hosts_guests(site: Site, node: str) -> bool:
     guests = site.cib.of_type("VirtualDomain")
-    is_there = not unmet_requirements.hypervisors(site)[node].is_absent
-    return is_there and any(locations.may_be_chosen(site, guest, node) for guest in guests)
+    has_libvirt = not unmet_requirements.hypervisors(site)[node].is_absent
+    return has_libvirt and any(locations.may_be_chosen(site, guest, node) for guest in guests)
 
 
-def _networks(site: Site, node: str) -> set[str]:
-    guests = (
-        g for g in site.cib.of_type("VirtualDomain") if locations.may_be_chosen(site, g, node)
-    )
-    return {
-        w.name
-        for guest in guests
-        for w in start_requirements.of(site, guest, node)
-        if w.kind == "network"
-    }
+def _networks_of_guests(site: Site, node: str) -> set[str]:
+    """Return the libvirt networks of the VMs that may run on `node`."""
+    networks: set[str] = set()
+    for guest in site.cib.of_type("VirtualDomain"):
+        if locations.may_be_chosen(site, guest, node):
+            wants = start_requirements.of(site, guest, node)
+            networks.update(want.name for want in wants if want.kind == "network")
+    return networks

@@ -32,4 +32,4 @@ KINDS = (
 def drifts(site: Site) -> list[Drift]:
     """Return what VMs leave behind, and the differences of the nodes that were read."""
     kinds = (vm_parts.left_behind, *KINDS) if site.running else (vm_parts.left_behind,)
-    return [one for kind in kinds for one in kind(site)]
+    return [drift for kind in kinds for drift in kind(site)]

@@ -21,77 +21,74 @@ PLAIN = re.compile(
 
 def not_loaded(site: Site) -> Iterator[Drift]:
     """Yield each value that differs between a node's file and its running Corosync."""
-    for node, own in site.running.items():
-        files = [one for one in site.corosyncs if one.file.place.file.startswith(own.folder)]
-        if not (files and own.corosync):
+    for node, running in site.running.items():
+        files = [conf for conf in site.corosyncs if conf.file.place.file.startswith(running.folder)]
+        if not (files and running.corosync):
             continue
-        written, loaded = _written(files[0]), _by_node(own.corosync)
-        for key in (key for key in written | loaded if not OWN_KEYS.fullmatch(key)):
-            if written[key].text != loaded[key].text:
+        written, loaded = _values_in_file(files[0]), _keyed_by_node_id(running.corosync)
+        for key in written | loaded:
+            if not OWN_KEYS.fullmatch(key) and written[key].text != loaded[key].text:
                 yield _drift(node, key, written[key], loaded[key])
 
 
 def _drift(node: str, key: str, written: Value, loaded: Value) -> Drift:
-    new, old = (_stated(key, value) for value in (written, loaded))
-    parts = bool(PARTING.fullmatch(key))
-    return Drift(
-        (written or loaded).place,
-        node,
-        f"{node} runs with {old}, and its file has {new}",
-        at_boot=f"Corosync gets {new}{', and does not hear the others' if parts else ''}",
-        part=key,
-        state=f"{_shown_value(key, loaded)} for {_shown_value(key, written)}",
-    )
+    new, old = _format_setting(key, written), _format_setting(key, loaded)
+    at_boot = f"Corosync gets {new}"
+    if PARTING.fullmatch(key):
+        at_boot += ", and does not hear the others"
+    text = f"{node} runs with {old}, and its file has {new}"
+    state = f"{_shown_value(key, loaded)} for {_shown_value(key, written)}"
+    return Drift((written or loaded).place, node, text, at_boot=at_boot, part=key, state=state)
 
 
-def _stated(key: str, value: Value) -> str:
+def _format_setting(key: str, value: Value) -> str:
+    """Return `totem.token: 3000` or `no totem.token`."""
     name = key.removeprefix("nodelist.")
     return f"{name}: {_shown_value(key, value)}" if value else f"no {name}"
 
 
 def _shown_value(key: str, value: Value) -> str:
+    """Return the text of `value`, "none", or a mask if it may be a secret."""
     if not value:
         return "none"
     is_plain = PLAIN.search(key) and re.fullmatch(r"[\w.:-]+", value.text)
     return value.text if is_plain else shown(key.rpartition(".")[2], value.text)
 
 
-def _written(corosync: Corosync) -> Values:
-    """Return the values of a file, by the keys that Corosync gives them."""
+def _values_in_file(corosync: Corosync) -> Values:
+    """Return the values of a corosync.conf, by the keys that a running Corosync gives them."""
     values = [*_flat("totem", corosync.totem), *_flat("quorum", corosync.quorum)]
     for number, node in enumerate(corosync.nodes):
         values += _flat(f"nodelist.node.{number}", node)
-    return _by_node(Values(corosync.file.place, reversed(values)))
+    return _keyed_by_node_id(Values(corosync.file.place, reversed(values)))
 
 
 def _flat(prefix: str, section: Directive) -> Iterator[Value]:
+    """Yield the values of `section` and of its subsections, with keys such as `totem.token`."""
     for entry in section.entries:
         key = f"{prefix}.{entry.name.rstrip(':')}"
-        yield from _flat(key, entry) if entry.is_section else [Value(key, entry.value, entry.place)]
+        if entry.is_section:
+            yield from _flat(key, entry)
+        else:
+            yield Value(key, entry.value, entry.place)
 
 
-def _by_node(values: Values) -> Values:
-    """Name each node by its id, since the order in the file means nothing."""
+def _keyed_by_node_id(values: Values) -> Values:
+    """Return `values` with each node's id in its keys, in place of its position in the file."""
 
-    def renamed(value: Value) -> Value:
-        found = re.match(r"nodelist\.node\.\d+\.", value.name)
-        if not (found and (number := values[f"{found[0]}nodeid"])):
+    def with_node_id(value: Value) -> Value:
+        prefix = re.match(r"nodelist\.node\.\d+\.", value.name)
+        if not (prefix and (node_id := values[f"{prefix[0]}nodeid"])):
             return value
-        return value._replace(name=f"nodelist.node.{number.text}.{value.name[found.end() :]}")
+        return value._replace(name=f"nodelist.node.{node_id.text}.{value.name[prefix.end() :]}")
 
-    return Values(values.place, map(renamed, values.values()))
+    return Values(values.place, map(with_node_id, values.values()))
 
 
 def unknown_names(site: Site) -> Iterator[Drift]:
     """Yield the names of rings that a node cannot resolve. Corosync does so only at its start."""
-    for node, own in site.running.items():
-        for place, line in own.lines("names", r"unknown (\S+)"):
+    for node, running in site.running.items():
+        for place, line in running.lines("names", r"unknown (\S+)"):
             text = f"{node} does not find {line[1]}"
-            yield Drift(
-                place,
-                node,
-                text,
-                {"NAME": line[1]},
-                f"Corosync does not start: {text}",
-                part=line[1],
-            )
+            at_boot = f"Corosync does not start: {text}"
+            yield Drift(place, node, text, {"NAME": line[1]}, at_boot, part=line[1])

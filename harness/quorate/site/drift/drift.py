@@ -36,7 +36,10 @@ class Drift:
     """By how much it differs."""
 
     def shows(self, lost: str, moves: Mapping[str, Collection[str]]) -> bool:
-        """Return whether the caveat holds when a node is lost, and resources get other nodes."""
+        """Return whether the caveat holds when the node `lost` is lost.
+
+        `moves` has the new nodes of each resource that then moves.
+        """
         if not self.resource:
             return lost not in ("", self.node)
         return self.resource in moves and (self.node in moves[self.resource] or not self.on_arrival)

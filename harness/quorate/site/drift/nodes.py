@@ -16,153 +16,138 @@ SPARE_KIB, FULL_PERCENT = 64 * 1024, 95
 """A file system is full if it has less space than this, and is used to this degree."""
 
 
-def _versions(own: Running) -> dict[str, Value]:
-    loaded = {"DRBD's module": own.drbd_version} if own.drbd_version else {}
-    return {**own.packages, **loaded}
+def _versions_by_part(running: Running) -> dict[str, Value]:
+    loaded = {"DRBD's module": running.drbd_version} if running.drbd_version else {}
+    return {**running.packages, **loaded}
 
 
 def other_versions(site: Site) -> Iterator[Drift]:
     """Yield each part of the stack that is older on one node than on another."""
-    each = {node: _versions(own) for node, own in site.running.items()}
-    for node, own in each.items():
-        for name, value in own.items():
-            known = {n: versions.parse(has[name].text) for n, has in each.items() if name in has}
-            newest = max(known, key=known.__getitem__)
-            if known[node] < known[newest]:
-                text = (
-                    f"{name} is {value.text} on {node}, and {each[newest][name].text} on {newest}"
-                )
-                at_boot = _refusal(site, name, node, newest)
-                caveat = f"The versions differ: {text}"
+    by_node = {node: _versions_by_part(running) for node, running in site.running.items()}
+    for node, installed in by_node.items():
+        for part, version in installed.items():
+            numbers = {
+                other: versions.parse(parts[part].text)
+                for other, parts in by_node.items()
+                if part in parts
+            }
+            newest = max(numbers, key=numbers.__getitem__)
+            if numbers[node] < numbers[newest]:
+                newest_version = by_node[newest][part].text
+                text = f"{part} is {version.text} on {node}, and {newest_version} on {newest}"
                 yield Drift(
-                    value.place,
+                    version.place,
                     node,
                     text,
-                    at_boot=at_boot,
-                    caveat=caveat,
-                    part=name,
-                    state=f"{value.text} for {each[newest][name].text}",
+                    at_boot=_why_it_cannot_join(site, part, node, newest),
+                    caveat=f"The versions differ: {text}",
+                    part=part,
+                    state=f"{version.text} for {newest_version}",
                 )
 
 
-def _refusal(site: Site, package: str, node: str, newer: str) -> str:
-    """Return why a node with an older package cannot join again, or ""."""
-    ours, theirs = site.running[node], site.running[newer]
-    features = [versions.parse(own.feature_set.text)[:2] for own in (ours, theirs)]
-    if package == "pacemaker" and () < features[0] < features[1]:
-        return f"It cannot join: Pacemaker on {newer} has a newer feature set"
-    majors = [versions.parse(own.packages[package].text)[:1] for own in (ours, theirs)]
-    if package == "corosync" and majors[0] != majors[1]:
-        return f"It cannot join: {newer} has Corosync {majors[1][0]}"
+def _why_it_cannot_join(site: Site, package: str, node: str, newer_node: str) -> str:
+    """Return why `node`, with its older `package`, cannot join `newer_node` again; or ""."""
+    both = site.running[node], site.running[newer_node]
+    older_set, newer_set = (versions.parse(running.feature_set.text)[:2] for running in both)
+    if package == "pacemaker" and older_set and older_set < newer_set:
+        return f"It cannot join: Pacemaker on {newer_node} has a newer feature set"
+    older, newer = (versions.parse(running.packages[package].text)[:1] for running in both)
+    if package == "corosync" and older != newer:
+        return f"It cannot join: {newer_node} has Corosync {newer[0]}"
     return ""
 
 
 def stopped_daemons(site: Site) -> Iterator[Drift]:
     """Yield the daemons of the stack that do not run on a node."""
-    for node, own in site.running.items():
-        place = own.place("daemons")
-        if own.is_stopped("corosync") or own.is_stopped("pacemakerd"):
-            daemon = "Corosync" if own.is_stopped("corosync") else "Pacemaker"
+    for node, running in site.running.items():
+        place = running.place("daemons")
+        if running.is_stopped("corosync") or running.is_stopped("pacemakerd"):
+            daemon = "Corosync" if running.is_stopped("corosync") else "Pacemaker"
             text = f"{daemon} does not run on {node}"
             names = {"DAEMON": "pacemaker", "SERVICE": None}
-            yield Drift(
-                place,
-                node,
-                text,
-                names,
-                caveat=f"{node} takes nothing over: {text}",
-                fails="maybe",
-                part=daemon,
-            )
-        elif sbd.is_used(site) and own.is_stopped("sbd"):
-            text, names = f"SBD does not run on {node}", {"DAEMON": None, "SERVICE": "sbd"}
-            yield Drift(
-                place, node, text, names, caveat=f"{text}, so it would not reset itself", part="SBD"
-            )
+            caveat = f"{node} takes nothing over: {text}"
+            yield Drift(place, node, text, names, caveat=caveat, fails="maybe", part=daemon)
+        elif sbd.is_used(site) and running.is_stopped("sbd"):
+            text = f"SBD does not run on {node}"
+            names = {"DAEMON": None, "SERVICE": "sbd"}
+            caveat = f"{text}, so it would not reset itself"
+            yield Drift(place, node, text, names, caveat=caveat, part="SBD")
 
 
 def sbd_disks(site: Site) -> Iterator[Drift]:
     """Yield the disks of SBD whose header a node cannot read."""
-    for node, own in site.running.items():
-        for disk, header in own.sbd_disks.items():
-            if not header:
-                text = f"{node} finds no header of SBD on {quotable(disk)}"
-                is_lost = sbd.cannot_write(site, node)
-                at_boot = f"SBD may not start, nor Pacemaker then: {text}" if is_lost else ""
-                yield Drift(
-                    header.place,
-                    node,
-                    text,
-                    {"DISK": disk},
-                    at_boot,
-                    f"SBD lacks a disk: {text}",
-                    part=quotable(disk),
-                )
+    for node, running in site.running.items():
+        for disk, header in running.sbd_disks.items():
+            if header:
+                continue
+            text = f"{node} finds no header of SBD on {quotable(disk)}"
+            has_too_few = sbd.cannot_write(site, node)
+            at_boot = f"SBD may not start, nor Pacemaker then: {text}" if has_too_few else ""
+            caveat = f"SBD lacks a disk: {text}"
+            names = {"DISK": disk}
+            yield Drift(header.place, node, text, names, at_boot, caveat, part=quotable(disk))
 
 
 def sbd_timeouts(site: Site) -> Iterator[Drift]:
     """Yield the timeouts of SBD that contradict each other."""
-    for node, own in site.running.items():
-        headers = {disk: header for disk, header in own.sbd_disks.items() if header}
-        for disk, header in headers.items():
-            longest_s = max(one["watchdog"].number for one in headers.values())
-            first = next(iter(headers.values()))
-            wait, place = header["msgwait"].number, header["msgwait"].place
-            names = {"DISK": disk, "WATCHDOG": str(longest_s), "MSGWAIT": str(2 * longest_s)}
-            if wait <= longest_s:
-                text = (
-                    f"{quotable(disk)} has a msgwait of {wait} s, for a watchdog of {longest_s} s"
-                )
-                yield Drift(
-                    place,
-                    node,
-                    text,
-                    names,
-                    caveat=f"It counts as fenced too early: {text}",
-                    part=quotable(disk),
-                    state="msgwait",
-                )
-            elif any(header[name].text != first[name].text for name in ("watchdog", "msgwait")):
-                text = f"{quotable(disk)} has other timeouts than {quotable(next(iter(headers)))}"
-                yield Drift(
-                    place,
-                    node,
-                    text,
-                    names,
-                    f"SBD takes the timeouts of one disk: {text}",
-                    part=quotable(disk),
-                    state="unequal",
-                )
-    yield from _sbd_files(site) if sbd.is_used(site) and fencing.is_on(site) else ()
+    for node, running in site.running.items():
+        yield from _timeouts_of_disks(node, running)
+    if sbd.is_used(site) and fencing.is_on(site):
+        yield from _timeouts_without_disks(site)
 
 
-def _sbd_files(site: Site) -> Iterator[Drift]:
-    """Without a disk, each node has the timeout of its own file."""
-    files = {node: sbd.settings_on(site, node) for node in site.running}
-    timeouts = {
-        n: own["SBD_WATCHDOG_TIMEOUT"] for n, own in files.items() if own and not own["SBD_DEVICE"]
-    }
+def _timeouts_of_disks(node: str, running: Running) -> Iterator[Drift]:
+    """Yield the disks of SBD whose msgwait is too short, or whose timeouts are not the first's."""
+    headers = {disk: header for disk, header in running.sbd_disks.items() if header}
+    if not headers:
+        return
+    watchdog_s = max(header["watchdog"].number for header in headers.values())
+    first_disk, first_header = next(iter(headers.items()))
+    for disk, header in headers.items():
+        msgwait_s, place = header["msgwait"].number, header["msgwait"].place
+        names = {"DISK": disk, "WATCHDOG": str(watchdog_s), "MSGWAIT": str(2 * watchdog_s)}
+        part = quotable(disk)
+        if msgwait_s <= watchdog_s:
+            text = f"{part} has a msgwait of {msgwait_s} s, for a watchdog of {watchdog_s} s"
+            caveat = f"It counts as fenced too early: {text}"
+            yield Drift(place, node, text, names, caveat=caveat, part=part, state="msgwait")
+        elif any(header[name].text != first_header[name].text for name in ("watchdog", "msgwait")):
+            text = f"{part} has other timeouts than {quotable(first_disk)}"
+            at_boot = f"SBD takes the timeouts of one disk: {text}"
+            yield Drift(place, node, text, names, at_boot, part=part, state="unequal")
+
+
+def _timeouts_without_disks(site: Site) -> Iterator[Drift]:
+    """Yield the nodes whose file gives the watchdog more time than that of another node."""
+    timeouts = {}
+    for node in site.running:
+        settings = sbd.settings_on(site, node)
+        if settings and not settings["SBD_DEVICE"]:
+            timeouts[node] = settings["SBD_WATCHDOG_TIMEOUT"]
     for node, other in permutations(timeouts, 2):
-        if (own_s := timeouts[node].seconds(5)) > (other_s := timeouts[other].seconds(5)):
-            text = f"the watchdog takes {own_s:g} s on {node}, and {other_s:g} s on {other}"
+        node_s, other_s = timeouts[node].seconds(5), timeouts[other].seconds(5)
+        if node_s > other_s:
+            text = f"the watchdog takes {node_s:g} s on {node}, and {other_s:g} s on {other}"
             at_boot = f"The timeouts differ: {text}"
             yield Drift(timeouts[node].place, node, text, {"DISK": None}, at_boot, part=other)
 
 
 def full_disks(site: Site) -> Iterator[Drift]:
     """Yield the file systems without space in which the stack keeps its state."""
-    for node, own in site.running.items():
-        lines = own.lines("df", r".*\s(-?\d+) +(\d+)% +(/.*)")
-        for place, line in {line[3]: (place, line) for place, line in lines}.values():
-            if int(line[1]) < SPARE_KIB and int(line[2]) >= FULL_PERCENT:
-                text = f"{quotable(line[3])} is full on {node}"
+    for node, running in site.running.items():
+        lines = running.lines("df", r".*\s(?P<free>-?\d+) +(?P<used>\d+)% +(?P<folder>/.*)")
+        by_folder = {line["folder"]: (place, line) for place, line in lines}
+        for folder, (place, line) in by_folder.items():
+            if int(line["free"]) < SPARE_KIB and int(line["used"]) >= FULL_PERCENT:
+                text = f"{quotable(folder)} is full on {node}"
                 yield Drift(
                     place,
                     node,
                     text,
-                    {"FOLDER": line[3]},
+                    {"FOLDER": folder},
                     caveat=f"Starts may fail: {text}",
                     fails="maybe",
-                    part=quotable(line[3]),
-                    value=int(line[2]),
+                    part=quotable(folder),
+                    value=int(line["used"]),
                 )

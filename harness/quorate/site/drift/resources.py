@@ -1,6 +1,7 @@
 """Resources that would start on another node, but not as they run now."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import product
 
 from quorate.site.collect.probes import KEY
@@ -17,22 +18,33 @@ from quorate.site.takeover import server_starts, start_requirements
 def not_as_defined(site: Site) -> Iterator[Drift]:
     """Yield the VMs that run with other disks, networks or memory than their definition has."""
     for resource, (node, live) in start_requirements.running_guests(site).items():
-        if definition := start_requirements.definition_on(site, resource, node):
-            now, then = _equipment(live), _equipment(definition)
-            lost, new = [x for x in now if x not in then], [x for x in then if x not in now]
-            parts = [f"without {' and '.join(lost)}"] * bool(lost)
-            parts += [f"with {' and '.join(new)}"] * bool(new)
-            if change := ", and ".join(parts):
-                yield Drift(
-                    definition.place,
-                    node,
-                    f"{resource.id} on {node} starts next {change}",
-                    {"GUEST": definition.name, "FILE": resource.params["config"].text},
-                    caveat=f"{resource.id} starts {change}",
-                    resource=resource.id,
-                    owner=resource.id,
-                    state="+".join((*lost, *new)),
-                )
+        definition = start_requirements.definition_on(site, resource, node)
+        if not definition:
+            continue
+        now, then = _equipment(live), _equipment(definition)
+        lost = [part for part in now if part not in then]
+        added = [part for part in then if part not in now]
+        if change := _describe_change(lost, added):
+            yield Drift(
+                definition.place,
+                node,
+                f"{resource.id} on {node} starts next {change}",
+                {"GUEST": definition.name, "FILE": resource.params["config"].text},
+                caveat=f"{resource.id} starts {change}",
+                resource=resource.id,
+                owner=resource.id,
+                state="+".join((*lost, *added)),
+            )
+
+
+def _describe_change(lost: list[str], added: list[str]) -> str:
+    """Return how the next start differs, as "without 2048 MiB, and with 1024 MiB"; or ""."""
+    changes = []
+    if lost:
+        changes.append(f"without {' and '.join(lost)}")
+    if added:
+        changes.append(f"with {' and '.join(added)}")
+    return ", and ".join(changes)
 
 
 def lose_disks(site: Site) -> bool:
@@ -52,92 +64,76 @@ def _equipment(guest: Guest) -> list[str]:
 
 def loose_bridges(site: Site) -> Iterator[Drift]:
     """Yield the bridges of VMs that are down, or lack the port that another node has."""
-    for guest, (node, own) in product(site.cib.of_type("VirtualDomain"), site.running.items()):
-        for bridge in (
-            want.name for want in start_requirements.of(site, guest, node) if want.noun == "bridge"
-        ):
-            if (state := _trouble(site, own, bridge)) and locations.may_be_chosen(
-                site, guest, node
-            ):
-                text, place = (
-                    f"the bridge {quotable(bridge)} {state} on {node}",
-                    own.interfaces[bridge].place,
-                )
-                caveat, names = f"Nobody reaches {guest.id}: {text}", {"BRIDGE": bridge}
+    for guest, node in product(site.cib.of_type("VirtualDomain"), site.running):
+        running, wants = site.running[node], start_requirements.of(site, guest, node)
+        for bridge in (want.name for want in wants if want.noun == "bridge"):
+            trouble = _trouble_of_bridge(site, running, bridge)
+            if trouble and locations.may_be_chosen(site, guest, node):
+                text = f"the bridge {quotable(bridge)} {trouble} on {node}"
                 yield Drift(
-                    place,
+                    running.interfaces[bridge].place,
                     node,
                     text,
-                    names,
-                    "",
-                    caveat,
-                    guest.id,
+                    {"BRIDGE": bridge},
+                    caveat=f"Nobody reaches {guest.id}: {text}",
+                    resource=guest.id,
                     on_arrival=True,
                     fails="yes",
                     part=quotable(bridge),
-                    state=state,
+                    state=trouble,
                 )
 
 
-def _trouble(site: Site, own: Running, bridge: str) -> str:
-    if bridge not in own.interfaces:
+def _trouble_of_bridge(site: Site, running: Running, bridge: str) -> str:
+    """Return why nothing leaves a node through `bridge`, as "is down"; or ""."""
+    if bridge not in running.interfaces:
         return ""
-    ports = _ports(own, bridge)
+    ports = _outer_ports(running, bridge)
     if not ports:  # Open vSwitch shows none, and its bridges may be down
-        return "has no port" if any(_ports(one, bridge) for one in site.running.values()) else ""
-    if not own.interfaces[bridge].is_up:
+        has_port_elsewhere = any(_outer_ports(other, bridge) for other in site.running.values())
+        return "has no port" if has_port_elsewhere else ""
+    if not running.interfaces[bridge].is_up:
         return "is down"
-    return "" if any(own.interfaces[port].has_carrier for port in ports) else "has no carrier"
+    return "" if any(running.interfaces[port].has_carrier for port in ports) else "has no carrier"
 
 
-def _ports(own: Running, bridge: str) -> list[str]:
-    ports = (name for name, one in own.interfaces.items() if one.master == bridge)
+def _outer_ports(running: Running, bridge: str) -> list[str]:
+    """Return the ports of `bridge` without those of VMs."""
+    ports = (name for name, interface in running.interfaces.items() if interface.master == bridge)
     return [name for name in ports if not OF_GUESTS.match(name)]
 
 
 def other_contents(site: Site) -> Iterator[Drift]:
     """Yield the copies of Corosync's key, a server's configuration or an agent that differ."""
-    for node, text, names in _copies(site, KEY, [*site.running]):
-        at_boot = f"Corosync may not hear the others: {text}"
-        yield Drift(site.running[node].digests[KEY].place, node, text, names, at_boot, part=KEY)
+    for drift in _odd_copies(site, KEY, [*site.running]):
+        yield replace(drift, at_boot=f"Corosync may not hear the others: {drift.text}")
     for resource in site.resources:
         nodes = [node for node in site.running if locations.may_be_chosen(site, resource, node)]
-        are_valid = all(server_starts.is_proved(site, resource, node) for node in nodes)
-        paths = (
-            start_requirements.agent_of(resource),
-            "" if are_valid else start_requirements.configuration_of(resource),
-        )
-        for path in (
-            one for one in paths if one and not start_requirements.is_on_storage(site, one)
-        ):
-            for node, text, names in _copies(site, path, nodes):
-                place, caveat = (
-                    site.running[node].digests[path].place,
-                    f"{resource.id} may fail: {text}",
-                )
-                yield Drift(
-                    place,
-                    node,
-                    text,
-                    names,
-                    caveat=caveat,
-                    resource=resource.id,
-                    fails="maybe",
-                    part=quotable(path),
-                )
+        paths = [start_requirements.agent_of(resource)]
+        if not all(server_starts.is_proved(site, resource, node) for node in nodes):
+            paths.append(start_requirements.configuration_of(resource))
+        for path in paths:
+            if not path or start_requirements.is_on_storage(site, path):
+                continue
+            for drift in _odd_copies(site, path, nodes):
+                caveat = f"{resource.id} may fail: {drift.text}"
+                yield replace(drift, caveat=caveat, resource=resource.id, fails="maybe")
 
 
-def _copies(site: Site, path: str, nodes: list[str]) -> Iterator[tuple[str, str, dict[str, str]]]:
-    """Yield each node whose copy is not that of most nodes, but for the names of the hosts."""
-    digests = {n: own[path].text for n in nodes if path in (own := site.running[n].digests)}
-    usual = max(digests, key=lambda node: [*digests.values()].count(digests[node]), default="")
-    for node in (node for node in digests if not _agree(digests[node], digests[usual])):
-        yield (
-            node,
-            f"{quotable(path)} differs between {node} and {usual}",
-            {"FILE": path, "OTHER": usual},
-        )
+def _odd_copies(site: Site, path: str, nodes: list[str]) -> Iterator[Drift]:
+    """Yield each of `nodes` whose copy of `path` is not that of most, but for names of hosts."""
+    having = [node for node in nodes if path in site.running[node].digests]
+    digests = {node: site.running[node].digests[path] for node in having}
+    contents = [digest.text for digest in digests.values()]
+    usual_node = max(having, key=lambda node: contents.count(digests[node].text), default="")
+    for node, digest in digests.items():
+        if not _share_a_digest(digest.text, digests[usual_node].text):
+            text = f"{quotable(path)} differs between {node} and {usual_node}"
+            names = {"FILE": path, "OTHER": usual_node}
+            yield Drift(digest.place, node, text, names, part=quotable(path))
 
 
-def _agree(ours: str, theirs: str) -> bool:
-    return any(map(str.__eq__, ours.split(","), theirs.split(","), strict=False))
+def _share_a_digest(first: str, second: str) -> bool:
+    """Return whether two files agree in one of their digests, which commas separate."""
+    pairs = zip(first.split(","), second.split(","), strict=False)
+    return any(left == right for left, right in pairs)
