@@ -12,6 +12,7 @@ from quorate.site.read.sections import Directive, has_wrong_address
 from quorate.site.read.source import Place, Source
 
 Refusals = Iterator[tuple[Place, str]]
+MAX_32 = 2**32 - 1
 LARGEST = {
     r"totem token_warning": 100,
     r"totem interface (ttl|knet_link_priority)|quorum (two_node|wait_for_all|auto_tie_breaker"
@@ -21,11 +22,10 @@ LARGEST = {
     r"|merge|downcheck|window_size|max_messages|max_network_delay|heartbeat_failures_allowed"
     r"|netmtu|knet_(mtu|pmtud_interval|compression_threshold))"
     r"|totem interface ((link|ring)number|knet_p[io]ng_\w+)|nodelist node (nodeid|quorum_votes)"
-    r"|quorum ((expected_)?votes|last_man_standing_window|device ((sync_)?timeout|votes))": 2**32
-    - 1,
+    r"|quorum ((expected_)?votes|last_man_standing_window|device ((sync_)?timeout|votes))": MAX_32,
     r"totem config_version": 2**64 - 1,
 }
-"""The keys with a number."""
+"""The largest value of each key that takes a number."""
 TIMERS = re.compile(r"totem (token(_retransmit)?|join|consensus|merge|downcheck|max_network_delay)")
 SHORTEST_MS = 30
 LOGGING = r"logging (logger_subsys |logging_daemon )?"
@@ -59,27 +59,35 @@ CHOICES = {
 
 def wrong_values(corosync: Corosync) -> Refusals:
     """Yield each value that its key does not take."""
-    for within, entry in corosync.file.walk():
-        if not entry.is_section and (wanted := _wanted(f"{within} {entry.name}", entry)):
-            yield entry.place, f"{entry.name} must be {wanted}"
-    for entry in (one for node in corosync.nodes for one in addresses(node)):
-        if has_wrong_address(entry):
+    for section, entry in corosync.file.walk():
+        if not entry.is_section and (demand := _unmet_demand(f"{section} {entry.name}", entry)):
+            yield entry.place, f"{entry.name} must be {demand}"
+    for node in corosync.nodes:
+        for entry in filter(has_wrong_address, addresses(node)):
             yield entry.place, f"{entry.name} must be a name or an address, without a netmask"
 
 
-def _wanted(path: str, entry: Directive) -> str:
-    """Return what a value must be, if it is not. Corosync takes quotes and `#` as part of it."""
-    value = entry.written.partition(" ")[2] or entry.value
-    alone = ", with no comment after it" if "#" in value else ""
-    for largest in (most for keys, most in LARGEST.items() if re.fullmatch(keys, path)):
+def _unmet_demand(path: str, entry: Directive) -> str:
+    """Return what the value of `entry` must be and is not, as "a number"; or "".
+
+    `path` has its sections and its key, as `totem token`.
+    """
+    value = entry.written.partition(" ")[2] or entry.value  # Corosync keeps quotes and `#` in it
+    no_comment = ", with no comment after it" if "#" in value else ""
+    for keys, largest in LARGEST.items():
+        if not re.fullmatch(keys, path):
+            continue
         if not re.fullmatch(r"\+?[0-9]{1,20}", value):
-            return f"a number{alone}"
+            return f"a number{no_comment}"
         if int(value) > largest:
             return f"{largest} or less"
-    for choices in (words for keys, words in CHOICES.items() if re.fullmatch(keys, path)):
+    for keys, choices in CHOICES.items():
+        if not re.fullmatch(keys, path):
+            continue
+        advised, _, tolerated = choices.partition("|")
         is_any_case = re.search("facility|level|priority", path)
-        if (value.lower() if is_any_case else value) not in choices.replace("|", "").split():
-            return " or ".join(choices.partition("|")[0].split()) + alone
+        if (value.lower() if is_any_case else value) not in (*advised.split(), *tolerated.split()):
+            return " or ".join(advised.split()) + no_comment
     is_short = TIMERS.fullmatch(path) and 0 < entry.number(0) < SHORTEST_MS
     return f"{SHORTEST_MS} ms or more" if is_short else ""
 
@@ -94,18 +102,25 @@ def contradictions(corosync: Corosync) -> Refusals:
         yield totem["crypto_cipher"].place, "crypto_cipher needs a crypto_hash, such as sha256"
     if totem and quorum and corosync.nodes and not totem["version"]:
         yield totem.place, "`version: 2` is missing"
-    for node in corosync.nodes if is_knet else ():
-        if node["ring0_addr"] and not 0 < node["nodeid"].number(bool(node["nodeid"])) < 2**16:
+    if is_knet:
+        yield from _nodes_refused_by_knet(corosync)
+    for interface in totem.all("interface"):
+        if interface["ttl"].number(1) != 1 and totem["transport"].value in ("knet", "udpu"):
+            yield interface["ttl"].place, "ttl must be 1, unless the transport is udp"
+    yield from _contradicting_timers(corosync)
+
+
+def _nodes_refused_by_knet(corosync: Corosync) -> Refusals:
+    for node in corosync.nodes:
+        # `wrong_values` reports an id that is no number.
+        has_valid_id = node["nodeid"] and 0 < node["nodeid"].number(1) < 2**16
+        if node["ring0_addr"] and not has_valid_id:
             yield node.place, "with knet, each node needs a nodeid from 1 to 65535"
         if node["ring1_addr"] and not node["name"]:
             yield node.place, "with several links, each node needs a name"
-    for entry in (one["ttl"] for one in totem.all("interface")):
-        if entry.number(1) != 1 and totem["transport"].value in ("knet", "udpu"):
-            yield entry.place, "ttl must be 1, unless the transport is udp"
-    yield from _timers(corosync)
 
 
-def _timers(corosync: Corosync) -> Refusals:
+def _contradicting_timers(corosync: Corosync) -> Refusals:
     totem, tries = corosync.totem, corosync.totem["token_retransmits_before_loss_const"]
     between_ms = corosync.token_ms / ((tries.number(0) or 4) + 0.2)
     is_stated = totem["token"].number(0) >= SHORTEST_MS or (tries and not totem["token"])
@@ -116,11 +131,10 @@ def _timers(corosync: Corosync) -> Refusals:
 
 
 def crowded_lines(source: Source) -> Refusals:
-    """Yield each line with more than a brace may have. Corosync 2 ignores a comment after one."""
+    """Yield each line that has more than a brace, or than a section's name and its brace."""
     is_knet = any(source.matches(r"transport: *knet"))
     for number, line in enumerate(map(str.strip, source.text.split("\n")), start=1):
         code = line.partition("#")[0].strip()
-        if re.search("[{}]", code) and not re.fullmatch(
-            r"[\w:]*\s*\{|\}", line if is_knet else code
-        ):
+        parsed = line if is_knet else code  # Corosync 2 ignores a comment after a brace
+        if re.search("[{}]", code) and not re.fullmatch(r"[\w:]*\s*\{|\}", parsed):
             yield Place(source.name, number), "nothing may follow `{`, or share a line with `}`"

@@ -20,31 +20,39 @@ UNNAMED = 2**32
 def device_host(site: Site) -> str:
     """Return the node that runs the server of the quorum device, or "" if it is another machine."""
     for host in _device_names(site):
-        for entries in site.corosync.nodes:
-            if host in (entry.value.lower() for entry in addresses(entries)):
-                return name_of(entries)
+        for section in site.corosync.nodes:
+            if host in (entry.value.lower() for entry in addresses(section)):
+                return name_of(section)
         node = node_named(host, site.nodes)
         in_other_domain = "." in host and "." in node and host != node.lower()
         if node and not in_other_domain:
             return node
-    having = (node for node, own in site.running.items() if any(own.lines("qnetd", "own$")))
-    return "" if device_resource(site) else next(having, "")
+    if device_resource(site):
+        return ""
+    for node, running in site.running.items():
+        if any(running.lines("qnetd", "own$")):  # the server's address is one of this node's
+            return node
+    return ""
 
 
 @once
 def device_resource(site: Site) -> str:
     """Return the cluster's own VM or address at which the quorum device's server is, or ""."""
     names = _device_names(site)
-    cards = {m[1] for own in site.running.values() for _, m in own.lines("qnetd", r"card (\S+)")}
+    server_macs = {
+        line[1]
+        for running in site.running.values()
+        for _, line in running.lines("qnetd", r"card (\S+)")
+    }
     for guest in site.guests:
         definition = site.definition_of(guest)
         macs = definition.root.iterfind("devices/interface/mac") if definition else ()
-        has_card = any(mac.get("address", "").lower() in cards for mac in macs)
-        own_name = definition.name if definition else guest.id
-        if has_card or any(node_named(name, [own_name]) for name in names):
+        has_card = any(mac.get("address", "").lower() in server_macs for mac in macs)
+        guest_name = definition.name if definition else guest.id
+        if has_card or any(node_named(name, [guest_name]) for name in names):
             return guest.id
-    own = site.cib.of_type("IPaddr", "IPaddr2")
-    return next((one.id for one in own if one.params["ip"].is_(*names)), "")
+    floating = site.cib.of_type("IPaddr", "IPaddr2")
+    return next((address.id for address in floating if address.params["ip"].is_(*names)), "")
 
 
 def _device_names(site: Site) -> list[str]:
@@ -68,17 +76,18 @@ def stays_quorate(
     site: Site, online: Collection[str], active: Mapping[str, Collection[str]], lost: str
 ) -> bool:
     """Return whether the others have quorum without `lost`. `active` has each resource's nodes."""
-    corosync, left = site.corosync, {*site.nodes} & {*online} - {lost}
-    server = lost if lost in (device_host(site), *active.get(device_resource(site), ())) else ""
+    corosync, survivors = site.corosync, {*site.nodes} & ({*online} - {lost})
+    runs_server = lost in (device_host(site), *active.get(device_resource(site), ()))
+    server = lost if runs_server else ""
     if counts := [(node, tally) for node, tally in counted(site) if node != lost]:
-        return not all(_lack_by(site, node, tally, lost, server) for node, tally in counts)
-    if len(site.nodes) == 2 and left and not (corosync.votes or corosync.device):
+        return not all(_why_no_quorum(site, node, tally, lost, server) for node, tally in counts)
+    if len(site.nodes) == 2 and survivors and not (corosync.votes or corosync.device):
         return "openais" not in site.options["cluster-infrastructure"].text  # it has no `two_node`
-    votes = _configured(site)
-    ids = _ids(site, votes.of, {})
-    absent = {ids.get(node) for node in site.nodes if node not in left and node != lost}
+    votes = _configured_votes(site)
+    ids = _member_ids(site, votes.of, {})
+    absent = {ids.get(node) for node in site.nodes if node not in survivors and node != lost}
     votes = votes._replace(
-        of={each: own for each, own in votes.of.items() if each not in absent},
+        of={member: count for member, count in votes.of.items() if member not in absent},
         device=0 if device_refusal(site) else votes.device,
     )
     return not votes.lack_without([ids.get(lost, "")], server=server)
@@ -87,67 +96,82 @@ def stays_quorate(
 @once
 def counted(site: Site) -> list[tuple[str, Tally]]:
     """Return what the running Corosync counts, with the node that was asked ("" if unknown)."""
-    return [
-        (site.node_of(one.name), last)
-        for one in site.files.states
-        for last in tallies((place, line[0]) for place, line in one.matches(".+"))[-1:]
-    ]
+    counts = []
+    for status in site.files.states:
+        lines = ((place, line[0]) for place, line in status.matches(".+"))
+        if in_status := tallies(lines):
+            counts.append((site.node_of(status.name), in_status[-1]))
+    return counts
 
 
 def lacks_quorum_without(site: Site, node: str) -> bool:
-    """Return whether the files give the others no quorum, while all else is well."""
-    votes = _configured(site)
-    by_name = {name_of(entry): _id_of(site, entry) for entry in site.corosync.nodes}
-    return bool(votes.lack_without([(_ids(site, votes.of, {}) | by_name).get(node, "")]))
+    """Return whether the files give the others no quorum without `node`, while all else is well."""
+    votes = _configured_votes(site)
+    ids = _member_ids(site, votes.of, {})
+    ids |= {name_of(section): _id_of(site, section) for section in site.corosync.nodes}
+    return bool(votes.lack_without([ids.get(node, "")]))
 
 
-def _lack_by(site: Site, asked: str, tally: Tally, lost: str, server: str) -> str:
+def _why_no_quorum(site: Site, asked: str, tally: Tally, lost: str, server: str) -> str:
+    """Return why the `tally` of the node `asked` gives no quorum without `lost`; or ""."""
     size = len(site.corosync.nodes or site.nodes)
     votes = Votes.counted(tally, size, partial(_setting, site, asked))
-    votes = votes._replace(of=_filled(site, tally.members, tally.total - tally.device_votes))
-    return votes.lack_without([_ids(site, votes.of, tally.ids).get(lost, "")], server=server)
+    members = _with_implied_members(site, tally.members, tally.total - tally.device_votes)
+    lost_id = _member_ids(site, members, tally.ids).get(lost, "")
+    return votes._replace(of=members).lack_without([lost_id], server=server)
 
 
-def _configured(site: Site) -> Votes:
+def _configured_votes(site: Site) -> Votes:
     corosync = site.corosync
-    device = max(0, corosync.device_votes)
-    of = {_id_of(site, one): one["quorum_votes"].number(1) for one in corosync.nodes}
+    device_votes = max(0, corosync.device_votes)
+    listed_votes = {_id_of(site, node): node["quorum_votes"].number(1) for node in corosync.nodes}
     flags = [TWO_NODE] if corosync.two_node and not corosync.device else []
     if corosync.quorum["auto_tie_breaker"].number(0):
         flags = [TIE_BREAKER]
     size, setting = len(corosync.nodes or site.nodes), partial(_setting, site, "")
-    quorum = int(TWO_NODE in flags and len(of) == 2)  # whatever votes the two have
-    of = _filled(site, of, site.votes - device)
-    return Votes(of, site.votes, size, flags, setting, device, quorum=quorum)
+    quorum = 1 if TWO_NODE in flags and len(listed_votes) == 2 else 0  # whatever votes they have
+    members = _with_implied_members(site, listed_votes, site.votes - device_votes)
+    return Votes(members, site.votes, size, flags, setting, device_votes, quorum=quorum)
 
 
-def _id_of(site: Site, entry: Directive) -> str:
-    position = next(n for n, one in enumerate(site.corosync.nodes) if one is entry)
-    return str(entry["nodeid"].number(0) or 2 * UNNAMED + position)
+def _id_of(site: Site, section: Directive) -> str:
+    """Return the id in a node's `section` of corosync.conf, or one that stands for it."""
+    position = next(number for number, node in enumerate(site.corosync.nodes) if node is section)
+    return str(section["nodeid"].number(0) or 2 * UNNAMED + position)
 
 
-def _filled(site: Site, known: dict[str, int], total: int) -> dict[str, int]:
-    """Add the members that a total implies: one vote for each node, and one member for the rest."""
+def _with_implied_members(site: Site, known: dict[str, int], total: int) -> dict[str, int]:
+    """Return the `known` votes by id, and more members so that they add up to `total`.
+
+    Each further node gets one vote, and one last member gets the rest.
+    """
     missing = total - sum(known.values())
-    single = max(0, min(missing, len(site.nodes) - len(known)))
-    shares = [1] * single + [missing - single] * (missing > single)
+    further_nodes = max(0, min(missing, len(site.nodes) - len(known)))
+    shares = [1] * further_nodes
+    if missing > further_nodes:
+        shares.append(missing - further_nodes)
     return known | {str(UNNAMED + number): votes for number, votes in enumerate(shares)}
 
 
-def _ids(site: Site, members: Collection[str], by_name: dict[str, str]) -> dict[str, str]:
-    """Return the id of each node. One that no file names takes a member that is left over."""
-    found = {}
+def _member_ids(site: Site, members: Collection[str], by_name: dict[str, str]) -> dict[str, str]:
+    """Return which of `members` each node is. One that no file names takes one that is left."""
+    ids = {}
     for node in site.nodes:
-        entry, known = listed(site, node), site.cib.nodes.get(node)
-        ids = _id_of(site, entry) if entry else "", known.id if known else "", by_name.get(node, "")
-        if own := next((each for each in ids if each in members), ""):
-            found[node] = own
-    spare = (each for each in members if each not in found.values())
-    return found | dict(zip([n for n in site.nodes if n not in found], spare, strict=False))
+        section, in_cib = listed(site, node), site.cib.nodes.get(node)
+        candidates = (
+            _id_of(site, section) if section else "",
+            in_cib.id if in_cib else "",
+            by_name.get(node, ""),
+        )
+        if member := next((candidate for candidate in candidates if candidate in members), ""):
+            ids[node] = member
+    unnamed_nodes = [node for node in site.nodes if node not in ids]
+    spare_members = [member for member in members if member not in ids.values()]
+    return ids | dict(zip(unnamed_nodes, spare_members, strict=False))
 
 
 def _setting(site: Site, node: str, key: str) -> str:
-    """Return a value as that node has loaded it, or else as the file has it."""
+    """Return the value of `key` as `node` has loaded it, or else as the file has it."""
     if node in site.running and site.running[node].corosync:
         return site.running[node].corosync[key].text
     entry = site.corosync.file
