@@ -22,8 +22,10 @@ def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
     yield from (line for line in site.unchecked if line not in site.failed)
     if forecast and not has_state(site):
         yield NO_STATE.replace(", with good replicas", "") if degraded(site) else NO_STATE
-    yield from _of_pacemaker(site)
-    yield from _of_nodes(site)
+    yield from _unknown_of_pacemaker(site)
+    yield from _unknown_of_corosync_and_drbd(site)
+    yield from _unknown_of_guests(site)
+    yield from _unknown_of_nodes(site)
     yield "Whether fence devices, agents and handlers work: only a test shows that"
     for why, names in site.files.skipped.items():
         below = [name.removeprefix(f"{site.files.name}/") for name in names]
@@ -40,7 +42,7 @@ def assumed(site: Site) -> str:
     return "the files are only a part of the configuration, so what they lack is no finding"
 
 
-def _of_pacemaker(site: Site) -> Iterator[str]:
+def _unknown_of_pacemaker(site: Site) -> Iterator[str]:
     if not site.cibs:
         yield f"Pacemaker: {ADD_CIB}"
     elif site.read.is_extent_guessed:
@@ -56,13 +58,13 @@ def _of_pacemaker(site: Site) -> Iterator[str]:
         yield "Bundles: the forecast leaves out their containers"
 
 
-def _of_nodes(site: Site) -> Iterator[str]:
+def _unknown_of_corosync_and_drbd(site: Site) -> Iterator[str]:
     if not site.corosyncs:
         guess = ""
         if len(site.nodes) == 2 and "openais" not in site.options["cluster-infrastructure"].text:
             guess = " (the forecast supposes `two_node: 1`)"
         yield f"Votes and rings{guess}: add /etc/corosync/corosync.conf"
-    if replicas := [one.id for one in site.replicas if not site.drbd_of(one)]:
+    if replicas := [replica.id for replica in site.replicas if not site.drbd_of(replica)]:
         yield f"DRBD's side of {named(replicas)}: add /etc/drbd.d"
     links = replication.links(site)
     if any(
@@ -71,21 +73,30 @@ def _of_nodes(site: Site) -> Iterator[str]:
     ):
         path = installed_wrappers.PATH
         yield f"Whether {path} is a faulty wrapper, of Quorate 0.8.0 or older: add it"
+
+
+def _unknown_of_guests(site: Site) -> Iterator[str]:
     domains = site.cib.of_type("VirtualDomain")
-    if guests := [one.id for one in domains if not site.definition_of(one)]:
+    if guests := [domain.id for domain in domains if not site.definition_of(domain)]:
         yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"
     unknown = [part for part in vm_parts.every(site) if part.answer == "unknown" and part.is_usual]
-    written = vm_parts.maybe_shared(site)
-    if labels := [f"{part.label} of {part.guest.id}" for part in written]:
+    maybe_shared = vm_parts.maybe_shared(site)
+    if labels := [f"{part.label} of {part.guest.id}" for part in maybe_shared]:
         yield f"Whether all nodes share {named(labels)}: compare them on the nodes"
-    if labels := [*dict.fromkeys(part.label for part in unknown if part not in written)]:
+    if labels := [*dict.fromkeys(part.label for part in unknown if part not in maybe_shared)]:
         yield f"Whether each node has {named(labels)}, which VMs need"
+
+
+def _unknown_of_nodes(site: Site) -> Iterator[str]:
     if not site.files.of("units"):
         yield "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings"
     if not site.running:
         yield "What the nodes have loaded, lack, and will boot: `quorate collect` asks them"
-    if old := [
-        node for node, own in site.running.items() if "fstab" not in (*own.outputs, *own.failed)
-    ]:
-        what = f"Whether fstab and the network's files of {named(old)} fit the next boot"
+    not_asked = [
+        node
+        for node, running in site.running.items()
+        if "fstab" not in (*running.outputs, *running.failed)
+    ]
+    if not_asked:  # an older release has collected them
+        what = f"Whether fstab and the network's files of {named(not_asked)} fit the next boot"
         yield f"{what}: run `quorate collect` again"

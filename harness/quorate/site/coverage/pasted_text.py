@@ -38,95 +38,113 @@ FOR_A_WHILE = re.compile(
 
 def not_read(site: Site) -> Iterator[str]:
     """Yield the lines that are not as the cluster has them, each with the way out."""
-    excused = {one.place: one.text for one in site.unread if is_excused(site, one)}
-    alike: dict[tuple[str, str], list[str]] = {}
-    for place, text in sorted((_gaps(site) | excused).items()):
-        alike.setdefault((place.file, text), []).append(str(place.line))
-    for (file, text), numbers in alike.items():
-        yield f"{file}:{named(numbers, 8)}: {text if ';' in text else f'{text}; {WAY_OUT}'}"
-    has_any = site.cibs or site.corosyncs or site.read.drbd_files or site.definitions
-    if not (has_any or site.unread or site.failed):
-        yield from (f"{one.name}: {STATUS}" for one in site.files.states[:1])
+    excused = {remark.place: remark.text for remark in site.unread if is_excused(site, remark)}
+    line_numbers: dict[tuple[str, str], list[str]] = {}
+    for place, text in sorted((_describe_gaps(site) | excused).items()):
+        line_numbers.setdefault((place.file, text), []).append(str(place.line))
+    for (file, text), numbers in line_numbers.items():
+        with_way_out = text if ";" in text else f"{text}; {WAY_OUT}"
+        yield f"{file}:{named(numbers, 8)}: {with_way_out}"
+    has_configuration = site.cibs or site.corosyncs or site.read.drbd_files or site.definitions
+    if site.files.states and not (has_configuration or site.unread or site.failed):
+        yield f"{site.files.states[0].name}: {STATUS}"
 
 
 def left_out(site: Site) -> Iterator[str]:
     """Yield the gaps without which nobody can build the cluster."""
     for source in site.files.sources:
-        for gap in (gap for gap in source.gaps if gap.kind not in ("address", "wrap")):
-            yield f"{source.name}:{gap.line}: {GAPS[gap.kind]}; {WAY_OUT}"
+        for gap in source.gaps:
+            if gap.kind not in ("address", "wrap"):
+                yield f"{source.name}:{gap.line}: {GAPS[gap.kind]}; {WAY_OUT}"
 
 
 def is_excused(site: Site, unread: Remark) -> bool:
     """Return whether a line is unread because of a post, a part, or what only a run tells."""
     is_in_part = site.read.is_part and NOT_CREATED in unread.text
     needs_run = GUESSED in unread.text or NOT_GIVEN in unread.text
-    return unread.place.file in _posts(site) or is_in_part or needs_run
+    return unread.place.file in _posts_by_file(site) or is_in_part or needs_run
 
 
 def lacks_sections(site: Site) -> bool:
     """Return whether votes or replicas may be other than a post shows."""
-    return any(_is_cut(site, one) for one in site.files.of("corosync", "drbd"))
+    return any(_is_cut(site, source) for source in site.files.of("corosync", "drbd"))
 
 
 def weight(site: Site, about: str, place: Place, text: str) -> Weight:
-    """Return how much a finding counts. `about` is that of its rule."""
-    sources = _posts(site).get(place.file, [])
-    source = next((one for one in sources if _line(one, place.line).strip()), None)
-    if (about == "forecast" and lacks_sections(site)) or (sources and HIDDEN in text):
+    """Return how much the finding `text` at `place` counts. `about` is that of its rule."""
+    posts = _posts_by_file(site).get(place.file, [])
+    source = next((post for post in posts if _line(post, place.line).strip()), None)
+    if (about == "forecast" and lacks_sections(site)) or (posts and HIDDEN in text):
         return "none"
-    if sources and about == "syntax":
-        is_hidden = source and any(gap.kind == "address" for gap in source.gaps)
-        return "none" if is_hidden or (source and _is_cut(site, source)) else "unsure"
+    if posts and about == "syntax":
+        hides_address = source and any(gap.kind == "address" for gap in source.gaps)
+        return "none" if hides_address or (source and _is_cut(site, source)) else "unsure"
     if source is None:  # what a file lacks is told at its first line
-        return "none" if sources and place.line == 1 and lacks_sections(site) else "sure"
+        return "none" if posts and place.line == 1 and lacks_sections(site) else "sure"
     if FOR_A_WHILE.match(_line(source, place.line)):
         return "unsure"
-    if about == "copies" and any(one.gaps for one in sources):
+    compares_incomplete_copies = about == "copies" and any(post.gaps for post in posts)
+    if compares_incomplete_copies or place.line in _blurred_lines(source):
         return "none"
-    return "none" if place.line in _blurred(source) else _beside_cut(site, source, place.line)
+    return _weight_near_cuts(site, source, place.line)
 
 
-def _beside_cut(site: Site, source: Source, number: int) -> Weight:
-    """A cut may have taken an option of a section, or the line that begins another resource."""
+def _weight_near_cuts(site: Site, source: Source, number: int) -> Weight:
+    """Return how much a finding at the line `number` counts, given the cuts in `source`.
+
+    A cut may have taken an option of a section, or the line that begins another resource.
+    """
     if source.kind in ("corosync", "drbd") and _is_cut(site, source):
-        return "none" if "{" in _line(source, number).partition("#")[0] else "unsure"
-    is_after = any(gap.kind == "omission" and gap.line < number for gap in source.gaps)
-    is_nested = is_after and source.kind in ("cib", "pcs")
-    return "unsure" if is_nested and _resource_of(source.text.split("\n"), number) else "sure"
+        begins_section = "{" in _line(source, number).partition("#")[0]
+        return "none" if begins_section else "unsure"
+    follows_cut = any(gap.kind == "omission" and gap.line < number for gap in source.gaps)
+    if follows_cut and source.kind in ("cib", "pcs"):
+        return "unsure" if _first_line_of_resource(source.text.split("\n"), number) else "sure"
+    return "sure"
 
 
 @once
-def _posts(site: Site) -> dict[str, list[Source]]:
-    found: dict[str, list[Source]] = {}
-    for source in (one for one in site.files.sources if one.is_post):
-        found.setdefault(source.name, []).append(source)
-    return found
+def _posts_by_file(site: Site) -> dict[str, list[Source]]:
+    """Return the parts of each mail or note. One file may have several configurations."""
+    posts: dict[str, list[Source]] = {}
+    for source in site.files.sources:
+        if source.is_post:
+            posts.setdefault(source.name, []).append(source)
+    return posts
 
 
-def _gaps(site: Site) -> dict[Place, str]:
-    sources = site.files.sources
-    return {Place(one.name, gap.line): GAPS[gap.kind] for one in sources for gap in one.gaps}
+def _describe_gaps(site: Site) -> dict[Place, str]:
+    return {
+        Place(source.name, gap.line): GAPS[gap.kind]
+        for source in site.files.sources
+        for gap in source.gaps
+    }
 
 
 def _line(source: Source, number: int) -> str:
-    return "".join(source.text.split("\n", number)[number - 1 : number])
+    """Return the line `number` of `source`, or "" if it has none."""
+    lines = source.text.split("\n", number)
+    return lines[number - 1] if 0 < number <= len(lines) else ""
 
 
 def _is_cut(site: Site, source: Source) -> bool:
-    """A post that ends within a section is cut too."""
-    lines = (at.line for at, _ in site.unread if source.is_post and at.file == source.name)
-    return source.is_cut or any(_line(source, number).strip() for number in lines)
+    """Return whether `source` has a gap, or is a post that ends within a section."""
+    if source.is_cut:
+        return True
+    unread = (place.line for place, _ in site.unread if place.file == source.name)
+    return source.is_post and any(_line(source, number).strip() for number in unread)
 
 
-def _blurred(source: Source) -> set[int]:
+def _blurred_lines(source: Source) -> set[int]:
     """Return the lines with a placeholder, and those that begin a resource with a gap."""
     lines = source.text.split("\n")
-    hidden = {gap.line for gap in source.gaps if gap.kind == "placeholder"}
-    cut = (gap for gap in source.gaps if gap.kind in ("omission", "placeholder"))
-    return hidden | {_resource_of(lines, gap.line) for gap in cut}
+    with_placeholder = {gap.line for gap in source.gaps if gap.kind == "placeholder"}
+    gaps = (gap for gap in source.gaps if gap.kind in ("omission", "placeholder"))
+    return with_placeholder | {_first_line_of_resource(lines, gap.line) for gap in gaps}
 
 
-def _resource_of(lines: list[str], line: int) -> int:
+def _first_line_of_resource(lines: list[str], line: int) -> int:
+    """Return where the resource begins to which the line number `line` belongs, or 0."""
     for number in range(min(line, len(lines)), 0, -1):
         if RESOURCE.match(lines[number - 1]):
             return number
