@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from functools import partial
 from io import BytesIO
 from pathlib import Path, PurePosixPath
 
@@ -22,6 +23,7 @@ from quorate.errors import InputError, LabError
 from quorate.files import write_text
 from quorate.site import outgoing
 from quorate.site.collect import fence_logins, logs as collect_logs, probes
+from quorate.site.collect.fence_logins import Question, Result
 from quorate.site.fencing import status as fence_status
 from quorate.site.read.files import Files
 from quorate.site.read.reports import ASIDE
@@ -74,7 +76,7 @@ class Login:
     """Whether each node asks the fence devices for the status of the others."""
 
     def visit(self, visits: list[Visit], script: Callable[[Visit], bytes], until_s: float) -> None:
-        """Run a script on each host. `until_s` is a time of the monotonic clock."""
+        """Run `script(visit)` on each host, until the monotonic time `until_s` at the latest."""
         if self.within_s is None:
             for visit in visits:
                 self._run(visit, script(visit), DEADLINE_S)
@@ -91,7 +93,8 @@ class Login:
                 "this node: only root can read it from the Debian tree; type the same with sudo"
             )
             return
-        name, hint = visit.host or "this node", f"; try `ssh {visit.host}`" * bool(visit.host)
+        name = visit.host or "this node"
+        hint = f"; try `ssh {visit.host}`" if visit.host else ""
         try:
             done = subprocess.run(
                 command, input=script, capture_output=True, timeout=left_s, check=False
@@ -102,21 +105,22 @@ class Login:
             return
         visit.status, visit.output = done.returncode, done.stdout.decode(errors="replace")
         if done.returncode:
-            said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-            visit.error = f"{name}: {said or 'ssh failed'}{hint}"
+            last_line = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+            visit.error = f"{name}: {last_line or 'ssh failed'}{hint}"
 
 
 def fetch(hosts: Iterable[str], login: Login, since: str | None = None) -> list[Visit]:
-    """Read some hosts.
+    """Return the files and the state of `hosts`, and their logs from the time `since`.
 
     Raises:
         InputError: a host does not understand `since`, the time from which logs are wanted.
     """
-    visits, began_s = [Visit(host) for host in dict.fromkeys(hosts)], time.monotonic()
-    logs, within_s = collect_logs.script(since) if since else b"", login.within_s or 0
-    first = logs + SCRIPT.read_bytes() + b"\n" + FUNCTIONS.read_bytes() + b"what_runs\n"
+    began_s, within_s = time.monotonic(), login.within_s or 0
+    visits = [Visit(host) for host in dict.fromkeys(hosts)]
+    script = collect_logs.script(since) if since else b""
+    script += SCRIPT.read_bytes() + b"\n" + FUNCTIONS.read_bytes() + b"what_runs\n"
     # A host that does not answer must leave time for the second visit to the others.
-    login.visit(visits, lambda _: first, began_s + within_s * 2 / 3)
+    login.visit(visits, lambda _: script, began_s + within_s * 2 / 3)
     if since and any(visit.status == collect_logs.BAD_TIME for visit in visits):
         raise InputError(
             f"--since {since}: write a past time, as '2026-03-08 02:00' or '3 hours ago'"
@@ -127,61 +131,81 @@ def fetch(hosts: Iterable[str], login: Login, since: str | None = None) -> list[
             visit.node, visit.files = unpack(visit.host or "this node", visit.output, shared)
         except LabError as error:
             visit.error = str(error)
-    _ask([visit for visit in visits if visit.files], login, began_s + within_s)
+    _run_probes([visit for visit in visits if visit.files], login, began_s + within_s)
     return visits
 
 
-def _ask(visits: list[Visit], login: Login, until_s: float) -> None:
-    site, contents = Site(as_files(visits, "")), list[str]()
-    members = {own.host: node for node, own in site.running.items()}
+def _run_probes(visits: list[Visit], login: Login, until_s: float) -> None:
+    """Make the second visit, and add its answers to the files of `visits`."""
+    site = Site(as_files(visits, ""))
+    members = {running.host: node for node, running in site.running.items()}
     asked = [visit for visit in visits if visit.node in members]
     left_s = until_s - time.monotonic() if login.within_s else DEADLINE_S
-    calls = {one.host: probes.script(site, members[one.node], left_s).encode() for one in asked}
-    login.visit(asked, lambda visit: FUNCTIONS.read_bytes() + calls[visit.host], until_s)
+    calls = {visit.host: probes.script(site, members[visit.node], left_s) for visit in asked}
+    login.visit(asked, lambda visit: FUNCTIONS.read_bytes() + calls[visit.host].encode(), until_s)
+    known_digests: list[str] = []
     for visit in asked:
-        answers = {name: text for name, text in _parts(visit.output) if name.startswith("running/")}
+        outputs = _split_files(visit.output)
+        answers = {name: text for name, text in outputs if name.startswith("running/")}
         if DIGESTS in answers:
-            answers[DIGESTS] = _numbered(answers[DIGESTS], contents)
+            answers[DIGESTS] = _number_digests(answers[DIGESTS], known_digests)
         visit.files |= {name: masked(text) for name, text in answers.items()}
         if not visit.answered:
             visit.files["running/paths.out"] = NO_ANSWER
     if login.asks_devices:
         site = Site(as_files(visits, ""))  # now with the history of fencings
-        _log_in(site, {members[one.node]: one for one in asked if one.answered}, login, until_s)
+        askers = {members[visit.node]: visit for visit in asked if visit.answered}
+        _ask_fence_devices(site, askers, login, until_s)
 
 
-def _log_in(site: Site, nodes: dict[str, Visit], login: Login, until_s: float) -> None:
-    def ask(one: fence_logins.Question) -> fence_logins.Result | None:
-        left_s = until_s - time.monotonic() - 2 if login.within_s else DEADLINE_S
-        if left_s < 1:
-            return None
-        visit, script = Visit(nodes[one.asker].host), probes.of_device(site, *one[:2], left_s)
-        login.visit([visit], lambda _: FUNCTIONS.read_bytes() + script.encode(), until_s)
-        if (text := dict(_parts(visit.output)).get(STATUS, "")) == NO_ANSWER:
-            nodes[one.asker].files[STATUS] = text
-            return None
-        code, _, said = text.partition("\n")
-        if code == "busy":
-            return None
-        return (int(code), fence_status.message(said)) if code.isdigit() else fence_logins.LATE
-
+def _ask_fence_devices(site: Site, nodes: dict[str, Visit], login: Login, until_s: float) -> None:
+    """Let each of `nodes` ask for the power of the others, and add the answers to its files."""
+    ask = partial(_ask_fence_device, site, nodes, login, until_s)
     accounts = fence_logins.by_account(site, nodes).values()
-    calls = len(site.nodes) if any(one.host == HERE for one in nodes.values()) else 1
+    runs_on_each_node = any(visit.host == HERE for visit in nodes.values())
+    callers = len(site.nodes) if runs_on_each_node else 1
+
+    def ask_account(questions: list[Question]) -> dict[Question, Result]:
+        return fence_logins.answers(site, questions, ask, callers)
+
+    results: dict[Question, Result] = {}
     with ThreadPoolExecutor(len(accounts) + 1) as threads:
-        each = threads.map if login.within_s else map
-        found = [*each(lambda own: fence_logins.answers(site, own, ask, calls), accounts)]
-    for (device, target, node), (code, said) in sorted(one for own in found for one in own.items()):
-        if (before := nodes[node].files.get(STATUS, "")) != NO_ANSWER:
-            nodes[node].files[STATUS] = f"{before}{device}\t{target}\t{code}\t{said}\n"
+        map_accounts = threads.map if login.within_s else map
+        for answers in map_accounts(ask_account, accounts):
+            results |= answers
+    for (device, target, node), (code, message) in sorted(results.items()):
+        earlier_lines = nodes[node].files.get(STATUS, "")
+        if earlier_lines != NO_ANSWER:
+            nodes[node].files[STATUS] = f"{earlier_lines}{device}\t{target}\t{code}\t{message}\n"
+
+
+def _ask_fence_device(
+    site: Site, nodes: dict[str, Visit], login: Login, until_s: float, question: Question
+) -> Result | None:
+    """Make one login at a fence device, and return the agent's result; None if none was made."""
+    left_s = until_s - time.monotonic() - 2 if login.within_s else DEADLINE_S
+    if left_s < 1:
+        return None
+    visit = Visit(nodes[question.asker].host)
+    script = probes.of_device(site, question.device, question.target, left_s)
+    login.visit([visit], lambda _: FUNCTIONS.read_bytes() + script.encode(), until_s)
+    answer = dict(_split_files(visit.output)).get(STATUS, "")
+    if answer == NO_ANSWER:
+        nodes[question.asker].files[STATUS] = answer
+        return None
+    code, _, output = answer.partition("\n")
+    if code == "busy":
+        return None
+    return (int(code), fence_status.message(output)) if code.isdigit() else fence_logins.LATE
 
 
 def as_files(visits: Iterable[Visit], name: str) -> Files:
-    """Return what some hosts gave, as `check` would find it in the folder of `collect`."""
+    """Return the files of `visits`, as `check` would find them in the folder of `collect`."""
     files = Files(name)
-    for node, own in sorted({visit.node: visit.files for visit in visits}.items()):
-        for path in (path for path in sorted(own) if not ASIDE.search(path)):
-            if not collect_logs.is_history(path):
-                files.read(f"{node}/{path}", BytesIO(own[path].encode()))
+    for node, texts in sorted({visit.node: visit.files for visit in visits}.items()):
+        for path in sorted(texts):
+            if not (ASIDE.search(path) or collect_logs.is_history(path)):
+                files.read(f"{node}/{path}", BytesIO(texts[path].encode()))
     files.finish()
     return files
 
@@ -194,10 +218,12 @@ def unpack(host: str, output: str, shared: list[str]) -> tuple[str, dict[str, st
     Raises:
         LabError: it has no file of a cluster.
     """
-    pairs = _parts(output)
+    pairs = _split_files(output)
     raw = dict(pairs)
     files = {
-        n: _masked(n, text, shared) for n, text in raw.items() if not collect_logs.is_history(n)
+        name: _mask_file(name, text, shared)
+        for name, text in raw.items()
+        if not collect_logs.is_history(name)
     }
     files |= collect_logs.cleaned(raw)
     if unreadable := sorted({path for name, path in pairs if name == UNREADABLE}):
@@ -210,26 +236,34 @@ def unpack(host: str, output: str, shared: list[str]) -> tuple[str, dict[str, st
 
 def secrets_of(output: str) -> Secrets:
     """Return the secrets that `unpack` takes out of `output`."""
-    return outgoing.secrets_in(text for _, text in _parts(output))
+    return outgoing.secrets_in(text for _, text in _split_files(output))
 
 
-def _parts(output: str) -> list[tuple[str, str]]:
-    parts = output.split("\0")[1:]
-    return [pair for pair in zip(parts[::2], parts[1::2], strict=False) if _stays_inside(pair[0])]
+def _split_files(output: str) -> list[tuple[str, str]]:
+    """Return the name and the text of each file in a script's `output`. A NUL precedes both."""
+    fields = output.split("\0")[1:]
+    files = zip(fields[::2], fields[1::2], strict=False)
+    return [(name, text) for name, text in files if _stays_inside(name)]
 
 
-def _masked(name: str, text: str, shared: list[str]) -> str:
+def _mask_file(name: str, text: str, shared: list[str]) -> str:
     is_file = not name.startswith(("handlers/", "running/")) or name.startswith("running/guest-")
     masked_text = outgoing.configuration(text) if is_file else masked(text)
     return outgoing.with_numbered_secrets(text, masked_text, shared)
 
 
-def _numbered(digests: str, contents: list[str]) -> str:
-    """A password can be guessed from the digest of its file, so equal contents get one number."""
-    lines = re.findall(r"^([\da-f]{64}) ([\da-f]{64}) (.+)", digests, re.MULTILINE)
-    contents += (digest for line in lines for digest in line[:2])
-    numbered = (f"content {contents.index(a)},{contents.index(b)} {path}\n" for a, b, path in lines)
-    return digests if digests == NO_ANSWER else "".join(numbered)
+def _number_digests(output: str, known: list[str]) -> str:
+    """Return `output` with each digest's position in `known`, which gets the new ones.
+
+    A password could be guessed from the digest of its file. A number only shows equal contents.
+    """
+    if output == NO_ANSWER:
+        return output
+    lines = []
+    for first, second, path in re.findall(r"(?m)^([\da-f]{64}) ([\da-f]{64}) (.+)", output):
+        known += (first, second)
+        lines.append(f"content {known.index(first)},{known.index(second)} {path}\n")
+    return "".join(lines)
 
 
 def _stays_inside(name: str) -> bool:

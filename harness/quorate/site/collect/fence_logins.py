@@ -45,26 +45,28 @@ Ask = Callable[[Question], Result | None]
 def is_fencing(site: Site) -> bool:
     """Return whether a node is unclean or a fencing is pending. A BMC may take only one login."""
     members = site.cib.root.iterfind("status/node_state[@expected='member']")
-    is_lost = any(
-        {one.get("in_ccm"), one.get("crmd")} & {"false", "offline", "0"} for one in members
-    )
-    histories = (own.lines("fencings", '.*status="pending"') for own in site.running.values())
-    return is_lost or any(map(any, histories))
+    for member in members:
+        if {member.get("in_ccm"), member.get("crmd")} & {"false", "offline", "0"}:
+            return True
+    pending = '.*status="pending"'
+    return any(any(running.lines("fencings", pending)) for running in site.running.values())
 
 
 def by_account(site: Site, askers: Collection[str]) -> dict[str, list[Question]]:
-    """Return the questions of some nodes. Each node asks for its neighbour first."""
-    found: dict[str, list[Question]] = {}
-    each = fencing.of_each(site)
-    nodes = [*each]
-    for step in range(1, len(nodes)):
-        for target, node in zip(nodes, nodes[step:] + nodes[:step], strict=True):
-            for one in each[target].devices if node in askers else ():
-                # SBD's disks are read anyway.
-                if not (re.search("sbd|watchdog", one.type) or locations.ban(site, one.id, node)):
-                    question = Question(one.id, target, node)
-                    found.setdefault(agent_call.account(one), []).append(question)
-    return found
+    """Return the logins that `askers` are to make, by account. Each asks for a neighbour first."""
+    questions: dict[str, list[Question]] = {}
+    fencing_of = fencing.of_each(site)
+    nodes = [*fencing_of]
+    for distance in range(1, len(nodes)):
+        for target, asker in zip(nodes, nodes[distance:] + nodes[:distance], strict=True):
+            if asker not in askers:
+                continue
+            for device in fencing_of[target].devices:
+                is_sbd = re.search("sbd|watchdog", device.type)  # its disks are read anyway
+                if not (is_sbd or locations.ban(site, device.id, asker)):
+                    question = Question(device.id, target, asker)
+                    questions.setdefault(agent_call.account(device), []).append(question)
+    return questions
 
 
 def answers(site: Site, questions: list[Question], ask: Ask, calls: int) -> dict[Question, Result]:
@@ -73,7 +75,7 @@ def answers(site: Site, questions: list[Question], ask: Ask, calls: int) -> dict
         return dict.fromkeys(questions, BUSY)
     device = site.cib.resources[questions[0].device]
     if not any(re.search("user|login|pass|community", name) for name in device.params):
-        return {one: ask(one) or LATE for one in questions}
+        return {question: ask(question) or LATE for question in questions}
     home = os.environ.get("XDG_STATE_HOME") or os.path.expanduser("~/.local/state")  # noqa: PTH111
     file = Path(home, "quorate/fence-logins", quote(agent_call.account(device), safe="@:"))
     try:
@@ -94,68 +96,100 @@ class Failure(NamedTuple):
     started_s: int
     """When Pacemaker had last started the device."""
     code: int
-    said: str
+    message: str
 
 
 class Account:
-    """Its failed logins, and those that worked beside them, from one call to the next."""
+    """An account at a fence device. A file keeps its failed and good logins between calls."""
 
     def __init__(self, site: Site, notes: TextIO, calls: int) -> None:
         self._site, self._notes, self._calls = site, notes, calls
-        self._failed, self._worked = list[Failure](), list[Question]()
+        self._failures: list[Failure] = []
+        self._worked: list[Question] = []
         notes.seek(0)
         with suppress(ValueError, TypeError):
             failed, worked = json.load(notes)
-            every = (Failure(Question(*one), *rest) for one, *rest in failed)
-            self._failed = [f for f in every if f.started_s >= self._started_s(f.question)]
-            self._worked = [Question(*one) for one in worked]
+            stored = (Failure(Question(*question), *rest) for question, *rest in failed)
+            self._failures = [
+                failure
+                for failure in stored
+                if failure.started_s >= self._last_start_s(failure.question)
+            ]
+            self._worked = [Question(*question) for question in worked]
 
     def answers(self, questions: list[Question], ask: Ask) -> dict[Question, Result]:
-        """Log in until the first failure. That stands for the logins which are left out."""
-        good, began_s = dict[Question, Result](), time.monotonic()
-        is_paused, last = time.time() < self._next_s(), {f.question: f.at_s for f in self._failed}
-        for one in sorted(questions, key=lambda q: (q not in self._worked, last.get(q, 0))):
-            is_spare = time.monotonic() > began_s + HURRY_S and _follows(one, good)
-            if (is_spare and one not in last) or (is_paused and one not in self._worked):
+        """Ask `questions` until the first failure. That stands for those which are left out."""
+        results = self._log_in(questions, ask)
+        self._save(self._failures, results)
+        failures = {failure.question: failure for failure in self._failures}
+        return results | {
+            question: self._result_of_failure(question, failures.get(question))
+            for question in questions
+            if question in failures or not _is_implied(question, results)
+        }
+
+    def _log_in(self, questions: list[Question], ask: Ask) -> dict[Question, Result]:
+        """Return the results of the good logins. Those that worked last time come first."""
+        good: dict[Question, Result] = {}
+        hurry_s = time.monotonic() + HURRY_S
+        is_paused = time.time() < self._next_try_s()
+        failed_s = {failure.question: failure.at_s for failure in self._failures}
+
+        def rank(question: Question) -> tuple[bool, float]:
+            return question not in self._worked, failed_s.get(question, 0)
+
+        for question in sorted(questions, key=rank):
+            is_spare = time.monotonic() > hurry_s and _is_implied(question, good)
+            if is_spare and question not in failed_s:
                 continue
-            failure = Failure(one, time.time(), self._started_s(one), *LATE)
-            self._save([*self._failed, failure], good)  # this process may be killed meanwhile
-            if (result := ask(one)) and is_status(*result):
-                good[one], self._failed = result, [f for f in self._failed if f.question != one]
-            elif result:
-                self._failed.append(failure._replace(code=result[0], said=result[1]))
+            if is_paused and question not in self._worked:
+                continue
+            attempt = Failure(question, time.time(), self._last_start_s(question), *LATE)
+            self._save([*self._failures, attempt], good)  # this process may be killed meanwhile
+            result = ask(question)
+            if not result:
+                continue
+            if not is_status(*result):
+                self._failures.append(attempt._replace(code=result[0], message=result[1]))
                 break
-        self._save(self._failed, good)
-        failed = {f.question: f for f in self._failed}
-        left = (q for q in questions if q in failed or not _follows(q, good))
-        return good | {one: self._told(one, failed.get(one)) for one in left}
+            good[question] = result
+            self._failures = [failure for failure in self._failures if failure.question != question]
+        return good
 
-    def _told(self, question: Question, own: Failure | None) -> Result:
-        if not self._failed:
+    def _result_of_failure(self, question: Question, failure: Failure | None) -> Result:
+        """Return the result of `question`: its own `failure`, or else the account's last one."""
+        if not self._failures:
             return LATE
-        failure = own or self._failed[-1]
-        whose = f"not tried after a failure on {failure.question.asker}: "
-        when = time.strftime("%H:%M", time.localtime(self._next_s()))
+        failure = failure or self._failures[-1]
+        message = failure.message
+        if failure.question != question:
+            message = f"not tried after a failure on {failure.question.asker}: {message}"
+        when = time.strftime("%H:%M", time.localtime(self._next_try_s()))
         pause = f"no login before {when}, unless you delete {shlex.quote(self._notes.name)}"
-        return failure.code, f"{whose * (failure.question != question)}{failure.said}; {pause}"
+        return failure.code, f"{message}; {pause}"
 
-    def _next_s(self) -> float:
-        *_, before, last = 0, 0, *(one.at_s for one in self._failed)
+    def _next_try_s(self) -> float:
+        """Return from when a login may be tried that has not worked before."""
+        times_s = [0, 0, *(failure.at_s for failure in self._failures)]
+        second_last_s, last_s = times_s[-2:]
         if self._calls > 1:
-            return last + self._calls * HOUR_S / 2
-        return max(last + SECOND_TRY_S, before + HOUR_S)
+            return last_s + self._calls * HOUR_S / 2
+        return max(last_s + SECOND_TRY_S, second_last_s + HOUR_S)
 
-    def _started_s(self, question: Question) -> int:
-        """A start is a login that has worked, as after a corrected password."""
+    def _last_start_s(self, question: Question) -> int:
+        """Return when Pacemaker last started the device of `question`, which is a good login."""
         starts = self._site.cib.root.iterfind("status//*[@operation='start'][@rc-code='0']")
-        own = (one for one in starts if one.get("operation_key") == f"{question.device}_start_0")
-        return max((int(one.get("last-rc-change", 0)) for one in own), default=0)
+        key = f"{question.device}_start_0"
+        of_device = (start for start in starts if start.get("operation_key") == key)
+        return max((int(start.get("last-rc-change", 0)) for start in of_device), default=0)
 
-    def _save(self, failed: list[Failure], good: Collection[Question]) -> None:
+    def _save(self, failures: list[Failure], good: Collection[Question]) -> None:
         self._notes.truncate(0)
-        print(json.dumps([failed[-32:], [*good]]), file=self._notes, flush=True)
+        print(json.dumps([failures[-32:], [*good]]), file=self._notes, flush=True)
 
 
-def _follows(question: Question, good: Collection[Question]) -> bool:
-    """Return whether its node could log in, and the device knows its target."""
-    return question.asker in {q.asker for q in good} and question[:2] in {q[:2] for q in good}
+def _is_implied(question: Question, good: Collection[Question]) -> bool:
+    """Return whether the `good` logins show that its node gets in, and its target is known."""
+    gets_in = any(login.asker == question.asker for login in good)
+    targets = {(login.device, login.target) for login in good}
+    return gets_in and (question.device, question.target) in targets

@@ -23,14 +23,14 @@ def script(since: str) -> bytes:
 
 
 def is_history(name: str) -> bool:
-    """Return whether a file is one of this script."""
+    """Return whether the file `name` is a log or an input of the scheduler."""
     return "var/log/" in name or "/pengine/" in name
 
 
 def cleaned(files: dict[str, str]) -> dict[str, str]:
     """Return the logs and inputs among a node's files. The others tell what is secret."""
     inputs = {
-        name.removesuffix(".bz2") + ".xml": _unpacked(text)
+        name.removesuffix(".bz2") + ".xml": _unpack_input(text)
         for name, text in files.items()
         if "/pengine/" in name
     }
@@ -40,13 +40,12 @@ def cleaned(files: dict[str, str]) -> dict[str, str]:
     }
     logs = {name: text for name, text in files.items() if "var/log/" in name and text}
     known = [outgoing.secrets_in(texts)] if logs else []
-    return {name: outgoing.configuration(text) for name, text in inputs.items() if text} | {
-        name: outgoing.log(text, *known) for name, text in logs.items()
-    }
+    masked_inputs = {name: outgoing.configuration(text) for name, text in inputs.items() if text}
+    return masked_inputs | {name: outgoing.log(text, *known) for name, text in logs.items()}
 
 
-def _unpacked(text: str) -> str:
-    """A node that is fenced may leave a damaged input. That one is left out."""
+def _unpack_input(text: str) -> str:
+    """Return the XML of a scheduler input in base64; "" if a fencing has left it damaged."""
     try:
         return bz2.BZ2Decompressor().decompress(base64.b64decode(text), LARGEST).decode()
     except OSError, ValueError:

@@ -29,32 +29,30 @@ LANES = 4
 
 def script(site: Site, node: str, within_s: float = 180) -> str:
     """Return the calls of the functions in collect_running.sh. Each name is a quoted argument."""
-    lines = [SURVIVOR.read_text(), *_calls(site, node), *of_boot(site, node)]
-    lines += _of_services(site, node, within_s / 4)
+    lines = [SURVIVOR.read_text(), *_ask_about_needs(site, node), *of_boot(site, node)]
+    lines += _ask_about_services(site, node, within_s / 4)
     if fencing.devices(site):
         lines.append(_answer("fencings", "fencings"))
     return "".join(f"{line}\n" for line in lines)
 
 
-def _calls(site: Site, node: str) -> Iterator[str]:
+def _ask_about_needs(site: Site, node: str) -> Iterator[str]:
+    """Yield the questions about what the resources and the stack need on `node`."""
     # libvirt may make bridges when it starts, so it is asked first.
-    yield from _of_libvirt(site, node)
-    wanted = [
+    yield from _ask_libvirt(site, node)
+    wants = [
         want for resource in site.resources for want in start_requirements.of(site, resource, node)
     ]
-    wanted += [
-        w
-        for _, live in start_requirements.running_guests(site).values()
-        for w in start_requirements.of_guest(live)
-    ]
+    for _, live in start_requirements.running_guests(site).values():
+        wants += start_requirements.of_guest(live)
     yield _answer("links", "links")
-    yield _answer("paths", "paths", (w.name for w in wanted if w.kind in ("path", "agent")))
+    yield _answer("paths", "paths", (want.name for want in wants if want.kind in ("path", "agent")))
     units = filter(_is_unit, map(start_requirements.unit_of, site.resources))
     yield _answer("units", "units", (*UNITS, *filter(_is_unit, tiebreakers.units_of(site)), *units))
     files = filter(None, map(start_requirements.configuration_of, site.resources))
     agents = filter(None, map(start_requirements.agent_of, site.resources))
     yield _answer("digests", "digests", (KEY, *files, *agents))
-    if any(want.kind == "address" for want in wanted):
+    if any(want.kind == "address" for want in wants):
         yield _answer("routes", "routes")
     if names := _ring_names(site):
         yield _answer("names", "resolve", names)
@@ -69,38 +67,57 @@ def of_boot(site: Site, node: str) -> Iterator[str]:
     """Yield the questions about a node's next boot, with their functions."""
     yield _answer("kernels", "kernels" if site.drbds or site.replicas else "running_kernel")
     yield from (FSTAB.read_text(), _answer("fstab", "fstab"))
-    kinds = {want.kind for one in site.resources for want in start_requirements.of(site, one, node)}
+    kinds = {
+        want.kind
+        for resource in site.resources
+        for want in start_requirements.of(site, resource, node)
+    }
     if kinds & {"interface", "network", "address"}:
         yield from (NETWORK.read_text(), _answer("network", "network"))
 
 
-def _of_services(site: Site, node: str, within_s: float) -> Iterator[str]:
-    own = [one for one in site.resources if servers.may_serve(one)]
-    if has_address := site.cib.of_type(*servers.ADDRESSES):
+def _ask_about_services(site: Site, node: str, within_s: float) -> Iterator[str]:
+    """Yield the questions whether clients would reach the servers on `node`, and these start."""
+    resources = [resource for resource in site.resources if servers.may_serve(resource)]
+    addresses_of_cluster = site.cib.of_type(*servers.ADDRESSES)
+    if addresses_of_cluster:
         yield _answer("firewall", "firewall")
         yield _answer("all-routes", "all_routes")
-    if own or has_address:
+    if resources or addresses_of_cluster:
         yield _answer("sockets", "soon", ("sh", "-c", listeners.QUERY))
-    allowed = (one for one in own if not locations.ban(site, one.id, node))
-    calls = [["start", one.id, *call] for one in allowed for call in servers.tests(site, one)]
+    calls = [
+        shlex.join(("start", resource.id, *test))
+        for resource in resources
+        if not locations.ban(site, resource.id, node)
+        for test in servers.tests(site, resource)
+    ]
     if calls:
-        made = (one.param(name) for one in site.resources for name in ("directory", "link"))
-        tops = "/".join(path.strip("/").partition("/")[0] for path in made if path)
-        mounts = (one.param("directory") for one in site.cib.of_type("Filesystem"))
-        moved = "\n".join(str(PurePosixPath(path)) for path in mounts)
-        starts = "".join(map(Path.read_text, STARTS))
-        yield shlex.join(("export", f"tops={tops}", f"moved={moved}", f"starts={starts}"))
-        lanes = ([*map(shlex.join, calls[number::LANES])] for number in range(LANES))
-        yield _in_lanes("starts", within_s, lanes)
+        yield _export_for_starts(site)
+        yield _in_lanes("starts", within_s, (calls[lane::LANES] for lane in range(LANES)))
+
+
+def _export_for_starts(site: Site) -> str:
+    """Return the command that gives the tests of servers their script, and the cluster's paths."""
+    made_paths = (
+        resource.param(name) for resource in site.resources for name in ("directory", "link")
+    )
+    top_folders = "/".join(path.strip("/").partition("/")[0] for path in made_paths if path)
+    mounts = (resource.param("directory") for resource in site.cib.of_type("Filesystem"))
+    mount_points = "\n".join(str(PurePosixPath(path)) for path in mounts)
+    starts = "".join(map(Path.read_text, STARTS))
+    return shlex.join(
+        ("export", f"tops={top_folders}", f"moved={mount_points}", f"starts={starts}")
+    )
 
 
 def of_device(site: Site, device: str, target: str, within_s: float) -> str:
-    """Return the question for a node's power."""
+    """Return the script that asks the fence device `device` for the power of `target`."""
     call = shlex.join(("fence_status", agent_call.status(site, site.cib.resources[device], target)))
     return SURVIVOR.read_text() + _in_lanes("fence-status", min(STATUS_S, within_s), [[call]])
 
 
 def _in_lanes(name: str, within_s: float, lanes: Iterable[list[str]]) -> str:
+    """Return the call that runs `lanes` of commands side by side, for the output `name`."""
     scripts = ("\n".join(lane) for lane in lanes if lane)
     return _answer(name, "lanes", (str(max(2, int(within_s))), *scripts))
 
@@ -111,24 +128,24 @@ def _ring_names(site: Site) -> list[str]:
 
 
 def _is_unit(name: str) -> bool:
-    """systemctl refuses all names for one that is wrong, or for a template."""
-    return bool(name) and all(c.isalnum() or c in ":_.@\\-" for c in name) and "@." not in name
+    """Return whether systemctl takes `name`. For a wrong one or a template, it refuses all."""
+    return bool(re.fullmatch(r"[\w:.@\\-]+", name)) and "@." not in name
 
 
-def _of_libvirt(site: Site, node: str) -> Iterator[str]:
+def _ask_libvirt(site: Site, node: str) -> Iterator[str]:
+    """Yield the questions whether libvirt on `node` has the networks and the CPUs of the VMs."""
     resources = site.cib.of_type("VirtualDomain")
-    defined = filter(
-        None, (start_requirements.definition_on(site, resource, node) for resource in resources)
-    )
+    defined = (start_requirements.definition_on(site, resource, node) for resource in resources)
     live = (guest for _, guest in start_requirements.running_guests(site).values())
-    guests = [one for one in (*defined, *live) if one.root.get("type") in ("kvm", "qemu")]
+    guests = [
+        guest for guest in (*defined, *live) if guest and guest.root.get("type") in ("kvm", "qemu")
+    ]
     if not guests:
         return
     managed = "managed" if any(storage_dependencies.hypervisors(site)) else ""
     yield f"if has_libvirt {managed}; then :"
-    if any(
-        want.kind == "network" for guest in guests for want in start_requirements.of_guest(guest)
-    ):
+    wants = (want for guest in guests for want in start_requirements.of_guest(guest))
+    if any(want.kind == "network" for want in wants):
         yield _answer("virsh-net-list", "networks")
     cpus = {cpu_question(guest): guest.root.get("type", "") for guest in guests}
     for question in filter(None, cpus):
@@ -137,4 +154,5 @@ def _of_libvirt(site: Site, node: str) -> Iterator[str]:
 
 
 def _answer(name: str, function: str, arguments: Iterable[str] = ()) -> str:
+    """Return the call that prints the output of a shell `function` as `running/NAME.out`."""
     return shlex.join(("answer", f"running/{name}.out", function, *dict.fromkeys(arguments)))
