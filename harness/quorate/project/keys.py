@@ -26,11 +26,13 @@ class Keys:
     guests: list[str] = field(default_factory=list)
 
 
-NAMES = [one.name for one in fields(Keys)]
+NAMES = [key.name for key in fields(Keys)]
 
 
 def keys_of(project: Path | None) -> Keys:
-    """Read the keys. Spaces, commas or lines separate names, and `#` or `;` begins a comment.
+    """Return the keys in the pytest.ini of `project`.
+
+    Spaces, commas or lines separate names, and `#` or `;` begins a comment.
 
     Raises:
         InputError: a key is unknown, or its value cannot be used.
@@ -42,20 +44,23 @@ def keys_of(project: Path | None) -> Keys:
         for section in ini.sections():
             for key in ini[section]:
                 _check_key(section, key)
-        words = {name: _words(ini, PREFIX + name) for name in NAMES}
+        words = {name: _shell_words(ini, PREFIX + name) for name in NAMES}
         return Keys(
-            nodes=_hosts(words["nodes"]),
-            ssh=_program(words["ssh"]),
-            sudo=_truth("quorate_sudo", words["sudo"]),
-            files=[name for word in words["files"] for name in _files(word, project)],
-            guests=_names(words["guests"]),
+            nodes=_parse_hosts(words["nodes"]),
+            ssh=_parse_ssh(words["ssh"]),
+            sudo=_parse_boolean("quorate_sudo", words["sudo"]),
+            files=[name for word in words["files"] for name in _split_files(word, project)],
+            guests=_split_names(words["guests"]),
         )
     except ValueError as error:
         raise InputError(f"{project / INI}: {error}") from None
 
 
 def _check_key(section: str, key: str) -> None:
-    """pytest only warns of an unknown key, and the run would test old files each night."""
+    """Refuse a `key` that is meant for Quorate, but misspelt or in the wrong `section`.
+
+    pytest only warns of an unknown key, and the run would test old files each night.
+    """
     known = [PREFIX + name for name in NAMES]
     if key in known:
         if section != "pytest":
@@ -69,37 +74,39 @@ def _check_key(section: str, key: str) -> None:
         raise ValueError(f"{key}: no such key; {way_out}")
 
 
-def _words(ini: ConfigParser, key: str) -> list[str]:
+def _shell_words(ini: ConfigParser, key: str) -> list[str]:
     try:
         return shlex.split(ini.get("pytest", key, fallback=""))
     except ValueError as error:
         raise ValueError(f"{key}: {error}; write it as for a shell") from None
 
 
-def _names(words: list[str]) -> list[str]:
+def _split_names(words: list[str]) -> list[str]:
     return " ".join(words).replace(",", " ").split()
 
 
-def _files(word: str, project: Path) -> list[str]:
-    """The name of a file may have a comma."""
+def _split_files(word: str, project: Path) -> list[str]:
+    """Return the names between the commas of `word`, unless a file has that whole name."""
     return [word] if (project / word).exists() else [*filter(None, word.split(","))]
 
 
-def _hosts(words: list[str]) -> list[str]:
-    if not all(map(HOST.fullmatch, hosts := _names(words))):
+def _parse_hosts(words: list[str]) -> list[str]:
+    hosts = _split_names(words)
+    if not all(map(HOST.fullmatch, hosts)):
         way_out = "for example `root@node1 root@node2`; options of ssh belong in quorate_ssh"
         raise ValueError(f"quorate_nodes: write only hosts, {way_out}")
     return hosts
 
 
-def _program(words: list[str]) -> list[str]:
+def _parse_ssh(words: list[str]) -> list[str]:
     if words and (words[0].startswith("-") or " -" in words[0]):
         way_out = "for example `ssh -p 2222`, without quotes around the whole"
         raise ValueError(f"quorate_ssh: write the program and then its options, {way_out}")
     return words
 
 
-def _truth(key: str, words: list[str]) -> bool:
-    if (value := ConfigParser.BOOLEAN_STATES.get(" ".join(words).lower() or "no")) is None:
+def _parse_boolean(key: str, words: list[str]) -> bool:
+    value = ConfigParser.BOOLEAN_STATES.get(" ".join(words).lower() or "no")
+    if value is None:
         raise ValueError(f"{key}: write true or false")
     return value

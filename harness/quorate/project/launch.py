@@ -31,15 +31,15 @@ class Launch(NamedTuple):
 def launch(words: Sequence[str]) -> Launch:
     """Return how to start pytest with the user's tests and options."""
     options = parse_options(words)
-    named = [*_paths(options.others)] or [Path.cwd()]
-    home = home_of(Path.cwd(), Path(os.path.commonpath(named)))
-    in_project = project_at(home) and all(path.is_relative_to(home) for path in named)
+    tests = [*_named_tests(options.others)] or [Path.cwd()]
+    home = home_of(Path.cwd(), Path(os.path.commonpath(tests)))
+    in_project = project_at(home) and all(path.is_relative_to(home) for path in tests)
     ini = [f"--config-file={home / INI}"] if in_project else []
     return Launch([*PLUGINS, *ini, *options.words], home)
 
 
-def _paths(words: Sequence[str]) -> Iterator[Path]:
-    """Yield the files and folders of the user's tests."""
+def _named_tests(words: Sequence[str]) -> Iterator[Path]:
+    """Yield the files and folders of the user's tests among `words`."""
     for before, word in pairwise(["", *words]):
         path = Path(os.path.normpath(Path.cwd() / word.partition("::")[0]))
         if before not in NO_TEST_FOLLOWS and os.path.lexists(path) and not shipped_name(path):

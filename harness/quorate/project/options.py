@@ -38,22 +38,25 @@ class Options(NamedTuple):
 
         pytest looks for its pytest.ini before it knows our options, and takes files for tests.
         """
-        return [*(f"{one.typed}={one.value}" for one in self.known), *self.others]
+        return [*(f"{option.typed}={option.value}" for option in self.known), *self.others]
 
     def values(self, name: str) -> list[str]:
         """Return the values of the option `name`, in their order."""
-        return [one.value for one in self.known if one.name == name]
+        return [option.value for option in self.known if option.name == name]
 
     def file(self, name: str) -> Path | None:
         """Return the last file that the option `name` is given, or else that of its variable."""
         variable = os.environ.get(f"QUORATE_{name.upper().replace('-', '_')}", "")
-        found = [variable, *self.values(name)][-1]
-        return Path(found) if found else None
+        values = self.values(name)
+        path = values[-1] if values else variable
+        return Path(path) if path else None
 
 
-class _Keep(argparse.Action):
-    def __call__(self, _: Any, found: Any, value: Any, typed: str | None = None) -> None:
-        found.known.append(Option(self.dest, str(typed), value))
+class _AppendOption(argparse.Action):
+    """Keeps an option with the name under which it was typed."""
+
+    def __call__(self, _: Any, parsed: Any, value: Any, typed: str | None = None) -> None:
+        parsed.known.append(Option(self.dest, str(typed), value))
 
 
 def parse_options(words: Iterable[str]) -> Options:
@@ -64,22 +67,23 @@ def parse_options(words: Iterable[str]) -> Options:
     """
     parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False, exit_on_error=False)
     for name in KNOWN:
-        parser.add_argument(f"--{name}", f"--quorate-{name}", dest=name, action=_Keep)
+        parser.add_argument(f"--{name}", f"--quorate-{name}", dest=name, action=_AppendOption)
     try:
-        found, others = parser.parse_known_args([*words], argparse.Namespace(known=[]))
+        parsed, others = parser.parse_known_args([*words], argparse.Namespace(known=[]))
     except argparse.ArgumentError as error:
         option = str(error.argument_name).partition("/")[0]
         raise InputError(f"{option}: its value is missing; write {option}=VALUE") from None
-    return Options(found.known, others)
+    return Options(parsed.known, others)
 
 
 def anchored(words: Iterable[str], project: Path) -> Options:
     """Return the options of a pytest.ini, with their files relative to its folder `project`."""
     known, others = parse_options(words)
-    return Options([_anchored(one, project) for one in known], others)
+    return Options([_anchor_file(option, project) for option in known], others)
 
 
-def _anchored(option: Option, project: Path) -> Option:
+def _anchor_file(option: Option, project: Path) -> Option:
+    """Return `option` with `project` before its value, if that names a file there."""
     name, _, value = option
     in_project = os.path.lexists(project / value)
     if name in FILES:
