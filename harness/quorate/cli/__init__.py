@@ -1,1 +1,5 @@
-"""The command `quorate`, which controls a lab by hand. Tests run with pytest."""
+"""The command `quorate`. It parses the words, calls a package below, and prints the answer.
+
+In go the words of the command line. Out come text or JSON, and an exit status. Read `run.py` first;
+`help.py` names the module of each command.
+"""

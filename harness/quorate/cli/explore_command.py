@@ -29,15 +29,16 @@ def explore(
     invalid.
     """
     way_out = "explore makes its own tests; leave it out"
-    for word in (word for word in context.args if word.startswith("-")):
-        if word.partition("=")[0][2:].removeprefix("quorate-") not in OPTIONS.keys() - FOR_SUITES:
+    for word in context.args:
+        name = word.partition("=")[0][2:].removeprefix("quorate-")
+        if word.startswith("-") and (name not in OPTIONS or name in FOR_SUITES):
             raise InputError(f"{word}: {way_out}")
     try:
         exploration = Exploration(launch(context.args), say=write)
     except Ended as ended:
         raise typer.Exit(ended.status) from None
-    for test in exploration.config.option.file_or_dir:
-        raise InputError(f"{test}: {way_out}")
+    if tests := exploration.config.option.file_or_dir:
+        raise InputError(f"{tests[0]}: {way_out}")
     status, summary = exploration.run(new_seed() if seed is None else seed, 60 * minutes)
     write("\n".join(summary))
     raise typer.Exit(status)

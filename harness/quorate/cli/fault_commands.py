@@ -81,15 +81,18 @@ def lift(
     """
     require_root()
     state = State(lab_dir, lab)
-    found = in_place(state.folder, load_plan(state))
-    chosen = {o: fault for o, fault in reversed(found.items()) if every or fault.name == name}
-    if every == (name is not None) or not (chosen or every):
-        names = ", ".join(fault.name for fault in found.values()) or "none"
+    by_order = in_place(state.folder, load_plan(state))
+    chosen = {
+        order: fault for order, fault in reversed(by_order.items()) if every or fault.name == name
+    }
+    is_clear = name is None if every else bool(chosen)
+    if not is_clear:
+        names = ", ".join(fault.name for fault in by_order.values()) or "none"
         raise InputError(f"name a fault in place, or write --all; in place: {names}")
     with _attached(state) as target:
-        failed = [_lift(target, order, fault) for order, fault in chosen.items()]
-    if any(failed):
-        raise LabError("; ".join(filter(None, failed)))
+        errors = [_lift(target, order, fault) for order, fault in chosen.items()]
+    if any(errors):
+        raise LabError("; ".join(filter(None, errors)))
 
 
 def _lift(target: Lab, order: Path, fault: Fault | OwnFault) -> str | None:

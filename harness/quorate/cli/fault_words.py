@@ -41,7 +41,7 @@ def meaning(name: str) -> str:
 def values(name: str) -> Iterator[str]:
     """Yield what each word of a fault may be, unless its name says it."""
     for field in _fields(name):
-        allowed, default = _allowed(field.type), field.default
+        allowed, default = _describe_type(field.type), field.default
         if isinstance(default, tuple):
             default = ",".join(map(str, default))
         if default not in (MISSING, None, ""):
@@ -50,16 +50,19 @@ def values(name: str) -> Iterator[str]:
             yield f"{field.name.upper()}: {allowed}"
 
 
-def _allowed(kind: Any) -> str:
-    if words := next((words for known, words in NAMED if kind == known), ""):
-        return words
+def _describe_type(kind: Any) -> str:
+    """Return what a field of the type `kind` takes, as "a node" or "1 to 100"."""
+    for named_kind, words in NAMED:
+        if kind == named_kind:
+            return words
     origin, inner = get_origin(kind), get_args(kind)
     if origin is Literal:
-        return " | ".join(f'"{one}"' if " " in str(one) else str(one) for one in inner)
+        choices = map(str, inner)
+        return " | ".join(f'"{choice}"' if " " in choice else choice for choice in choices)
     if origin is tuple:
-        return f"{_allowed(inner[0])}; several with commas"
+        return f"{_describe_type(inner[0])}; several with commas"
     if origin not in (None, Annotated):  # it may be None
-        return _allowed(inner[0])
+        return _describe_type(inner[0])
     schema = TypeAdapter(kind).json_schema()
     if {"minimum", "maximum"} <= schema.keys():
         return f"{schema['minimum']} to {schema['maximum']}"
@@ -80,17 +83,17 @@ def fault_of(words: Sequence[str], plan: Plan) -> Fault:
     known = _fields(name)
     if len(rest) > len(known):
         raise InputError(f"too many words; write: quorate fault inject {usage(name)}")
-    given = [pair for pair in zip(known, rest, strict=False) if pair[1] != "-"]
-    form = {field.name: _value(field, word) for field, word in given}
+    given = zip(known, rest, strict=False)
+    form = {field.name: _parse_word(field, word) for field, word in given if word != "-"}
     try:
         return read_fault({"kind": name.replace("-", "_"), **form}, plan)
     except ValidationError as error:
         first = error.errors(include_url=False, include_context=False)[0]
-        reason = f"{first['loc'][1]}: {_plain(first['msg'])}"
+        reason = f"{first['loc'][1]}: {_in_plain_words(first['msg'])}"
         raise InputError(f"{reason}; write: quorate fault inject {usage(name)}") from None
 
 
-def _plain(message: str) -> str:
+def _in_plain_words(message: str) -> str:
     """Return a message of pydantic in the words of this command line."""
     for words, plain in WORDS.items():
         message = message.replace(words, plain)
@@ -101,5 +104,5 @@ def _fields(name: str) -> list[Field[Any]]:
     return [field for field in fields(KINDS[name]) if field.name != "kind"]
 
 
-def _value(field: Field[Any], word: str) -> Any:
+def _parse_word(field: Field[Any], word: str) -> Any:
     return word.split(",") if get_origin(field.type) is tuple else word

@@ -96,29 +96,31 @@ class Command(TyperCommand):
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
         """Return the words after the command's name."""
-        arguments = (one for one in self.get_params(ctx) if one.param_type_name == "argument")
-        return [
-            "[OPTIONS]",
-            *(_name(one) if one.required else f"[{_name(one)}]" for one in arguments),
-        ]
+        words = ["[OPTIONS]"]
+        for parameter in self.get_params(ctx):
+            if parameter.param_type_name == "argument":
+                name = _argument_name(parameter)
+                words.append(name if parameter.required else f"[{name}]")
+        return words
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         """Write the arguments, the options and the examples."""
         arguments, options = [], []
-        for one in self.get_params(ctx):
-            if (record := one.get_help_record(ctx)) is None:
+        for parameter in self.get_params(ctx):
+            if (record := parameter.get_help_record(ctx)) is None:
                 continue
-            text = re.sub(r"default: \((.*?)\)", r"default: \1", record[1])
-            text = re.sub(r"x>=(\d+)", r"at least \1", text.replace("<=x<=", " to "))
-            if one.param_type_name == "argument":
-                arguments.append((_name(one), text.removesuffix("[required]").strip()))
+            usage, text = record[0], _in_plain_words(record[1])
+            if parameter.param_type_name == "argument":
+                arguments.append(
+                    (_argument_name(parameter), text.removesuffix("[required]").strip())
+                )
             else:
-                options.append((re.sub(r"<(?:list\[)?([\w|-]+).*>", _value, record[0]), text))
-        _section(formatter, "Arguments", arguments)
-        _section(formatter, "Options", options)
+                options.append((re.sub(r"<(?:list\[)?([\w|-]+).*>", _value_name, usage), text))
+        _write_section(formatter, "Arguments", arguments)
+        _write_section(formatter, "Options", options)
         calls = (f"quorate {example}" for example in EXAMPLES)
-        own = [(call, "") for call in calls if f"{call} ".startswith(f"{ctx.command_path} ")]
-        _section(formatter, "Example", own)
+        examples = [(call, "") for call in calls if f"{call} ".startswith(f"{ctx.command_path} ")]
+        _write_section(formatter, "Example", examples)
 
 
 class Group(TyperGroup):
@@ -126,12 +128,21 @@ class Group(TyperGroup):
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
         """Write the commands, by their groups."""
-        helps = {name: one.help or "" for name, one in self.commands.items() if not one.hidden}
-        texts = helps or {name: _docstring(function) for name, function in FUNCTIONS.items()}
-        left = {name: " ".join(text.partition("\n\n")[0].split()) for name, text in texts.items()}
-        for title, names in () if ctx.parent else GROUPS.items():
-            _section(formatter, title, [(f"{n:10}", left.pop(n)) for n in names if n in left])
-        _section(formatter, "Commands", [*left.items()])
+        helps = {
+            name: command.help or ""
+            for name, command in self.commands.items()
+            if not command.hidden
+        }
+        if not helps:  # no command was imported
+            helps = {name: _docstring(function) for name, function in FUNCTIONS.items()}
+        unlisted = {
+            name: " ".join(text.partition("\n\n")[0].split()) for name, text in helps.items()
+        }
+        if not ctx.parent:
+            for title, names in GROUPS.items():
+                rows = [(f"{name:10}", unlisted.pop(name)) for name in names if name in unlisted]
+                _write_section(formatter, title, rows)
+        _write_section(formatter, "Commands", [*unlisted.items()])
 
 
 class App(typer.Typer):
@@ -145,28 +156,38 @@ class App(typer.Typer):
 
 
 def _docstring(function: str) -> str:
-    """Read it from the source: to import all commands takes four times as long as the help."""
+    """Return the docstring of `module.function` from its source.
+
+    To import all commands would take four times as long as the help.
+    """
     module, _, name = function.partition(".")
-    [found] = (one for one in _functions(module) if one.name == name)
-    return ast.get_docstring(found) or ""
+    return ast.get_docstring(_functions_by_name(module)[name]) or ""
 
 
 @cache
-def _functions(module: str) -> list[ast.FunctionDef]:
+def _functions_by_name(module: str) -> dict[str, ast.FunctionDef]:
     tree = ast.parse(Path(__file__).with_name(f"{module}.py").read_bytes())
-    return [one for one in tree.body if isinstance(one, ast.FunctionDef)]
+    return {node.name: node for node in tree.body if isinstance(node, ast.FunctionDef)}
 
 
-def _section(formatter: Any, title: str, rows: list[tuple[str, str]]) -> None:
+def _in_plain_words(text: str) -> str:
+    """Return the help of a parameter with "1 to 99" for `1<=x<=99`, and a bare default."""
+    text = re.sub(r"default: \((.*?)\)", r"default: \1", text)
+    return re.sub(r"x>=(\d+)", r"at least \1", text.replace("<=x<=", " to "))
+
+
+def _write_section(formatter: Any, title: str, rows: list[tuple[str, str]]) -> None:
     if rows:
         with formatter.section(title):
             formatter.write_dl(rows)
 
 
-def _name(argument: Any) -> str:
+def _argument_name(argument: Any) -> str:
     name: str = (argument.metavar or argument.name).strip("[].").upper()
     return name if argument.nargs == 1 else f"{name}..."
 
 
-def _value(found: re.Match[str]) -> str:
-    return found[1] if "|" in found[1] else VALUES.get(found[1], found[1].upper())
+def _value_name(python_type: re.Match[str]) -> str:
+    """Return what stands for an option's value: NUMBER for `int`, or the choices as they are."""
+    name = python_type[1]
+    return name if "|" in name else VALUES.get(name, name.upper())

@@ -73,16 +73,16 @@ def doctor(
         run_log = reports_of(Path.cwd()) / "latest" / "log.txt"
         BUG_REPORT.write(REPORT, bug_report(state, findings, run_log))
         reporter.say(f"wrote {REPORT}; it has paths of this machine: read it before you send it")
-    lacking = any(found.verdict is Verdict.LACKING for found in findings)
+    lacking = any(finding.verdict is Verdict.LACKING for finding in findings)
     if as_json:
-        print_json([asdict(found) for found in findings])
+        print_json([asdict(finding) for finding in findings])
         raise typer.Exit(Exit.FAILED if lacking else Exit.OK)
     table = Table(box=None, show_header=False, pad_edge=False)
     for _ in ("verdict", "what", "detail"):
         table.add_column(overflow="fold")  # a path that is cut is no remedy
-    for found in findings:
-        verdict = Text(found.verdict, STYLES[found.verdict])
-        table.add_row(verdict, Text(found.what), Text(found.detail))
+    for finding in findings:
+        verdict = Text(finding.verdict, STYLES[finding.verdict])
+        table.add_row(verdict, Text(finding.what), Text(finding.detail))
     Console().print(table)
     if lacking:
         raise typer.Exit(Exit.FAILED)
@@ -178,15 +178,21 @@ def down(
 
 
 def _delete_copies(state: State) -> None:
-    """A gate, a night and each worker have labs of their own, whose names begin with this one's."""
-    for one in (one for one in (state, *state.others) if one.own_vm.exists()):
-        if one != state and not one.name.startswith(f"{state.name[:32].rstrip('-')}-"):
-            print(f"a copy of your image is left; type: quorate down --discard --lab {one.name}")
+    """Delete the copies of the user's image in the lab of `state`, and in those made for it.
+
+    A gate, a night and each worker have labs of their own, whose names begin with this one's.
+    """
+    prefix = f"{state.name[:32].rstrip('-')}-"
+    for lab in (state, *state.others):
+        if not lab.own_vm.exists():
             continue
-        with one.lock():
-            Capsule(one).stop()
-            delete_copies(one)
-        print(f"lab {one.name}: the copies of your image are deleted")
+        if lab != state and not lab.name.startswith(prefix):
+            print(f"a copy of your image is left; type: quorate down --discard --lab {lab.name}")
+            continue
+        with lab.lock():
+            Capsule(lab).stop()
+            delete_copies(lab)
+        print(f"lab {lab.name}: the copies of your image are deleted")
 
 
 @app.command()

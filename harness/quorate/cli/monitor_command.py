@@ -68,20 +68,18 @@ def monitor(
     login = Login(login_command(ssh, hosts or []), sudo, timeout, not no_fence_status)
     if textfile and textfile.suffix != ".prom":
         raise InputError(f"--textfile {textfile}: the node exporter reads only NAME.prom")
-    files = [*dict.fromkeys([*(one.absolute() for one in ack_file or ()), *risk_files(Path())])]
+    named_files = [file.absolute() for file in ack_file or ()]
+    files = [*dict.fromkeys([*named_files, *risk_files(Path())])]
     if setup:
-        given = {
-            "--ssh": own_path(ssh) * (ssh != BATCH),
-            "--timeout": str(timeout) * (timeout != TIMEOUT_S),
-        }
-        words = [f"{name}={value}" for name, value in given.items() if value]
-        words += [
-            *(f"--ack-file={own_path(file)}" for file in files),
-            *(f"--ack={line}" for line in ack or ()),
-            *["--strict"] * strict,
-            *["--sudo"] * sudo,
-            *["--no-fence-status"] * no_fence_status,
-        ]
+        words = []
+        if ssh and ssh != BATCH:
+            words.append(f"--ssh={own_path(ssh)}")
+        if timeout != TIMEOUT_S:
+            words.append(f"--timeout={timeout}")
+        words += (f"--ack-file={own_path(file)}" for file in files)
+        words += (f"--ack={line}" for line in ack or ())
+        flags = {"--strict": strict, "--sudo": sudo, "--no-fence-status": no_fence_status}
+        words += (flag for flag, is_given in flags.items() if is_given)
         _write_setup(setup, [*words, *(hosts or ())], textfile or monitor_setup.TEXTFILE, timeout)
         return
     if textfile:
@@ -98,7 +96,10 @@ def monitor(
 def _health(
     hosts: list[str], login: Login, lines: list[str], files: list[Path], *, strict: bool
 ) -> Health:
-    """Whatever goes wrong, the metrics must say so: an old file would go on saying OK."""
+    """Return the health of `hosts`, or UNKNOWN whatever goes wrong.
+
+    The metrics must then say so, because an old file would go on saying OK.
+    """
     try:
         risks = [risk for file in files for risk in _risks_in(file)]
         risks += from_lines("\n".join(lines), "--ack")

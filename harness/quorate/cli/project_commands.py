@@ -43,7 +43,7 @@ def init(
     if upgrade:
         _upgrade(folder)
         return
-    files = sorted(one for one in (EXAMPLES / "project").iterdir() if one.is_file())
+    files = sorted(file for file in (EXAMPLES / "project").iterdir() if file.is_file())
     names = [*(file.name for file in files), "examples"]
     if taken := [name for name in names if os.path.lexists(folder / name)]:
         way_out = "name a new folder"
@@ -59,13 +59,15 @@ def init(
             copied.unlink()
         raise
     write(f"A new project is in {folder}:", *names)
-    _advise(f"cd {shlex.quote(str(folder))}")
+    _print_next_steps(f"cd {shlex.quote(str(folder))}")
 
 
 def _examples() -> dict[str, Path]:
     """Return the shipped examples, by their names in a project."""
-    names = sorted(one.relative_to(EXAMPLES) for one in EXAMPLES.rglob("*") if one.is_file())
-    return {f"examples/{n}": EXAMPLES / n for n in names if NO_EXAMPLES.isdisjoint(n.parts)}
+    names = sorted(file.relative_to(EXAMPLES) for file in EXAMPLES.rglob("*") if file.is_file())
+    return {
+        f"examples/{name}": EXAMPLES / name for name in names if NO_EXAMPLES.isdisjoint(name.parts)
+    }
 
 
 def _copy(files: dict[str, Path], folder: Path) -> None:
@@ -98,8 +100,8 @@ def _upgrade(folder: Path) -> None:
     write("If you have a twin from an earlier version, make it again with `quorate twin`.")
 
 
-def _advise(enter: str) -> None:
-    """Print the next steps that this installation can do."""
+def _print_next_steps(enter: str) -> None:
+    """Print what this installation can do next, after the command `enter`."""
     if not lacks_lab():
         write("Now type, as root:", enter, "quorate doctor", "quorate test")
         return

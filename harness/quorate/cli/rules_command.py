@@ -30,23 +30,27 @@ def rules(
         return
     width = max(map(len, RULES))
     for severity in SEVERITIES:
-        own = (rule for rule in RULES.values() if rule.severity == severity)
-        write(f"{severity}:", *(f"{rule.name:{width}}  {rule.title}" for rule in own))
+        listed = (rule for rule in RULES.values() if rule.severity == severity)
+        write(f"{severity}:", *(f"{rule.name:{width}}  {rule.title}" for rule in listed))
     with suppress(ModuleNotFoundError):  # `make check` installs no judge
-        write("invariants of each test:", *(f"{one.number:4} {one.sentence}" for one in CATALOGUE))
+        lines = [f"{invariant.number:4} {invariant.sentence}" for invariant in CATALOGUE]
+        write("invariants of each test:", *lines)
     write("\n`quorate rules NAME` explains one.")
 
 
 def _explanation(name: str) -> str:
     if invariant := re.fullmatch(r"(I\d+)(\..*)?", name.upper()):
-        return _invariant(invariant[1])
-    if name not in RULES and (cause := _known_cause(name)):
+        return _explain_invariant(invariant[1])
+    if name not in RULES and (cause := _explain_known_cause(name)):
         return cause
     return "\n".join(line[2:] for line in explained(rule_named(name)))
 
 
-def _known_cause(name: str) -> str:
-    """Read from the table itself, because the light installation cannot import the judge."""
+def _explain_known_cause(name: str) -> str:
+    """Return what the known cause `name` is, or "".
+
+    It reads the table itself, because the light installation cannot import the judge.
+    """
     table = tomllib.loads((PACKAGE / "judge" / "known_causes.toml").read_text(encoding="utf-8"))
     if not (cause := table.get(name)):
         return ""
@@ -55,12 +59,14 @@ def _known_cause(name: str) -> str:
     return f"{cause['verdict']}: {cause['why']} [{name}]{helps}"
 
 
-def _invariant(number: str) -> str:
+def _explain_invariant(number: str) -> str:
     if unknown := unknown_numbers([number]):
         raise InputError(unknown)
     lines = []
-    for one in (one for one in CATALOGUE if one.number == number):
-        text = (inspect.getdoc(one.check) or "").removeprefix(f"{number}: ")
-        lines.append(f"invariant: {one.sentence} [{number}]")
+    for invariant in CATALOGUE:
+        if invariant.number != number:
+            continue
+        text = (inspect.getdoc(invariant.check) or "").removeprefix(f"{number}: ")
+        lines.append(f"invariant: {invariant.sentence} [{number}]")
         lines += [f"  {line}" for line in (text[:1].upper() + text[1:]).splitlines() if line]
     return "\n".join(lines)

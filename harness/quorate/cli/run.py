@@ -46,7 +46,7 @@ def load(names: Iterable[str] = FUNCTIONS) -> None:
 
 def load_installed() -> Exit:
     """Import what this call needs. In a light installation, the help has only what works there."""
-    word = "".join(sys.argv[1:2]) or "--help"
+    word = _command_word() or "--help"
     if word in OF_NO_COMMAND and (word == "--version" or not lacks_lab()):
         return Exit.OK
     try:
@@ -59,7 +59,7 @@ def load_installed() -> Exit:
 
 def hand_over_to_tree() -> Exit:
     """Let the Debian tree run a command that needs it. For any other command, this returns."""
-    if IN_CHECKOUT or {*sys.argv[1:2]} & {*OF_SITE, "init"}:
+    if IN_CHECKOUT or _command_word() in (*OF_SITE, "init"):
         return Exit.OK
     try:
         hand_over(sys.argv[1:])
@@ -73,7 +73,7 @@ def run() -> int:
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="replace")  # not every encoding has all characters
     try:
-        with signals_interrupt() if CLEANING_UP & {*sys.argv[1:2]} else nullcontext():
+        with signals_interrupt() if _command_word() in CLEANING_UP else nullcontext():
             status: int = app(prog_name="quorate", standalone_mode=False) or Exit.OK
         if sys.stdout is not None:  # None if it was closed before Python started
             sys.stdout.flush()
@@ -83,6 +83,11 @@ def run() -> int:
     if status == Exit.INTERRUPTED:
         os._exit(status)  # sys.exit would wait for threads that still query a slow node
     return status
+
+
+def _command_word() -> str:
+    """Return the first word after `quorate`, or ""."""
+    return sys.argv[1] if len(sys.argv) > 1 else ""
 
 
 def _drop_unwritten() -> None:
@@ -105,7 +110,7 @@ def _explain(error: Exception) -> Exit:
         case LabError():
             return _print_error(Exit.LAB, str(error))
         case ModuleNotFoundError(name=str(name)) if not name.startswith("quorate"):
-            return _print_error(Exit.LAB, _lacking(name))
+            return _print_error(Exit.LAB, _how_to_install(name))
         case OSError():
             file = f"{error.filename}: " if error.filename else ""
             is_denied = isinstance(error, PermissionError)
@@ -115,8 +120,8 @@ def _explain(error: Exception) -> Exit:
     return Exit.LAB  # Python would exit with 1, which means a broken promise
 
 
-def _lacking(library: str) -> str:
-    """Return what the command needs, and how to get it."""
+def _how_to_install(library: str) -> str:
+    """Return that the command needs `library`, and how to get it."""
     way_out = "type `make tools`" if IN_CHECKOUT else LIGHT
     command = " ".join(["quorate", *sys.argv[1:2]])
     return f"`{command}` needs the whole installation, with the library {library}; {way_out}"
@@ -134,7 +139,7 @@ def _explain_usage(error: typer.TyperException) -> Exit:
 
 
 def _print_error(status: Exit, message: str) -> Exit:
-    if sys.argv[1:2] == ["monitor"]:  # Nagios reads standard output, and takes 2 for CRITICAL
+    if _command_word() == "monitor":  # Nagios reads standard output, and takes 2 for CRITICAL
         print(f"QUORATE UNKNOWN - {one_line(message).replace('|', '/')}")
         return Exit.UNKNOWN
     print(f"quorate: {one_line(message)}", file=sys.stderr)

@@ -1,5 +1,6 @@
 """Commands for stored runs, and the list of labs and runs."""
 
+from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Annotated
@@ -80,39 +81,63 @@ def report(
     joined = joined or [LATEST]
     for run in joined:
         check_run(run)
-        for folder in judged_tests(run).values() if page else ():
-            correct_if_outdated(folder)
+        if page:
+            for folder in judged_tests(run).values():
+                correct_if_outdated(folder)
     by_run = by_name(joined)
     missing = missing_shards(by_run.values())
-    found = (counts := Counts(by_run, missing)).results
-    empty = {name: run for name, run in by_run.items() if all(r.run != name for r in found)}
-    for run in empty.values():
-        if not (read_selection(run) or (by_run.keys() - empty.keys() and not any(runs(run)))):
-            raise InputError(f"{run}: no verdict in it; {advice(run)}")
-    (_show_table if table else _show_lines)(found, several=len(by_run) > 1)
-    times = [time for run in by_run.values() for time in durations(run)] if table else []
+    counts = Counts(by_run, missing)
+    empty = _runs_without_verdict(by_run, counts.results)
+    several = len(by_run) > 1
+    times = []
+    if table:
+        _show_table(counts.results, several=several)
+        times = [time for run in by_run.values() for time in durations(run)]
+    else:
+        _show_lines(counts.results, several=several)
+    sentence = f"{counts.sentence}; each by its worst run" if several else counts.sentence
     untested = (f"not tested: {name} has no verdict" for name in (*empty, *missing))
-    each = "; each by its worst run" * (len(by_run) > 1)
-    write("", counts.sentence + each, *untested, *summary(times))
+    write("", sentence, *untested, *summary(times))
     if page:
         write_report(by_run, page, missing)
         write(f"report: {page}")
 
 
-def _show_lines(found: list[Result], *, several: bool) -> None:
-    """Print the lines with which a run ends."""
-    for result in sorted(found, key=lambda result: -WORST.index(result.judged.verdict)):
-        name = result.test + f" in {result.run}" * several + " (ran again)" * result.ran_again
+def _runs_without_verdict(by_run: Mapping[str, Path], results: list[Result]) -> list[str]:
+    """Return the names of the runs that have none of `results`.
+
+    Raises:
+        InputError: one of them has not begun any test either, and may be a wrong folder.
+    """
+    with_verdict = {result.run for result in results}
+    empty = [name for name in by_run if name not in with_verdict]
+    for run in (by_run[name] for name in empty):
+        is_beside_others = len(empty) < len(by_run) and not any(runs(run))
+        if not (read_selection(run) or is_beside_others):
+            raise InputError(f"{run}: no verdict in it; {advice(run)}")
+    return empty
+
+
+def _show_lines(results: list[Result], *, several: bool) -> None:
+    """Print the lines with which a run ends. With `several` runs, each names its own."""
+    for result in sorted(results, key=lambda result: -WORST.index(result.judged.verdict)):
+        name = _title(result, several=several)
+        if result.ran_again:
+            name += " (ran again)"
         write("\n".join(brief(name, result.judged, result.folder)))
-    for line in new_lines(result.judged for result in found):
+    for line in new_lines(result.judged for result in results):
         write(line)
 
 
-def _show_table(found: list[Result], *, several: bool) -> None:
-    Console(width=WIDTH).print(join_tables(found))
-    for result in found:
+def _show_table(results: list[Result], *, several: bool) -> None:
+    Console(width=WIDTH).print(join_tables(results))
+    for result in results:
         if lines := [*leading(result.judged, result.folder), *reasons(result.judged)]:
-            write(f"\n{result.test}{f' in {result.run}' if several else ''}", *lines)
+            write(f"\n{_title(result, several=several)}", *lines)
+
+
+def _title(result: Result, *, several: bool) -> str:
+    return f"{result.test} in {result.run}" if several else result.test
 
 
 @app.command(name="list")

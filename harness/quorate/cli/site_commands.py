@@ -89,13 +89,13 @@ def check_files(
         )
         sites, left = [done.before], done.findings
     else:
-        sites = _printed(paths, difference, as_json=as_json, forecast=forecast)
-        left = [finding for one in sites for finding in one.of(*SEVERITIES)]
+        sites = _check_and_print(paths, difference, as_json=as_json, forecast=forecast)
+        left = [finding for checked in sites for finding in checked.of(*SEVERITIES)]
     if page:
         report.write_check(sites, page, difference)
     if sarif:
         SARIF.write(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
-    _exit(sites, left, fail_on)
+    _exit_unless_sound(sites, left, fail_on)
 
 
 def _write_fixes(
@@ -118,39 +118,44 @@ def _write_fixes(
     return done
 
 
-def _printed(
+def _check_and_print(
     paths: list[Path], difference: Difference | None, *, as_json: bool, forecast: bool
 ) -> list[Checked]:
     sites = []
     with_verdict = forecast and not difference
-    for checked in [difference.new] if difference else _checked(paths, forecast=forecast):
+    for checked in (
+        [difference.new] if difference else _check_each_cluster(paths, forecast=forecast)
+    ):
         sites.append(checked)
         if not as_json:
             lines = report.text(checked, difference, with_verdict=with_verdict)
             write("\n".join(map(one_line, lines)))
     if as_json:
-        print_json({"clusters": [site_data.plain(one, difference) for one in sites]})
-    else:
-        for *numbers, name in report.counts(sites):
-            write(" ".join(f"{number:>7}" for number in numbers) + f"  {one_line(name)}")
-        for checked in sites if with_verdict else ():
-            cluster = f"{checked.site.files.name}: " if sites[1:] else ""
+        print_json({"clusters": [site_data.plain(checked, difference) for checked in sites]})
+        return sites
+    for *numbers, name in report.counts(sites):
+        write(" ".join(f"{number:>7}" for number in numbers) + f"  {one_line(name)}")
+    if with_verdict:
+        for checked in sites:
+            cluster = f"{checked.site.files.name}: " if len(sites) > 1 else ""
             write(one_line(cluster + site_words.conclusion(checked)))
     return sites
 
 
-def _checked(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
+def _check_each_cluster(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
     for files in clusters(paths):
         progress(f"checking {len(files.sources)} files of {files.name}")
         yield check(files, forecast=forecast)
 
 
-def _exit(sites: list[Checked], findings: list[BrokenRule], fail_on: Level) -> None:
+def _exit_unless_sound(sites: list[Checked], findings: list[BrokenRule], fail_on: Level) -> None:
+    """End with 1 for a finding of the level `fail_on` or worse, and with 11 for a failed check."""
     if fail_on == "never":
         return
-    if any(one.rule.severity in SEVERITIES[: SEVERITIES.index(fail_on) + 1] for one in findings):
+    failing_levels = SEVERITIES[: SEVERITIES.index(fail_on) + 1]
+    if any(finding.rule.severity in failing_levels for finding in findings):
         raise typer.Exit(Exit.FAILED)
-    if failed := [line for one in sites for line in one.failed]:
+    if failed := [line for checked in sites for line in checked.failed]:
         raise LabError(failed[0])
 
 
