@@ -113,7 +113,7 @@ def masked_log(text: str) -> str:
     """Return the lines of a log without what looks like a secret. Few lines can have one."""
     text = PRIVATE_KEY.sub(lambda key: key[1] + re.sub(r"\S+", MASK, key[2]), text)
     return "\n".join(
-        _masked_line(one) if SUSPECT.search(one.lower()) else one for one in text.split("\n")
+        _masked_line(line) if SUSPECT.search(line.lower()) else line for line in text.split("\n")
     )
 
 
@@ -130,31 +130,34 @@ class Secrets:
     """
 
     def __init__(self, texts: Iterable[str], public: str = "", printed: str = "") -> None:
-        values = {value.lower() for text in {*texts} for value in _values(text)}
+        values = {value.lower() for text in {*texts} for value in _secret_values(text)}
         self._pieces = {piece for value in values for piece in PIECE.findall(value)}
-        known = _words(public) | _words(printed)
+        public_words = _words(public) | _words(printed)
         rare = [
-            one
-            for one in {*values, *self._pieces} - known
-            if len(one) >= SHORTEST and not one.startswith(MASK)
+            secret
+            for secret in {*values, *self._pieces} - public_words
+            if len(secret) >= SHORTEST and not secret.startswith(MASK)
         ]
-        any_one = "|".join(map(re.escape, sorted(rare, key=len, reverse=True))) or "(?!)"
-        self._anywhere = re.compile(rf"(?<![^\W_])(?:{any_one})(?![^\W_])", re.IGNORECASE)
+        longest_first = sorted(rare, key=len, reverse=True)
+        any_secret = "|".join(map(re.escape, longest_first)) or "(?!)"
+        self._anywhere = re.compile(rf"(?<![^\W_])(?:{any_secret})(?![^\W_])", re.IGNORECASE)
 
     def hide(self, line: str) -> str:
-        """Return a line of output without them."""
+        """Return a `line` of output with masks for these secrets."""
         line = self.hide_known(line)
-        for pattern in PATTERNS if self._pieces else ():
+        if not self._pieces:
+            return line
+        for pattern in PATTERNS:
             line = pattern.sub(self._without_known, line)
         return line
 
     def hide_known(self, text: str) -> str:
-        """Return a text without those that are no public word."""
+        """Return `text` with masks for those of these secrets that are no public word."""
         return self._anywhere.sub(MASK, text)
 
-    def _without_known(self, found: re.Match[str]) -> str:
-        is_known = self._pieces.intersection(PIECE.findall(found["secret"].lower()))
-        return _without_secret(found) if is_known else found[0]
+    def _without_known(self, match: re.Match[str]) -> str:
+        is_known = self._pieces.intersection(PIECE.findall(match["secret"].lower()))
+        return _without_secret(match) if is_known else match[0]
 
 
 @lru_cache(maxsize=4)
@@ -163,18 +166,19 @@ def _words(text: str) -> frozenset[str]:
 
 
 @lru_cache(maxsize=256)  # versions of a cluster, and their twins, share most files
-def _values(text: str) -> tuple[str, ...]:
+def _secret_values(text: str) -> tuple[str, ...]:
+    """Return each value in the file `text` that is a secret, or may be one."""
     text = re.sub(r"<lrm_rsc_op [^<>]*>", "", text)  # most of a CIB, and no message quotes it
     text = NAMES_PARAMETER.sub(r"\1 --set ", text)
     compared = harmless.compared_names(text)
     pairs = filter(None, map(_secret_of_pair, PAIR.findall(text)))
-    matches = (found for pattern in PATTERNS for found in pattern.finditer(text))
-    values = [found["secret"] for found in (*pairs, *matches)]
+    matches = (match for pattern in PATTERNS for match in pattern.finditer(text))
+    values = [match["secret"] for match in (*pairs, *matches)]
     unknown = (_unknown_value(pair, compared) for pair in PAIR.findall(text))
-    values += (found["secret"] for found in unknown if found and KEY.fullmatch(found["secret"]))
+    values += (match["secret"] for match in unknown if match and KEY.fullmatch(match["secret"]))
     without_comments = re.sub(r"(^|\s)#.*", "", text)
     values += map("".join, DAMAGED.findall(without_comments))
-    return tuple(one.strip("\"' ") for value in values for one in (value, html.unescape(value)))
+    return tuple(form.strip("\"' ") for value in values for form in (value, html.unescape(value)))
 
 
 def _secret_of_pair(pair: str) -> re.Match[str] | None:
@@ -186,18 +190,21 @@ def _secret_of_pair(pair: str) -> re.Match[str] | None:
 
 
 def _unknown_value(pair: str, compared: Collection[str]) -> re.Match[str] | None:
-    name = "".join(re.findall(r"\sname=[\"']([^\"']*)", pair)[:1])
-    found = re.fullmatch(rf".*?\svalue=(?P<secret>{QUOTED}).*", pair, re.DOTALL)
-    is_kept = not found or name in compared or harmless.is_harmless(name, found["secret"][1:-1])
-    return None if is_kept else found
+    """Return the match of the value in the nvpair `pair`, unless it is known to be harmless."""
+    named = re.search(r"\sname=[\"']([^\"']*)", pair)
+    name = named[1] if named else ""
+    match = re.fullmatch(rf".*?\svalue=(?P<secret>{QUOTED}).*", pair, re.DOTALL)
+    is_kept = not match or name in compared or harmless.is_harmless(name, match["secret"][1:-1])
+    return None if is_kept else match
 
 
-def _masked_pair(pair: str, found: re.Match[str] | None) -> str:
-    return _without_secret(found) if found else pair
+def _masked_pair(pair: str, match: re.Match[str] | None) -> str:
+    return _without_secret(match) if match else pair
 
 
-def _without_secret(found: re.Match[str]) -> str:
-    secret, (begin, end) = found["secret"], found.span("secret")
-    first, last = (one if one in "\"'" else "" for one in (secret[0], secret[-1]))
-    text = found.string
-    return f"{text[found.start() : begin]}{first}{MASK}{last}{text[end : found.end()]}"
+def _without_secret(match: re.Match[str]) -> str:
+    """Return the text of `match` with a mask for its group `secret`. The quotes stay."""
+    secret, (begin, end) = match["secret"], match.span("secret")
+    first, last = (edge if edge in "\"'" else "" for edge in (secret[0], secret[-1]))
+    text = match.string
+    return f"{text[match.start() : begin]}{first}{MASK}{last}{text[end : match.end()]}"

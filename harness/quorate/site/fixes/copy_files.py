@@ -67,7 +67,7 @@ def _read_originals(copy: Copy, paths: Sequence[Path]) -> tuple[dict[str, str], 
     sources = (*copy.site.files.sources, *copy.site.files.states)
     posts = {source.name for source in sources if source.is_post}
     texts = {source.name: source.text for source in sources}  # a pipe cannot be read again
-    modes = {}
+    modes: dict[str, int] = {}
 
     def visit(file: FoundFile) -> None:
         if file.name not in texts:

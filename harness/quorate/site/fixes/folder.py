@@ -51,12 +51,12 @@ def read(folder: Path) -> Written | None:
 
 
 def _fix(data: dict[str, Any]) -> Fix:
-    edits = (
-        Edit(**one | {key: (*one[key],) for key in ("nodes", "resources")}) for one in data["edits"]
-    )
-    return Fix(
-        data["rule"], data["title"], (*edits,), data["price"], data["by_hand"], (*data["follows"],)
-    )
+    edits = []
+    for stored in data["edits"]:
+        tuples = {key: tuple(stored[key]) for key in ("nodes", "resources")}
+        edits.append(Edit(**stored | tuples))
+    follows = tuple(data["follows"])
+    return Fix(data["rule"], data["title"], tuple(edits), data["price"], data["by_hand"], follows)
 
 
 def plain(fix: Fix) -> dict[str, Any]:
@@ -136,22 +136,31 @@ def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
         "digest": written.digest,
         "fixes": [*map(plain, written.fixes)],
         "left": [*map(plain, written.left)],
-        "steps": [
-            {"title": one.title, "rules": one.rules}
-            | {key: [block._asdict() for block in getattr(one, key)] for key in ("run", "undo")}
-            for one in steps
-        ],
+        "steps": [*map(_plain_step, steps)],
     }
     package = folder / "quorate_edit"
     package.mkdir(parents=True)
     for module in (programs.FOLDER / package.name).glob("*.py"):
         (package / module.name).write_bytes(module.read_bytes())
     (folder / DATA).write_text(json.dumps(data, indent=1) + "\n")
-    scripts = "".join(block.script for one in steps for block in one.run)
-    (folder / "quorate-edit").write_bytes((programs.FOLDER / "quorate-edit").read_bytes())
-    (folder / "quorate-edit").chmod(0o755)
-    if "./quorate-safe" in scripts:
-        (folder / "quorate-safe").write_bytes(programs.quorate_safe())
-        (folder / "quorate-safe").chmod(0o755)
-    for edit in (one for fix in written.fixes for one in fix.edits if one.kind == "file"):
-        (folder / source_of(edit)).write_text(edit.new, "utf-8")
+    _write_program(folder / "quorate-edit", (programs.FOLDER / "quorate-edit").read_bytes())
+    if any("./quorate-safe" in block.script for step in steps for block in step.run):
+        _write_program(folder / "quorate-safe", programs.quorate_safe())
+    for fix in written.fixes:
+        for edit in fix.edits:
+            if edit.kind == "file":
+                (folder / source_of(edit)).write_text(edit.new, "utf-8")
+
+
+def _plain_step(step: Step) -> dict[str, Any]:
+    return {
+        "title": step.title,
+        "rules": step.rules,
+        "run": [block._asdict() for block in step.run],
+        "undo": [block._asdict() for block in step.undo],
+    }
+
+
+def _write_program(file: Path, content: bytes) -> None:
+    file.write_bytes(content)
+    file.chmod(0o755)

@@ -79,7 +79,8 @@ class Masker:
         """The forms in which commands set each value that is not known to be harmless."""
         patterns = set()
         for cib in self._site.cibs:
-            compared = {*cib.root.xpath("//@attribute | //utilization/nvpair/@name")}
+            compared = {rule.get("attribute") for rule in cib.root.iterfind(".//*[@attribute]")}
+            compared |= {pair.get("name") for pair in cib.root.iterfind(".//utilization/nvpair")}
             for pair in cib.root.iterfind("configuration//nvpair"):
                 name, value = pair.get("name", ""), pair.get("value", "")
                 if name in compared or harmless.is_harmless(name, value):

@@ -37,39 +37,41 @@ def _serialise_children(root: Element) -> str:
 
 def _edit_tree(root: Element, edit: Edit) -> None:
     owner = cib.owner_in(root, edit)
-    found = cib.elements(owner, edit)
+    existing = cib.elements(owner, edit)
     if owner is None:
         if (configuration := root.find(".//configuration")) is None:
             raise Stop("the XML is only a part")
         owner = _append(configuration, etree.Element(cib.SECTIONS[edit.kind]))
     if not edit.new:
-        for one in found:
-            _remove(one)
+        for element in existing:
+            _remove(element)
     elif edit.kind == "constraint":
         _append(owner, etree.fromstring(edit.new))
     elif edit.kind == "op":
-        _set_operation(owner, found, edit)
+        _set_operation(owner, existing, edit)
     else:
-        _set_value(owner, found, edit)
+        _set_value(owner, existing, edit)
 
 
-def _set_operation(owner: Element, found: list[Element], edit: Edit) -> None:
-    if found:
+def _set_operation(owner: Element, existing: list[Element], edit: Edit) -> None:
+    if existing:
         for pair in sorted({*edit.new.split()} - {*edit.old.split()}):
-            found[0].set(*pair.split("="))
+            existing[0].set(*pair.split("="))
         return
     operations = owner.find("operations")
     operations = _append(owner, etree.Element("operations")) if operations is None else operations
     _append(operations, operation_of(edit))
 
 
-def _set_value(owner: Element, found: list[Element], edit: Edit) -> None:
-    for one in found:
-        one.set("value", edit.new)
-    if not found:
+def _set_value(owner: Element, existing: list[Element], edit: Edit) -> None:
+    for element in existing:
+        element.set("value", edit.new)
+    if not existing:
         tag = cib.SETS[edit.kind]
-        own = f"{'nodes-' * (owner.tag == 'node')}{owner.get('id', owner.tag)}-{tag}"
-        values = (cib.plain_sets(owner, edit) or [_append(owner, etree.Element(tag, id=own))])[0]
+        prefix = "nodes-" if owner.tag == "node" else ""
+        set_id = f"{prefix}{owner.get('id', owner.tag)}-{tag}"
+        sets = cib.plain_sets(owner, edit)
+        values = sets[0] if sets else _append(owner, etree.Element(tag, id=set_id))
         pair = {"id": f"{values.get('id')}-{edit.name}", "name": edit.name, "value": edit.new}
         _append(values, etree.Element("nvpair", pair))
 

@@ -48,7 +48,10 @@ def _respelled(spelled: str, old: str, new: str) -> str:
     if ATTRIBUTE.sub(r"\1", old) != ATTRIBUTE.sub(r"\1", new):
         return new
     changed = {*ATTRIBUTE.findall(new)} - {*ATTRIBUTE.findall(old)}
-    values = {name: value for name, _, value in changed}
-    return ATTRIBUTE.sub(
-        lambda match: match[1] + match[2] + values.get(match[1], match[3]), spelled
-    )
+    values: dict[str, str] = {name: value for name, _, value in changed}
+
+    def with_new_value(attribute: re.Match[str]) -> str:
+        name, equals, value = attribute.groups("")
+        return name + equals + values.get(name, value)
+
+    return ATTRIBUTE.sub(with_new_value, spelled)
