@@ -18,9 +18,9 @@ def run(
     deadline_s: float | None = None,
     logs: bool = True,
 ) -> str:
-    """Run a command on this machine, and return its output, which it `logs` line by line.
+    """Run `command` on this machine, and return its output with standard error.
 
-    The output includes standard error. `hint` is the remedy in an error message.
+    With `logs`, each line goes to the log. `hint` is the remedy in an error message.
 
     Raises:
         LabError: the command failed, is not installed, or reached the deadline. The message has its
@@ -47,13 +47,11 @@ def run(
         ) from None
     except subprocess.TimeoutExpired:
         raise LabError(f"{words[0]} gave no result in {deadline_s:.0f} s; {hint}") from None
-    return _output(Path(words[0]).name, done, hint, logs=logs)
-
-
-def _output(name: str, done: subprocess.CompletedProcess[str], hint: str, *, logs: bool) -> str:
-    for line in done.stdout.splitlines() if logs else ():
-        log.debug("%s: %s", name, line)
+    program = Path(words[0]).name
+    if logs:
+        for line in done.stdout.splitlines():
+            log.debug("%s: %s", program, line)
     if done.returncode:
-        last = (done.stdout.strip().splitlines() or ["no output"])[-1]
-        raise LabError(f"{name} failed ({last}); {hint}")
+        lines = done.stdout.strip().splitlines()
+        raise LabError(f"{program} failed ({lines[-1] if lines else 'no output'}); {hint}")
     return done.stdout

@@ -15,7 +15,11 @@ from quorate import lab_time
 
 def readable(connection: socket.socket, within: timedelta | float) -> bool:
     """Wait until a socket has something to read. Return False after the timeout."""
-    return lab_time.wait(lambda s: select.select([connection], [], [], s)[0], within)
+    return lab_time.wait(lambda wait_s: select.select([connection], [], [], wait_s)[0], within)
+
+
+def _writable(connection: socket.socket, within: timedelta) -> bool:
+    return lab_time.wait(lambda wait_s: select.select([], [connection], [], wait_s)[1], within)
 
 
 def connect(address: str, port: int, within: timedelta) -> socket.socket:
@@ -29,7 +33,7 @@ def connect(address: str, port: int, within: timedelta) -> socket.socket:
         connection = on_error.enter_context(socket.socket(family, kind))
         connection.setblocking(False)
         if (error := connection.connect_ex(place)) == errno.EINPROGRESS:
-            if not lab_time.wait(lambda s: select.select([], [connection], [], s)[1], within):
+            if not _writable(connection, within):
                 raise TimeoutError("timed out")
             error = connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
         if error:
@@ -68,15 +72,15 @@ async def timeout(duration: timedelta) -> AsyncIterator[None]:
     loop, timeouts = asyncio.get_running_loop(), lab_time.timeouts(duration)
     timer: asyncio.TimerHandle
 
-    def look() -> None:
+    def check_deadline() -> None:
         nonlocal timer
         if (timeout_s := next(timeouts, None)) is None:
             limit.reschedule(loop.time())
         else:
-            timer = loop.call_later(timeout_s, look)
+            timer = loop.call_later(timeout_s, check_deadline)
 
     async with asyncio.timeout(None) as limit:
-        timer = loop.call_later(next(timeouts), look)
+        timer = loop.call_later(next(timeouts), check_deadline)
         try:
             yield
         finally:

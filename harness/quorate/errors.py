@@ -6,12 +6,26 @@ import sys
 from dataclasses import dataclass
 from enum import IntEnum
 
-_KEPT = [*filter(re.compile(r"(?i)QUORATE_\w+|\w+_proxy").fullmatch, sorted(os.environ))]
-_SECRET = [*filter(re.compile(r"(?i).*(password|proxy)").match, _KEPT)]
-_SUDO = "sudo" + (f" --preserve-env={','.join(_SECRET)}" if _SECRET else "")
-_PLAIN = "".join(f' {name}="${name}"' for name in _KEPT if name not in _SECRET)
-_SUDO += _PLAIN and f" env{_PLAIN}"
-AS_ROOT = f"type the same with `{_SUDO}` before it, and {sys.prefix}/bin/quorate for `quorate`"
+
+def _sudo_with_variables() -> str:
+    """Return `sudo`, with what passes on the variables of Quorate and of proxies that are set."""
+    names = [
+        name for name in sorted(os.environ) if re.fullmatch(r"(?i)QUORATE_\w+|\w+_proxy", name)
+    ]
+    secret = [name for name in names if re.search(r"(?i)password|proxy", name)]
+    plain = [name for name in names if name not in secret]
+    words = ["sudo"]
+    if secret:
+        words.append(f"--preserve-env={','.join(secret)}")
+    if plain:
+        words += ["env", *(f'{name}="${name}"' for name in plain)]
+    return " ".join(words)
+
+
+AS_ROOT = (
+    f"type the same with `{_sudo_with_variables()}` before it, "
+    f"and {sys.prefix}/bin/quorate for `quorate`"
+)
 """sudo has a PATH of its own, without the folders of pipx and of a virtual environment. Debian's
 sudo-rs ignores `--preserve-env`, so that is only for what no list of processes may show."""
 
@@ -83,7 +97,10 @@ class Unsupported(Invalid):
 
 def one_line(text: str) -> str:
     """Return the text with unprintable characters escaped. Names may contain line ends."""
-    return "".join(c if c.isprintable() else c.encode("unicode_escape").decode() for c in text)
+    return "".join(
+        letter if letter.isprintable() else letter.encode("unicode_escape").decode()
+        for letter in text
+    )
 
 
 def first_line(error: BaseException) -> str:
@@ -96,5 +113,5 @@ def without_state(error: BaseException) -> str:
     if not (isinstance(error, ClusterError) and error.unmet):
         return first_line(error)
     unmet = error.unmet
-    lacks = ", ".join(unmet.missing) or unmet.sentence
-    return unmet.impossible or f"not in {unmet.waited_s or 0:.0f} s: {lacks}"
+    missing = ", ".join(unmet.missing) or unmet.sentence
+    return unmet.impossible or f"not in {unmet.waited_s or 0:.0f} s: {missing}"

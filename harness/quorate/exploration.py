@@ -92,7 +92,7 @@ class Exploration:
         return status or _status(search), [*self._summary(search, store, seed)]
 
     def _store(self) -> Store:
-        """Each cluster has a folder. Another clock rate makes no other cluster."""
+        """Return the store of this cluster's schedules. Another clock rate has the same one."""
         changes, plan = sides(self.config).changes, sides(self.config).changed
         parts = [plan.model_dump_json(exclude={"clock_rate"})]
         parts += (change.model_dump_json() for change in changes)
@@ -106,8 +106,9 @@ class Exploration:
         if status not in JUDGED:
             raise Ended(status)
         for run in {*runs(self._reports)} - earlier:
-            for folder in (f for test, f in judged_tests(run).items() if file.name in test):
-                return _result(folder)
+            for test, folder in judged_tests(run).items():
+                if file.name in test:
+                    return _result(folder)
         raise LabError(f"{file}: gave no verdict; to see why, run it with `quorate test`")
 
     def _summary(self, search: Search, store: Store, seed: int) -> Iterator[str]:
@@ -128,9 +129,12 @@ def new_seed() -> int:
 
 def _lab_options(config: pytest.Config) -> Iterator[str]:
     """Yield Quorate's options, both from the command line and from pytest.ini."""
-    for name in (name for name in OPTIONS if name not in FOR_SUITES):
+    for name in OPTIONS:
+        if name in FOR_SUITES:
+            continue
         given = config.getoption(destination(name), None)
-        for value in filter(None, given if isinstance(given, list) else [given]):
+        values = given if isinstance(given, list) else [given]
+        for value in filter(None, values):
             yield f"--quorate-{name}" if value is True else f"--quorate-{name}={value}"
 
 

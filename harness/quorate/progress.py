@@ -40,7 +40,9 @@ class Awaited:
 
     def __str__(self) -> str:
         first, *others = self.missing or [self.sentence]
-        what = shorten(first, WIDTH, placeholder=" …") + f", and {len(others)} more" * bool(others)
+        what = shorten(first, WIDTH, placeholder=" …")
+        if others:
+            what += f", and {len(others)} more"
         verb = self.verb if first == self.sentence else "still missing:"
         return f"{verb} {what} (timeout in {minutes(self.left_s())})"
 
@@ -84,7 +86,8 @@ class Reporter:
     @property
     def doing(self) -> str:
         """The wait or the step that began last, of those that are under way."""
-        return "".join(map(str, self._doing[-1:]))
+        latest = self._doing[-1:]  # another thread may end its step meanwhile
+        return str(latest[0]) if latest else ""
 
     @contextmanager
     def awaiting(self, awaited: Awaited) -> Iterator[Awaited]:
