@@ -215,7 +215,7 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
             broken += _hits_by_certainty(checked, rule)
         except tools.Failed as error:
             checked.note_failure(error)
-    broken.sort(key=lambda one: (SEVERITIES.index(one[0].severity), one[0].about == "forecast"))
+    broken.sort(key=lambda pair: (SEVERITIES.index(pair[0].severity), pair[0].about == "forecast"))
     for rule, hits in broken:
         spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
         checked.findings += _by_risk(checked, rule, spots, risks)
@@ -249,11 +249,10 @@ def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:
 
 
 def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
-    instead, particular = (
-        tell(_in_its_words(checked.site, rule.instead), hit.names)
-        for tell in (remedy.filled, remedy.particular)
-    )
     site, hide = checked.site, checked.secrets.hide
+    usual_remedy = _in_its_words(site, rule.instead)
+    instead = remedy.filled(usual_remedy, hit.names)
+    particular = remedy.particular(usual_remedy, hit.names)
     fix = fix_for(site, rule, [hit], hide)
     if fix.instead:
         instead = particular = fix.instead
@@ -271,8 +270,8 @@ def _in_its_words(site: Site, text: str) -> str:
     """Return a remedy whose commands have the roles and the options that the site uses."""
     for option in RENAMED.values():
         text = text.replace(f"-n {option} ", f"-n {site.options[option].name} ")
-    for new, own in zip(("Promoted", "Unpromoted"), versions.roles(site), strict=True):
-        text = re.sub(rf"(?:(?<=[:=])|(?<=with )){new}\b", own, text)
+    for role, sites_word in zip(("Promoted", "Unpromoted"), versions.roles(site), strict=True):
+        text = re.sub(rf"(?:(?<=[:=])|(?<=with )){role}\b", sites_word, text)
     return text
 
 

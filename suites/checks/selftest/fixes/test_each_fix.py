@@ -4,7 +4,7 @@ import shlex
 
 import pytest
 from quorate.site import tools
-from quorate.site.check.check import Checked, secrets_of
+from quorate.site.check.check import check_site
 from quorate.site.check.fixing import Fixed, with_fixes
 from quorate.site.fixes.catalogue import fix_for
 from quorate.site.fixes.commands import command
@@ -88,7 +88,7 @@ def follow(site, folder, fix, tool):
 @pytest.mark.parametrize("rule", FIXABLE)
 def test_in_the_copy_and_on_a_node(rule, tmp_path):
     site, folder, fix = broken(rule, tmp_path)
-    fixed = with_fixes(Fixed.of(Checked(site, secrets_of(site))), [fix])
+    fixed = with_fixes(Fixed.of(check_site(site, forecast=False)), [fix])
     assert rule not in {one.rule.name for one in fixed.findings}
     assert follow(site, folder, fix, "pacemaker") == meaning(fixed.difference.new.site.cib.root)
 
