@@ -17,9 +17,10 @@ from quorate.project.options import parse_options
 from quorate.runs.pytest_process import Ended, only_lists
 from quorate.runs.rows import accepted_risks
 from quorate.runs.run_folder import advice, check_run, user
-lazy from quorate.cli import night_steps
+lazy from quorate.exploration import Exploration
 lazy from quorate.night.accepting import accept_runs
 lazy from quorate.night.inputs import Request
+lazy from quorate.night.night import list_tests, whole_night
 lazy from quorate.risks.risk import Risk
 lazy from quorate.runs.counts import Counts
 
@@ -66,11 +67,17 @@ def night(
     request = Request(start.home, start.arguments, hours, risks, frozen, has_suites=not tests)
     try:
         if only_lists(start.arguments):
-            raise typer.Exit(night_steps.list_tests(start, request))
-        proves = context.args if prove else None
-        raise typer.Exit(night_steps.whole_night(start, request, keep, proves, explore=explore))
+            status, lines = list_tests(start, request)
+        else:
+            proves = context.args if prove else None
+            exploration = Exploration(start, write) if explore else None
+            status, summary = whole_night(start, request, keep, proves, exploration)
+            lines = [summary]
     except Ended as ended:
         raise typer.Exit(ended.status) from None
+    for line in lines:
+        write(line)
+    raise typer.Exit(status)
 
 
 def _check(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:

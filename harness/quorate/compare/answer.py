@@ -50,15 +50,14 @@ def _has_run_steps(row: Row) -> bool:
 
 
 def _parts(rows: Iterable[Row]) -> list[str]:
-    return [row.text.partition("; not tested")[0] for row in rows if row.name.startswith("part:")]
+    return [row.event or row.text for row in rows if row.name.startswith("part:")]
 
 
 def _outages(rows: Iterable[Row]) -> list[str]:
     """Return one line for all resources to which the same happens."""
     found: dict[str, list[str]] = {}
     for row in (row for row in rows if row.name.startswith(("restarts:", "moves:", "demoted:"))):
-        what, _, resource = row.text.removeprefix("when applied: ").rpartition(": ")
-        found.setdefault(what, []).append(resource)
+        found.setdefault(row.event, []).append(row.subject)
     return [f"{what}: {named(resources, 12)}" for what, resources in found.items()]
 
 
@@ -82,8 +81,7 @@ def open_rows(rows: Sequence[Row]) -> Iterator[str]:
 
 def _typos(rows: Iterable[Row]) -> list[Row]:
     """Return the open rows of a misspelt name. All others may only follow from it."""
-    unread = (row for row in rows if row.is_open and row.name == "check:not-understood")
-    return [row for row in unread if "did you mean" in row.text]
+    return [row for row in rows if row.is_open and row.is_typo]
 
 
 def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:

@@ -28,8 +28,6 @@ THRASHES = (
     "first apply `quorate rules node-hangs-without-memory`"
 )
 OUTAGES = ("limit.reads", "limit.writes")
-NEW_LIMIT = "limit newly met"
-NEW_LINE = "new error in the log: "
 CLEAN = Judgement(verdict=Verdict.PASS)
 
 
@@ -131,9 +129,9 @@ def pooled_rows(outcomes: Collection[Outcome], served: Collection[str] = ()) -> 
     for one in (one for one in outcomes if one.test not in served):
         valid_runs = (len(side) - side.count(Verdict.INVALID) for side in (one.before, one.after))
         runs.update(dict.fromkeys(one.new_lines, min(valid_runs)))
-    sure = {f"{NEW_LINE}{line}" for line, count in runs.items() if count >= RUNS_FOR_A_RACE}
+    sure = {line for line, count in runs.items() if count >= RUNS_FOR_A_RACE}
     for row in (row for one in outcomes for row in _rows_to_show(one.rows)):
-        yield replace(row, may_be_chance=False) if row.text in sure else row
+        yield replace(row, may_be_chance=False) if row.subject in sure else row
 
 
 def _rows_to_show(rows: Sequence[Row]) -> list[Row]:
@@ -251,10 +249,11 @@ class _Both:
         standing, label = Standing.NOT_WORSE, "limit as before" if limits else "accepted risk"
         if limits and times and not all(map(_ended_early, self.before)):
             standing = Standing.WORSE if 2 * times > runs else Standing.UNKNOWN
-            label = f"{NEW_LIMIT}, in {times} of {runs}"
+            label = f"limit newly met, in {times} of {runs}"
         text = f"{label}: {sentence(reading.finding)}; {first.risk or first.why}"
         needed = 0 if standing is Standing.NOT_WORSE else RUNS_FOR_A_RACE
-        return self._row(promise, standing, text, needed), reading.finding
+        row = self._row(promise, standing, text, needed)
+        return replace(row, is_new_limit=standing is not Standing.NOT_WORSE), reading.finding
 
     def _promise(
         self, promise: Promise, found: list[tuple[Growth, Reading]], runs: int
@@ -300,4 +299,5 @@ class _Both:
     def line(self, text: str) -> Row:
         """Return the row of an error that all runs after the change have logged."""
         about = Promise("log", "", text)
-        return self._row(about, Standing.WORSE, f"{NEW_LINE}{text}", RUNS_FOR_A_RACE)
+        row = self._row(about, Standing.WORSE, f"new error in the log: {text}", RUNS_FOR_A_RACE)
+        return replace(row, subject=text)

@@ -22,6 +22,7 @@ from quorate.site.check.compare import (
 )
 from quorate.site.check.subjects import names_in
 from quorate.site.forecast.forecast import Forecast
+from quorate.site.forecast.transition import Action
 from quorate.survival.node_memory import Headroom, headroom_in_words
 from quorate.text import named
 
@@ -47,28 +48,47 @@ def of_check(difference: Difference) -> Iterator[Row]:
     """Yield the rows of `quorate check NEW --against OLD`."""
     yield from map(_of_forecast, difference.worse)
     yield from _of_headroom(difference)
-    for found in difference.new.of("error", "warning"):
-        rule, spots = found.rule, _new_spots(found, difference.old)
-        standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
-        first = (spots or found.remarks)[0]
-        text = f"new {rule.severity} of the check: {rule.title} {first.text}"
-        name = row_name("check", rule.name)
-        value = greatest_value(spot.harm.value for spot in spots)
-        standing = standing if spots else Standing.NOT_WORSE
-        yield Row(name, standing, text, fix=first.instead, value=value)
-    lacking = difference.new.failed or [NO_TRANSITION] * (difference.actions is None)
-    if lacking:
-        yield incomplete(lacking[0])
+    for finding in difference.new.of("error", "warning"):
+        yield _of_finding(finding, difference.old)
+    if difference.new.failed:
+        yield incomplete(difference.new.failed[0])
+    elif difference.actions is None:
+        yield incomplete(NO_TRANSITION)
     if forced := sorted(_stopped_by_force(difference.new) - _stopped_by_force(difference.old)):
         yield _dropped("orderly stop", f"each stop or move switches {named(forced)} off at once")
     for action in difference.actions or ():
-        old = difference.old.site.cib.resources.get(action.resource)
-        ends = action.what == "stops" and not action.after and not (old and old.is_fence_device)
-        standing, line = (
-            Standing.WORSE if ends else Standing.NOT_WORSE,
-            site_words.actions([action]),
-        )
-        yield Row(row_name(action.what, action.resource), standing, f"when applied: {next(line)}")
+        yield _of_action(action, difference.old)
+
+
+def _of_finding(finding: BrokenRule, old: Checked) -> Row:
+    """Return the row of a `finding` of the changed files. It names each place that it covers."""
+    rule, new_spots = finding.rule, _new_spots(finding, old)
+    standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
+    shown = new_spots or finding.remarks[:1]
+    places = named([spot.text for spot in shown], 3)
+    return Row(
+        row_name("check", rule.name),
+        standing if new_spots else Standing.NOT_WORSE,
+        f"new {rule.severity} of the check: {rule.title} {places}",
+        fix=shown[0].instead,
+        value=greatest_value(spot.harm.value for spot in new_spots),
+        is_typo=rule.about == "reading" and bool(shown[0].meant),
+    )
+
+
+def _of_action(action: Action, old: Checked) -> Row:
+    """Return the row of what Pacemaker does to a resource when the change is applied."""
+    resource = old.site.cib.resources.get(action.resource)
+    is_fence_device = bool(resource and resource.is_fence_device)
+    stays_stopped = action.what == "stops" and not action.after and not is_fence_device
+    event = site_words.action_title(action)
+    return Row(
+        row_name(action.what, action.resource),
+        Standing.WORSE if stays_stopped else Standing.NOT_WORSE,
+        f"when applied: {event}: {action.resource}",
+        event=event,
+        subject=action.resource,
+    )
 
 
 def of_first_check(checked: Checked) -> Iterator[Row]:
@@ -109,7 +129,7 @@ def _of_forecast(worse: Worse) -> Row:
         if room.left_mib < 0 and not lines
     )
     rest = Worse(worse.before, replace(after, memory_mib={}, headroom={}))
-    lines += (line for line in site_words.worsening(rest) if not line.startswith("Before"))
+    lines += site_words.new_in_forecast(rest)
     text = f"{site_words.event(after)}: {named(lines, 2)}"
     if worse.is_sure:
         return Row(row_name("forecast", after.event), Standing.WORSE, text)

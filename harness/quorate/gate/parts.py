@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import product
 from pathlib import Path
 
@@ -133,10 +134,12 @@ def _moves(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
         yield Edit([name, "move"], f"{name} is moved {how}".strip(), [], [], why)
 
 
-def _row(name: Sequence[object], text: str, why: str = "") -> Row:
-    if why:
-        return Row(row_name(PART, *name), Standing.UNKNOWN, f"{text}; not tested, because {why}")
-    return Row(row_name(PART, *name), Standing.NOT_WORSE, text)
+def _row(name: Sequence[object], event: str, why_untested: str = "") -> Row:
+    row = Row(row_name(PART, *name), Standing.NOT_WORSE, event, event=event)
+    if not why_untested:
+        return row
+    text = f"{event}; not tested, because {why_untested}"
+    return replace(row, standing=Standing.UNKNOWN, text=text)
 
 
 def _name(setting: Setting) -> list[str]:

@@ -17,7 +17,7 @@ from quorate.site.check.compare import Difference
 from quorate.site.read.files import Files
 from quorate.site.site import Site
 from quorate.site.twin import folder
-from quorate.site.twin.make import guest_names, make
+from quorate.site.twin.make import UnknownGuest, guest_names, make
 from quorate.site.twin.own_vm import Entries, entries_of
 
 TWINS = "twins"
@@ -86,7 +86,7 @@ def of_difference(
     try:
         twins = Twins.of((old.files, new.files), real, reports, plan)
     except InputError as error:
-        if "--guest " in str(error).partition(";")[0] or not any(row.is_open for row in rows):
+        if isinstance(error, UnknownGuest) or not any(row.is_open for row in rows):
             raise
         return [
             *rows,
@@ -95,8 +95,7 @@ def of_difference(
         ], None
     sides, moved = twins.sides, parts.moved(old, new)
     twins = replace(twins, moved=[one.id for name in moved for one in new.cib.members(name)])
-    told = "when applied: moved by hand, with the outage of a move"
-    rows += (Row(row_name("moves", one), Standing.NOT_WORSE, f"{told}: {one}") for one in moved)
+    rows += map(_row_of_move, moved)
     found, differ = [*parts.of_sites(fixed or old, new, sides)], bool(changed_settings(sides))
     if fixed and not found:  # a survivor needs more only because its VMs now fail over
         rows = [replace(r, standing=Standing.NOT_WORSE) if r.name == MEMORY else r for r in rows]
@@ -104,3 +103,9 @@ def of_difference(
         why = "both versions are the same in all that Quorate reads; name the edited files"
         found = [Row("change", Standing.UNKNOWN, why)]
     return [*rows, *found, *checked.of_promises(sides)], twins if differ or moved else None
+
+
+def _row_of_move(resource: str) -> Row:
+    event = "moved by hand, with the outage of a move"
+    text = f"when applied: {event}: {resource}"
+    return Row(row_name("moves", resource), Standing.NOT_WORSE, text, event=event, subject=resource)

@@ -5,7 +5,8 @@ from dataclasses import replace
 
 from quorate.gate import checked, parts
 from quorate.night import clusters, files
-from quorate.night.inputs import Project, Request
+from quorate.night.inputs import Request
+from quorate.night.project import Project
 from quorate.risks import risk
 from quorate.runs.night import Night, last_good, limits_after
 from quorate.runs.rows import Row, Standing, accepting, row_name

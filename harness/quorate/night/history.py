@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from quorate.compare.clock_rates import same
 from quorate.compare.comparison import by_test
-from quorate.compare.one_test import CLEAN, NEW_LIMIT, earlier, outcome_of, unknown
+from quorate.compare.one_test import CLEAN, earlier, outcome_of, unknown
 from quorate.judge.accepted import is_covered_today
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.stored import read_run
@@ -213,7 +213,7 @@ class History:
         rows += (unknown(test, "not run") for test in self.left)
         lost = (test for test in sorted(self.skipped) if self._good.get(plain_name(test)))
         rows += (unknown(test, "skipped, but it ran on the last good cluster") for test in lost)
-        return [row for row in rows if not (is_same and row.text.startswith(NEW_LIMIT))]
+        return [row for row in rows if not (is_same and row.is_new_limit)]
 
     @property
     def left(self) -> list[str]:

@@ -9,8 +9,9 @@ from quorate.gate.labs import Labs
 from quorate.night import clusters
 from quorate.night.check import check_night
 from quorate.night.history import History, valid_results
-from quorate.night.inputs import Project, Request
+from quorate.night.inputs import Request
 from quorate.night.order import Past, fitting, in_order
+from quorate.night.project import Project
 from quorate.night.today import Today, todays_cluster
 from quorate.night.turns import smaller_twin
 from quorate.runs import night as nights

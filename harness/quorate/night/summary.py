@@ -63,9 +63,7 @@ class NightContext:
     def changed(self, most: int | None = None) -> dict[str, list[str]]:
         """Return the settings and the packages that differ from those of the last good night."""
         settings, packages = self.changes or ([], [])
-        parts = [
-            row.text.partition("; not")[0] for row in self.rows if row.name.startswith("part:")
-        ]
+        parts = [row.event for row in self.rows if row.name.startswith("part:")]
         versions = [f"{p.name} {p.before or 'none'} to {p.after or 'none'}" for p in packages]
         found = {"settings": parts or settings, "packages": versions}
         return {kind: _first(names, most) for kind, names in found.items() if names}

@@ -9,7 +9,8 @@ from quorate.lab.images import image, updates
 from quorate.lab.images.image import Image
 from quorate.lab.state import State
 from quorate.night import clusters
-from quorate.night.inputs import Project, Request
+from quorate.night.inputs import Request
+from quorate.night.project import Project
 from quorate.plan.plan import Plan
 from quorate.runs.night import Night
 

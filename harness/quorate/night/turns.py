@@ -11,7 +11,8 @@ from quorate.gate.twins import Twins
 from quorate.gate.vms import Lineup
 from quorate.night import files
 from quorate.night.history import History
-from quorate.night.inputs import Project, Request
+from quorate.night.inputs import Request
+from quorate.night.project import Project
 from quorate.paths import project_at
 from quorate.plan.twin import FEW_GUESTS
 from quorate.project.keys import keys_of

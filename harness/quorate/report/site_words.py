@@ -310,13 +310,8 @@ def is_alarm(line: str) -> bool:
 def actions(done: Sequence[Action]) -> Iterator[str]:
     """Yield what happens when a change is applied, the worst first."""
     groups: dict[tuple[str, str], list[str]] = {}
-    for one in sorted(done, key=lambda one: [*ACTIONS].index(one.what)):
-        title = ACTIONS[one.what].format(
-            left=" and ".join(node for node in one.before if node not in one.after),
-            reached=" and ".join(node for node in one.after if node not in one.before),
-            after=" and ".join(one.after) or "its nodes",
-        )
-        groups.setdefault((one.what, title), []).append(one.resource)
+    for action in sorted(done, key=lambda action: [*ACTIONS].index(action.what)):
+        groups.setdefault((action.what, action_title(action)), []).append(action.resource)
     for (what, title), names in groups.items():
         line = f"{title}: {', '.join(names)}"
         yield Alarm(line) if what in OUTAGES else line
@@ -324,11 +319,26 @@ def actions(done: Sequence[Action]) -> Iterator[str]:
         yield "Nothing stops, restarts or moves"
 
 
+def action_title(action: Action) -> str:
+    """Return what happens to the resource of `action`, as `Restarts on east`."""
+    return ACTIONS[action.what].format(
+        left=" and ".join(node for node in action.before if node not in action.after),
+        reached=" and ".join(node for node in action.after if node not in action.before),
+        after=" and ".join(action.after) or "its nodes",
+    )
+
+
 def worsening(worse: Worse) -> Iterator[str]:
     """Yield the lines of a forecast that a change brings, then those that it takes away."""
-    before, after = _telling(worse.before), _telling(worse.after)
-    yield from (line for line in after if line not in before)
-    yield from (f"Before: {line}" for line in before if line not in after)
+    yield from new_in_forecast(worse)
+    after = _telling(worse.after)
+    yield from (f"Before: {line}" for line in _telling(worse.before) if line not in after)
+
+
+def new_in_forecast(worse: Worse) -> list[str]:
+    """Return the lines that the forecast of `worse` has only after the change."""
+    before = _telling(worse.before)
+    return [line for line in _telling(worse.after) if line not in before]
 
 
 def _telling(forecast: Forecast | None) -> list[str]:

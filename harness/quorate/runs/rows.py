@@ -50,6 +50,14 @@ class Row:
     """Whether it is unknown only because a test has not run yet."""
     value: float | None = None
     """The figure that the bound of an accepted risk limits. Without one, no bound covers it."""
+    event: str = ""
+    """For a part of a change, only what changes. For a resource, what happens to it."""
+    subject: str = ""
+    """The resource to which `event` happens, or the line that is new in a log."""
+    is_typo: bool = False
+    """Whether it is a misspelt name, from which all other rows may follow."""
+    is_new_limit: bool = False
+    """Whether the test meets a limit of the stack only with the change."""
 
     @property
     def harm(self) -> str:

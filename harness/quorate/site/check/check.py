@@ -45,6 +45,8 @@ class Spot(NamedTuple):
     particular: str
     """Only those sentences of the remedy that have the names."""
     fix: Fix
+    meant: str = ""
+    """The right spelling, if the mistake is a misspelt name."""
 
     @property
     def subject(self) -> str:
@@ -263,7 +265,7 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     instead = advice(site, fix) or instead
     subject = hide(subjects.subject(site, hit))
     harm = accepted.Harm(subject, hide(hit.subject.part), hide(hit.state), hit.is_grave, hit.value)
-    return Spot(hit.place, hide(text), harm, hide(instead), hide(particular), fix)
+    return Spot(hit.place, hide(text), harm, hide(instead), hide(particular), fix, hit.meant)
 
 
 def _in_its_words(site: Site, text: str) -> str:

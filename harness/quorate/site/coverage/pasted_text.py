@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Literal
 
 from quorate.site.once import once
-from quorate.site.read.draft import NOT_CREATED
+from quorate.site.read.draft import MissingId
 from quorate.site.read.files import STATUS
 from quorate.site.read.gaps import HIDDEN
 from quorate.site.read.script import GUESSED, NOT_GIVEN
@@ -60,7 +60,7 @@ def left_out(site: Site) -> Iterator[str]:
 
 def is_excused(site: Site, unread: Remark) -> bool:
     """Return whether a line is unread because of a post, a part, or what only a run tells."""
-    is_in_part = site.read.is_part and NOT_CREATED in unread.text
+    is_in_part = site.read.is_part and isinstance(unread, MissingId)
     needs_run = GUESSED in unread.text or NOT_GIVEN in unread.text
     return unread.place.file in _posts_by_file(site) or is_in_part or needs_run
 

@@ -22,7 +22,6 @@ OPTIONS = {
     "op_defaults": "meta_attributes",
 }
 """The sections with options, and the tag of their sets."""
-NOT_CREATED = "which no file creates"
 Pairs = Mapping[str, str]
 
 
@@ -36,6 +35,20 @@ class Repeated(NotUnderstood):
     def __init__(self, name: str, message: str) -> None:
         super().__init__(message)
         self.name = name
+
+
+class NotCreated(NotUnderstood):
+    """A command needs an id that no file creates. `meant` is a known id that is nearly it."""
+
+    def __init__(self, message: str, meant: str) -> None:
+        super().__init__(message)
+        self.meant = meant
+
+
+class MissingId(Remark):
+    """The remark on a command that has raised `NotCreated`."""
+
+    meant: str = ""
 
 
 class Refusal(NamedTuple):
@@ -88,6 +101,10 @@ class Draft:
             yield
         except Repeated as error:
             self.refusals.append(Refusal(place, f"{label} {error}", error.name))
+        except NotCreated as error:
+            remark = MissingId(place, f"{label} {error}")
+            remark.meant = error.meant
+            self.problems.append(remark)
         except NotUnderstood as error:
             self.problems.append(Remark(place, f"{label} {str(error) or 'is not understood'}"))
         except ValueError:  # too few words or too many, or a character that XML cannot hold
@@ -133,7 +150,7 @@ class Draft:
             near = nearest(name, (known for known, one in self.by_id.items() if one.tag in tags))
             hint = f"did you mean {quotable(near)}? If not, " if near else ""
             way_out = f"{hint}add the output of `cibadmin -Q`"
-            raise NotUnderstood(f"needs {what}, {NOT_CREATED}; {way_out}")
+            raise NotCreated(f"needs {what}, which no file creates; {way_out}", near or "")
         if self.by_id[name].tag not in tags:
             raise NotUnderstood(f"does not apply to the {self.by_id[name].tag} {name}")
         return self.by_id[name]

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from pathlib import PurePosixPath
 
 from quorate.site.once import once
+from quorate.site.read.draft import MissingId
 from quorate.site.read.source import Place
 from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.site import Site
@@ -12,9 +13,11 @@ from quorate.site.site import Site
 
 def hits_of_remarks(site: Site, remarks: Iterable[tuple[Place, str]]) -> Hits:
     """Yield a hit for each of `remarks`. Another remark on the same file is another state."""
-    for place, text in remarks:
+    for remark in remarks:
+        place, text = remark
+        meant = remark.meant if isinstance(remark, MissingId) else ""
         subject = subject_in(site, text)._replace(part=PurePosixPath(place.file).name)
-        yield Hit(place, text, subject, state=text)
+        yield Hit(place, text, subject, state=text, meant=meant)
 
 
 def subject_in(site: Site, quotation: str) -> Subject:

@@ -56,6 +56,10 @@ PROBES = {"echo_period_ms": 96, "write_period_ms": 192}
 probes of three VMs take two thirds of an emulated node."""
 
 
+class UnknownGuest(InputError):
+    """The user has named a VM that the cluster lacks."""
+
+
 @dataclass(frozen=True)
 class Made:
     """A twin that is not yet written."""
@@ -101,7 +105,8 @@ def make(files: Files, wanted: Sequence[str] = (), own: Entries | None = None) -
         vms, others = candidates(site)
         return _made(site, _chosen(site, vms, others, wanted), others, notes, own or {})
     except (Refused, InputError) as error:
-        raise InputError(hide(f"no twin of {files.name}: {error}")) from None
+        kind = UnknownGuest if isinstance(error, UnknownGuest) else InputError
+        raise kind(hide(f"no twin of {files.name}: {error}")) from None
     except tools.Failed as error:
         raise LabError(hide(str(error))) from None
 
@@ -132,7 +137,7 @@ def _chosen(
     known = _by_name(vms)
     listed = named([vm.name for vm in vms], 30)
     if unknown := [name for name in wanted if name not in known]:
-        raise Refused(f"--guest {unknown[0]}: no such VM or service; name some of {listed}")
+        raise UnknownGuest(f"--guest {unknown[0]}: no such VM or service; name some of {listed}")
     chosen = [vm for vm in vms if not wanted or vm in map(known.get, wanted)]
     if len(chosen) > (most := most_vms(site)):
         way_out = f"choose with --guest NAME which to boot: {listed}"
