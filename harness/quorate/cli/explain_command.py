@@ -12,7 +12,7 @@ from quorate.cli.output import print_json, progress, write
 from quorate.errors import InputError, one_line
 lazy from quorate.incident.explain import explain
 lazy from quorate.report import incidents as report
-lazy from quorate.report.incident_data import plain
+lazy from quorate.report.incident_data import explanation_data
 
 _PATHS = typer.Argument(metavar="PATH", help="Logs, folders or archives. - is standard input.")
 _SINCE = typer.Option(metavar="TIME", help="Leave out earlier incidents: '2026-03-08 02:00'.")
@@ -41,9 +41,9 @@ def explain_incidents(
     if page:
         report.write_incidents(found, page)
     if as_json:
-        print_json(plain(found))
+        print_json(explanation_data(found))
     else:
-        write("\n".join(map(one_line, report.text(found))).rstrip())
+        write("\n".join(map(one_line, report.terminal_lines(found))).rstrip())
 
 
 def _seconds(option: str, text: str | None, default_s: float) -> float:

@@ -18,7 +18,7 @@ from quorate.report.entry import Entry
 from quorate.report.overview import Overview
 from quorate.report.rendering import render
 from quorate.report.steps import steps
-from quorate.report.verdicts import tolerance
+from quorate.report.verdicts import first_reason, tolerance
 from quorate.runs.results import Result, by_name
 from quorate.runs.store import TIMELINE, NoVerdict, read_verdict
 from quorate.text import counted
@@ -58,7 +58,7 @@ def enrich(result: model2.TestResult, folder: Path, epoch_ms: EpochMs, attach: A
     try:
         judged, record = read_verdict(folder), read(folder / TIMELINE)
     except NoVerdict, Damaged:
-        result.attachments += _logs(folder, attach)
+        result.attachments += _log_attachments(folder, attach)
         return
     entry = Entry(0, Result("", record.opened.test, folder, judged, None))
     is_valid = judged.verdict is not Verdict.INVALID
@@ -73,11 +73,14 @@ def enrich(result: model2.TestResult, folder: Path, epoch_ms: EpochMs, attach: A
     if lanes := entry.recorded.lanes:
         drawing = render("timeline.svg", {"lanes": lanes})
         result.attachments.insert(0, attach(drawing, "timeline", "image/svg+xml"))
-    result.attachments += _logs(folder, attach)
+    result.attachments += _log_attachments(folder, attach)
 
 
 def _steps(record: Record, epoch_ms: EpochMs) -> Iterator[model2.TestStepResult]:
-    """Allure shows real durations, so each name has the time of the lab since the first fault."""
+    """Yield the steps of a test as Allure's steps.
+
+    Allure shows real durations, so each name has the time of the lab since the first fault.
+    """
     zero_s = record.faults[0].at_s if record.faults else record.settled_s
     for step in steps(record):
         blame = step.failure.blame if step.failure else None
@@ -92,15 +95,15 @@ def _steps(record: Record, epoch_ms: EpochMs) -> Iterator[model2.TestStepResult]
 def _message(entry: Entry) -> str:
     """Return why a test did not pass."""
     if entry.judged.verdict is Verdict.INVALID:
-        return "".join(map(entry.sentence_of, entry.judged.reasons[:1]))
+        return first_reason(entry.judged)
     if entry.statement:
         return "\n".join(entry.statement.lines)
     return tolerance(entry.judged)
 
 
-def _logs(folder: Path, attach: Attach) -> Iterator[model2.Attachment]:
+def _log_attachments(folder: Path, attach: Attach) -> Iterator[model2.Attachment]:
     """Yield the texts among the evidence. They hold no secret of the lab."""
-    for file in sorted(one for one in folder.glob("*") if one.suffix in (".txt", ".log")):
+    for file in sorted(path for path in folder.glob("*") if path.suffix in (".txt", ".log")):
         if content := file.read_bytes()[-LARGEST:]:
             yield attach(content.decode(errors="replace"), file.name, "text/plain")
 
@@ -109,8 +112,10 @@ def complete(folder: Path, facts: Mapping[str, str], runs: Overview | None = Non
     """Add the categories and the facts of the run to a folder of results."""
     _write_unless_foreign(folder / "categories.json", json.dumps(CATEGORIES, indent=1) + "\n")
     _write_settings(folder, runs)
-    named = {LABELS.get(key, key.replace("_", " ").capitalize()): facts[key] for key in facts}
-    lines = (f"{name.replace(' ', '_')}={_property(str(named[name]))}\n" for name in named)
+    by_label = {LABELS.get(key, key.replace("_", " ").capitalize()): facts[key] for key in facts}
+    lines = (
+        f"{name.replace(' ', '_')}={_as_property_value(str(by_label[name]))}\n" for name in by_label
+    )
     _write_unless_foreign(folder / "environment.properties", "".join(lines))
     executor = {"name": "Quorate", "buildName": folder.resolve().parent.name}
     _write_unless_foreign(folder / "executor.json", json.dumps(executor, indent=1) + "\n")
@@ -153,6 +158,7 @@ def _write_unless_foreign(file: Path, text: str) -> None:
 
 
 def _write_settings(folder: Path, runs: Overview | None) -> None:
+    """Write the settings of Allure 3, with the counts of `runs` as their heading."""
     name = " ".join(_heading(runs)) if runs else "Quorate"
     settings = {"name": name, "categories": {"rules": CATEGORIES}, "hideLabels": HIDDEN}
     _write_unless_foreign(folder / SETTINGS, json.dumps(settings, indent=1) + "\n")
@@ -170,5 +176,6 @@ def _heading(runs: Overview) -> Iterator[str]:
         yield "The nodes were emulated: their outages do not carry over to hardware."
 
 
-def _property(text: str) -> str:
+def _as_property_value(text: str) -> str:
+    """Return `text` as the value in one line of a properties file."""
     return " ".join(text.replace("\\", "\\\\").split())

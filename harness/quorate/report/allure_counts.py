@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.files import write_text
-from quorate.report.entry import parts, title_of
+from quorate.report.entry import function_and_variant, title_of
 from quorate.runs.counts import Counts
 from quorate.runs.junit import NOT_RUN
 from quorate.runs.test_file import suite_of
@@ -19,7 +19,7 @@ STATUS = {NOT_RUN: "skipped", "invalid": "broken"}
 
 def title(test: str) -> str:
     """Return the short title of `test`, with its case."""
-    case = parts(test)[1]
+    case = function_and_variant(test)[1]
     return f"{title_of(test)} [{case}]" if case else title_of(test)
 
 
@@ -31,13 +31,15 @@ def history_id(test: str, confirmation: int = 0) -> str:
 
 def recount(folder: Path, run: str, counts: Counts) -> None:
     """Make each confirmation in `folder` a step of its test, and add what pytest left out."""
-    found = {file: json.loads(file.read_bytes()) for file in folder.glob("*-result.json")}
-    own = (file for file in found if {"name": RUN, "value": run} in found[file].get("labels", ()))
+    results = {file: json.loads(file.read_bytes()) for file in folder.glob("*-result.json")}
+    files_of_run = (
+        file for file in results if {"name": RUN, "value": run} in results[file].get("labels", ())
+    )
     last, changed = dict[str, Path](), set[Path]()
-    for file in sorted(own, key=lambda file: found[file].get("start", 0)):
-        name, _, confirmation = found[file]["historyId"].partition("-")
+    for file in sorted(files_of_run, key=lambda file: results[file].get("start", 0)):
+        name, _, confirmation = results[file]["historyId"].partition("-")
         if confirmation and (first := last.get(name)):
-            found[first].setdefault("steps", []).append(_as_step(found[file]))
+            results[first].setdefault("steps", []).append(_as_step(results[file]))
             changed.add(first)
             file.unlink()
         else:
@@ -45,20 +47,21 @@ def recount(folder: Path, run: str, counts: Counts) -> None:
     for test in counts.without_answer():
         new = _new_result(test.test)
         file = last.get(new["historyId"], folder / f"{new['uuid']}-result.json")
-        result, status = found.setdefault(file, new), STATUS[test.outcome]
+        result, status = results.setdefault(file, new), STATUS[test.outcome]
         if result.get("status") != status:
             result |= {"status": status, "statusDetails": {"message": test.message}}
             changed.add(file)
     for file in changed:
-        write_text(file, json.dumps(found[file]))
+        write_text(file, json.dumps(results[file]))
 
 
 def _as_step(result: dict[str, Any]) -> dict[str, Any]:
+    """Return the `result` of a confirmation as a step of its test."""
     kept = ("status", "statusDetails", "steps", "attachments", "start", "stop")
     return {"name": "Run again, to confirm"} | {key: result[key] for key in kept if key in result}
 
 
 def _new_result(test: str) -> dict[str, Any]:
-    """It has no time, so that it hides no result of another part of a night."""
+    """Return a result for `test` without a time, so that it hides no other one of a night."""
     names = {"name": title(test), "fullName": test, "titlePath": [suite_of(test)]}
     return {"uuid": str(uuid.uuid4()), "historyId": history_id(test), **names}

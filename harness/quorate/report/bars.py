@@ -35,5 +35,5 @@ class Lanes:
     def ticks_s(self) -> range:
         """Round moments for the axis."""
         steps = (digit * 10**power for power in count() for digit in (1, 2, 5))
-        step = next(one for one in steps if one * MOST_TICKS >= self.until_s - self.from_s)
+        step = next(step_s for step_s in steps if step_s * MOST_TICKS >= self.until_s - self.from_s)
         return range(0, int(self.until_s) + 1, step)

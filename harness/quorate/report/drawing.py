@@ -18,10 +18,10 @@ RENDERER = "from vl_convert import vegalite_to_svg; print(vegalite_to_svg(input(
 def render_svg(specification: dict[str, Any]) -> str:
     """Return a specification as SVG, or "" if the renderer fails. A page also has the numbers."""
     command = sys.executable, "-P", "-X", "utf8", "-c", RENDERER
-    given = json.dumps(specification)
+    specification_json = json.dumps(specification)
     try:
         return subprocess.check_output(
-            command, input=given, stderr=subprocess.PIPE, encoding="utf-8", timeout=120
+            command, input=specification_json, stderr=subprocess.PIPE, encoding="utf-8", timeout=120
         )
     except subprocess.SubprocessError as error:
         log.debug("%s: %s", error, getattr(error, "stderr", ""))
@@ -45,7 +45,7 @@ def draw_levels(levels: Sequence[Performance]) -> str:
             "data": {"values": [*_points(levels)]},
             "mark": {"type": "line", "point": True},
             "encoding": {
-                "x": {**level, "sort": [one.fault for one in levels]},
+                "x": {**level, "sort": [performance.fault for performance in levels]},
                 "y": latency,
                 "color": {"field": "service", "title": None},
                 "strokeDash": {"field": "value", "title": None, "legend": {"symbolType": "stroke"}},
@@ -56,8 +56,8 @@ def draw_levels(levels: Sequence[Performance]) -> str:
 
 def _points(levels: Sequence[Performance]) -> Iterator[dict[str, Any]]:
     for level in levels:
-        services = {f"{guest} reads": of for guest, of in level.reads.items()}
-        services |= {f"{guest} writes": of for guest, of in level.writes.items()}
+        services = {f"{guest} reads": measured for guest, measured in level.reads.items()}
+        services |= {f"{guest} writes": measured for guest, measured in level.writes.items()}
         for service, latency in services.items():
             point = {"level": level.fault, "service": service}
             yield point | {"value": "median", "ms": latency.median_ms}

@@ -7,10 +7,16 @@ from quorate.judge.judgement import Judgement
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.finding import Finding
 from quorate.record.rules.promises import with_restart
-from quorate.report.entry import Longest, allowed_losses, damaged_stores, longest, unread_stores
+from quorate.report.entry import (
+    Longest,
+    allowed_losses,
+    damaged_stores,
+    longest_outages,
+    unread_stores,
+)
 from quorate.report.failure import promise_not_kept, statement_of
 from quorate.report.sentences import sentence
-from quorate.report.verdicts import explanation, told
+from quorate.report.verdicts import explanation, first_reason
 from quorate.runs.confirmation import how_often
 
 MOST_NEW = 3
@@ -21,48 +27,67 @@ OF_OWN_VM = ("untested.copies", "untested.resync")
 
 
 def brief(test: str, judged: Judgement, folder: Path) -> Iterator[str]:
-    """Yield the lines of a test."""
+    """Yield the lines with which a run reports the result of `test`."""
     head = f"{judged.verdict.upper()} {test.rpartition('::')[2].removeprefix('test_')}"
     if judged.verdict.is_green:
         yield f"{head}: {', '.join(figures(judged))}"
         yield from (f"  {line}" for line in remarks(judged))
     elif statement := statement_of(folder, judged):
-        yield ": ".join(filter(None, (head, how_often(folder))))
+        often = how_often(folder)
+        yield f"{head}: {often}" if often else head
         yield from (f"  {line}" for line in statement.lines)
+    elif not (reason := first_reason(judged)):
+        yield head
+    elif len(f"{judged.verdict} : {reason}") > WIDTH:
+        yield head
+        yield f"  {reason}"
     else:
-        reason = "".join(told(judged, one) for one in judged.reasons[:1])
-        is_long = len(f"{judged.verdict} : {reason}") > WIDTH
-        yield from (head, f"  {reason}") if is_long else [": ".join(filter(None, (head, reason)))]
+        yield f"{head}: {reason}"
 
 
 def leading(judged: Judgement, folder: Path) -> list[str]:
     """Return the lines that stand before all else about a failed test; none for another one."""
-    statement, often = statement_of(folder, judged), how_often(folder)
-    return [*filter(None, (*statement.lines, often and f"It {often}."))] if statement else []
+    statement = statement_of(folder, judged)
+    if not statement:
+        return []
+    lines = [line for line in statement.lines if line]
+    if often := how_often(folder):
+        lines.append(f"It {often}.")
+    return lines
 
 
 def new_lines(verdicts: Iterable[Judgement]) -> Iterator[str]:
     """Yield the errors in the logs that are neither alarms nor known, each once."""
-    found = {str(one.facts.get("key")): one for judged in verdicts for one in judged.new_lines}
-    yield from (f"new in the log: {sentence(one)}" for one in [*found.values()][:MOST_NEW])
-    if len(found) > MOST_NEW:
-        yield f"new in the log: {len(found) - MOST_NEW} more, listed in the report"
+    by_key = {
+        str(finding.facts.get("key")): finding
+        for judged in verdicts
+        for finding in judged.new_lines
+    }
+    yield from (f"new in the log: {sentence(finding)}" for finding in [*by_key.values()][:MOST_NEW])
+    if len(by_key) > MOST_NEW:
+        yield f"new in the log: {len(by_key) - MOST_NEW} more, listed in the report"
 
 
 def figures(judged: Judgement) -> Iterator[str]:
     """Yield the outage and the writes of the VM that was hit, and whether replicas differ."""
-    hit = {guest_of(one.subject) for one in judged.limits if _objective(one).endswith(".hit")}
-    outages = [*longest(judged)]
-    own = [outage for outage in outages if guest_of(outage.service.split()[0]) in hit]
-    if worst := max(own or outages, default=None):
-        yield _outage(worst)
+    hit_guests = {
+        guest_of(limit.subject)
+        for limit in judged.limits
+        if _objective_name(limit).endswith(".hit")
+    }
+    outages = [*longest_outages(judged)]
+    outages_of_hit = [outage for outage in outages if outage.guest in hit_guests]
+    if worst := max(outages_of_hit or outages, default=None):
+        yield _outage_text(worst)
     else:
         yield "no outage" if judged.reads or judged.writes else "outage not measured"
     if damaged_stores(judged):
         yield "writes lost"
     elif unread_stores(judged):
         yield "writes not checked"
-    elif judged.losses and not any(f"writes to {guest}" in _unwritten(judged) for guest in hit):
+    elif judged.losses and not any(
+        f"writes to {guest}" in _untested_writes(judged) for guest in hit_guests
+    ):
         yield "no write lost"
     else:
         yield "writes not tested"
@@ -72,43 +97,49 @@ def figures(judged: Judgement) -> Iterator[str]:
 
 def remarks(judged: Judgement) -> Iterator[str]:
     """Yield the lines that follow the figures of a test that is not red."""
-    worst = sorted(judged.tolerated, key=lambda one: one.finding.value or 0)
-    for text, breach in {explanation(one): one for one in worst}.items():
+    worst = sorted(judged.tolerated, key=lambda breach: breach.finding.value or 0)
+    for text, breach in {explanation(tolerated): tolerated for tolerated in worst}.items():
         yield f"not kept: {promise_not_kept(judged, breach.finding)}"
         yield text
     if damaged_stores(judged):
         yield from (f"lost within its limit: {loss}" for loss in allowed_losses(judged))
-    if untested := [*_untested(judged)]:
+    if untested := [*_untested_parts(judged)]:
         yield f"not tested: {'; '.join(untested)}"
     yield from map(sentence, judged.fallbacks)
     if count := len(judged.new_lines):
         yield f"{count} new in the log"
 
 
-def _objective(limit: Finding) -> str:
+def _objective_name(limit: Finding) -> str:
     return str(limit.facts.get("objective"))
 
 
-def _outage(worst: Longest) -> str:
+def _outage_text(worst: Longest) -> str:
+    """Return the length of the outage `worst`, with its limit."""
     restart = with_restart(worst.restart_s) if worst.over else ""
     limit = f" (limit {worst.limit_s:g} s{restart})" if worst.limit_s else ""
     what = "outage" if worst.over else "still down when the test ended, after"
     return f"{what} {worst.length} s{limit}"
 
 
-def _unwritten(judged: Judgement) -> list[str]:
-    return [one.subject for one in judged.untested if one.subject.startswith("writes to ")]
+def _untested_writes(judged: Judgement) -> list[str]:
+    """Return `writes to NAME` for each guest to which no client wrote."""
+    return [
+        finding.subject for finding in judged.untested if finding.subject.startswith("writes to ")
+    ]
 
 
-def _untested(judged: Judgement) -> Iterator[str]:
+def _untested_parts(judged: Judgement) -> Iterator[str]:
+    """Yield what a green test has not covered."""
     if count := [*judged.invariants.values()].count("not tested"):
-        yield f"{count} of {len(judged.invariants)} invariants{_unawaited(judged)}"
+        yield f"{count} of {len(judged.invariants)} invariants{_not_awaited_suffix(judged)}"
     if judged.losses:  # else the figures say it
-        yield from _unwritten(judged)
-    yield from (sentence(one) for one in judged.untested if one.is_of(*OF_OWN_VM))
+        yield from _untested_writes(judged)
+    yield from (sentence(finding) for finding in judged.untested if finding.is_of(*OF_OWN_VM))
 
 
-def _unawaited(judged: Judgement) -> str:
+def _not_awaited_suffix(judged: Judgement) -> str:
+    """Return, in brackets, what the test did not wait for; or ""."""
     for rule, what in (("untested.return", "node's return"), ("untested.end", "settled cluster")):
         if any(finding.is_of(rule) for finding in judged.untested):
             return f" (the {what} was not awaited)"

@@ -7,13 +7,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 from quorate.judge.allowances import allowed_restart_s
-from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.results import Measured
 from quorate.record.finding import Finding
 from quorate.record.rules.promises import beside
 from quorate.report.failure import statement_of
-from quorate.report.limits import Row, row
+from quorate.report.limits import Row, limit_row
 from quorate.report.manual import Section, about_test
 from quorate.report.recorded import SUMMARY, Recorded, summary_of
 from quorate.report.remedies import remedy_of
@@ -44,12 +44,25 @@ class Longest(NamedTuple):
 
     missed: bool
     length_s: float
-    service: str
+    subject: str
+    """The guest, or its store, as `web.redis`."""
+    access: str
+    """`reads` or `writes`."""
     limit_s: float
     """0 if the test states none."""
     over: bool
     restart_s: float = 0.0
     """The part of the limit in which an own VM was seen to stop and to boot."""
+
+    @property
+    def service(self) -> str:
+        """What was out, as `web.redis writes`."""
+        return f"{self.subject} {self.access}"
+
+    @property
+    def guest(self) -> str:
+        """The guest whose service was out."""
+        return guest_of(self.subject)
 
     @property
     def length(self) -> str:
@@ -65,7 +78,7 @@ class Entry:
         self.result = result
         self.judged = result.judged
         self.about = test_file.read(result.folder.parent if result.ran_again else result.folder)
-        self.function, self.variant = parts(result.test)
+        self.function, self.variant = function_and_variant(result.test)
         self.promise = promise_of(self.about.model_copy(update={"id": result.test}))
         self.title = title_of(result.test)
         self.statement = statement_of(result.folder, result.judged)
@@ -74,7 +87,7 @@ class Entry:
         self.allowed_losses = allowed_losses(result.judged)
         self.unread_stores = unread_stores(result.judged)
         self.services = services(result.judged)
-        self.outages = [*longest(result.judged)]
+        self.outages = [*longest_outages(result.judged)]
         self.worst = max(self.outages, default=None)
 
     @cached_property
@@ -89,24 +102,25 @@ class Entry:
 
     @property
     def limits(self) -> list[tuple[Measured, Row]]:
-        """Each objective, with its words."""
-        return [(one, row(one)) for one in self.judged.limits]
+        """Each objective of the test, with its row in the table of limits."""
+        return [(objective, limit_row(objective)) for objective in self.judged.limits]
 
     def sentence_of(self, finding: Finding) -> str:
-        """Return the sentence of one of its findings."""
+        """Return the sentence of a `finding` of this result."""
         return told(self.judged, finding)
 
     @property
     def remedy(self) -> str:
-        """What to do if it is invalid."""
+        """What to do if the result is invalid."""
         return remedy_of(self.judged)
 
     @property
     def worst_of_others(self) -> Longest | None:
         """The longest outage of any other guest than that with the worst one."""
-        guests = {outage: guest_of(outage.service.split()[0]) for outage in self.outages}
-        hit = self.worst and guests[self.worst]
-        return max((outage for outage in guests if guests[outage] != hit), default=None)
+        if not self.worst:
+            return None
+        others = [outage for outage in self.outages if outage.guest != self.worst.guest]
+        return max(others, default=None)
 
     def met(self, limit: Measured) -> bool | None:
         """Return whether a limit was met; None if the test ended before that was known."""
@@ -119,10 +133,10 @@ class Entry:
     @property
     def manual(self) -> list[Section]:
         """The manual's findings that may explain a failure whose cause is not known."""
-        unexplained = self.judged.verdict is Verdict.FAIL and not (
-            self.statement and self.statement.cause
-        )
-        return about_test(self.result.test) if unexplained else []
+        has_cause = self.statement and self.statement.cause
+        if self.judged.verdict is not Verdict.FAIL or has_cause:
+            return []
+        return about_test(self.result.test)
 
     @property
     def files(self) -> list[Path]:
@@ -131,16 +145,18 @@ class Entry:
         return sorted(file for file in files if file.is_file() and file.name != SUMMARY)
 
 
-def parts(test: str) -> tuple[str, str]:
-    """Return the function of a test, and its parameters."""
-    found = NAME.fullmatch(test)
-    assert found, "it matches any text"
-    return found["function"], found["variant"] or ""
+def function_and_variant(test: str) -> tuple[str, str]:
+    """Return the function and the parameters in the id `test`."""
+    match = NAME.fullmatch(test)
+    assert match, "it matches any text"
+    return match["function"], match["variant"] or ""
 
 
 def title_of(test: str) -> str:
     """Return the words of a test's name."""
-    name = re.split(r"[.:]", parts(test)[0])[-1].removeprefix("test_").replace("_", " ")
+    name = (
+        re.split(r"[.:]", function_and_variant(test)[0])[-1].removeprefix("test_").replace("_", " ")
+    )
     for words, plainer in TITLES.items():
         name = name.replace(words, plainer)
     return ACRONYMS.sub(lambda word: word[0].upper(), name.capitalize())
@@ -155,7 +171,7 @@ def promise_of(about: test_file.About) -> str:
 def damaged_stores(judged: Judgement) -> list[str]:
     """Return the stores that did not keep the writes as they acknowledged them."""
     whole = (Losses(), losses({}))  # an earlier release stored the sentence
-    return [store for store, found in judged.losses.items() if found not in whole]
+    return [store for store, store_losses in judged.losses.items() if store_losses not in whole]
 
 
 def allowed_losses(judged: Judgement) -> list[str]:
@@ -172,25 +188,43 @@ def unread_stores(judged: Judgement) -> list[str]:
     return [store for store in judged.acknowledged if store not in judged.losses]
 
 
-def longest(judged: Judgement) -> Iterator[Longest]:
-    """Yield the longest outage of each service that had one."""
-    for access, by_name in (("reads", judged.reads), ("writes", judged.writes)):
-        for name, service in by_name.items():
-            own = [o for o in judged.limits if (o.rule, o.subject) == (f"limit.{access}", name)]
-            limited = [(one.limit, allowed_restart_s(one)) for one in own if one.limit]
-            limit_s, restart_s = min(limited, default=(0.0, 0.0))
-            what = f"{name} {access}"
-            if own[1:] and not _is_unended(judged, name, access):  # a limit for each stage
-                for one in own:
-                    if one.value and one.limit:
-                        stage = Longest(
-                            one.value > one.limit, one.value, what, one.limit, over=True
-                        )
-                        yield stage._replace(restart_s=allowed_restart_s(one))
-            elif outage := max(service.outages, key=lambda one: one.length_s, default=None):
-                missed = 0 < limit_s < outage.length_s or _is_unended(judged, name, access)
-                yield Longest(missed, outage.length_s, what, limit_s, outage.over, restart_s)
+def longest_outages(judged: Judgement) -> Iterator[Longest]:
+    """Yield the longest outage of the reads and of the writes of each service that had one."""
+    for subject, service in judged.reads.items():
+        yield from _longest_of_service(judged, subject, "reads", service)
+    for subject, service in judged.writes.items():
+        yield from _longest_of_service(judged, subject, "writes", service)
+
+
+def _longest_of_service(
+    judged: Judgement, subject: str, access: str, service: Service
+) -> Iterator[Longest]:
+    """Yield the longest outage of `service`, or that of each stage if each has its own limit."""
+    rule = f"limit.{access}"
+    limits = [limit for limit in judged.limits if (limit.rule, limit.subject) == (rule, subject)]
+    is_unended = _is_unended(judged, subject, access)
+    if len(limits) > 1 and not is_unended:
+        for stage in limits:
+            if stage.value and stage.limit:
+                yield Longest(
+                    missed=stage.value > stage.limit,
+                    length_s=stage.value,
+                    subject=subject,
+                    access=access,
+                    limit_s=stage.limit,
+                    over=True,
+                    restart_s=allowed_restart_s(stage),
+                )
+    elif outage := max(service.outages, key=lambda outage: outage.length_s, default=None):
+        stated = [(limit.limit, allowed_restart_s(limit)) for limit in limits if limit.limit]
+        limit_s, restart_s = min(stated, default=(0.0, 0.0))
+        missed = is_unended or 0 < limit_s < outage.length_s
+        yield Longest(missed, outage.length_s, subject, access, limit_s, outage.over, restart_s)
 
 
 def _is_unended(judged: Judgement, subject: str, access: str) -> bool:
-    return any((one.rule, one.subject) == (f"unended.{access}", subject) for one in judged.broken)
+    """Return whether the reads or writes (`access`) of `subject` were still out at the end."""
+    return any(
+        (finding.rule, finding.subject) == (f"unended.{access}", subject)
+        for finding in judged.broken
+    )

@@ -21,7 +21,7 @@ from quorate.judge.measures.write_loss import Losses, guest_of
 from quorate.judge.recovery import Recovery, Step
 from quorate.record.finding import Finding
 from quorate.record.timeline import Damaged, Record, read
-from quorate.report.limits import missed
+from quorate.report.limits import missed_limit_sentence
 from quorate.report.verdicts import explanation, told
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import CORRECTED, TIMELINE
@@ -45,6 +45,8 @@ HINTS: dict[Step, str] = {
     "answer": "Check the start of {guest} itself, and the network between its clients and {node}.",
 }
 """Where to look, if the evidence shows no cause."""
+STORED_SNAPSHOT = re.compile(r"; (?:last )?seen: ")
+"""In the reason that a record has for a failure, the state of the cluster follows this."""
 FETCH = "the logs of the service, the storage or the BMC; no cause was found in the nodes' journals"
 
 
@@ -155,15 +157,18 @@ def _promise_sentence(judged: Judgement, finding: Finding, unmet: Unmet | None) 
     if finding.is_of("I12") and "from" in finding.facts:
         old_node, new_node = finding.facts["from"], finding.facts["node"]
         return f"{finding.subject} failed back from {old_node} to {new_node} (I12)."
-    if missed_limit := missed(finding):
+    if missed_limit := missed_limit_sentence(finding):
         return missed_limit
     if unmet:
         missing = ", ".join(unmet.missing) or unmet.sentence
         if unmet.waited_s is None:
             return f"This did not hold: {missing}."
         return f"This did not happen within {unmet.waited_s:.0f} s: {missing}."
-    text = re.split(r"; (?:last )?seen: ", told(judged, finding))[0]
-    return re.sub(r"^(I\d+): (.*)", r"\2 (\1)", text).rstrip(".") + "."
+    text = STORED_SNAPSHOT.split(told(judged, finding))[0]
+    invariant = finding.rule.partition(".")[0]
+    if text.startswith(f"{invariant}: "):  # the number goes behind the sentence
+        text = f"{text.removeprefix(f'{invariant}: ')} ({invariant})"
+    return f"{text.rstrip('.')}."
 
 
 def _lost_writes(judged: Judgement) -> list[str]:

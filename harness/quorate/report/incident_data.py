@@ -10,75 +10,97 @@ from quorate.incident.explain import Explanation
 from quorate.incident.line import Line
 from quorate.incident.read.formats import LONGEST
 from quorate.incident.read.times import DATED_S, moment
-from quorate.report.incidents import action, fate
+from quorate.report.incidents import outcome_sentence, step_sentence
 from quorate.site.read.source import Place
 
 
-def plain(found: Explanation) -> dict[str, object]:
-    """Return an explanation as data. A time without a date is None."""
-    zone = None if found.zone_s is None else timezone(timedelta(seconds=found.zone_s))
+def explanation_data(explanation: Explanation) -> dict[str, object]:
+    """Return `explanation` as data for JSON. A time without a date is None."""
+    zone = None if explanation.zone_s is None else timezone(timedelta(seconds=explanation.zone_s))
 
-    def time(at_s: float) -> str | None:
+    def iso_time(at_s: float) -> str | None:
         if at_s < DATED_S:
             return None
         local = datetime.fromtimestamp(at_s, UTC).replace(tzinfo=zone)
         return local.isoformat(timespec="milliseconds")
 
-    def link(text: str, place: Place, at_s: float | None) -> dict[str, object]:
-        where = {**place._asdict(), "quote": found.quotes.get(place)}
-        return {"text": text, "time": time(at_s) if at_s else None, **where}
+    def link_json(text: str, place: Place, at_s: float | None) -> dict[str, object]:
+        where = {**place._asdict(), "quote": explanation.quotes.get(place)}
+        return {"text": text, "time": iso_time(at_s) if at_s else None, **where}
 
-    def quoted(lines: list[Line]) -> list[dict[str, object]]:
-        return [{**line.place._asdict(), "quote": found.quotes[line.place]} for line in lines]
+    def quotes_json(lines: list[Line]) -> list[dict[str, object]]:
+        return [{**line.place._asdict(), "quote": explanation.quotes[line.place]} for line in lines]
 
-    def chain(of: Chain, new: list[Line]) -> dict[str, object]:
-        links = [link(each.text, each.place, each.at_s) for each in of.links]
-        facts = {"found": not of.fetch, "fetch": of.fetch, "fix": of.fix}
-        return {"links": links, **facts, "new_before": quoted(new)}
+    def chain_json(cause: Chain, new: list[Line]) -> dict[str, object]:
+        links = [link_json(part.text, part.place, part.at_s) for part in cause.links]
+        facts = {"found": not cause.fetch, "fetch": cause.fetch, "fix": cause.fix}
+        return {"links": links, **facts, "new_before": quotes_json(new)}
 
-    def step(of: Step) -> dict[str, object]:
-        is_timed = of.result != "unknown" and moment(of.from_s)
-        length_s = round(of.until_s - of.from_s, 3) if is_timed else None
-        facts = {"step": of.what, "subject": of.subject, "node": of.node, "result": of.result}
-        return {**link(action(of), of.place, of.from_s), **facts, "length_s": length_s}
+    def step_json(taken: Step) -> dict[str, object]:
+        is_timed = taken.result != "unknown" and moment(taken.from_s)
+        length_s = round(taken.until_s - taken.from_s, 3) if is_timed else None
+        facts = {
+            "step": taken.what,
+            "subject": taken.subject,
+            "node": taken.node,
+            "result": taken.result,
+        }
+        return {
+            **link_json(step_sentence(taken), taken.place, taken.from_s),
+            **facts,
+            "length_s": length_s,
+        }
 
-    def resource(of: Outcome) -> dict[str, object]:
-        facts = {"resource": of.resource, "from": of.source, "to": of.target, "down": of.is_down}
-        return {**link(fate(of), of.line.place, of.line.at_s), **facts}
+    def outcome_json(outcome: Outcome) -> dict[str, object]:
+        facts = {
+            "resource": outcome.resource,
+            "from": outcome.source,
+            "to": outcome.target,
+            "down": outcome.is_down,
+        }
+        return {
+            **link_json(outcome_sentence(outcome), outcome.line.place, outcome.line.at_s),
+            **facts,
+        }
 
-    groups = {id(one): n for n, group in enumerate(grouped(found.incidents), 1) for one in group}
+    groups = {
+        id(incident): number
+        for number, group in enumerate(grouped(explanation.incidents), 1)
+        for incident in group
+    }
     incidents = [
         {
             "group": groups[id(incident)],
-            "from": time(incident.from_s),
-            "until": time(incident.until_s),
-            "first": link(incident.first.text, incident.first.place, incident.first.at_s),
-            "chains": [chain(one, incident.new.get(one, [])) for one in incident.chains],
-            "steps": [*map(step, incident.steps)],
-            "resources": [*map(resource, incident.outcomes)],
+            "from": iso_time(incident.from_s),
+            "until": iso_time(incident.until_s),
+            "first": link_json(incident.first.text, incident.first.place, incident.first.at_s),
+            "chains": [chain_json(cause, incident.new.get(cause, [])) for cause in incident.chains],
+            "steps": [*map(step_json, incident.steps)],
+            "resources": [*map(outcome_json, incident.outcomes)],
         }
-        for incident in found.incidents
+        for incident in explanation.incidents
     ]
     return {
         "incidents": incidents,
-        "more_incidents": found.earlier_s is not None,
-        "set_aside": quoted(found.aside),
-        "rare_lines": quoted(found.rare),
-        "nodes": found.nodes,
-        **_files(found.account),
-        "clocks": found.clocks,
-        "not_seen": found.unseen,
+        "more_incidents": explanation.earlier_s is not None,
+        "set_aside": quotes_json(explanation.aside),
+        "rare_lines": quotes_json(explanation.rare),
+        "nodes": explanation.nodes,
+        **_account_json(explanation.account),
+        "clocks": explanation.clocks,
+        "not_seen": explanation.unseen,
     }
 
 
-def _files(given: Account) -> dict[str, object]:
+def _account_json(account: Account) -> dict[str, object]:
+    """Return which files were read, and which lines and files were not."""
     lost = [
         {**place._asdict(), "quote": text, "count": count}
-        for count, (place, text) in given.lost.values()
+        for count, (place, text) in account.lost.values()
     ]
     others = [
         {"file": file.name, "quote": file.first_line[:LONGEST] or None, "seems_a_log": file.is_log}
-        for file in given.others
+        for file in account.others
     ]
-    read = {"logs": [*given.lines], "lines_read": given.lines, "all_read": given.is_whole}
+    read = {"logs": [*account.lines], "lines_read": account.lines, "all_read": account.is_whole}
     return {**read, "not_understood": lost, "other_files": others}

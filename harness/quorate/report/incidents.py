@@ -14,7 +14,7 @@ from quorate.incident.explain import MOST_SHOWN, Explanation
 from quorate.incident.incidents import Incident
 from quorate.incident.line import Line
 from quorate.incident.read.times import DATED_S, moment
-from quorate.report.accounts import amount, cut, gaps
+from quorate.report.accounts import amount_read, cut, reading_gaps
 from quorate.report.bars import Bar, Lanes
 from quorate.site.read.source import Place
 from quorate.text import counted, named
@@ -26,76 +26,85 @@ HALF_YEAR_S = 180 * 86400
 LANE_LETTERS = 17
 
 
-def title(found: Explanation) -> str:
-    """Return how many incidents there were. An all-clear needs all logs."""
-    count, logs = len(found.incidents), f"the logs of {named(found.nodes)}"
-    if found.earlier_s is not None:
+def headline(explanation: Explanation) -> str:
+    """Return how many incidents `explanation` has. An all-clear needs all logs."""
+    count, logs = len(explanation.incidents), f"the logs of {named(explanation.nodes)}"
+    if explanation.earlier_s is not None:
         return f"The last {count} of at least {count + 1} incidents in {logs}"
     if count:
         return f"{counted(count, 'incident')} in {logs}"
-    if found.account.is_whole:
+    if explanation.account.is_whole:
         return f"No incident in {logs}"
     return f"Not all could be read, and nothing was found in the rest of {logs}"
 
 
-def covered(found: Explanation) -> str:
+def covered_period(explanation: Explanation) -> str:
     """Return the time that the logs cover."""
-    ends_s = found.from_s, found.until_s
-    if found.until_s < DATED_S:
-        return " to ".join(map(moment, ends_s)) if moment(found.from_s) else "without times"
-    zone = "as logged" if found.zone_s is None else timezone(timedelta(seconds=found.zone_s))
-    has_years = found.until_s - found.from_s > HALF_YEAR_S
-    ends = (f"{f'{gmtime(at_s).tm_year} ' * has_years}{moment(at_s)}" for at_s in ends_s)
+    ends_s = explanation.from_s, explanation.until_s
+    if explanation.until_s < DATED_S:
+        return " to ".join(map(moment, ends_s)) if moment(explanation.from_s) else "without times"
+    zone = (
+        "as logged"
+        if explanation.zone_s is None
+        else timezone(timedelta(seconds=explanation.zone_s))
+    )
+    if explanation.until_s - explanation.from_s > HALF_YEAR_S:
+        ends = [f"{gmtime(at_s).tm_year} {moment(at_s)}" for at_s in ends_s]
+    else:
+        ends = [moment(at_s) for at_s in ends_s]
     return f"{' to '.join(ends)} ({zone})"
 
 
-def when(incident: Incident) -> str:
+def incident_time(incident: Incident) -> str:
     """Return the time of the event that heads an incident."""
     return moment(incident.chains[0].links[0].at_s or incident.from_s)
 
 
-def repeats(group: list[Incident]) -> str:
+def repeats_sentence(group: list[Incident]) -> str:
     """Return how often an incident happened, if that is more than once."""
-    if not group[1:]:
+    if len(group) == 1:
         return ""
-    earlier = [*map(when, group[1:])]
-    shown = [*earlier[:3], "...", earlier[-1]] if earlier[4:] else earlier
+    earlier = [*map(incident_time, group[1:])]
+    shown = [*earlier[:3], "...", earlier[-1]] if len(earlier) > 4 else earlier
     return f"{len(group)} times; before this one: {', '.join(shown)}."
 
 
-def effect(chain: Chain) -> str:
-    """Return the first link as a sentence. A name keeps its small letter."""
+def effect_sentence(chain: Chain) -> str:
+    """Return the first link of `chain` as a sentence. A name keeps its small letter."""
     text = chain.links[0].text
     return f"{text[0].upper()}{text[1:]}." if text.startswith(("the ", "an ")) else f"{text}."
 
 
-def cause(chain: Chain, earlier: Sequence[Chain] = ()) -> str:
-    """Return the other links. Pacemaker's own reason may be all that there is."""
-    if again := chain.links[len(untold(chain, earlier)) :]:
-        links = (*untold(chain, earlier)[1:], again[0])
+def cause_sentence(chain: Chain, earlier: Sequence[Chain] = ()) -> str:
+    """Return the cause of `chain` as a sentence, without repeating the `earlier` chains."""
+    new_count = len(new_links(chain, earlier))
+    if new_count < len(chain.links):
+        links = chain.links[1 : new_count + 1]
         return f"Cause: {', because '.join(link.text for link in links)} (see above)."
     if chain.cause:
         return f"Cause: {chain.cause.sentence}"
     return f"Cause {chain.cause.sentence}" if chain.fetch else "The logs show no earlier cause."
 
 
-def untold(chain: Chain, earlier: Sequence[Chain]) -> tuple[Link, ...]:
-    """Return its links without those at its end with which an earlier chain ends too."""
-    ends = {
-        tuple(link.text for link in one.links[at:])
-        for one in earlier
-        for at in range(len(one.links))
-    }
+def new_links(chain: Chain, earlier: Sequence[Chain]) -> tuple[Link, ...]:
+    """Return the links of `chain` without an ending that one of the `earlier` chains has too."""
+    known_endings = set()
+    for other in earlier:
+        for index in range(len(other.links)):
+            known_endings.add(tuple(link.text for link in other.links[index:]))
     texts = tuple(link.text for link in chain.links)
-    return chain.links[: next((at for at in range(1, len(texts)) if texts[at:] in ends), None)]
+    for index in range(1, len(texts)):
+        if texts[index:] in known_endings:
+            return chain.links[:index]
+    return chain.links
 
 
-def sources(links: Sequence[Link]) -> list[Link]:
+def links_with_own_line(links: Sequence[Link]) -> list[Link]:
     """Return one link for each line of a log: the effect, if its cause has the same line."""
     return [next(same) for _, same in groupby(links, lambda link: (link.place, link.at_s or link))]
 
 
-def fate(outcome: Outcome) -> str:
+def outcome_sentence(outcome: Outcome) -> str:
     """Return what became of a resource."""
     name, source, target = outcome[:3]
     if not target:
@@ -105,90 +114,128 @@ def fate(outcome: Outcome) -> str:
     return f"{name} moved from {source} to {target}" if source else f"{name} started on {target}"
 
 
-def action(step: Step) -> str:
-    """Return a step with its length."""
-    what = "detection of the loss" if step.what == "detection" else step.what
-    where = "" if step.subject == step.node else f" on {step.node}"
+def step_sentence(step: Step) -> str:
+    """Return `step` with its length, as `start of web on alpha: 3.2 s`."""
     length = f"{step.until_s - step.from_s:.1f} s"
     end = {"ok": length, "failed": f"failed after {length}", "unknown": "no result is logged"}
     if not moment(step.from_s):
         end |= {"ok": "done", "failed": "failed"}
-    return f"{what} of {step.subject}{where}: {end[step.result]}"
+    return f"{_step_name(step)}: {end[step.result]}"
 
 
-def clock(at_s: float | None) -> str:
+def _step_name(step: Step) -> str:
+    """Return what a step did, as `start of web on alpha`."""
+    what = "detection of the loss" if step.what == "detection" else step.what
+    where = "" if step.subject == step.node else f" on {step.node}"
+    return f"{what} of {step.subject}{where}"
+
+
+def time_of_day(at_s: float | None) -> str:
     """Return the time of day, or the uptime."""
     return "" if at_s is None else moment(at_s)[7:]
 
 
-def text(found: Explanation) -> Iterator[str]:
+def terminal_lines(explanation: Explanation) -> Iterator[str]:
     """Yield the lines for a terminal."""
-    yield f"{title(found)}, {covered(found)}"
-    yield amount(found.account)
-    for sentence, line in gaps(found.account):
-        yield from (f"  {sentence}:", f"    | {line}") if line else [f"  {sentence}"]
+    yield f"{headline(explanation)}, {covered_period(explanation)}"
+    yield amount_read(explanation.account)
+    for sentence, line in reading_gaps(explanation.account):
+        if line:
+            yield f"  {sentence}:"
+            yield f"    | {line}"
+        else:
+            yield f"  {sentence}"
     yield ""
-    for group in grouped(found.incidents):
-        yield from _incident(found, group)
-    yield from _aside(found)
-    for head, lines in (("Clocks, corrected", found.clocks), ("Not seen", unseen(found))):
-        yield from (head, *(f"  {relative(line, found)}" for line in lines)) if lines else ()
+    for group in grouped(explanation.incidents):
+        yield from _incident_lines(explanation, group)
+    yield from _set_aside_lines(explanation)
+    for head, lines in (
+        ("Clocks, corrected", explanation.clocks),
+        ("Not seen", missing_evidence(explanation)),
+    ):
+        if lines:
+            yield head
+            yield from (f"  {without_folder(line, explanation)}" for line in lines)
 
 
-def unseen(found: Explanation) -> list[str]:
+def missing_evidence(explanation: Explanation) -> list[str]:
     """Return what was not seen, but for the files that the first lines have named."""
-    return [line for line in found.unseen if line not in found.account.unread]
+    return [line for line in explanation.unseen if line not in explanation.account.unread]
 
 
-def relative(sentence: str, found: Explanation) -> str:
+def without_folder(sentence: str, explanation: Explanation) -> str:
     """Return a sentence without the folder in the names of its files."""
-    return re.sub(rf"(?<!\S){re.escape(found.account.folder)}(?=\S)", "", sentence)
+    return re.sub(rf"(?<!\S){re.escape(explanation.account.folder)}(?=\S)", "", sentence)
 
 
-def _incident(found: Explanation, group: list[Incident]) -> Iterator[str]:
+def _incident_lines(explanation: Explanation, group: list[Incident]) -> Iterator[str]:
+    """Yield the chains, the steps and the resources of the newest incident in `group`."""
     incident = group[0]
-
-    def row(text: str, place: Place, at_s: float | None) -> str:
-        return f"    {clock(at_s):8}  {text}  [{found.account.short(place)}]"
-
-    def rows(link: Link) -> Iterator[str]:
-        yield row(link.text, link.place, link.at_s)
-        if link.place in found.quotes:
-            yield f"{'':14}| {cut(found.quotes[link.place], LONGEST_QUOTE)}"
-
-    for number, chain in enumerate(incident.chains):
-        yield f"  Also: {effect(chain)}" if number else f"{when(incident)} {effect(chain)}".lstrip()
-        earlier = incident.chains[:number]
-        yield f"  {cause(chain, earlier)}"
-        yield from (
-            [f"  Fix: {chain.fix}"] if chain.fix not in ("", *(c.fix for c in earlier)) else []
-        )
-        yield from [f"  {repeats(group)}"] if group[1:] and not number else []
-        yield from (line for link in sources(untold(chain, earlier))[::-1] for line in rows(link))
-        yield from _listed(found, "  New just before:", incident.new.get(chain, []), 4)
+    for number in range(len(incident.chains)):
+        yield from _chain_lines(explanation, group, number)
     if incident.first != incident.chains[0].links[-1]:
-        yield from ("  What happened first:", *rows(incident.first))
-    steps = [row(action(step), step.place, step.from_s) for step in incident.steps]
-    yield from ("  Steps:", *steps[:MOST_STEPS]) if steps else ()
-    if steps[MOST_STEPS:]:
-        yield f"    and {len(steps) - MOST_STEPS} more; --page and --json have all"
-    fates = [row(fate(each), each.line.place, each.line.at_s) for each in incident.outcomes]
-    yield from ("  Resources:", *fates, "") if fates else [""]
+        yield "  What happened first:"
+        yield from _link_rows(explanation, incident.first)
+    if incident.steps:
+        yield "  Steps:"
+    for step in incident.steps[:MOST_STEPS]:
+        yield _row(explanation, step_sentence(step), step.place, step.from_s)
+    if len(incident.steps) > MOST_STEPS:
+        yield f"    and {len(incident.steps) - MOST_STEPS} more; --page and --json have all"
+    if incident.outcomes:
+        yield "  Resources:"
+    for outcome in incident.outcomes:
+        yield _row(explanation, outcome_sentence(outcome), outcome.line.place, outcome.line.at_s)
+    yield ""
 
 
-def _aside(found: Explanation) -> Iterator[str]:
+def _chain_lines(explanation: Explanation, group: list[Incident], number: int) -> Iterator[str]:
+    """Yield the effect, the cause, the fix and the log lines of the chain with that `number`."""
+    incident = group[0]
+    chain, earlier = incident.chains[number], incident.chains[:number]
+    if earlier:
+        yield f"  Also: {effect_sentence(chain)}"
+    else:
+        yield f"{incident_time(incident)} {effect_sentence(chain)}".lstrip()
+    yield f"  {cause_sentence(chain, earlier)}"
+    if chain.fix and all(chain.fix != other.fix for other in earlier):
+        yield f"  Fix: {chain.fix}"
+    if len(group) > 1 and not earlier:
+        yield f"  {repeats_sentence(group)}"
+    for link in reversed(links_with_own_line(new_links(chain, earlier))):
+        yield from _link_rows(explanation, link)
+    yield from _quoted_lines(explanation, "  New just before:", incident.new.get(chain, []), 4)
+
+
+def _link_rows(explanation: Explanation, link: Link) -> Iterator[str]:
+    """Yield the row of `link`, and the log line that shows it."""
+    yield _row(explanation, link.text, link.place, link.at_s)
+    if link.place in explanation.quotes:
+        yield f"{'':14}| {cut(explanation.quotes[link.place], LONGEST_QUOTE)}"
+
+
+def _row(explanation: Explanation, words: str, place: Place, at_s: float | None) -> str:
+    return f"    {time_of_day(at_s):8}  {words}  [{explanation.account.short(place)}]"
+
+
+def _set_aside_lines(explanation: Explanation) -> Iterator[str]:
+    """Yield the errors that had no effect, and the rare lines."""
     head = "Errors and warnings that were set aside, as no effect of them is logged"
-    yield from _listed(found, head, found.aside[:MOST_SHOWN], 2)
-    if found.aside[MOST_SHOWN:]:
-        yield f"  and {len(found.aside) - MOST_SHOWN} more; see --page or --json"
-    yield from _listed(found, "Rare lines that no rule took", found.rare, 2)
+    yield from _quoted_lines(explanation, head, explanation.aside[:MOST_SHOWN], 2)
+    if len(explanation.aside) > MOST_SHOWN:
+        yield f"  and {len(explanation.aside) - MOST_SHOWN} more; see --page or --json"
+    yield from _quoted_lines(explanation, "Rare lines that no rule took", explanation.rare, 2)
 
 
-def _listed(found: Explanation, head: str, lines: list[Line], indent: int) -> Iterator[str]:
-    yield from [head] if lines else []
+def _quoted_lines(
+    explanation: Explanation, head: str, lines: list[Line], indent: int
+) -> Iterator[str]:
+    """Yield `head` and the quoted `lines`, or nothing if there are none."""
+    if lines:
+        yield head
     for place in (line.place for line in lines):
-        quote = cut(found.quotes[place], LONGEST_QUOTE)
-        yield f"{'':{indent}}| {quote}  [{found.account.short(place)}]"
+        quote = cut(explanation.quotes[place], LONGEST_QUOTE)
+        yield f"{'':{indent}}| {quote}  [{explanation.account.short(place)}]"
 
 
 def lanes(incident: Incident) -> Lanes:
@@ -203,16 +250,37 @@ def lanes(incident: Incident) -> Lanes:
             name += "'"
         period = step.from_s - incident.from_s, step.until_s - incident.from_s
         kind = "out" if step.result == "failed" else "phase"
-        bars.setdefault(name, []).append(Bar(*period, action(step).partition(":")[0], kind))
+        bars.setdefault(name, []).append(Bar(*period, _step_name(step), kind))
     return Lanes(0, max(1, incident.until_s - incident.from_s), bars)
 
 
-def write_incidents(found: Explanation, page: Path) -> None:
-    """Write the page.
+def write_incidents(explanation: Explanation, page: Path) -> None:
+    """Write the page of `explanation` to the file `page`.
 
     Raises:
         LabError: it cannot be written.
     """
-    of_all = (title, covered, amount, gaps, unseen, relative, grouped)
-    of_one = (when, repeats, effect, cause, fate, action, clock, moment, lanes, untold)
-    write_html("incidents", page, (*of_all, *of_one), {"found": found})
+    explanation_filters = (
+        headline,
+        covered_period,
+        amount_read,
+        reading_gaps,
+        missing_evidence,
+        without_folder,
+        grouped,
+    )
+    incident_filters = (
+        incident_time,
+        repeats_sentence,
+        effect_sentence,
+        cause_sentence,
+        outcome_sentence,
+        step_sentence,
+        time_of_day,
+        moment,
+        lanes,
+        new_links,
+    )
+    write_html(
+        "incidents", page, (*explanation_filters, *incident_filters), {"explanation": explanation}
+    )

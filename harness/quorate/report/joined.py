@@ -17,8 +17,11 @@ def join_tables(results: Iterable[Result]) -> Table:
     """Return a table of all results: verdict, duration, and the longest outages of any guest."""
     table = Table(*HEAD, box=None, pad_edge=False)
     for result in results:
-        outages = (_longest(result.judged.reads), _longest(result.judged.writes))
-        words = (_verdict(result), *_times(result.case), *outages, escape(result.run))
+        outages = (
+            _longest_outage_text(result.judged.reads),
+            _longest_outage_text(result.judged.writes),
+        )
+        words = (_verdict_text(result), *_times(result.case), *outages, escape(result.run))
         table.add_row(escape(result.test), *words)
     return table
 
@@ -26,10 +29,14 @@ def join_tables(results: Iterable[Result]) -> Table:
 def counted_verdicts(counts: Counter[Verdict], order: Iterable[Verdict]) -> str:
     """Return `2 pass, 0 fail, 0 invalid`, with `limit` and `accepted` only if a test has them."""
     rare = (Verdict.LIMIT, Verdict.ACCEPTED)
-    return ", ".join(f"{counts[one]} {one}" for one in order if counts[one] or one not in rare)
+    return ", ".join(
+        f"{counts[verdict]} {verdict}"
+        for verdict in order
+        if counts[verdict] or verdict not in rare
+    )
 
 
-def _verdict(result: Result) -> str:
+def _verdict_text(result: Result) -> str:
     return f"{result.judged.verdict}{', ran again' if result.ran_again else ''}"
 
 
@@ -40,6 +47,7 @@ def _times(case: Case | None) -> tuple[str, str]:
     return f"{case.whole_s:.0f}", "" if case.cluster_s is None else f"{case.harness_s:.0f}"
 
 
-def _longest(services: Mapping[str, Service]) -> str:
+def _longest_outage_text(services: Mapping[str, Service]) -> str:
+    """Return the seconds of the longest outage of any of `services`, or `none`."""
     lengths = [outage.length_s for service in services.values() for outage in service.outages]
     return f"{max(lengths):.1f}" if lengths else "none"

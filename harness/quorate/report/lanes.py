@@ -22,28 +22,29 @@ def lanes(record: Record) -> Lanes | None:
         return None
     zero_s = record.faults[0].at_s
 
-    def observed(bars: Iterable[Bar]) -> Iterator[Bar]:
+    def clip_to_observation(bars: Iterable[Bar]) -> Iterator[Bar]:
         for bar in bars:
             begin_s, end_s = max(bar.from_s, from_s), min(bar.until_s, until_s)
             if begin_s < end_s:
                 yield bar._replace(from_s=begin_s - zero_s, until_s=end_s - zero_s)
 
-    found = {name: [*observed(bars)] for name, bars in _all(record)}
-    return Lanes(from_s - zero_s, until_s - zero_s, found)
+    bars_by_lane = {name: [*clip_to_observation(bars)] for name, bars in _all_lanes(record)}
+    return Lanes(from_s - zero_s, until_s - zero_s, bars_by_lane)
 
 
-def _all(record: Record) -> Iterator[tuple[str, Iterable[Bar]]]:
+def _all_lanes(record: Record) -> Iterator[tuple[str, Iterable[Bar]]]:
+    """Yield the name and the bars of each lane: faults, then nodes, then guests."""
     for number, fault in enumerate(record.faults, start=1):
         bar = Bar(fault.at_s, record.lifted_s(fault) or record.end_s, fault.fault, "fault")
         yield f"fault {number}", [bar]
     for node in record.topology.machines:
-        yield from _of_node(record, node)
+        yield from _node_lanes(record, node)
     for guest in record.opened.guests:
-        yield from _of_guest(record, guest)
+        yield from _guest_lanes(record, guest)
 
 
-def _of_node(record: Record, node: str) -> Iterator[tuple[str, Iterable[Bar]]]:
-    """Yield its power, and its membership and quorum if it lost them."""
+def _node_lanes(record: Record, node: str) -> Iterator[tuple[str, Iterable[Bar]]]:
+    """Yield the lane of the power of `node`, and those of a lost membership or quorum."""
     frozen = [Bar(*period, "frozen", "away") for period in suspended(record, node)]
     yield f"{node} power", [*(Bar(*period, "off", "away") for period in off(record, node)), *frozen]
     reports = ((line.at_s, members_of(record, line)) for line in memberships(record))
@@ -51,39 +52,45 @@ def _of_node(record: Record, node: str) -> Iterator[tuple[str, Iterable[Bar]]]:
     member = [(at_s, node in members) for at_s, members in reports if quorate(members)]
     quorum = [(line.at_s, has) for line, has in quorum_changes(record) if line.node == node]
     for name, changes in (("member", member), ("quorum", quorum)):
-        if node in record.topology.nodes and (bars := [*_without(changes, f"no {name}")]):
+        if node in record.topology.nodes and (bars := [*_absence_bars(changes, f"no {name}")]):
             yield f"{node} {name}", bars
 
 
-def _without(changes: Iterable[tuple[float, bool]], text: str) -> Iterator[Bar]:
+def _absence_bars(changes: Iterable[tuple[float, bool]], text: str) -> Iterator[Bar]:
+    """Yield a bar for each period in which `changes` say that something was missing."""
     since_s = None
-    for at_s, has in (*changes, (float("inf"), True)):
-        if not has and since_s is None:
+    for at_s, is_present in (*changes, (float("inf"), True)):
+        if not is_present and since_s is None:
             since_s = at_s
-        elif has and since_s is not None:
+        elif is_present and since_s is not None:
             yield Bar(since_s, at_s, text, "away")
             since_s = None
 
 
-def _of_guest(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]:
+def _guest_lanes(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar]]]:
+    """Yield the lanes of `guest`: where it was primary and ran, its phases, and its outages."""
     if guest in promoted(record.topology):
-        yield f"{guest} primary", _places(record, primary(record, guest))
-    yield f"{guest} runs", _places(record, running(record, guest))
+        yield f"{guest} primary", _placement_bars(record, primary(record, guest))
+    yield f"{guest} runs", _placement_bars(record, running(record, guest))
     for phase in phases(record, guest, reads(record, guest)):
         end = phase.end.what
         bar = Bar(phase.begin.seen_s, phase.end.seen_s, WHAT.get(end, end), "phase")
         yield f"{guest} {STEPS.get(end, end)}", [bar]
     for subject in read_subjects(record, guest):
-        yield f"{subject} reads", _outages(reads(record, subject))
+        yield f"{subject} reads", _outage_bars(reads(record, subject))
     for store in stores_of(record, guest):
-        yield f"{store} writes", _outages(writes(record, store))
+        yield f"{store} writes", _outage_bars(writes(record, store))
 
 
-def _places(record: Record, spans: Iterable[Span]) -> Iterator[Bar]:
+def _placement_bars(record: Record, spans: Iterable[Span]) -> Iterator[Bar]:
+    """Yield a bar for each span. The two data nodes get different heights in their lane."""
     sides = dict(zip(record.opened.data_nodes, ("upper", "lower"), strict=False))
     for span in spans:
         yield Bar(span.first_s, span.last_s, span.node, sides.get(span.node, "middle"))
 
 
-def _outages(outages: Iterable[Outage]) -> list[Bar]:
-    return [Bar(o.began_s, o.ended_s, "out" if o.over else "still out", "out") for o in outages]
+def _outage_bars(outages: Iterable[Outage]) -> list[Bar]:
+    return [
+        Bar(outage.began_s, outage.ended_s, "out" if outage.over else "still out", "out")
+        for outage in outages
+    ]

@@ -30,25 +30,35 @@ class Row(NamedTuple):
     limit: str = ""
 
 
-def row(one: Finding) -> Row:
-    """Return an objective in columns. One that has only a sentence fills the first."""
-    what = WHAT.get(str(one.facts.get("phase", one.rule)))
-    if what is None or one.value is None or one.limit is None:
-        return Row(sentence(one))
-    if one.is_of("limit.lost_writes"):
-        return Row(f"{one.subject}: {what}", f"{one.value:.0f}", f"{one.limit:.0f}")
-    measured, limit, facts = f"{beside(one.value, one.limit)} s", f"{one.limit:.4g} s", one.facts
-    limit += with_restart(allowed_restart_s(one))
+def limit_row(objective: Finding) -> Row:
+    """Return `objective` in columns. If it has only a sentence, that fills the first."""
+    what = WHAT.get(str(objective.facts.get("phase", objective.rule)))
+    if what is None or objective.value is None or objective.limit is None:
+        return Row(sentence(objective))
+    if objective.is_of("limit.lost_writes"):
+        return Row(
+            f"{objective.subject}: {what}", f"{objective.value:.0f}", f"{objective.limit:.0f}"
+        )
+    measured, limit, facts = (
+        f"{beside(objective.value, objective.limit)} s",
+        f"{objective.limit:.4g} s",
+        objective.facts,
+    )
+    limit += with_restart(allowed_restart_s(objective))
     if facts.get("spared_s"):
         measured += ", in part calculated"
     if facts.get("further"):
         further = beside(*(cast(float, facts[key]) for key in ("further_s", "most_further_s")))
         measured += f", and {facts['further']} more of {further} s in all"
         limit += f", and {facts['most_further']} more of {facts['most_further_s']:.4g} s in all"
-    return Row(f"{one.subject}: {what}", measured, limit)
+    return Row(f"{objective.subject}: {what}", measured, limit)
 
 
-def missed(one: Finding) -> str:
-    """Return the sentence of a missed limit, or "" for any other finding."""
-    found = row(one) if one.is_of("limit") and "text" not in one.facts else Row("")
-    return found.limit and f"{found.what} {found.measured} (limit {found.limit})."
+def missed_limit_sentence(finding: Finding) -> str:
+    """Return the sentence of a missed limit, or "" for any other `finding`."""
+    if not finding.is_of("limit") or "text" in finding.facts:
+        return ""
+    columns = limit_row(finding)
+    if not columns.limit:
+        return ""
+    return f"{columns.what} {columns.measured} (limit {columns.limit})."

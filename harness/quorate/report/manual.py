@@ -20,19 +20,19 @@ class Section(NamedTuple):
 
     @property
     def anchor(self) -> str:
-        """Its name in a link, as code hosts make it."""
+        """The name of the section in a link, as code hosts make it."""
         return re.sub(r"[^\w -]", "", self.title.lower()).replace(" ", "-")
 
     @property
     def html(self) -> Markup:
-        """Its text."""
+        """The text of the section as HTML."""
         markdown = MarkdownIt("commonmark", {"html": False}).enable("table")
         return Markup(markdown.render(self.text).replace("<th></th>", "<td></td>"))
 
 
 @cache
 def sections() -> list[Section]:
-    """Return all findings."""
+    """Return each finding of the manual."""
     parts = FILE.read_text(encoding="utf-8").split("\n## ")[1:]
     return [Section(*part.split("\n", 1)) for part in parts]
 
@@ -41,8 +41,8 @@ def about_test(test: str) -> list[Section]:
     """Return the findings that name the file of a test. Its id may begin below `suites/`."""
     name = "." + test.replace("/", ".")
 
-    def names_it(section: Section) -> bool:
+    def names_test_file(section: Section) -> bool:
         files = re.findall(r"`suites(/\S+\.py)`", section.text)
         return any(file.replace("/", ".") in name for file in files)
 
-    return [*filter(names_it, sections())]
+    return [*filter(names_test_file, sections())]

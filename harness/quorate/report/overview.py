@@ -51,12 +51,13 @@ class Run:
 
     @property
     def tested(self) -> str:
-        """Which cluster it has tested."""
+        """The cluster that the run has tested, as `a twin of office in the lab`."""
         if self.twin.get("of"):
             return f"a twin of {self.twin['of']} in the lab"
         if "existing" in self.facts:
             return f"the existing cluster {self.facts['existing'] or ''}".strip()
-        name = isinstance(part := self.plan.get("corosync"), dict) and part.get("cluster_name")
+        corosync = self.plan.get("corosync")
+        name = corosync.get("cluster_name") if isinstance(corosync, dict) else None
         return f"the cluster {name} in the lab" if name else "a cluster that the run does not name"
 
     @property
@@ -67,9 +68,9 @@ class Run:
         reference = load()
         # The plan of an earlier release lacks the newer settings. A twin has other machines.
         machines = "|".join((*reference.nodes, *reference.guests))
-        other = re.compile(rf'^nodes\.|\{{|\tnothing$|"({machines})"|\t({machines})\t')
-        found = differing(reference.model_dump(mode="json"), self.plan)
-        rows = (row for row in found if not other.search("\t".join(row)))
+        irrelevant = re.compile(rf'^nodes\.|\{{|\tnothing$|"({machines})"|\t({machines})\t')
+        differences = differing(reference.model_dump(mode="json"), self.plan)
+        rows = (row for row in differences if not irrelevant.search("\t".join(row)))
         return [tuple(re.sub(r'[]["]', "", cell) or "none" for cell in row) for row in rows]
 
 
@@ -82,8 +83,10 @@ class Overview:
 
     def __init__(self, runs: Mapping[str, Path], missing: Sequence[str] = ()) -> None:
         self.counts = Counts(runs, missing)
-        found = self.counts.results
-        ordered = sorted(found, key=lambda r: (r.ran_again, WORST.index(r.judged.verdict)))
+        results = self.counts.results
+        ordered = sorted(
+            results, key=lambda result: (result.ran_again, WORST.index(result.judged.verdict))
+        )
         self.runs = [Run(*run) for run in runs.items()]
         self.entries = [Entry(*numbered) for numbered in enumerate(ordered, start=1)]
         self.final = [entry for entry in self.entries if not entry.result.ran_again]
@@ -91,11 +94,13 @@ class Overview:
         self.untested = [*self.counts.not_run, *self.counts.skipped, *self.counts.left_out]
         self.punch_list = punch_list(self.valid)
         self.tested = " and ".join(dict.fromkeys(run.tested for run in self.runs))
-        self.twins = [
-            *{str(run.twin): run.twin for run in self.runs if run.twin.get("of")}.values()
-        ]
-        is_part = all(run.facts.get("not_covered") for run in self.runs)
-        doubts = ["replicas differ"] * bool(self.differing) + ["not all of it was tested"] * is_part
+        twins = {str(run.twin): run.twin for run in self.runs if run.twin.get("of")}
+        self.twins = list(twins.values())
+        doubts = []
+        if self.differing:
+            doubts.append("replicas differ")
+        if all(run.facts.get("not_covered") for run in self.runs):
+            doubts.append("not all of it was tested")
         lacks_faults = bool(self.families(tested=False))
         self.answer = answer(self.counts, " and ".join(doubts), lacks_faults=lacks_faults)
 
@@ -109,23 +114,28 @@ class Overview:
     @property
     def worst_outages(self) -> list[tuple[Entry, Longest]]:
         """The longest outage that misses its limit, and the longest of all, in valid results."""
-        found = [(entry, outage) for entry in self.valid for outage in entry.outages]
-        found.sort(key=lambda one: one[1].length_s, reverse=True)
-        missed = [one for one in found if one[1].missed]
-        return [*dict.fromkeys(missed[:1] + found[:1])]
+        outages = [(entry, outage) for entry in self.valid for outage in entry.outages]
+        outages.sort(key=lambda pair: pair[1].length_s, reverse=True)
+        missed = [(entry, outage) for entry, outage in outages if outage.missed]
+        return list(dict.fromkeys(missed[:1] + outages[:1]))
 
     @property
     def acknowledged(self) -> int:
         """The number of acknowledged writes that were looked for in their stores."""
-        verdicts = (entry.judged for entry in self.valid)
-        return sum(one.acknowledged.get(store, 0) for one in verdicts for store in one.losses)
+        return sum(
+            entry.judged.acknowledged.get(store, 0)
+            for entry in self.valid
+            for store in entry.judged.losses
+        )
 
     @property
     def at_stake(self) -> list[int]:
-        """How many of them each store had acknowledged before the fault of its test."""
-        verdicts = (entry.judged for entry in self.valid)
+        """For each store that was checked: the writes that it acknowledged before the fault."""
         return [
-            of.acknowledged for one in verdicts for s, of in one.at_stake.items() if s in one.losses
+            writes.acknowledged
+            for entry in self.valid
+            for store, writes in entry.judged.at_stake.items()
+            if store in entry.judged.losses
         ]
 
     @property
@@ -137,29 +147,31 @@ class Overview:
     @property
     def adaptive_rates(self) -> tuple[float, float] | None:
         """The working rate and the mean rate of the tests whose clock followed the work."""
-        judged = [entry.judged for entry in self.valid]
-        rates = [
-            (one.clock_rate or 1.0, one.mean_clock_rate) for one in judged if one.mean_clock_rate
-        ]
-        return (fmean(r for r, _ in rates), fmean(r for _, r in rates)) if rates else None
+        working_rates, mean_rates = [], []
+        for entry in self.valid:
+            if entry.judged.mean_clock_rate:
+                working_rates.append(entry.judged.clock_rate or 1.0)
+                mean_rates.append(entry.judged.mean_clock_rate)
+        return (fmean(working_rates), fmean(mean_rates)) if mean_rates else None
 
     @property
     def slowed(self) -> list[float]:
         """The fixed clock rates below 1 at which valid tests ran."""
-        stated = {one.judged.clock_rate for one in self.valid if not one.judged.mean_clock_rate}
-        unknown = any(rate is None or isnan(rate) for rate in stated)
-        for run in self.runs if unknown else ():  # of an earlier release
-            stated |= {*map(float, re.findall(r"0\.\d+", str(run.facts.get("clock_rate"))))}
-        return sorted(rate for rate in stated if rate and rate < 1)
+        verdicts = (entry.judged for entry in self.valid)
+        rates = {judged.clock_rate for judged in verdicts if not judged.mean_clock_rate}
+        if any(rate is None or isnan(rate) for rate in rates):  # of an earlier release
+            for run in self.runs:
+                rates.update(map(float, re.findall(r"0\.\d+", str(run.facts.get("clock_rate")))))
+        return sorted(rate for rate in rates if rate and rate < 1)
 
     @property
     def new_lines(self) -> list[tuple[Finding, list[Entry]]]:
         """Each error in the logs that is neither an alarm nor known, with its tests."""
-        found: dict[str, tuple[Finding, list[Entry]]] = {}
+        by_key: dict[str, tuple[Finding, list[Entry]]] = {}
         for entry in self.final:
             for line in entry.judged.new_lines:
-                found.setdefault(str(line.facts.get("key")), (line, []))[1].append(entry)
-        return [*found.values()]
+                by_key.setdefault(str(line.facts.get("key")), (line, []))[1].append(entry)
+        return [*by_key.values()]
 
     @property
     def promises(self) -> list[list[Entry]]:
@@ -173,12 +185,14 @@ class Overview:
     def repeats(self) -> dict[str, list[Judgement]]:
         """The valid verdicts of each test that a run repeated. Runs may differ in their cluster."""
         groups: dict[str, list[Judgement]] = {}
-        for one in (entry.result for entry in self.valid):
-            groups.setdefault(f"{REPEAT.sub('', one.test)} in {one.run}", []).append(one.judged)
-        return {test: found for test, found in groups.items() if found[1:]}
+        for result in (entry.result for entry in self.valid):
+            groups.setdefault(f"{REPEAT.sub('', result.test)} in {result.run}", []).append(
+                result.judged
+            )
+        return {test: verdicts for test, verdicts in groups.items() if len(verdicts) > 1}
 
     def is_cut_off(self, entry: Entry) -> bool:
-        """Return whether the run ended in that test."""
+        """Return whether the run ended in the test of `entry`."""
         runs = (run for run in self.runs if run.name == entry.result.run)
         return any(entry.result.folder.name in map(folder_name, run.cut_off) for run in runs)
 
@@ -193,7 +207,9 @@ class Overview:
             return [
                 f"{FAMILIES[mark]}: {counted(ran[mark], 'test')}" for mark in FAMILIES if ran[mark]
             ]
-        if any(e.is_observed and not FAMILIES.keys() & {*e.about.marks} for e in self.valid):
+        if any(
+            entry.is_observed and not FAMILIES.keys() & {*entry.about.marks} for entry in self.valid
+        ):
             return []
         return [words for mark, words in FAMILIES.items() if not ran[mark]]
 
@@ -201,13 +217,21 @@ class Overview:
     def ended_early(self) -> list[Entry]:
         """The tests that did not wait until the cluster was as before."""
         rules = "untested.return", "untested.end"
-        return [e for e in self.valid if any(one.is_of(*rules) for one in e.judged.untested)]
+        return [
+            entry
+            for entry in self.valid
+            if any(finding.is_of(*rules) for finding in entry.judged.untested)
+        ]
 
     @property
     def unobserved(self) -> list[str]:
         """What the target could not show."""
-        found = (one for entry in self.valid for one in entry.judged.untested)
-        return [*dict.fromkeys(one.subject for one in found if one.is_of("untested.unobserved"))]
+        untested = (finding for entry in self.valid for finding in entry.judged.untested)
+        return [
+            *dict.fromkeys(
+                finding.subject for finding in untested if finding.is_of("untested.unobserved")
+            )
+        ]
 
     @property
     def differing(self) -> list[Entry]:
@@ -217,18 +241,30 @@ class Overview:
     @property
     def longest_resync(self) -> Finding | None:
         """The longest time until an own VM was redundant again, of those without a limit."""
-        found = (one for entry in self.valid for one in entry.judged.untested)
-        resyncs = (one for one in found if one.is_of("untested.resync"))
-        return max(resyncs, key=lambda one: one.value or 0.0, default=None)
+        untested = (finding for entry in self.valid for finding in entry.judged.untested)
+        resyncs = (finding for finding in untested if finding.is_of("untested.resync"))
+        return max(resyncs, key=lambda finding: finding.value or 0.0, default=None)
 
     def invariants(self) -> Iterator[tuple[str, str, Counter[str]]]:
         """Yield each invariant's number, its words, and in how many valid tests it was held."""
-        known = [entry.judged.invariants for entry in self.valid if entry.judged.invariants]
-        for number in dict.fromkeys(one.number for one in CATALOGUE) if known else ():
-            words = "; ".join(one.sentence for one in CATALOGUE if one.number == number)
-            yield number, words, Counter(states.get(number, "not tested") for states in known)
+        states_by_test = [
+            entry.judged.invariants for entry in self.valid if entry.judged.invariants
+        ]
+        if not states_by_test:
+            return
+        for number in dict.fromkeys(invariant.number for invariant in CATALOGUE):
+            words = "; ".join(
+                invariant.sentence for invariant in CATALOGUE if invariant.number == number
+            )
+            yield (
+                number,
+                words,
+                Counter(states.get(number, "not tested") for states in states_by_test),
+            )
 
     def versions(self, run: Run) -> dict[str, dict[str, str]]:
         """Return the version of each program of the stack in a run, by node."""
-        own = (entry.recorded.versions for entry in self.entries if entry.result.run == run.name)
-        return max(own, key=len, default={})
+        versions_by_test = (
+            entry.recorded.versions for entry in self.entries if entry.result.run == run.name
+        )
+        return max(versions_by_test, key=len, default={})

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from quorate.report.drawing import draw_levels
-from quorate.report.entry import parts, promise_of
+from quorate.report.entry import function_and_variant, promise_of
 from quorate.report.overview import Overview
 from quorate.report.rendering import write_html
 from quorate.report.sentences import sentence
@@ -14,7 +14,7 @@ FILTERS = (
     describe,
     draw_levels,
     explanation,
-    parts,
+    function_and_variant,
     promise_of,
     reasons,
     sentence,

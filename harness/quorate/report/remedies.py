@@ -14,8 +14,9 @@ OTHERWISE = "Repeat the test. If it stays invalid, look at log.txt in the folder
 
 
 def remedy_of(judged: Judgement) -> str:
-    """Return the remedy for the first doubt."""
-    found = (
-        REMEDIES[rule] for doubt in judged.doubts[:1] for rule in REMEDIES if doubt.is_of(rule)
-    )
-    return next(found, OTHERWISE)
+    """Return what to do about the first doubt of an invalid test."""
+    if judged.doubts:
+        for rule, remedy in REMEDIES.items():
+            if judged.doubts[0].is_of(rule):
+                return remedy
+    return OTHERWISE

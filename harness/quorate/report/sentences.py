@@ -7,6 +7,6 @@ from quorate.record.rules.safety import not_kept as losses
 __all__ = ["limit", "losses", "sentence"]
 
 
-def limit(one: Finding, *, met: bool | None) -> str:
+def limit(objective: Finding, *, met: bool | None) -> str:
     """Return an objective with its measured value, and whether it was met."""
-    return sentence(one) + {True: "", False: ": missed", None: ": not measured"}[met]
+    return sentence(objective) + {True: "", False: ": missed", None: ": not measured"}[met]

@@ -7,12 +7,13 @@ from typing import NamedTuple
 from quorate.judge.judgement import WORST, Verdict
 from quorate.report.entry import Entry
 from quorate.report.failure import promise_not_kept
+from quorate.report.verdicts import first_reason
 from quorate.runs.counts import Counts
 from quorate.text import counted
 
 
 class Answer(NamedTuple):
-    """What the first lines say."""
+    """The first lines of the sheet. `tone` is their class in the style sheet."""
 
     tone: str
     headline: str
@@ -28,62 +29,87 @@ class Item(NamedTuple):
     fix: str = ""
     risk: str = ""
     name: str = ""
-    """That of its known cause."""
+    """The name of its known cause."""
 
     @property
     def key(self) -> tuple[str, ...]:
-        """What the items of one cause share. Their VMs and their seconds differ."""
-        found = (
-            self.fix if self.cause and self.fix else re.sub(r"[\d.]+", "", self.what + self.cause)
-        )
-        return self.verdict, self.name or found, self.risk
+        """What the rows of one cause share. Their VMs and their seconds differ."""
+        if self.name:
+            cause = self.name
+        elif self.cause and self.fix:
+            cause = self.fix
+        else:
+            cause = re.sub(r"[\d.]+", "", self.what + self.cause)
+        return self.verdict, cause, self.risk
 
 
 def answer(counts: Counts, doubt: str, *, lacks_faults: bool) -> Answer:
-    """Return the answer of a run. `doubt` is what else speaks against a pass."""
-    of, tests, others = counts.of, counted(counts.total, "test"), len(counts.left_out)
+    """Return the headline and the advice for `counts`. `doubt` speaks against a pass too."""
     if counts.verdict is Verdict.FAIL:
-        advice = "Do not go live. Fix what has failed, and test again."
-        return Answer("fail", f"The cluster failed {of['fail']} of {tests}", advice)
+        headline = f"The cluster failed {counts.of['fail']} of {counted(counts.total, 'test')}"
+        return Answer("fail", headline, "Do not go live. Fix what has failed, and test again.")
     if counts.verdict is Verdict.INVALID:
-        unknown = of["invalid"] + len(counts.not_run)
-        why = f"no verdict on the cluster in {unknown} of {tests}"
-        why = why if unknown else f"no result of {', '.join(counts.empty)}"
-        why = why if counts.verdicts else "no test has a result"
-        return Answer("invalid", f"Incomplete: {why}", "Do not sign yet. Run the missing tests.")
-    headline = f"The cluster passed {of['pass']} of {tests}"
-    headline += f"; {of['limit']} met a limit of the stack" * bool(of["limit"])
-    headline += f"; {of['accepted']} met an accepted risk" * bool(of["accepted"])
-    buts = [*filter(None, (doubt, f"{others} more did not run" if others else ""))]
-    headline += f", but {' and '.join(buts)}" * bool(buts)
-    if others > len(counts.verdicts):
+        headline = f"Incomplete: {_why_incomplete(counts)}"
+        return Answer("invalid", headline, "Do not sign yet. Run the missing tests.")
+    reservations = [doubt] if doubt else []
+    if counts.left_out:
+        reservations.append(f"{len(counts.left_out)} more did not run")
+    headline = _green_headline(counts, reservations)
+    if len(counts.left_out) > len(counts.verdicts):
         return Answer("gap", headline, "Too little was tested to say whether it may go live.")
-    terms = ["with the punch list below"] * (counts.verdict is not Verdict.PASS)
-    is_part = lacks_faults or bool(buts) or len(counts.skipped) > len(counts.verdicts)
-    terms += ["if you accept what was not tested or is not known"] * is_part
-    advice = ", ".join(["By these tests, it may go live", *terms])
-    return Answer("gap" if terms else "pass", headline, f"{advice}.")
+    conditions = []
+    if counts.verdict is not Verdict.PASS:
+        conditions.append("with the punch list below")
+    if lacks_faults or reservations or len(counts.skipped) > len(counts.verdicts):
+        conditions.append("if you accept what was not tested or is not known")
+    advice = ", ".join(["By these tests, it may go live", *conditions])
+    return Answer("gap" if conditions else "pass", headline, f"{advice}.")
+
+
+def _why_incomplete(counts: Counts) -> str:
+    if not counts.verdicts:
+        return "no test has a result"
+    if without_verdict := counts.of["invalid"] + len(counts.not_run):
+        return f"no verdict on the cluster in {without_verdict} of {counted(counts.total, 'test')}"
+    return f"no result of {', '.join(counts.empty)}"
+
+
+def _green_headline(counts: Counts, reservations: list[str]) -> str:
+    """Return the headline of a run in which no test has failed or is invalid."""
+    headline = f"The cluster passed {counts.of['pass']} of {counted(counts.total, 'test')}"
+    if counts.of["limit"]:
+        headline += f"; {counts.of['limit']} met a limit of the stack"
+    if counts.of["accepted"]:
+        headline += f"; {counts.of['accepted']} met an accepted risk"
+    if reservations:
+        headline += f", but {' and '.join(reservations)}"
+    return headline
 
 
 def punch_list(entries: Iterable[Entry]) -> list[tuple[Item, list[Entry]]]:
     """Return one row for each cause of a broken promise, with its tests; the failures first."""
     rows: dict[tuple[str, ...], tuple[Item, list[Entry]]] = {}
     for entry in entries:
-        for item in _items(entry):
-            if entry not in (tests := rows.setdefault(item.key, (item, []))[1])[-1:]:
+        for item in _items_of(entry):
+            _, tests = rows.setdefault(item.key, (item, []))
+            if entry not in tests:
                 tests.append(entry)
     return sorted(rows.values(), key=lambda row: WORST.index(row[0].verdict))
 
 
-def _items(entry: Entry) -> Iterator[Item]:
+def _items_of(entry: Entry) -> Iterator[Item]:
     """Yield the statement of a failure, and each broken promise that has a cause of its own."""
-    judged, said = entry.judged, entry.statement
-    known = [one for one in judged.breaches if one.cause and one.verdict is Verdict.FAIL]
-    if said:
-        yield Item(Verdict.FAIL, said.what, said.cause, said.fix, name=said.known_cause)
-    elif not (known or judged.tolerated) or judged.verdict is Verdict.FAIL:
-        what = "".join(map(entry.sentence_of, judged.reasons[:1])) or entry.title
-        yield from [Item(judged.verdict, what)] * (judged.verdict is not Verdict.PASS)
-    for one in sorted([*known, *judged.tolerated], key=lambda one: -(one.finding.value or 0)):
-        what, risk = promise_not_kept(judged, one.finding), one.risk * one.verdict.is_green
-        yield Item(one.verdict, what, one.why, one.fix, risk, one.rule)
+    judged, statement = entry.judged, entry.statement
+    failing = [breach for breach in judged.breaches if breach.verdict is Verdict.FAIL]
+    explained = [breach for breach in failing if breach.cause] + judged.tolerated
+    lacks_row = not explained and judged.verdict is not Verdict.PASS
+    if statement:
+        yield Item(
+            Verdict.FAIL, statement.what, statement.cause, statement.fix, name=statement.known_cause
+        )
+    elif lacks_row or judged.verdict is Verdict.FAIL:
+        yield Item(judged.verdict, first_reason(judged) or entry.title)
+    for breach in sorted(explained, key=lambda breach: -(breach.finding.value or 0)):
+        what = promise_not_kept(judged, breach.finding)
+        risk = breach.risk if breach.verdict.is_green else ""
+        yield Item(breach.verdict, what, breach.why, breach.fix, risk, breach.rule)

@@ -36,18 +36,19 @@ class Period(NamedTuple):
 
 
 def steps(record: Record) -> Iterator[Period]:
-    """Yield the steps in their order."""
+    """Yield the steps of a test in their order, each with its period."""
     from_s = record.opened.at_s
     for event in sorted(record.events, key=lambda event: event.at_s):
         is_start = isinstance(event, events.ConditionMet) and event.at_s < record.settled_s
-        if (name := _name(event)) and not is_start:
+        if (name := _step_name(event)) and not is_start:
             if type(event) not in PLAIN or event.at_s - from_s >= LEAST_S:
                 failure = event if isinstance(event, events.Failure) else None
                 yield Period(name, from_s, event.at_s, failure)
             from_s = event.at_s
 
 
-def _name(event: events.Event) -> str:
+def _step_name(event: events.Event) -> str:
+    """Return the name of the step that ends with `event`, or "" if none does."""
     match event:
         case events.FaultStep():
             return OF_A_FAULT[event.step].format(event.fault)

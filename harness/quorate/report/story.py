@@ -48,7 +48,7 @@ class Fact(NamedTuple):
 
 def story(record: Record) -> list[str]:
     """Return one line for each change, with the seconds since the first fault or the start."""
-    start_s = next((e.at_s for e in (*record.faults, *record.events)), 0.0)
+    start_s = next((event.at_s for event in (*record.faults, *record.events)), 0.0)
     last_state: dict[tuple[str, str], str] = {}
     lines = []
     for event in record.events:
@@ -69,16 +69,16 @@ def _facts(event: Event) -> Iterator[Fact]:
         yield from states(event)
 
 
-def _blind(event: Blind) -> Iterator[Fact]:
+def _facts_of_blindness(event: Blind) -> Iterator[Fact]:
     reason = event.reason.removeprefix(f"{event.part}: ")
     yield Fact(f"{event.observer} of {event.part}", f"blind, {reason}")
 
 
-def _node_sample(event: NodeSample) -> Iterator[Fact]:
+def _facts_of_sample(event: NodeSample) -> Iterator[Fact]:
     yield Fact(f"{AGENT} of {event.node}", "observing")
 
 
-def _survey(event: NodeSurvey) -> Iterator[Fact]:
+def _facts_of_survey(event: NodeSurvey) -> Iterator[Fact]:
     yield Fact(f"{SURVEY} of {event.node}", "observing")
     yield Fact(f"{event.node} runs", " ".join(event.status.guests) or "no guest")
     for guest, side in event.status.replicas.items():
@@ -86,7 +86,7 @@ def _survey(event: NodeSurvey) -> Iterator[Fact]:
         yield Fact(f"{event.node} replica of {guest}", state)
 
 
-def _drbd(event: ReplicaChange) -> Iterator[Fact]:
+def _facts_of_replica(event: ReplicaChange) -> Iterator[Fact]:
     """Yield a change of DRBD. An `exists` event is no change: it is the state that was found."""
     if event.change == "exists" or not event.states:
         return
@@ -96,24 +96,29 @@ def _drbd(event: ReplicaChange) -> Iterator[Fact]:
     yield Fact(subject, " ".join((change, *states)), event.boot)
 
 
-def _view(event: ClusterView) -> Iterator[Fact]:
+def _facts_of_view(event: ClusterView) -> Iterator[Fact]:
     """Yield the state of the cluster that Pacemaker on a quorate node reported."""
     view = event.view
     yield Fact("DC", str(view.dc))
     yield Fact("maintenance mode", "on" if view.maintenance else "off")
-    yield Fact("fenced", " ".join(f"{f.target} {f.status}" for f in view.fencings) or "nobody")
+    yield Fact(
+        "fenced",
+        " ".join(f"{fencing.target} {fencing.status}" for fencing in view.fencings) or "nobody",
+    )
     yield Fact("failed", " / ".join(view.failures) or "nothing")
-    yield from (Fact(name, ", ".join(sorted(of))) for name, of in _instances(view).items())
+    yield from (
+        Fact(name, ", ".join(sorted(instances))) for name, instances in _instances(view).items()
+    )
 
 
 def _instances(view: Pacemaker) -> dict[str, list[str]]:
     """Return role, nodes and pending action of each instance, by the resource's name."""
-    found: dict[str, list[str]] = {}
+    by_resource: dict[str, list[str]] = {}
     for resource in view.resources:
         blocked = "blocked" if resource.blocked else ""
         words = (resource.role, *resource.nodes, resource.pending, blocked)
-        found.setdefault(resource.name, []).append(" ".join(filter(None, words)))
-    return found
+        by_resource.setdefault(resource.name, []).append(" ".join(filter(None, words)))
+    return by_resource
 
 
 # Each value takes events of the type that is its key. `dict` cannot express that, hence Any.
@@ -148,10 +153,10 @@ INCIDENTS: Mapping[type[Event], Callable[[Any], Fact]] = {
 }
 """Events that always give a line."""
 STATES: Mapping[type[Event], Callable[[Any], Iterator[Fact]]] = {
-    Blind: _blind,
-    NodeSample: _node_sample,
-    NodeSurvey: _survey,
-    ReplicaChange: _drbd,
-    ClusterView: _view,
+    Blind: _facts_of_blindness,
+    NodeSample: _facts_of_sample,
+    NodeSurvey: _facts_of_survey,
+    ReplicaChange: _facts_of_replica,
+    ClusterView: _facts_of_view,
 }
 """Repeated observations. They give a line if they differ from the last state of their subject."""

@@ -27,33 +27,42 @@ def describe(judged: Judgement) -> Iterator[str]:
     yield from (f"  {line}" for line in reasons(judged))
     for guest, reads in judged.reads.items():
         clients = {"TCP": judged.connections.get(guest), "ping": judged.echoes.get(guest)}
-        others = "; ".join(f"{name} {_client(service)}" for name, service in clients.items())
-        yield f"{guest} reads: {_outages(reads)}{'' if '.' in guest else f'; {others}'}"
-        yield from _details(reads)
+        others = "; ".join(
+            f"{name} {_client_summary(service)}" for name, service in clients.items()
+        )
+        is_service_of_guest = "." in guest
+        line = f"{guest} reads: {_outages_summary(reads)}"
+        yield line if is_service_of_guest else f"{line}; {others}"
+        yield from _outage_and_phase_lines(reads)
     for store in judged.acknowledged if judged.format == 1 else judged.writes:
-        writes, held = judged.writes.get(store), _losses(judged, store)
+        writes, held = judged.writes.get(store), _losses_text(judged, store)
         acknowledged = f"{judged.acknowledged.get(store, 0)} acknowledged"
         if before := at_stake(judged, store):
             acknowledged += f" (before the fault: {before})"
-        outages = f"{_outages(writes)}; " if writes else ""  # not measured by the first release
+        outages = (
+            f"{_outages_summary(writes)}; " if writes else ""
+        )  # not measured by the first release
         yield f"{store} writes: {outages}{acknowledged}, {held}"
-        yield from _details(writes) if writes else ()
+        if writes:
+            yield from _outage_and_phase_lines(writes)
     yield from (f"{service}: {text}" for service, text in judged.remarks.items())
     for node, time_s in judged.detections_s.items():
         yield f"loss of {node} detected: {time_s:.1f} s after the fault"
-    for number, one in enumerate(judged.limits):
-        yield f"{' ' * len('limits:') if number else 'limits:'} {limit(one, met=one.met)}"
-    for under in judged.performance:
-        yield f"under {under.fault}, for {under.length_s:.0f} s:"
-        yield from (f"    {line}" for line in performed(under))
+    label = "limits:"
+    for objective in judged.limits:
+        yield f"{label} {limit(objective, met=objective.met)}"
+        label = " " * len(label)
+    for performance in judged.performance:
+        yield f"under {performance.fault}, for {performance.length_s:.0f} s:"
+        yield from (f"    {line}" for line in performance_lines(performance))
 
 
 def at_stake(judged: Judgement, store: str) -> str:
     """Return how many writes a store acknowledged before the fault, and the age of the last one."""
-    if (found := judged.at_stake.get(store)) is None:
+    if (writes := judged.at_stake.get(store)) is None:
         return ""
-    age = "" if found.last_age_s is None else f", the last {1000 * found.last_age_s:.0f} ms old"
-    return f"{found.acknowledged}{age}"
+    age = "" if writes.last_age_s is None else f", the last {1000 * writes.last_age_s:.0f} ms old"
+    return f"{writes.acknowledged}{age}"
 
 
 def services(judged: Judgement) -> Rows:
@@ -62,29 +71,31 @@ def services(judged: Judgement) -> Rows:
     def longest(service: Service | None) -> str:
         if service is None or not service.outages:
             return "none" if service else ""
-        return f"{max(one.length_s for one in service.outages):.1f} s{_not_over(service.outages)}"
+        longest_s = max(outage.length_s for outage in service.outages)
+        return f"{longest_s:.1f} s{_not_over_suffix(service.outages)}"
 
     head = ("Service", "Read outage", "Write outage", "Writes before the fault", "Data")
     rows: Rows = [head]
     for name in sorted({*judged.reads, *judged.acknowledged}):
         outages = map(longest, (judged.reads.get(name), judged.writes.get(name)))
-        lost = _losses(judged, name) if name in judged.acknowledged else ""
+        lost = _losses_text(judged, name) if name in judged.acknowledged else ""
         data = "; ".join(filter(None, (lost, judged.remarks.get(name))))
         rows.append((name, *outages, at_stake(judged, name), data))
     return rows
 
 
-def performed(under: Performance) -> Iterator[str]:
-    """Yield latencies by guest, loads by data node, and what a fault affected."""
-    for guest, reads in under.reads.items():
-        latencies = {"reads": reads, "writes": under.writes.get(guest)}
-        yield f"{guest}: {', '.join(f'{what} {_latency(of)}' for what, of in latencies.items())}"
-    for node, load in under.nodes.items():
+def performance_lines(performance: Performance) -> Iterator[str]:
+    """Yield the latencies by guest, the loads by data node, and what the fault affected."""
+    for guest, reads in performance.reads.items():
+        latencies = {"reads": reads, "writes": performance.writes.get(guest)}
+        texts = (f"{access} {_latency_text(latency)}" for access, latency in latencies.items())
+        yield f"{guest}: {', '.join(texts)}"
+    for node, load in performance.nodes.items():
         waits = {"a CPU": load.processor_wait, "memory": load.memory_wait}
         waits |= {"a disk": load.disk_wait}
         waited = ", ".join(f"{share:.0%} for {what}" for what, share in waits.items())
         yield f"{node}: {load.free_mib} MiB left, programs waited {waited}"
-    yield from (f"affected: {sentence(one)}" for one in under.gave)
+    yield from (f"affected: {sentence(finding)}" for finding in performance.gave)
 
 
 def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
@@ -97,17 +108,19 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
         "doubt": judged.doubts,
         "also seen": judged.causes,
     }
-    for title, all_found in grounds.items():
-        found = _distinct(judged, all_found)
-        shown = [*_first_of_each_rule(found, most)] if most else found
-        yield from (f"{title}: {told(judged, one)}" for one in shown)
-        if more := len(found) - len(shown):
+    for title, all_findings in grounds.items():
+        findings = _distinct_findings(judged, all_findings)
+        shown = [*_first_of_each_rule(findings, most)] if most else findings
+        yield from (f"{title}: {told(judged, finding)}" for finding in shown)
+        if more := len(findings) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
-    yield from (f"{one.verdict}: {told(judged, one.finding)}" for one in judged.tolerated)
-    yield from dict.fromkeys(explanation(one) for one in judged.breaches if one.why or one.risk)
+    yield from (f"{breach.verdict}: {told(judged, breach.finding)}" for breach in judged.tolerated)
+    yield from dict.fromkeys(
+        explanation(breach) for breach in judged.breaches if breach.why or breach.risk
+    )
     yield from map(sentence, judged.fallbacks)
-    yield from (f"new in the log: {sentence(one)}" for one in judged.new_lines)
-    yield from (f"not tested: {sentence(one)}" for one in judged.untested)
+    yield from (f"new in the log: {sentence(finding)}" for finding in judged.new_lines)
+    yield from (f"not tested: {sentence(finding)}" for finding in judged.untested)
 
 
 def told(judged: Judgement, finding: Finding) -> str:
@@ -115,26 +128,35 @@ def told(judged: Judgement, finding: Finding) -> str:
     return sentence(from_fault(judged, finding))
 
 
-def _distinct(judged: Judgement, found: Iterable[Finding]) -> list[Finding]:
+def first_reason(judged: Judgement) -> str:
+    """Return the sentence of the decisive reason for a verdict, or "" if it has none."""
+    return told(judged, judged.reasons[0]) if judged.reasons else ""
+
+
+def _distinct_findings(judged: Judgement, findings: Iterable[Finding]) -> list[Finding]:
     """Return each reason once. Of the periods in which the machine was loaded, the worst stays."""
     alike: dict[str, list[Finding]] = {}
-    for one in found:
-        key = f"{one.rule} {one.subject}" if one.is_of("load") else told(judged, one)
-        alike.setdefault(key, []).append(one)
-    return [max(group, key=lambda one: one.value or 0) for group in alike.values()]
+    for finding in findings:
+        key = (
+            f"{finding.rule} {finding.subject}" if finding.is_of("load") else told(judged, finding)
+        )
+        alike.setdefault(key, []).append(finding)
+    return [max(group, key=lambda repeat: repeat.value or 0) for group in alike.values()]
 
 
-def _first_of_each_rule(found: Sequence[Finding], most: int) -> Iterator[Finding]:
+def _first_of_each_rule(findings: Sequence[Finding], most: int) -> Iterator[Finding]:
     seen = Counter[str]()
-    for one in found:
-        seen[one.rule] += 1
-        if seen[one.rule] <= most:
-            yield one
+    for finding in findings:
+        seen[finding.rule] += 1
+        if seen[finding.rule] <= most:
+            yield finding
 
 
 def why(judged: Judgement) -> str:
     """Return each reason for a verdict once, in one line, the decisive ones first."""
-    return "; ".join(told(judged, one) for one in _distinct(judged, judged.reasons))
+    return "; ".join(
+        told(judged, finding) for finding in _distinct_findings(judged, judged.reasons)
+    )
 
 
 def explanation(breach: Breach) -> str:
@@ -153,24 +175,25 @@ def tolerance(judged: Judgement) -> str:
     """Return `LIMIT: ` or `ACCEPTED: ` with the reasons, if that is the verdict; else ""."""
     if judged.verdict not in (Verdict.LIMIT, Verdict.ACCEPTED):
         return ""
-    worst = sorted(judged.tolerated, key=lambda one: one.verdict is not judged.verdict)
+    worst = sorted(judged.tolerated, key=lambda breach: breach.verdict is not judged.verdict)
     _, _, reasons = " ".join(dict.fromkeys(map(explanation, worst))).partition(": ")
     return f"{judged.verdict.upper()}: {reasons}"
 
 
-def _losses(judged: Judgement, store: str) -> str:
-    found = judged.losses.get(store, "not read at the end")
-    return found if isinstance(found, str) else losses(found.model_dump())
+def _losses_text(judged: Judgement, store: str) -> str:
+    """Return what became of the acknowledged writes of `store`."""
+    store_losses = judged.losses.get(store, "not read at the end")
+    return store_losses if isinstance(store_losses, str) else losses(store_losses.model_dump())
 
 
 def spread(repeats: Sequence[Judgement]) -> Rows:
     """Return a table of the outages and phases of a test's repeats. It never shows an average."""
     rows: Rows = [("measure", "times", "min", "median", "95 %", "max", "not over")]
-    for what, found in lengths(repeats).items():
-        ordered = sorted(length.seconds for length in found)
+    for what, measured in lengths(repeats).items():
+        ordered = sorted(length.seconds for length in measured)
         most = ordered[math.ceil(0.95 * len(ordered)) - 1]
         values = (ordered[0], median(ordered), most, ordered[-1])
-        endless = sum(not length.over for length in found)
+        endless = sum(not length.over for length in measured)
         shown = (f"{value:.1f} s" for value in values)
         rows.append((what, str(len(ordered)), *shown, str(endless or "")))
     return rows
@@ -178,36 +201,36 @@ def spread(repeats: Sequence[Judgement]) -> Rows:
 
 def table(rows: Rows) -> Table:
     """Return a table for the terminal."""
-    found = Table(*rows[0], box=None, pad_edge=False)
+    rich_table = Table(*rows[0], box=None, pad_edge=False)
     for row in rows[1:]:
-        found.add_row(*map(escape, row))
-    return found
+        rich_table.add_row(*map(escape, row))
+    return rich_table
 
 
-def _outages(service: Service) -> str:
+def _outages_summary(service: Service) -> str:
     """Return one line: the only outage, or the number, the sum and the longest of several."""
     outages = service.outages
     if not outages:
         return "no outage"
     if len(outages) == 1:
-        return f"1 outage, {_outage(outages[0])}"
+        return f"1 outage, {_outage_text(outages[0])}"
     longest_s = max(outage.length_s for outage in outages)
     sums = f"{_total_s(outages):.1f} s in all, longest {longest_s:.1f} s"
-    return f"{len(outages)} outages, {sums}{_not_over(outages)}"
+    return f"{len(outages)} outages, {sums}{_not_over_suffix(outages)}"
 
 
-def _details(service: Service) -> Iterator[str]:
+def _outage_and_phase_lines(service: Service) -> Iterator[str]:
     """Yield each outage if there are several, and each phase."""
     if len(service.outages) > 1:
-        yield from (f"    {_outage(outage)}" for outage in service.outages)
+        yield from (f"    {_outage_text(outage)}" for outage in service.outages)
     for phase in service.phases:
         unsure = f"± {phase.uncertainty_s:.1f} s{'' if phase.distinct else ', not distinct'}"
         yield f"    {phase.phase}: {phase.length_s:.1f} s ({unsure})"
 
 
-def _outage(outage: Outage) -> str:
+def _outage_text(outage: Outage) -> str:
     length = f"{outage.length_s:.1f} s (± {outage.resolution_s:.1f} s)"
-    return f"{length}{_since_fault(outage.after_s)}{_not_over([outage])}"
+    return f"{length}{_since_fault(outage.after_s)}{_not_over_suffix([outage])}"
 
 
 def _since_fault(after_s: float | None) -> str:
@@ -218,7 +241,7 @@ def _since_fault(after_s: float | None) -> str:
     return f", {abs(after_s):.1f} s {'after' if after_s > 0 else 'before'} the fault"
 
 
-def _client(service: Service | None) -> str:
+def _client_summary(service: Service | None) -> str:
     """Return a summary of the outages of another kind of client."""
     if service is None:
         return "not measured"
@@ -226,16 +249,16 @@ def _client(service: Service | None) -> str:
         return "no outage"
     number = len(service.outages)
     times = f" in {number} outages" if number > 1 else ""
-    return f"{_total_s(service.outages):.1f} s{times}{_not_over(service.outages)}"
+    return f"{_total_s(service.outages):.1f} s{times}{_not_over_suffix(service.outages)}"
 
 
-def _latency(of: Latency | None) -> str:
-    return f"{of.median_ms:.0f} ms (at most {of.longest_ms:.0f})" if of else "none"
+def _latency_text(latency: Latency | None) -> str:
+    return f"{latency.median_ms:.0f} ms (at most {latency.longest_ms:.0f})" if latency else "none"
 
 
 def _total_s(outages: Iterable[Outage]) -> float:
     return sum(outage.length_s for outage in outages)
 
 
-def _not_over(outages: Iterable[Outage]) -> str:
+def _not_over_suffix(outages: Iterable[Outage]) -> str:
     return "" if all(outage.over for outage in outages) else ", not over"

@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from quorate.incident.explain import explain
-from quorate.report.incidents import text
+from quorate.report.incidents import terminal_lines
 
 HERE = Path(__file__).parent
 STORIES = dict(
@@ -39,7 +39,7 @@ def explained(*paths):
 
 def lines_of(explanation):
     """Return the lines for a terminal, without the account of the files and the quotes."""
-    title, *rest = text(explanation)
+    title, *rest = terminal_lines(explanation)
     return [title, *(line for line in rest[rest.index("") + 1 :] if not re.match(r" {14}\|", line))]
 
 

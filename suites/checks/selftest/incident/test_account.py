@@ -10,7 +10,7 @@ from quorate.incident.explain import explain
 from quorate.incident.read import periods
 from quorate.incident.read.formats import Reader
 from quorate.incident.read.times import Calendar, moment
-from quorate.report.incidents import text
+from quorate.report.incidents import terminal_lines
 
 from suites.checks.selftest.incident.logs import (
     BEGIN_S,
@@ -38,7 +38,7 @@ def explain_files(folder, **files):
     for name, content in files.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(content)
-    return [*text(explain([folder]))]
+    return [*terminal_lines(explain([folder]))]
 
 
 @pytest.mark.parametrize(
@@ -150,12 +150,12 @@ def test_the_manual_shows_real_output(tmp_path, monkeypatch):
     (unpack_incidents(tmp_path) / "stop_times_out").rename(tmp_path / "incident")
     monkeypatch.chdir(tmp_path)
     shown = sample("explain")
-    assert "\n".join(text(explain([Path("incident")]))).startswith(shown)
+    assert "\n".join(terminal_lines(explain([Path("incident")]))).startswith(shown)
 
 
 def test_the_title_has_the_period_that_was_looked_at(tmp_path):
     (tmp_path / "a").write_text(log(QUIET, ISO) + log(QUIET, ISO, lead_s=600))
-    assert next(text(explain([tmp_path], BEGIN_S + 60))).endswith(
+    assert next(terminal_lines(explain([tmp_path], BEGIN_S + 60))).endswith(
         "02:01:00 to Mar 08 02:10:00 (UTC)"
     )
     assert "--since" in explain([tmp_path], BEGIN_S + 601).unseen[0]

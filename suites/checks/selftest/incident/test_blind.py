@@ -11,7 +11,7 @@ from quorate.faults.catalogue import AnyFault
 from quorate.faults.stress import LOADS, Limited
 from quorate.incident.explain import explain
 from quorate.record.timeline import read
-from quorate.report.incident_data import plain
+from quorate.report.incident_data import explanation_data
 
 from suites.checks.blind.cases import Case, Injected, case_of
 from suites.checks.blind.expected import EXPECTED, OF_RESOURCE
@@ -69,4 +69,4 @@ def test_a_real_record_is_explained_without_the_lines_of_quorate(tmp_path):
     for node, journal in case.journals.items():
         assert not re.search("(?i)quorate", journal)
         (tmp_path / f"{node}.log").write_text(journal)
-    assert grade(case, chains(plain(explain([*tmp_path.glob("*.log")])))) == "right"
+    assert grade(case, chains(explanation_data(explain([*tmp_path.glob("*.log")])))) == "right"

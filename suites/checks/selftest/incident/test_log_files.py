@@ -16,7 +16,7 @@ from email.message import EmailMessage
 import pytest
 from quorate.errors import Exit
 from quorate.incident.explain import MOST_INCIDENTS, explain
-from quorate.report.incidents import text
+from quorate.report.incidents import terminal_lines
 from quorate.site.read import walk
 from quorate.site.read.files import find
 
@@ -185,7 +185,7 @@ def test_what_cannot_be_read_is_named(tmp_path):
     (tmp_path / "log").write_text(log(BUSY))
     (tmp_path / "log.1.gz").write_text("not packed")
     (tmp_path / "system.journal").write_text("LPKSHHRH")
-    lines = [*text(explain([tmp_path]))]
+    lines = [*terminal_lines(explain([tmp_path]))]
     assert lines[2].startswith("  log.1.gz: cannot be read")
     assert "system.journal" in "".join(lines[3:])
 

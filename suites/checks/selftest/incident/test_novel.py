@@ -4,8 +4,8 @@ import pytest
 from lxml import html
 from quorate.incident.explain import explain
 from quorate.incident.read import periods
-from quorate.report.incident_data import plain
-from quorate.report.incidents import text, write_incidents
+from quorate.report.incident_data import explanation_data
+from quorate.report.incidents import terminal_lines, write_incidents
 
 from suites.checks.selftest.incident.logs import log
 
@@ -25,7 +25,9 @@ def found_in(folder, story, **more):
 
 
 def listed(found):
-    return [line["quote"] for line in plain(found)["incidents"][0]["chains"][0]["new_before"]]
+    return [
+        line["quote"] for line in explanation_data(found)["incidents"][0]["chains"][0]["new_before"]
+    ]
 
 
 @pytest.mark.parametrize("small", [2**22, 0])
@@ -63,14 +65,18 @@ def test_a_line_that_comes_with_each_of_many_incidents_is_still_new(tmp_path):
 def test_terminal_page_and_json_have_the_line_with_and_without_an_incident(tmp_path, story):
     found = found_in(tmp_path, ROUTINE + story)
     write_incidents(found, page := tmp_path / "page.html")
-    for told in ("\n".join(text(found)), html.parse(page).xpath("string()"), str(plain(found))):
+    for told in (
+        "\n".join(terminal_lines(found)),
+        html.parse(page).xpath("string()"),
+        str(explanation_data(found)),
+    ):
         assert "unloading the driver <b>now</b>" in told
         assert "poller" not in told
 
 
 def test_a_lone_error_is_quoted_once_below_its_cause(tmp_path):
     found = found_in(tmp_path, "0 a lvm(data): ERROR: the group is gone\n")
-    assert "\n".join(text(found)).count("the group is gone") == 2
+    assert "\n".join(terminal_lines(found)).count("the group is gone") == 2
 
 
 def test_kernel_lines_with_only_a_time_of_day_keep_their_distances(tmp_path):
@@ -79,6 +85,6 @@ def test_kernel_lines_with_only_a_time_of_day_keep_their_distances(tmp_path):
 0 a kernel: drbd mail b: conn( Connected -> NetworkFailure )
 """
     for form in ("%T kernel: {text}", "%T {text}"):
-        told = "\n".join(text(found_in(tmp_path, story, form=form)))
+        told = "\n".join(terminal_lines(found_in(tmp_path, story, form=form)))
         assert "lost the connection of mail" in told
         assert 'reported "igb' not in told

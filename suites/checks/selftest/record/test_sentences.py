@@ -9,7 +9,7 @@ from quorate.record.finding import Finding
 from quorate.record.rules import conduct, disturbed, notes, promises
 from quorate.record.rules.catalogue import RULES, sentence
 from quorate.record.rules.first_wording import first_wording
-from quorate.report.limits import missed
+from quorate.report.limits import missed_limit_sentence
 
 NAMED = re.compile(r'"((?:I\d+|limit|load|unseen|unended|fault|cause|gave|untested)(?:\.\w+)+)"')
 
@@ -65,4 +65,4 @@ def test_programs_still_get_the_first_wording(text):
 def test_a_limit_that_is_barely_missed_shows_it(value_s, shown):
     finding = promises.reads("web", 0, value_s, 1.5, objective="o")
     assert f"outage {shown} s (limit 1.5 s)" in sentence(finding)
-    assert f"outage {shown} s (limit 1.5 s)" in missed(finding)
+    assert f"outage {shown} s (limit 1.5 s)" in missed_limit_sentence(finding)
